@@ -1,4 +1,7 @@
-/** @deprecated The first release's name, for programs that were written for it. */
+/**
+ * @deprecated Use AddressReservation. This alias keeps programs written for the first release
+ * working.
+ */
 export {
   AddressReservation as AddressClaim,
   type AddressReservationArgs as AddressClaimArgs,

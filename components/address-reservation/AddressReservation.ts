@@ -4,40 +4,49 @@ import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { type Identity, ownerOf } from "../lib/util/identity.ts";
 
 export interface AddressReservationArgs {
-  /** The host whose `docker` command reaches the engine. */
+  /** The host on which the `docker` command runs to query the engine. */
   readonly host: Host;
-  /** Owner of the reservation: networks and containers with its labels do not conflict. */
+  /**
+   * The environment that owns the reservation. Networks and containers that carry this
+   * environment's labels do not count as conflicts.
+   */
   readonly identity: Identity;
-  /** IPv4 subnets in CIDR notation. */
+  /** The IPv4 subnets to reserve, in CIDR notation. */
   readonly subnets: pulumi.Input<pulumi.Input<string>[]>;
-  /** TCP ports of the host, as `ADDRESS:PORT`. */
+  /** The TCP ports to reserve on the host, as `ADDRESS:PORT`. */
   readonly ports: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * The setting that chooses each subnet and port, as `SETTING VALUE`. A value that moves from one
-   * setting to another in the same update is refused, because the old network or container is
-   * deleted too late. Only on the host that runs Pulumi.
+   * The setting that each subnet and port comes from, as `SETTING VALUE`. Moving a value from one
+   * setting to another in a single update is refused, because Pulumi deletes the old network or
+   * container too late to free the value. This check works only if `host` is the workstation.
    * @default - no such check
    */
   readonly settings?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Interfaces of the host that belong to the owner: their routes do not conflict.
+   * Host interfaces that belong to the owner. Routes through these interfaces do not count as
+   * conflicts.
    * @default - none
    */
   readonly interfaces?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Names on the engine, as `container/NAME`, `network/NAME` and `volume/NAME`.
+   * The Docker object names to reserve, as `container/NAME`, `network/NAME` or `volume/NAME`.
    * @default - none
    */
   readonly names?: pulumi.Input<pulumi.Input<string>[]>;
 }
 
 /**
- * Refuses subnets, ports and names that are in use, before anything is created: a subnet that
- * overlaps another network of the engine or a route, rule or address of its host, a port that a
- * process listens on, a publish address that no interface has, and a name of an object without the
- * owner's labels. The error names the conflict. Resources that use them must depend on this
- * component. It checks when it is created and when the reservation changes; the engine itself
- * refuses later conflicts. Routes and ports are checked only if the engine is on the host.
+ * Verifies that subnets, ports and names are free before anything is created. The update fails,
+ * with an error that names the conflict, in these cases:
+ *
+ * - A subnet overlaps another Docker network, or a route, policy rule or address of the host.
+ * - A process already listens on a port.
+ * - No interface of the host has the address on which a port is to be published.
+ * - A name belongs to a Docker object that lacks the owner's labels.
+ *
+ * Resources that use the reserved values must depend on this component. The check runs when the
+ * reservation is created or changed; Docker itself rejects conflicts that arise later. Routes and
+ * ports are checked only if the engine runs on `host`.
  */
 export class AddressReservation extends pulumi.ComponentResource {
   constructor(name: string, args: AddressReservationArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -67,5 +76,5 @@ export class AddressReservation extends pulumi.ComponentResource {
 
 const joined = (
   texts: pulumi.Input<pulumi.Input<string>[]> = [],
-  by: string,
-): pulumi.Output<string> => pulumi.output(texts).apply((known) => known.join(by));
+  separator: string,
+): pulumi.Output<string> => pulumi.output(texts).apply((known) => known.join(separator));

@@ -1,16 +1,22 @@
 # shellcheck shell=sh
-# Checks that names, subnets and ports are free on an engine and its host. Verbs: those of verbs.sh,
-# and
-#   obstacles   prints a line per conflict: KIND/NAME, subnet/BLOCK, address/ADDRESS or
-#               port/ADDRESS:PORT, then a sentence.
-#               Fails with 1 if the engine does not say whose the names are, with 3 if it does not
-#               list its subnets, with 4 if the host does not list its routes or ports
-# Variables: OWNER (project/stack), whose objects are ignored; INTERFACES, whose routes are ignored;
-# SUBNETS; PORTS (ADDRESS:PORT); NAMES (KIND/NAME, of a container, network, volume or service on the
-# engine, or of an interface or network namespace). Each list is separated by spaces and may be
-# empty. For the verbs of verbs.sh: SETTINGS, lines of a setting and its value;
-# PULUMI_COMMAND_STDOUT, the SETTINGS of the last update. For obstacles, optional: LOOK_SEC, the
-# time limit of one request to the engine, in seconds.
+# Checks that names, subnets and ports are free on a Docker engine and on the engine's host.
+#
+# Verbs, in addition to the standard verbs of verbs.sh:
+#   obstacles  prints one line per conflict: a key (KIND/NAME, subnet/BLOCK, address/ADDRESS or
+#              port/ADDRESS:PORT), then an explanation. Exits with 1 if the engine does not report
+#              who owns the names, with 3 if the engine does not list its subnets, and with 4 if the
+#              host does not list its routes or ports
+#
+# Variables (the first five are used by every verb; lists are space-separated and may be empty):
+#   OWNER                  project/stack of the environment, whose own objects are not conflicts
+#   INTERFACES             host interfaces whose routes are not conflicts
+#   SUBNETS                subnets to check
+#   PORTS                  ports to check, as ADDRESS:PORT
+#   NAMES                  names to check, as KIND/NAME. KIND is container, network, volume,
+#                          service, interface or namespace
+#   SETTINGS               for the standard verbs: one "SETTING VALUE" pair per line
+#   PULUMI_COMMAND_STDOUT  for the standard verbs: the SETTINGS of the previous update
+#   LOOK_SEC               for obstacles, optional: timeout of one engine request, in seconds
 # shellcheck disable=SC2016 # templates of docker and programs of awk have variables of their own
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
@@ -21,8 +27,8 @@ ANSWER_SEC=${LOOK_SEC:-300}
 
 engine() { timeout "$ANSWER_SEC" docker "$@"; }
 
-# awk functions: whether two subnets or addresses overlap, and whether the first is inside the
-# second.
+# awk functions for subnets and addresses: shared(a, b) is true if a and b overlap, and inside(a, b)
+# is true if b contains a.
 BLOCKS='
   function number(address, octet) { split(address, octet, "."); return ((octet[1] * 256 + octet[2]) * 256 + octet[3]) * 256 + octet[4] }
   function bits(block) { return block ~ /\// ? substr(block, index(block, "/") + 1) : 32 }
@@ -30,14 +36,14 @@ BLOCKS='
   function shared(a, b) { return same(a, b, bits(a) < bits(b) ? bits(a) : bits(b)) }
   function inside(a, b) { return bits(a) >= bits(b) && same(a, b, bits(b)) }'
 
-# overlapping SUBNET: reads lines of a subnet and its description, prints the descriptions of
-# overlapping subnets.
+# overlapping SUBNET: reads "subnet description" lines from standard input, and prints the
+# description of each subnet that overlaps SUBNET.
 overlapping() {
   awk -v mine="$1" "$BLOCKS"' { block = $1; sub(/^[^ ]+ /, ""); if (shared(mine, block)) print }'
 }
 
-# Prints every IPv4 subnet of the engine's networks: BLOCK INTERFACE PROJECT/STACK NAME. The
-# interface is the bridge.
+# Prints every IPv4 subnet of the engine's networks, one per line, as "SUBNET BRIDGE_INTERFACE
+# PROJECT/STACK NETWORK_NAME".
 engine_blocks() {
   ids=$(engine network ls --quiet) || return
   # shellcheck disable=SC2086 # one word a network
@@ -45,20 +51,20 @@ engine_blocks() {
     '{{$n := .}}{{range .IPAM.Config}}{{.Subnet}} {{or (index $n.Options "com.docker.network.bridge.name") (printf "br-%.12s" $n.ID)}} {{index $n.Labels "dockernet.project"}}/{{index $n.Labels "dockernet.stack"}} {{$n.Name}}{{"\n"}}{{end}}' $ids); then
     echo "$described" | awk '$1 ~ /^[0-9.]+\/[0-9]+$/'
   else
-    # It also fails if a network was removed in the meantime.
+    # `docker network inspect` also fails if a network was removed after the listing, so retry then.
     remaining=$(engine network ls --quiet) && echo "$ids" | grep -Fqvx "$remaining" && engine_blocks
   fi
 }
 
-# Reads the output of engine_blocks, prints the subnet and description of each network that is not
-# the owner's.
+# Reads the output of engine_blocks, and prints the subnet and a description of each Docker network
+# that does not belong to OWNER.
 networks() {
   awk -v owner="$OWNER" 'NF && $3 != owner { print $1, "the network " $4 " (" $1 ")" ($3 == "/" ? "" : " of environment " $3) }'
 }
 
-# Reads the output of engine_blocks, prints the subnet and description of every route, address and
-# policy rule of the host, in all tables. Left out: default routes, addresses and routes of an
-# engine's bridges, and the owner's interfaces.
+# Reads the output of engine_blocks, and prints the subnet and a description of every route, address
+# and policy rule of the host, from all routing tables. Skips default routes, the addresses and
+# routes of Docker's bridges, and the interfaces listed in INTERFACES.
 routes() {
   host_rules=$(ip -4 -oneline rule show) && host_routes=$(ip -4 -oneline route show table all) || return
   {
@@ -87,15 +93,16 @@ routes() {
     }'
 }
 
-# Prints what listens on a port of the host: `own`, a container of another environment, or a
-# process.
+# holder ADDRESS:PORT: prints who listens on the port, with the best answer on the first line: `own`
+# for a container of this environment, or else a description of the container or process.
 holder() {
   engine ps --filter "publish=${1##*:}" --format "$OWNED {{.Ports}}" |
     awk -v owner="$OWNER" -v port=":${1##*:}->" 'index($0, port) { print $1 == owner ? "own" : "the container " $2 }'
   pid=$(ss --listening --tcp --numeric --no-header --processes "sport = :${1##*:}" |
     sed -n 's/.*pid=\([0-9]*\).*/\1/p' | head -n 1)
   if [ -z "$pid" ]; then
-    # Only root can see the process of a container on the host's network.
+    # Only root can see the process of a container that uses host networking. If this environment
+    # has a host-network container, assume that the container holds the port.
     engine ps --filter network=host --format "$OWNED" | awk -v owner="$OWNER" '$1 == owner { print "own" }'
     echo "another process"
     return
@@ -107,8 +114,8 @@ holder() {
   echo "the process ${program##*/} ($pid)"
 }
 
-# listening ADDRESS:PORT SOCKETS: whether one of the sockets that ss has listed for the port is
-# there, or on all addresses.
+# listening ADDRESS:PORT SOCKETS: succeeds if a socket in SOCKETS (the output of ss for the port)
+# conflicts with ADDRESS, because the addresses are equal or either address is a wildcard.
 listening() {
   echo "$2" | grep . |
     awk -v address="${1%:*}" '{ sub(/:[0-9]+$/, "", $4); sub(/%.*/, "", $4)
@@ -116,13 +123,14 @@ listening() {
       END { exit !found }'
 }
 
-# is_local ADDRESS: whether a process on the host can listen on it.
+# is_local ADDRESS: succeeds if a process on this host can bind to ADDRESS.
 is_local() {
   [ "$1" = 0.0.0.0 ] || ip -4 route get "$1" 2>/dev/null | grep -q '^local ' ||
     [ "$(cat /proc/sys/net/ipv4/ip_nonlocal_bind 2>/dev/null)" = 1 ]
 }
 
-# Prints every name on the engine with its owner: KIND/NAME PROJECT/STACK.
+# Prints every container, network, volume and service of the engine with the object's owner, as
+# "KIND/NAME PROJECT/STACK".
 engine_names() {
   case " $NAMES" in *" container/"* | *" network/"* | *" volume/"* | *" service/"*) ;; *) return 0 ;; esac
   labels='{{.Label "dockernet.project"}}/{{.Label "dockernet.stack"}}'
@@ -132,7 +140,8 @@ engine_names() {
     service_names
 }
 
-# The same for services, whose list has no labels. Only managers of a swarm know any.
+# Prints "service/NAME PROJECT/STACK" for each swarm service. `docker service ls` omits labels, so
+# the services are inspected. Prints nothing unless the engine is a swarm manager.
 service_names() {
   case " $NAMES" in *" service/"*) ;; *) return 0 ;; esac
   if ! ids=$(engine service ls --quiet 2>&1); then
@@ -148,8 +157,9 @@ service_names() {
     'service/{{.Spec.Name}} {{index .Spec.Labels "dockernet.project"}}/{{index .Spec.Labels "dockernet.stack"}}'
 }
 
-# The same for interfaces and network namespaces with these names, whose owner is an alias. Only
-# root sees that of a namespace.
+# Prints "KIND/NAME OWNER" for each interface and network namespace in NAMES that exists on the
+# host. The owner mark is stored as an interface alias. Namespaces are skipped without root, because
+# only root can read an alias inside a namespace.
 host_names() {
   for name in $NAMES; do
     path=${name#*/}
@@ -160,7 +170,7 @@ host_names() {
   done
 }
 
-# Prints the names that an object without the owner's mark has.
+# Prints each name in NAMES that is already taken by an object without OWNER's owner mark.
 taken_names() {
   [ -n "${NAMES-}" ] || return 0
   existing=$(engine_names && host_names) || return
@@ -195,7 +205,8 @@ obstacles() {
   done
 }
 
-# Prints the values that move from one setting to another in this update, one per line.
+# Prints a message for each subnet or port that belonged to a different setting in the previous
+# update.
 exchanged() {
   echo "${SETTINGS-}" | while read -r setting value; do
     others=$(echo "${PULUMI_COMMAND_STDOUT:-}" | awk -v own="$setting" 'NF == 2 && $1 != own { print $2, $1 }')
@@ -209,7 +220,8 @@ exchanged() {
 check() {
   moved=$(exchanged | head -n 1)
   [ -z "$moved" ] || refuse "$moved until this update is done; change one of the two first, then the other"
-  # The engine itself refuses a subnet of another network.
+  # Ignore exit code 3 (the engine did not list its subnets): Docker itself refuses to create a
+  # network whose subnet overlaps another Docker network.
   found=$(obstacles) || case $? in
   3) ;;
   4) refuse "cannot determine which subnets and ports are free; check that ip route and ss work here" ;;

@@ -13,19 +13,21 @@ import { ownerOf } from "../lib/util/identity.ts";
 
 export interface ClusterStoreEngineArgs {
   /**
-   * The engine's host. It must run the engine as docker.service with systemd, and have the program
-   * etcdctl. Docker 20.10 is the last version with cluster stores. The script needs root.
+   * The engine's host. The host must run Docker as the systemd unit docker.service and have etcdctl
+   * installed. Docker 20.10 is the last version that supports cluster stores. The setup script
+   * needs root on the host.
    */
   readonly host: Host;
   /**
-   * Client URL of a member of the etcd cluster, with its v2 API, for example
+   * Client URL of an etcd member that serves the v2 API, for example
    * `https://192.168.174.141:2379`.
    */
   readonly endpoint: pulumi.Input<string>;
   /**
-   * The CAs of the etcd cluster, in PEM. An https endpoint needs this, `clientCertificate` and
-   * `clientKey`. The engine would run without TLS if one was missing or damaged (`kv.cacertfile`,
-   * `kv.certfile`, `kv.keyfile` of `--cluster-store-opt`), so that is refused.
+   * The CA certificates of the etcd cluster, in PEM. An https endpoint needs `caCertificate`,
+   * `clientCertificate` and `clientKey`. A missing or damaged value is refused, because Docker
+   * would silently connect without TLS (`kv.cacertfile`, `kv.certfile` and `kv.keyfile` of
+   * `--cluster-store-opt`).
    * @default "" (without TLS)
    */
   readonly caCertificate?: pulumi.Input<string>;
@@ -35,31 +37,36 @@ export interface ClusterStoreEngineArgs {
    */
   readonly clientCertificate?: pulumi.Input<string>;
   /**
-   * The private key of that certificate in PEM; a secret. On the host only root can read it.
+   * The private key of `clientCertificate`, in PEM; a secret. On the host, only root can read the
+   * key.
    * @default "" (without TLS)
    */
   readonly clientKey?: pulumi.Input<string>;
-  /** Token of the etcd cluster. If the cluster changes, the store is configured again. */
+  /**
+   * Token of the etcd cluster. A new token means a new cluster, so the engine is configured again.
+   */
   readonly clusterToken: pulumi.Input<string>;
   /**
-   * IPv4 address at which the other engines reach this host; one of its interfaces must have it.
+   * IPv4 address at which the other engines reach this host. The address must be assigned to an
+   * interface of the host.
    */
   readonly address: pulumi.Input<string>;
   /**
-   * TCP port to advertise with the address. Nothing needs to listen on it.
+   * TCP port that the engine advertises together with `address`. Nothing needs to listen on this
+   * port.
    * @default 2375
    */
   readonly advertisePort?: pulumi.Input<number>;
   /**
-   * Sockets for the engine to listen on, in addition to the unit's, for example
-   * `tcp://0.0.0.0:2375`. Every client of a socket has root access to the host, so a TCP socket
-   * causes a warning.
+   * Sockets for the engine to listen on in addition to the sockets in docker.service, for example
+   * `tcp://0.0.0.0:2375`. Any client of a Docker socket has root access to the host, so a TCP
+   * socket causes a warning.
    * @default - none: the engine is reached over SSH
    */
   readonly listen?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Owner mark, written into the drop-in: the cluster store of another owner is refused and not
-   * changed.
+   * Owner mark to write into the systemd drop-in. If the engine's cluster store was configured by a
+   * different owner, the update fails and leaves that configuration unchanged.
    * @default - `PROJECT/STACK` of the program
    */
   readonly owner?: pulumi.Input<string>;
@@ -67,15 +74,19 @@ export interface ClusterStoreEngineArgs {
 
 /**
  * Configures a Docker engine to keep its global networks in etcd (`--cluster-store`,
- * `--cluster-advertise`), with a drop-in of docker.service. The engine is restarted, and again when
- * this resource is deleted. Running containers survive both restarts; if daemon.json sets
- * live-restore to false, they are started again. If the engine does not start, the old
- * configuration is restored. After each later start, endpoints that a crash of the host has left in
- * the store are removed, so that their containers start. Refused without a change: an engine newer
- * than 20.10 or in Swarm mode, etcd without its v2 API, an address that the host does not have.
+ * `--cluster-advertise`), by adding a systemd drop-in to docker.service.
  *
- * An engine that is later upgraded beyond 20.10 starts without the store. Updates then fail with
- * that cause, and deleting still works.
+ * Creating or deleting this resource restarts the engine. Running containers survive the restart;
+ * if daemon.json sets live-restore to false, the containers are started again afterwards. If the
+ * engine does not start, the previous configuration is restored. On every later start of the
+ * engine, stale endpoints that a host crash left in etcd are removed, so that the affected
+ * containers can start.
+ *
+ * The update fails without changing the host if the engine is newer than 20.10 or in Swarm mode, if
+ * etcd does not serve the v2 API, or if the host does not have `address`.
+ *
+ * If Docker is later upgraded beyond 20.10, the engine starts without the cluster store. Updates
+ * then fail with an error that names the upgrade, but this resource can still be deleted.
  *
  * @example
  * ```ts
@@ -92,8 +103,8 @@ export interface ClusterStoreEngineArgs {
  */
 export class ClusterStoreEngine extends pulumi.ComponentResource {
   /**
-   * The store's URL, for example `etcd://192.168.174.141:2379`. Known once the engine is registered
-   * in the store.
+   * The cluster store's URL, for example `etcd://192.168.174.141:2379`. Resolves once the engine
+   * has registered itself in the store.
    */
   readonly store: pulumi.Output<string>;
 
@@ -150,45 +161,58 @@ export class ClusterStoreEngine extends pulumi.ComponentResource {
 
     if (args.host.kind === "ssh") appendToChain(engineChainKey(args.host), script.command);
 
-    // The key makes the whole script secret, but its output is not.
+    // The private key makes Pulumi mark the script's output as secret, but the store URL is public.
     this.store = pulumi.unsecret(script.stdout);
     this.registerOutputs({ store: this.store });
   }
 }
 
-/** What the engine's unit starts it with. */
+/** The wrapper script through which docker.service starts dockerd (ExecStart). */
 const LAUNCH = readScript(new URL("launch.sh", import.meta.url));
-/** What the engine's unit runs after each start. */
+/** The script that docker.service runs after each start of the engine (ExecStartPost). */
 const STARTED = readScript(new URL("started.sh", import.meta.url));
 
-/** Time limit, in seconds: the engine may be loading an image, which has half of this. */
+/**
+ * Timeout of engine.sh, in seconds. The script may first have to wait for the engine to load an
+ * image, which may take half of this time.
+ */
 const WAITING_SEC = 600;
 
 /**
- * Time for etcd to have a quorum after the host has started, in seconds; the engine starts without
- * one after that.
+ * How long the engine waits at boot for etcd to have a quorum, in seconds. After this time the
+ * engine starts anyway.
  */
 const BOOT_SEC = 45;
 
 interface StoreSettings extends Credentials {
   readonly endpoint: string;
   /**
-   * Whether there are credentials; in the unit tests of a program, with Pulumi's mocks, they are
-   * empty.
+   * True if the caller passed a client key. The key's value cannot be used to decide this, because
+   * credentials are empty when a program is unit-tested with Pulumi's mocks.
    */
   readonly secure: boolean;
 }
 
-/** An error message if an endpoint and what is needed for it are invalid; undefined otherwise. */
+/**
+ * Returns an error message if the etcd endpoint or the TLS credentials are invalid, or do not fit
+ * each other.
+ */
 function storeProblem({ endpoint, secure, ...credentials }: StoreSettings): string | undefined {
   const problem = endpointProblem(endpoint) ?? credentialsProblem(credentials);
   if (problem) return problem;
   if (endpoint.startsWith("https:") && !secure) {
-    return `the endpoint ${endpoint} needs caCertificate, clientCertificate and clientKey, which are outputs of EtcdCluster`;
+    return (
+      `the endpoint ${endpoint} needs caCertificate, clientCertificate and clientKey, ` +
+      "which are outputs of EtcdCluster"
+    );
   }
-  return endpoint.startsWith("http:") && credentials.key !== ""
-    ? `the endpoint ${endpoint} does not use TLS; caCertificate, clientCertificate and clientKey are only for https`
-    : undefined;
+  if (endpoint.startsWith("http:") && credentials.key !== "") {
+    return (
+      `the endpoint ${endpoint} does not use TLS; ` +
+      "caCertificate, clientCertificate and clientKey are only for https"
+    );
+  }
+  return undefined;
 }
 
 const addressProblem = (address: string) =>

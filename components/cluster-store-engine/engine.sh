@@ -1,13 +1,22 @@
 # shellcheck shell=sh
-# Makes this host's Docker engine keep its networks in an etcd cluster, by a drop-in of its systemd
-# unit. Verbs: those of verbs.sh, and
-#   look NAME...   runs read-only checks (look.sh): engine, settings; store, with the variable OWNER
-#   owned          prints the owner of the store that is set here (owned.sh); takes no variables
-# Variables of check and up: ENDPOINT, etcd's client URL; CLUSTER, the token of the etcd cluster;
-# ADDRESS and PORT, which the engine advertises to the others; BOOT_SEC, how long it waits for etcd
-# when it starts, in seconds; LAUNCH and STARTED, the scripts of its unit (launch.sh, started.sh);
-# CA, CERTIFICATE and KEY in PEM, all empty for an endpoint without TLS; LISTEN, further sockets,
-# may be empty; OWNER (project/stack), also of down, which without it removes anyone's store.
+# Configures this host's Docker engine to store its networks in an etcd cluster, by adding a systemd
+# drop-in to docker.service.
+#
+# Verbs, in addition to the standard verbs of verbs.sh:
+#   look NAME...  runs read-only checks (look.sh): engine, settings, and store, which needs OWNER
+#   owned         prints the owner of this host's cluster store configuration (owned.sh); needs no
+#                 variables
+#
+# Variables of check and up:
+#   ENDPOINT              client URL of an etcd member
+#   CLUSTER               token of the etcd cluster
+#   ADDRESS, PORT         address and port that the engine advertises to the other engines
+#   BOOT_SEC              how long a starting engine waits for etcd, in seconds
+#   LAUNCH, STARTED       text of launch.sh and started.sh, which docker.service runs
+#   CA, CERTIFICATE, KEY  TLS credentials in PEM; all empty for an endpoint without TLS
+#   LISTEN                additional sockets for the engine to listen on; may be empty
+#   OWNER                 project/stack. down also reads OWNER, and removes any owner's
+#                         configuration if OWNER is unset
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/look.sh
@@ -39,7 +48,7 @@ STARTED_SCRIPT=$STATE/started.sh
 ANSWER_SEC=${LOOK_SEC:-20}
 
 info() { timeout "$ANSWER_SEC" docker info --format "$1" 2>/dev/null; }
-# etcd API ARGUMENT...: asks the endpoint
+# etcd API ARGUMENT...: runs etcdctl against ENDPOINT with API version 2 or 3.
 etcd() {
   version_of_api=$1
   shift
@@ -47,16 +56,17 @@ etcd() {
 }
 store_url() { echo "etcd://${ENDPOINT#*://}"; }
 
-# Whether the engine is older than 23.0, by its version, or by its API if the version is not a
-# number: 23.0 has 1.42.
+# Succeeds if the engine is older than 23.0 and so supports cluster stores. If $version is not
+# numeric, the API version $api decides: Docker 23.0 introduced API 1.42.
 has_stores() {
   major=$(printf '%s\n' "$version" | sed -n 's/^v\{0,1\}\([1-9][0-9]*\)\..*/\1/p')
   minor=$(printf '%s\n' "$api" | sed -n 's/^1\.\([0-9]\{1,\}\)$/\1/p')
   if [ -n "$major" ]; then [ "$major" -le 20 ]; else [ "${minor:-42}" -lt 42 ]; fi
 }
 
-# Prints the cause if Docker was upgraded under the store. It asks the program, because the old
-# version runs until the next restart.
+# Prints an error message if a cluster store is configured but Docker has been upgraded to 23.0 or
+# later; fails otherwise. Reads the version from the dockerd binary, because the old version keeps
+# running until the next restart.
 upgrade_problem() {
   [ -e "$DROP_IN" ] || return
   # shellcheck disable=SC2046 # the words of a command
@@ -64,15 +74,16 @@ upgrade_problem() {
   echo "Docker was upgraded to $upgraded, and has had no cluster stores since 23.0; reinstall 20.10, or remove the overlay (the lab etcd in its place keeps the keys)"
 }
 
-# put_script PATH TEXT: the former script may be running.
+# put_script PATH TEXT: replaces a script atomically, because the old script may still be running.
 put_script() {
   printf '%s\n' "$2" >"$1.new"
   sync "$1.new"
   mv "$1.new" "$1"
 }
 
-# add_scripts FILE: writes the unit's scripts, and makes a drop-in start the engine through
-# launch.sh. The characters before a command are options of systemd.
+# add_scripts FILE: installs launch.sh and started.sh, and edits the drop-in FILE to start the
+# engine through launch.sh. Prefixes of the ExecStart command (-, +, ! and :) are systemd options,
+# so they stay in front.
 add_scripts() {
   mkdir -p "$STATE"
   put_script "$LAUNCH_SCRIPT" "${LAUNCH:?}"
@@ -82,14 +93,15 @@ add_scripts() {
 }
 
 start_engine() {
-  # The drop-in of an earlier release has no launcher. Adding it needs no restart.
+  # A drop-in written by an earlier release does not use launch.sh. Adding launch.sh needs no
+  # restart.
   if [ -e "$DROP_IN" ]; then
     add_scripts "$DROP_IN"
     systemctl daemon-reload
   fi
   systemctl reset-failed docker.service docker.socket 2>/dev/null || :
   if mark_if_unrestored; then action=restart; else action=start; fi
-  # A restart that the engine has queued itself cancels this start.
+  # Ignore a failure: if started.sh has queued a restart of the engine, systemd cancels this start.
   timeout $((${BOOT_SEC:?} + 60)) systemctl $action docker.service || :
   if await_idle && systemctl --quiet is-active docker.service; then return; fi
   refuse "it does not start; journalctl -u docker.service says why"
@@ -120,7 +132,8 @@ owner_mark() {
   } | agreed
 }
 
-# Earlier releases left no mark by default.
+# Refuses a cluster store configuration that belongs to another owner. An update skips this check,
+# because earlier releases wrote no owner mark by default.
 check_store() {
   found=$(owner_mark)
   [ -z "$found" ] || [ "${VERB-}" = update ] || must_own "$found" "rm -r $DROP_IN $STATE, then systemctl daemon-reload and systemctl restart docker"
@@ -133,8 +146,8 @@ check_settings() {
     refuse "its settings in $CONFIG are not a JSON object; it does not start with them"
 }
 
-# The engine writes without TLS if it cannot use its certificates, so etcdctl, which reads them as
-# the engine does, uses them first.
+# Tests the connection to etcd with etcdctl, which reads certificates the same way as Docker. Docker
+# would silently fall back to writing without TLS if the certificates were unusable.
 check_etcd() {
   require_program etcdctl etcd-client
   (
@@ -161,7 +174,7 @@ ask_etcd() {
 
 check() {
   as_root
-  # All checks need the engine's answer.
+  # The checks below need a responding engine, so an update first starts a stopped engine.
   if [ "${VERB-}" = update ]; then start_engine; fi
   check_engine
   check_store
@@ -172,7 +185,7 @@ check() {
   check_etcd
 }
 
-# The command line that the unit and the other drop-ins start, unchanged.
+# Prints the ExecStart command line of docker.service as it would be without dockernet's drop-in.
 exec_start() {
   # shellcheck disable=SC2046 # one word a path
   cat "$(systemctl show -p FragmentPath --value docker.service)" \
@@ -180,7 +193,7 @@ exec_start() {
     sed -e ':start' -e '/\\$/{' -e 'N' -e 's/\\\n/ /' -e 'b start' -e '}' | sed -n 's/^ExecStart *= *//p' | grep . | tail -n 1
 }
 
-# Whether the engine's environment has a proxy.
+# Succeeds if the running dockerd has an HTTP or HTTPS proxy in its environment variables.
 behind_proxy() {
   pid=$(systemctl show -p MainPID --value docker.service)
   tr '\0' '\n' 2>/dev/null <"/proc/$pid/environ" | grep -Eiq '^https?_proxy=.'
@@ -188,8 +201,8 @@ behind_proxy() {
 
 member_hosts() { etcd 3 member list | grep -o 'https\{0,1\}://[^,: ]*' | sed 's|.*//||'; }
 
-# A prefix of the engine's command that excludes the members from its proxy, besides the unit's own
-# list.
+# Prints an `env` prefix for the dockerd command line that adds the etcd members to the unit's
+# NO_PROXY list.
 past_proxy() {
   hosts=$({
     printf '%s\n' "$ADDRESS" "${ENDPOINT#*://}"
@@ -209,18 +222,21 @@ drop_in() {
   for socket in ${LISTEN?}; do command="$command -H $socket"; done
   if behind_proxy; then command="$(past_proxy) $command"; fi
   printf '# Owner: %s\n[Service]\nExecStart=\nExecStart=%s\n' "$OWNER" "$command --cluster-store=$(store_url) --cluster-advertise=$ADDRESS:${PORT:?}$(store_options)"
-  # Waits for etcd at boot: without it, containers on networks of the store would not be started.
-  # Engines that have waited for the same quorum start one after the other: of two that write to the
-  # store at once, one leaves endpoints there for good.
+  # ExecStartPre waits for etcd at boot, because Docker does not start containers on overlay
+  # networks while etcd is unreachable. Engines that had to wait then sleep for a time that depends
+  # on their address: if two engines write to etcd at once, one engine leaves stale endpoints there
+  # permanently.
   printf 'ExecStartPre=-/usr/bin/timeout %s /bin/sh -c "%s; %s"\n' "${BOOT_SEC:?}" \
     "until no_proxy=* NO_PROXY=* ETCDCTL_API=3 etcdctl $(credentials 3) --endpoints=${ENDPOINT:?} endpoint health; do waited=yes; sleep 0.3; done" \
     "test -z \$\$waited || sleep $((${ADDRESS##*.} % 4 * 4))"
   printf 'ExecStartPost=-/bin/sh %s\n' "$STARTED_SCRIPT"
-  # The unit's own limit is three starts a minute, after which systemd starts the engine no more.
+  # Raise the start limit: the packaged unit allows three starts a minute, after which systemd
+  # refuses to start the engine.
   printf '[Unit]\nStartLimitIntervalSec=60\nStartLimitBurst=12\n'
 }
 
-# Whether the engine shows the store, and the store shows the engine.
+# Succeeds if the engine reports the expected cluster store, and etcd lists the engine under
+# /docker/nodes.
 joined() {
   [ "$(shown_store)" = "$(store_url) $ADDRESS:$PORT" ] &&
     etcd 2 ls /docker/nodes | grep -Fqx "/docker/nodes/$ADDRESS:$PORT"
@@ -234,7 +250,8 @@ await_joined() {
   return 1
 }
 
-# The engines in the store whose gossip port answers, and which this one has not met.
+# Prints the addresses of engines that are registered in etcd and accept connections on the gossip
+# port, but are missing from this engine's gossip group.
 unmet() {
   acquaintances=$(met)
   [ -n "$acquaintances" ] || return 0
@@ -248,15 +265,15 @@ gossips() {
     [ "$(curl --noproxy '*' -s -o /dev/null -m 1 -w '%{num_connects}' "http://$1:7946" </dev/null)" = 1 ]
 }
 
-# Whether the engine is the one of its group that is to start once more: the group with the lowest
-# address stays as it is.
+# moves UNMET_ADDRESSES: succeeds if this engine should restart to merge split gossip groups. Only
+# the lowest address of each group restarts, and the group with the lowest address of all stays put.
 moves() {
   group=$(met | sort -V | head -n 1)
   [ "$group" = "$ADDRESS" ] && [ "$(printf '%s\n' "$group" "$1" | sort -V | head -n 1)" != "$group" ]
 }
 
-# Waits until the engine has met all others, and restarts it if it is in another group: then it
-# joins one of them, at random.
+# Waits until this engine gossips with all other engines. If the engines have split into separate
+# gossip groups, restarts this engine, which then joins a random engine.
 meet_others() {
   for round in 1 2 3 4 5 last; do
     await_gossip || return
@@ -271,8 +288,9 @@ meet_others() {
   done
 }
 
-# After a move, the others give up on the old address within 10 s, and keep its name for another 30
-# s.
+# Restarts the engine if its gossip name may conflict after the host's address has changed. The
+# other engines declare the old address failed within 10 s and keep its name reserved for another 30
+# s, so the restart is delayed by 40 s.
 reclaim_name() {
   may_name_be_taken || { await_gossip && sleep 2; } || :
   may_name_be_taken || return 0
@@ -300,7 +318,7 @@ up() {
     if [ -e "$DROP_IN" ]; then
       cp "$DROP_IN" "$STATE/previous"
       [ "$(setting advertise)" = "$ADDRESS:$PORT" ] || has_moved=yes
-      # In a subshell, because it sets TLS.
+      # Run forget_engine in a subshell, because the function overwrites the variable TLS.
       [ -z "$has_moved" ] || (forget_engine "$(store_url)" "$(setting advertise)")
     fi
     cp "$STATE/drop-in" "$DROP_IN"
@@ -311,7 +329,8 @@ up() {
   store_url
 }
 
-# It asks systemd, because an engine whose store has no quorum may not answer.
+# The drift probe queries systemd instead of Docker, because the engine may not respond while etcd
+# has no quorum.
 holds() {
   as_root
   [ -e "$DROP_IN" ] || drifted "its drop-in $DROP_IN is missing"
@@ -339,11 +358,12 @@ roll_back() {
   exit 1
 }
 
-# setting NAME: a value of the engine's command line in the drop-in.
+# setting NAME: prints the value of dockerd's flag --cluster-NAME in the drop-in.
 setting() { sed -n "s/^ExecStart=.* --cluster-$1[= ]\([^ ]*\).*/\1/p" "$DROP_IN"; }
 
-# An engine that starts now would take this one for its neighbor until its entry expires, after a
-# minute, and stay alone.
+# forget_engine STORE_URL ADDRESS:PORT: deletes an engine's registration from etcd. The registration
+# would take a minute to expire, and another engine that starts in that time could try to join the
+# stale address and end up isolated.
 forget_engine() {
   TLS=$(certificates_of "$CERTIFICATES")
   ask 5 etcdctl 2 "$(scheme)://${1#etcd://}" rm "/docker/nodes/$2" </dev/null >/dev/null 2>&1 || :
@@ -351,7 +371,8 @@ forget_engine() {
 
 down() {
   as_root
-  # After a failed change of the owner its parts have different marks.
+  # Proceed if any owner mark is OWNER: after a failed change of owner, the drop-in and the state
+  # folder have different marks.
   [ -z "${OWNER-}" ] || case ,$(owner_mark), in *",$OWNER,"*) ;; *) return 0 ;; esac
   if [ -e "$DROP_IN" ]; then
     store=$(setting store) advertised=$(setting advertise)
@@ -359,7 +380,8 @@ down() {
     restart
     forget_engine "$store" "$advertised"
   fi
-  # After the restart the engine no longer asks the store, which may be down.
+  # Remove docker_gwbridge only after the restart, when the engine no longer depends on etcd, which
+  # may be down.
   remove_gwbridge
   rmdir --ignore-fail-on-non-empty "$DROP_INS" 2>/dev/null || true
   rm -rf "$STATE"

@@ -1,24 +1,30 @@
 # shellcheck shell=sh
-# The network docker_gwbridge, which an engine makes for the first container on a network of several
-# hosts, or for its swarm, and never removes. Variables: STATE, a folder; PEERS (subnets.sh).
+# Manages the network docker_gwbridge. Docker creates this network for a swarm, or for the first
+# container on a multi-host network, and never removes the network again.
+#
+# Variables:
+#   STATE  folder for this script's records
+#   PEERS  addresses that the host must still reach (subnets.sh)
 # shellcheck source=components/host-script/engineObjects.sh
 . ../host-script/engineObjects.sh
 # shellcheck source=components/docker-engine/subnets.sh
 . ../docker-engine/subnets.sh
 
-# The id of one of this project's that was still in use when its engine's settings were taken away,
-# as in a replacement.
+# This file holds the id of a docker_gwbridge that dockernet is responsible for but could not
+# remove, because containers still used the network (as happens when the resource is replaced).
 LEFT=/run/dockernet-gwbridge
 
-# To tell a docker_gwbridge of this project's from an older one.
+# Records the ids of the networks that already exist, so that remove_gwbridge never removes a
+# docker_gwbridge that predates dockernet's setup.
 note_networks() {
   if [ -e "${STATE:?}/networks" ]; then return; fi
   engine_says network ls --quiet --no-trunc
   echo "${found?}" | awk -v left="$(cat "$LEFT" 2>/dev/null)" '$0 != left' >"$STATE/networks"
 }
 
-# Creates it with the engine's own options, if the engine might pick a subnet that cuts the host
-# off. Other pools than the default are trusted.
+# Creates docker_gwbridge on a free subnet, with Docker's usual options, if Docker might otherwise
+# pick a subnet that cuts the host off from a peer. Does nothing if the engine has custom address
+# pools.
 place_gwbridge() {
   endangered=$(endangered_address)
   if [ -z "$endangered" ] || engine_has network docker_gwbridge '{{.Id}}'; then return; fi

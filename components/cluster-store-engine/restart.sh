@@ -1,18 +1,19 @@
 # shellcheck shell=sh
 # Restarts this host's Docker engine while its containers keep running, which needs live-restore.
 # The setting is added to daemon.json for the restart, and the file is then restored byte for byte.
-# The including script defines info, which prints a field of `docker info`, and includes shown.sh.
+# The including script must include shown.sh, and define a function `info` that prints a field of
+# `docker info`.
 
 CONFIG=/etc/docker/daemon.json
 
-# has_settings FILE: whether the file exists and contains settings.
+# has_settings FILE: succeeds if FILE exists and is neither empty nor an empty JSON object.
 has_settings() {
   [ -e "$1" ] || return
   case $(tr -d '[:space:]' <"$1") in '' | '{}') return 1 ;; esac
 }
 
-# settings_with VALUE FILE: prints a file's settings with live-restore set to VALUE. Fails if the
-# file already sets it or cannot be parsed.
+# settings_with VALUE FILE: prints the JSON settings in FILE with live-restore set to VALUE. Fails
+# if FILE already sets live-restore or cannot be parsed.
 settings_with() {
   if ! has_settings "$2"; then
     echo "{ \"live-restore\": $1 }"
@@ -28,24 +29,27 @@ print(json.dumps(settings))
 ' "$1" <"$2" 2>/dev/null
 }
 
-# write_config SETTINGS: whether the file has them afterwards. An engine does not start with half a
-# file.
+# write_config SETTINGS: writes daemon.json and verifies the content, because Docker does not start
+# with a partly written file.
 write_config() { printf '%s\n' "$1" >"$CONFIG" && [ "$(cat "$CONFIG")" = "$1" ]; }
 
-# An empty copy stands for no file. Without a whole copy the file is not changed.
+# Backs up daemon.json; an empty backup means that there was no daemon.json. Fails if the backup is
+# incomplete, so that the caller leaves daemon.json unchanged.
 keep_config() {
   if [ -e "$CONFIG" ]; then cp -p "$CONFIG" "$CONFIG.dockernet"; else printf '' >"$CONFIG.dockernet"; fi && return
   rm -f "$CONFIG.dockernet"
   return 1
 }
 
-# An engine without live-restore stops its containers when it stops. One that has it on its command
-# line does not start if the file sets it, too.
+# Turns live-restore on temporarily, so that containers keep running when the engine stops. Does
+# nothing if dockerd has the flag --live-restore, because dockerd refuses to start when daemon.json
+# repeats a flag.
 lend_live_restore() {
   case $(systemctl show -p ExecStart docker.service) in *" --live-restore"*) return ;; esac
   if ! settings=$(settings_with true "$CONFIG"); then return 0; fi
-  # An engine with a cluster store must not reload its settings: 20.10 then stops announcing itself
-  # to the store, and hangs at the second reload. It was started with live-restore anyway.
+  # Never reload an engine that has a cluster store: Docker 20.10 then stops announcing itself to
+  # the store, and hangs at the second reload. An engine with a store was started with live-restore
+  # anyway.
   if keep_config && write_config "$settings" && { ! store=$(shown_store) || [ -n "$store" ] || reload true; }; then return; fi
   put_config_back
 }
@@ -66,7 +70,8 @@ return_live_restore() {
   put_config_back
 }
 
-# Into the same file, which may be a link or a mount.
+# Restores daemon.json from the backup. Copies instead of renaming, because daemon.json may be a
+# symlink or a mount point.
 put_config_back() {
   if [ -s "$CONFIG.dockernet" ]; then
     cp -p "$CONFIG.dockernet" "$CONFIG" && rm "$CONFIG.dockernet"
@@ -75,8 +80,8 @@ put_config_back() {
   fi
 }
 
-# Waits for a restart that the engine has queued itself (ExecStartPost in drop_in), which also needs
-# the setting.
+# Waits until systemd has no pending job for docker.service. started.sh (ExecStartPost) may have
+# queued another restart, and live-restore must stay set for that restart too.
 await_idle() {
   for _ in $(seq 180); do
     if [ -z "$(systemctl show -p Job --value docker.service)" ]; then return; fi
@@ -85,8 +90,8 @@ await_idle() {
   return 1
 }
 
-# Waits until no script uses the engine (engineInUse.sh), and keeps others from it until this one
-# ends.
+# await_unused takes an exclusive lock on /run: it waits until no other script uses the engine
+# (engineInUse.sh), and blocks those scripts until this script exits.
 unused=
 await_unused() {
   if [ "$unused" = yes ] || ! command -v flock >/dev/null; then return; fi
@@ -98,19 +103,20 @@ await_unused() {
   }
 }
 
-# Restarts the engine. Containers keep running if live-restore can be set, and are started again
-# otherwise.
+# restart restarts the engine. Containers keep running if live-restore can be turned on; otherwise
+# the containers are started again afterwards.
 running=
 restart() {
   await_unused
   put_config_back
   systemctl daemon-reload
   running=${running:-$(timeout 20 docker ps --quiet --no-trunc 2>/dev/null || true)}
-  # Needed even if no container runs, because an engine with a store cannot reload the setting
-  # later. Until its next start, containers also keep running at a shutdown of the engine (see
-  # started.sh).
+  # Turn live-restore on even if no container runs, because an engine with a cluster store cannot
+  # reload the setting later. As a side effect, containers also survive the engine's next shutdown
+  # (see started.sh).
   lend_live_restore
-  # Restarts count towards the unit's limit, and a restart blocks while the store has no quorum.
+  # Reset systemd's start counter, because restarts count towards the unit's start limit. The
+  # restart needs a timeout, because it blocks while etcd has no quorum.
   systemctl reset-failed docker.service docker.socket 2>/dev/null || true
   if ! { timeout 90 systemctl restart docker.service && await_idle; }; then
     put_config_back

@@ -9,36 +9,38 @@ import { type DockerArchive, engineSourceProblem, engineVariables } from "./sour
 
 export interface DockerEngineArgs {
   /**
-   * The host. To install an engine it needs systemd, and the script needs root. With `sudo`, its
-   * user joins the group `docker`.
+   * The host that needs a Docker engine. Installing an engine requires systemd and root. If the
+   * host has `sudo` set, the SSH user is added to the group `docker`.
    */
   readonly host: Host;
   /**
-   * Whether the engine is for a {@link ClusterStoreEngine}, which needs Docker 20.10. That version
-   * is unmaintained: use it for labs only.
+   * True if the engine is for a {@link ClusterStoreEngine}, which needs Docker 20.10. That version
+   * is unmaintained, so use this option only for labs.
    * @default false
    */
   readonly clusterStore?: boolean;
   /**
-   * Whether the distribution's package fits from 20.10 on, as it does for the labs on one host.
+   * True if the distribution's Docker package is acceptable in any version from 20.10 on, which is
+   * enough for the single-host labs.
    * @internal
    */
   readonly anyVersion?: boolean;
   /**
-   * The archive to install if the distribution's package `docker.io` does not fit: it must be 20.10
-   * for a cluster store, and else 25 or newer.
-   * @default - Docker's own
+   * The archive to install if the distribution's package `docker.io` has the wrong version. The
+   * package must be 20.10 for a cluster store, and 25 or newer otherwise.
+   * @default - Docker's official static archive
    */
   readonly archive?: DockerArchive;
   /**
-   * IPv4 addresses of machines that the host must still reach, in addition to the one that logs in.
-   * If Docker's default subnets would take one, a new engine gets others in its daemon.json. An
-   * engine whose bridge has taken one already is refused.
+   * IPv4 addresses that the host must still be able to reach, in addition to the SSH client's
+   * address. If Docker's default subnets would cover one of these addresses, a newly installed
+   * engine gets different address pools in daemon.json. An existing engine whose bridge already
+   * covers one of the addresses is refused.
    * @default - none
    */
   readonly peers?: readonly string[];
   /**
-   * Owner mark of an engine that is installed here.
+   * Owner mark to record on the host if this resource installs the engine.
    * @default - `PROJECT/STACK` of the program
    */
   readonly owner?: pulumi.Input<string>;
@@ -48,13 +50,15 @@ export interface DockerEngineArgs {
 const INSTALL_SEC = 1800;
 
 /**
- * Installs a Docker engine on a host that has none, with what it needs: iptables, AppArmor's
- * parser, a unit and the group `docker`. An existing engine of any version is never changed, and
- * one installed here is never upgraded. Deleting this resource removes an engine that it has
- * installed, with its images and packages; one that still has containers or volumes stays, with a
- * message.
+ * Installs a Docker engine on a host that has none, together with the engine's prerequisites:
+ * iptables, the AppArmor parser, a systemd unit and the group `docker`. An existing engine of any
+ * version is left unchanged, and an engine that this resource installed is never upgraded.
  *
- * List it in `dependsOn` of what uses the engine.
+ * Deleting this resource removes the engine, with its images and packages, if this resource
+ * installed the engine. An engine that still has containers or volumes stays installed, and a
+ * message says so.
+ *
+ * Resources that use the engine must list this resource in `dependsOn`.
  *
  * @example
  * ```ts
@@ -68,7 +72,7 @@ const INSTALL_SEC = 1800;
  */
 export class DockerEngine extends pulumi.ComponentResource {
   /**
-   * Version of the engine when the script last ran; `unknown` if the host has no program `dockerd`.
+   * The engine's version when the setup script last ran, or `unknown` if the host has no `dockerd`.
    */
   readonly version: pulumi.Output<string>;
 
@@ -94,13 +98,15 @@ export class DockerEngine extends pulumi.ComponentResource {
         determinedBy: [],
         timeoutSec: INSTALL_SEC,
         expected: "[A-Za-z0-9.+~:_-]+",
-        // After a move to another host, the old engine is removed last, when nothing is left on it.
+        // When the resource moves to another host, remove the old engine last, after its containers
+        // and networks are gone.
         overlaps: true,
       },
       childOptions(opts, { parent: this }),
     );
 
-    // A secret URL makes the whole script secret, but its output is not.
+    // A secret archive URL makes Pulumi mark the script's output as secret, but the version is
+    // public.
     this.version = pulumi.unsecret(script.stdout);
     this.registerOutputs({ version: this.version });
   }

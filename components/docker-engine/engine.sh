@@ -1,10 +1,14 @@
 # shellcheck shell=sh
-# A Docker engine on this host: the one that it has, or else one that is installed here (source.sh)
-# and removed again (removal.sh). Verbs: those of verbs.sh, and
-#   look NAME...   runs read-only checks (look.sh): install, peers
-#   owned          prints the owner of an engine that was installed here (owned.sh); takes no
-#                  variables
-# Variables: OWNER (project/stack), which is all that down needs; those of source.sh and subnets.sh.
+# Ensures that this host has a Docker engine. An existing engine is used as it is. Otherwise up
+# installs an engine (source.sh), and down removes that engine again (removal.sh).
+#
+# Verbs, in addition to the standard verbs of verbs.sh:
+#   look NAME...  runs read-only checks (look.sh): install, peers
+#   owned         prints the owner of an engine that dockernet installed (owned.sh); needs no
+#                 variables
+#
+# Variables, in addition to the variables of source.sh and subnets.sh:
+#   OWNER  project/stack; the only variable that down needs
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/look.sh
@@ -21,15 +25,22 @@
 . ./removal.sh
 
 SUBJECT="Docker engine of this host"
-# Its files: owner; source; before (removal.sh); daemon.json (pools.sh);
-# group, if the group docker was made here; member, the user who was added to it; complete.
+# The STATE folder records the installation in these files:
+#   owner        the owner mark
+#   source       "package" or "archive"
+#   before       paths that existed before the installation (removal.sh)
+#   daemon.json  a copy of the daemon.json that pools.sh wrote
+#   group        exists if this script created the group docker
+#   member       the user whom this script added to the group docker
+#   complete     exists once the installation has finished
 STATE=/var/lib/dockernet-engine
 STORE_DROP_IN=/etc/systemd/system/docker.service.d/zz-dockernet-cluster-store.conf
 
 has_engine() { has_program dockerd || has_program docker || [ -e /etc/systemd/system/docker.service ]; }
 has_our_mark() { [ "$(cat "$STATE/owner" 2>/dev/null)" = "${OWNER:?}" ]; }
-# The mark comes before the programs. After an interruption, or over ours, somebody may have
-# installed an engine by hand.
+# Succeeds if this environment installed the current engine. The owner mark alone is no proof: the
+# mark is written first, and someone may have installed Docker by hand after an interrupted run, or
+# on top of dockernet's installation.
 is_ours() { has_our_mark && "is_from_$(cat "$STATE/source")"; }
 is_complete() { [ -e "$STATE/complete" ] && has_program dockerd && has_program docker; }
 
@@ -46,12 +57,13 @@ up() {
     start_engine
     : >"$STATE/complete"
   fi
-  # Of the program, because an engine that waits for its cluster store does not answer.
+  # Read the version from the dockerd binary, because an engine that is waiting for its cluster
+  # store does not respond.
   dockerd --version 2>/dev/null | sed -n 's/^Docker version \([^, ]*\).*/\1/p' | grep . || echo unknown
 }
 
 install_engine() {
-  # Another script may have installed one while this one waited for the lock.
+  # Another script may have installed an engine while this script waited for the lock.
   if has_engine && ! is_ours; then return; fi
   if ! has_our_mark; then
     source=$(choose_source)
@@ -67,7 +79,8 @@ install_engine() {
   write_pools
   "install_$(cat "$STATE/source")"
   getent group docker >/dev/null || groupadd --system docker
-  # Pulumi's provider reaches the engine as this user, without sudo.
+  # Pulumi's Docker provider connects to the engine as the SSH user, without sudo, so that user must
+  # be in the group docker.
   if [ "${SUDO_USER:-root}" != root ] && ! id -nG "$SUDO_USER" | tr ' ' '\n' | grep -qx docker; then
     echo "$SUDO_USER" >"$STATE/member"
     usermod --append --groups docker "$SUDO_USER"
@@ -81,7 +94,8 @@ start_engine() {
   systemctl --quiet is-active docker.service && return
   systemctl reset-failed docker.service docker.socket 2>/dev/null || :
   if [ -e "$STORE_DROP_IN" ]; then
-    # It waits for a quorum of etcd, whose members may be repaired only after this script.
+    # Do not block: the engine waits for an etcd quorum, and the etcd members may only be repaired
+    # after this script has finished.
     systemctl start --no-block docker.service
   elif ! timeout 180 systemctl start docker.service; then
     journalctl -u docker.service -n 10 -o cat --no-pager >&2 || :
@@ -89,7 +103,8 @@ start_engine() {
   fi
 }
 
-# Starting a pre-existing engine is up to its owner.
+# A stopped engine counts as drift only if this environment installed the engine. Starting a
+# pre-existing engine is up to the host's administrator.
 holds() {
   has_engine || lost "it is missing"
   is_ours || return 0

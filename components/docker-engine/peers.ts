@@ -1,11 +1,12 @@
 import { isAddress, isInside } from "../lib/cidr.ts";
 
-/** The ranges from which an engine takes subnets by default. */
+/** The address ranges from which Docker allocates subnets by default. */
 const DEFAULT_POOLS = ["172.16.0.0/12", "192.168.0.0/16"];
 
 /**
- * The variable of subnets.sh. Other addresses are safe, and would only make its scripts run again
- * when a host is added.
+ * Returns the variable PEERS for subnets.sh, with only the addresses inside Docker's default pools.
+ * Docker cannot take over other addresses, and listing them would needlessly rerun the scripts
+ * whenever a host is added.
  */
 export const peerVariables = (addresses: readonly string[]): Record<string, string> => ({
   PEERS: addresses

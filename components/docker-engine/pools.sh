@@ -1,13 +1,14 @@
 # shellcheck shell=sh
-# Gives a new engine other address pools if its own would cut the host off. They are in daemon.json,
-# which is written first, because a package starts the engine at once. engine.sh includes this file
-# after packages.sh.
+# Gives a new engine custom address pools if Docker's default subnets would cut the host off from a
+# peer. The pools are written to daemon.json before Docker is installed, because installing the
+# package starts the engine at once. engine.sh includes this file after packages.sh.
 # shellcheck source=components/docker-engine/subnets.sh
 . ./subnets.sh
 
 CONFIG=/etc/docker/daemon.json
 
-# Sets `endangered`. Subnets that the host's owner has chosen are trusted.
+# Succeeds if the engine needs custom address pools, and sets `endangered` to the address that would
+# become unreachable. Fails if the host's administrator has already chosen subnets in daemon.json.
 needs_pools() {
   endangered=$(endangered_address)
   [ -n "$endangered" ] && ! grep -Eqs '"(bip|bridge|default-address-pools)"' "$CONFIG"
@@ -28,7 +29,8 @@ check_peers() {
     refuse "the host ${hidden% *} is unreachable, because it is in the subnet of ${hidden#* }; give one of them another address (default-address-pools in $CONFIG)"
 }
 
-# A cluster store edits daemon.json with it (restart.sh).
+# Prints python3 as a required program if the engine is for a cluster store, because restart.sh uses
+# Python to edit an existing daemon.json.
 pool_programs() { [ "${NEWEST:?}" -gt 20 ] || echo python3:python3; }
 
 write_pools() {
@@ -44,5 +46,5 @@ write_pools() {
   echo "${SUBJECT:?}: its default subnets would cut this host off from $endangered, so $CONFIG sets others" >&2
 }
 
-# A file that somebody has edited stays.
+# Removes the daemon.json that write_pools created, unless someone has edited the file since.
 remove_pools() { if cmp -s "$STATE/daemon.json" "$CONFIG"; then rm "$CONFIG"; fi; }

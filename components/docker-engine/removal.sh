@@ -1,19 +1,20 @@
 # shellcheck shell=sh
-# Removes an engine that was installed here, with what it has made at run time. engine.sh includes
-# this file after source.sh.
+# Removes a Docker engine that dockernet installed, together with the files, interfaces and firewall
+# rules that the engine created at run time. engine.sh includes this file after source.sh.
 
-# Folders that only the engine and its containerd write to. Each may have been there before, as a
-# mount point with lost+found.
+# Paths that only Docker and containerd write to. A folder may still predate the installation, for
+# example as a mount point that contains lost+found.
 ENGINE_FOLDERS="/var/lib/docker /run/docker /run/docker.sock /run/docker.pid /etc/docker/key.json"
 CONTAINERD_FOLDERS="/var/lib/containerd /opt/containerd /run/containerd"
 
-# Folders that they make, and that others may have filled since.
+# Folders that Docker and containerd create, but where other software may have added files since.
 SHARED_FOLDERS="/etc/docker /etc/cni/net.d /etc/cni"
 
 # shellcheck disable=SC2086 # one word a folder
 note_folders() { find $ENGINE_FOLDERS $CONTAINERD_FOLDERS $SHARED_FOLDERS -maxdepth 1 >"${STATE:?}/before" 2>/dev/null || :; }
 
-# Prints what keeps the engine from being removed; nothing if it is unused.
+# Prints what still uses the engine and so prevents its removal: containers, volumes, a swarm or a
+# cluster store. Prints nothing if the engine is unused.
 engine_users() {
   if ! is_complete; then
     find /var/lib/docker/containers /var/lib/docker/volumes -mindepth 1 -maxdepth 1 -type d 2>/dev/null | head -n 1
@@ -33,7 +34,8 @@ engine_users() {
 }
 
 remove_engine() {
-  # The engine removes the bridges of networks, but not its own.
+  # Pruning the networks removes their bridges. Docker never removes docker0, so docker0 is deleted
+  # below.
   if systemctl --quiet is-active docker.service; then timeout 60 docker network prune --force >/dev/null; fi
   for unit in docker.socket docker.service; do
     [ "$(systemctl show -p LoadState --value $unit)" = not-found ] || systemctl --quiet disable --now $unit 2>/dev/null
@@ -44,8 +46,8 @@ remove_engine() {
     for link in $LINKS; do if is_archive_link "$link"; then rm "$link"; fi; done
     rm -rf "$UNIT_FILE" "$ARCHIVE_HOME"
   elif is_complete && [ "$(apt-mark showauto docker-cli 2>/dev/null)" = docker-cli ]; then
-    # An upgrade to Debian 13 has brought the command in this package. Left alone, it would pass for
-    # an engine of the host's own.
+    # An upgrade to Debian 13 has moved the docker command into the package docker-cli. Remove that
+    # package too, or the leftover command would later be mistaken for a pre-existing engine.
     add_to installed docker-cli
   fi
   BEFORE_PURGE=keep_data release_packages engine
@@ -63,13 +65,14 @@ remove_engine() {
   fi
 }
 
-# Debian's package leaves this script for its purge, which would also delete what was in the folder
-# before the installation.
+# Deletes the cleanup script that Debian's package runs when purged. That script would also delete
+# files that were in /var/lib/docker before the installation.
 keep_data() { rm -f /var/lib/docker/nuke-graph-directory.sh; }
 
-# A stopped engine leaves its firewall rules. Forwarding and its policy stay until the next boot,
-# because others may rely on them by now. DOCKER-USER has the user's rules, and chains named
-# DOCKER_… are those of an outer engine, on a host that is a container.
+# Removes the iptables rules and chains that Docker leaves behind when it stops. IP forwarding and
+# the FORWARD policy stay until the next boot, because other software may rely on them by now. Two
+# kinds of chains are kept: DOCKER-USER holds the user's rules, and DOCKER_* chains belong to the
+# outer engine when this host is itself a container.
 remove_rules() {
   for program in iptables ip6tables; do
     has_program $program || continue
@@ -84,11 +87,12 @@ remove_rules() {
 
 was_there() { grep -Fqx "$1" "$STATE/before"; }
 
-# remove_new FOLDER...: removes what was not there before the installation.
+# remove_new FOLDER...: removes the folders and their entries, except paths that existed before the
+# installation.
 remove_new() {
   find "$@" -maxdepth 1 -depth 2>/dev/null | while read -r path; do
     if was_there "$path"; then continue; fi
-    # Such as the engine's default network namespace.
+    # Unmount everything below the path first, for example Docker's default network namespace.
     awk -v path="$path/" 'index($5 "/", path) == 1 { print $5 }' /proc/self/mountinfo | sort -r | xargs -r -n 1 umount
     rm -rf --one-file-system "$path"
   done

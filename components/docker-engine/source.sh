@@ -1,8 +1,11 @@
 # shellcheck shell=sh
-# Where a missing Docker engine comes from: the distribution's package if its version fits, else
-# Docker's static archive. engine.sh includes this file after packages.sh. Variables: OLDEST and
-# NEWEST, the major versions that fit; VERSION of the archive; its URL, with {arch} for the
-# architecture, and its checksums (archives.sh).
+# Installs a missing Docker engine from the distribution's package if the package has an acceptable
+# version, or else from Docker's static archive. engine.sh includes this file after packages.sh.
+#
+# Variables, in addition to the checksum variables of archives.sh:
+#   OLDEST, NEWEST  range of acceptable major versions of the package
+#   VERSION         version of the archive
+#   URL             URL of the archive, with {arch} standing for the architecture
 # shellcheck source=components/host-script/architecture.sh
 . ../host-script/architecture.sh
 # shellcheck source=components/host-script/archives.sh
@@ -10,12 +13,12 @@
 # shellcheck source=components/host-script/kernelModule.sh
 . ../host-script/kernelModule.sh
 
-# A folder of its own: the archive's containerd and runc must not hide those of the host. SELinux
-# labels its files usr_t, which systemd runs as an unconfined service. Below lib they would be
-# lib_t, for which the policy has no such transition.
+# The archive gets a separate folder, so that its containerd and runc do not shadow the host's.
+# SELinux labels files in this folder usr_t, which systemd runs as an unconfined service. Below
+# /usr/local/lib the label would be lib_t, for which the SELinux policy has no such transition.
 CURRENT_HOME=/usr/local/dockernet-engine
 FORMER_HOME=/usr/local/lib/dockernet-engine
-# The PATH of sudo may lack /usr/local/bin.
+# The symlinks go into /usr/bin, because sudo's PATH may not include /usr/local/bin.
 LINKS="/usr/bin/docker /usr/bin/dockerd"
 UNIT_FILE=/etc/systemd/system/docker.service
 
@@ -36,7 +39,7 @@ check_install() {
     refuse "it cannot start without the kernel module xt_addrtype; install it (Enterprise Linux: dnf install kernel-modules-extra-$(uname -r))"
 }
 
-# Prints `package` or `archive`.
+# Prints where to install Docker from: `package` or `archive`.
 choose_source() {
   if has_apt; then
     fetch_lists
@@ -50,16 +53,17 @@ choose_source() {
   echo archive
 }
 
-# What an engine needs, and the scripts that configure it. With AppArmor in the kernel it starts no
-# container without the parser.
+# Prints the programs that Docker and the setup scripts need, as PROGRAM:PACKAGE. If the kernel has
+# AppArmor enabled, Docker cannot start containers without apparmor_parser.
 engine_programs() {
   echo iptables:iptables ip:iproute2 curl:curl ps:procps
-  # Only the checks of labs need it, so a host that cannot install it is not refused.
+  # Only the labs' checks need ping, so do not require ping on a host that has no apt to install it.
   if has_apt; then echo ping:iputils-ping; fi
   if [ -d /sys/kernel/security/apparmor ] && grep -qsx Y /sys/module/apparmor/parameters/enabled; then echo apparmor_parser:apparmor; fi
 }
 
-# Whether nothing but install_package has installed an engine. It may not have finished.
+# Succeeds if no engine was installed by anything other than install_package. The installation may
+# be incomplete.
 is_from_package() {
   daemon=$(command -v dockerd) || return 0
   case $daemon in /usr/local/* | /snap/*) return 1 ;; esac
@@ -67,7 +71,8 @@ is_from_package() {
   [ "${status:-config-files}" != config-files ] && grep -Fqsx docker.io "${LEDGER:?}/installed"
 }
 
-# The same for install_archive.
+# Succeeds if no engine was installed by anything other than install_archive. The installation may
+# be incomplete.
 is_from_archive() {
   for link in $LINKS $(command -v dockerd); do
     [ ! -e "$link" ] || is_archive_link "$link" || return 1
@@ -83,12 +88,12 @@ is_archive_used() {
   is_archive_unit
 }
 
-# An engine that an earlier release has installed stays where it is.
+# If an earlier release installed the archive in FORMER_HOME, keep using that folder.
 ARCHIVE_HOME=$FORMER_HOME
 [ -d "$ARCHIVE_HOME" ] || is_archive_used || ARCHIVE_HOME=$CURRENT_HOME
 
 install_package() {
-  # The command is a package of its own from Debian 13 on.
+  # From Debian 13 on, the docker command is in the separate package docker-cli.
   if candidate docker-cli >/dev/null; then command=docker-cli; else command=docker.io; fi
   need_programs engine dockerd:docker.io "docker:$command"
 }
@@ -103,8 +108,9 @@ install_archive() {
   unit >"$UNIT_FILE"
 }
 
-# dockerd starts the archive's containerd itself. KillMode lets containers outlive a restart with
-# live-restore.
+# Prints docker.service for an engine from the archive. No containerd unit is needed, because
+# dockerd starts the archive's containerd itself. KillMode=process lets containers survive a restart
+# with live-restore.
 unit() {
   cat <<EOF
 [Unit]

@@ -14,20 +14,24 @@ export interface DockerArchive {
    */
   readonly version?: string;
   /**
-   * SHA-256 of the archive for each architecture. A host of another architecture is refused.
-   * @default - the release's own, known for 20.10.24 and 28.5.2
+   * SHA-256 of the archive for each architecture. A host whose architecture has no checksum is
+   * refused.
+   * @default - built-in checksums, available for 20.10.24 and 28.5.2
    */
   readonly sha256?: Checksums;
   /**
    * URL of the archive: https, http or file. `{arch}` is replaced with the host's architecture,
-   * `x86_64` or `aarch64`. It may be a secret; one with a login or a query is always treated as a
-   * secret.
+   * `x86_64` or `aarch64`. The URL may be a secret, and is always treated as a secret if it
+   * contains credentials or a query string.
    * @default - Docker's download site
    */
   readonly url?: pulumi.Input<string>;
 }
 
-/** What an engine is for, and where it comes from if no package fits. */
+/**
+ * Which Docker versions are acceptable, and the archive to install if the distribution's package
+ * has none of those versions.
+ */
 export interface EngineSource {
   readonly clusterStore?: boolean | undefined;
   readonly anyVersion?: boolean | undefined;
@@ -35,15 +39,18 @@ export interface EngineSource {
 }
 
 /**
- * Major versions that fit. Cluster stores were removed after 20.10, and versions before 25 get no
- * security fixes.
+ * The acceptable major versions of Docker, and the default archive version, for each use. Cluster
+ * stores were removed after 20.10, and versions before 25 get no security fixes.
  */
 const GENERATIONS = {
   clusterStore: { oldest: 20, newest: 20, version: "20.10.24" },
   current: { oldest: 25, newest: 999, version: "28.5.2" },
 } as const;
 
-/** Docker publishes no checksums. docs/guides/own-hosts.md says where these are from. */
+/**
+ * SHA-256 checksums of Docker's archives. Docker publishes none; docs/guides/own-hosts.md says
+ * where these values come from.
+ */
 const RELEASES: Readonly<Record<string, Checksums>> = {
   "20.10.24": {
     amd64: "ab91092320a87691a1eaf0225b48585db9c69cff0ed4b0f569f744ff765515e3",
@@ -68,7 +75,7 @@ function archiveOf(source: EngineSource): Archive {
   };
 }
 
-/** An error message if no engine can be installed from there; undefined otherwise. */
+/** Returns an error message if Docker cannot be installed from the given archive. */
 export function engineSourceProblem(source: EngineSource): string | undefined {
   const archive = archiveOf(source);
   const [, major] = /^(\d+)\.\d+\.\d+$/.exec(archive.version) ?? [];
@@ -81,7 +88,7 @@ export function engineSourceProblem(source: EngineSource): string | undefined {
   return archiveProblem(archive);
 }
 
-/** The variables of source.sh. */
+/** Returns the variables that source.sh needs to choose and install a Docker version. */
 export function engineVariables(source: EngineSource): Record<string, string> {
   const { newest } = generationOf(source);
   const { oldest } = source.anyVersion ? GENERATIONS.clusterStore : generationOf(source);

@@ -1,13 +1,16 @@
 # shellcheck shell=sh
-# The subnets that an engine picks for docker0 and docker_gwbridge. It avoids the host's own links,
-# but knows nothing of machines behind a router, and the host can no longer answer one whose address
-# a bridge takes. A new host may lack the program ip, so this reads /proc. Variable: PEERS, the
-# addresses of other hosts, may be empty.
+# Predicts which subnets Docker will pick for docker0 and docker_gwbridge. Docker avoids subnets
+# that are directly attached to the host, but knows nothing about machines behind a router. If a
+# bridge's subnet covers the address of such a machine, the host can no longer reply to that
+# machine. Routes are read from /proc, because a new host may not have the ip command.
+#
+# Variable:
+#   PEERS  addresses of the other hosts that must stay reachable; may be empty
 
 ROUTES=/proc/net/route
 
-# Prints the address that this SSH session comes from: the workstation's or the jump host's. sudo
-# hides it, but its callers have it.
+# Prints the client address of this SSH session, which is the workstation or a jump host. sudo
+# removes SSH_CONNECTION from the environment, so the variable is read from the parent processes.
 ssh_client() (
   pid=$$
   while [ "${pid:-0}" -gt 1 ]; do
@@ -16,8 +19,8 @@ ssh_client() (
   done
 )
 
-# awk: reads the routes, without those that stand for a default route. The file has their octets in
-# reverse order.
+# awk code that parses /proc/net/route, skipping default routes (/0 and /1). The file stores
+# addresses in hexadecimal with the octets reversed.
 # shellcheck disable=SC2016 # fields of awk
 READ_ROUTES='
   function digit(text, at) { return index("0123456789ABCDEF", substr(text, at, 1)) - 1 }
@@ -27,8 +30,9 @@ READ_ROUTES='
     device[++routes] = $1; start[routes] = from_hex($2); size[routes] = 2 ^ 32 - from_hex($8); is_link[routes] = from_hex($3) == 0
   }'
 
-# Prints Docker's default subnets in its order, without those of a link. After each comes `free`,
-# `routed`, or a needed address in it.
+# Prints Docker's default subnets in the order in which Docker tries them, skipping subnets that
+# overlap a directly attached network. Each subnet is followed by `free`, by `routed` if the subnet
+# overlaps a route, or by a peer or SSH client address that lies in the subnet.
 default_subnets() {
   awk -v needed="$(ssh_client) ${PEERS-}" "$READ_ROUTES"'
     function judge(base, bits, first, end, use, each, address) {
@@ -49,13 +53,15 @@ default_subnets() {
     }' "$ROUTES"
 }
 
-# Prints a needed address that one of the engine's next bridges would take. It has two, and may skip
-# the subnets of name servers.
+# Prints a peer or SSH client address that docker0 or docker_gwbridge might cover. An address counts
+# as safe once four free subnets come before it: Docker needs two, and may skip subnets that contain
+# name servers.
 endangered_address() { default_subnets | awk '$2 == "free" { free++ } $2 ~ /^[0-9]/ && free < 4 && !told++ { print $2 }'; }
 
 free_subnets() { default_subnets | sed -n 's/ free$//p'; }
 
-# Prints a peer whose packets go to one of the two bridges already, and that bridge.
+# Prints "ADDRESS BRIDGE" for a peer whose traffic the host already routes into docker0 or
+# docker_gwbridge.
 hidden_peer() {
   [ -n "${PEERS-}" ] || return 0
   awk -v peers="$PEERS" "$READ_ROUTES"'

@@ -4,25 +4,25 @@ import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 
 export interface EndpointReleaseArgs {
   /**
-   * The host whose `docker` command reaches the engine.
+   * The host on which the `docker` command runs to reach the engine.
    * @default - the host that runs Pulumi
    */
   readonly host?: Host;
-  /** Name of the network. */
+  /** Name of the Docker network to disconnect the containers from. */
   readonly network: pulumi.Input<string>;
   /**
    * Label of the containers to disconnect, as `key=value`; other containers stay on the network.
    */
   readonly label: pulumi.Input<string>;
-  /** The containers of the network, or their parent components. */
+  /** The container resources on the network, or their parent components. */
   readonly containers: readonly pulumi.Resource[];
 }
 
 /**
- * Disconnects many containers from their network one after the other when a stack is destroyed, so
- * that they can then be removed in parallel. Engines up to 28.0 that remove several containers from
- * one network at the same time may lose count of its endpoints. They then refuse to remove the
- * network until they restart. Use this component for a network with many containers, which may be
+ * Disconnects containers from their network one at a time when the stack is destroyed, so that
+ * Pulumi can then remove the containers in parallel. Docker up to 28.0 can miscount a network's
+ * endpoints when several containers are removed at once, and then refuses to remove the network
+ * until the engine restarts. Use this component for a network with many containers, which may be
  * {@link Container}s or resources of the Docker provider.
  *
  * @example

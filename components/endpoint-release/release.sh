@@ -1,6 +1,9 @@
 # shellcheck shell=sh
-# Disconnects the containers that carry a label from a Docker network, one at a time. Variables:
-# NETWORK, LABEL.
+# On down, disconnects the containers that carry a label from a Docker network, one at a time.
+#
+# Variables:
+#   NETWORK  name of the network
+#   LABEL    label of the containers to disconnect, as key=value
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/engineObjects.sh
@@ -11,8 +14,7 @@ SUBJECT="containers of network ${NETWORK:?}"
 check() { :; }
 up() { :; }
 
-# A network that is already removed has no containers. A container that was disconnected in the
-# meantime is not a failure.
+# Succeeds even if the network is already gone, or if something else disconnects a container first.
 down() {
   engine_says ps --all --quiet --filter "network=$NETWORK" --filter "label=${LABEL:?}"
   for container in $found; do

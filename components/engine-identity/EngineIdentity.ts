@@ -4,19 +4,19 @@ import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { type Identity, ownerOf } from "../lib/util/identity.ts";
 
 export interface EngineIdentityArgs {
-  /** Name of the environment in messages. */
+  /** The environment, which is recorded as the owner and named in error messages. */
   readonly identity: Identity;
   /**
-   * Address at which this host's `docker` command reaches the engine, such as
+   * Address at which the workstation's `docker` command reaches the engine, such as
    * `unix:///var/run/docker.sock`.
    */
   readonly address: pulumi.Input<string>;
 }
 
 /**
- * Records the id of the environment's Docker engine and refuses another engine, naming both. It
- * checks when the address changes; everything on the engine must depend on it. Replacing this
- * resource accepts the current engine.
+ * Records the id of the environment's Docker engine, and fails if an update targets a different
+ * engine. The error names both engines. The check runs when the address changes, and every resource
+ * on the engine must depend on this component. Replace this resource to accept the current engine.
  */
 export class EngineIdentity extends pulumi.ComponentResource {
   constructor(name: string, args: EngineIdentityArgs, opts?: pulumi.ComponentResourceOptions) {

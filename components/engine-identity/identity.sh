@@ -1,26 +1,34 @@
 # shellcheck shell=sh
-# Records the Docker engine of an environment and the owner of what is on it. Refuses another
-# engine, on which a refresh would treat all missing objects as deleted.
-# Exit codes: 1 another engine, 3 no engine answers, 4 the engine fails requests.
-# Variables: OWNER (project/stack); ADDRESS of the engine; PULUMI_COMMAND_STDOUT, the previous
-# output of up: the engine's id, the id of its data, the name of its host, its address, and the
-# owner, which older versions did not record.
+# Records which Docker engine an environment is on, and the owner mark of the environment's objects.
+# Refuses any other engine, because a refresh there would treat all of the objects as deleted.
+#
+# Exit codes:
+#   1  the engine is not the recorded engine
+#   3  no engine responds
+#   4  the engine responds with errors
+#
+# Variables:
+#   OWNER                  project/stack
+#   ADDRESS                address of the engine
+#   PULUMI_COMMAND_STDOUT  previous output of up: the engine's id, data id, host name and address,
+#                          then the owner (which earlier releases did not record)
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 
 SUBJECT="environment ${OWNER:?}"
 STACK=${OWNER##*/}
 
-# deny MESSAGE CODE FIX: refuses, with the fix on its own line.
+# deny MESSAGE CODE FIX: exits with CODE after printing MESSAGE, and FIX on a separate line.
 deny() {
   refuse "$1
 $3" "$2"
 }
 
-# engine [NAME]: prints the record of the engine that answers; NAME is the recorded engine, for
-# messages. Up to 24.0 an engine's id is a key in /etc/docker: it survives the loss of all
-# containers, and the engines of a host share it. The id of the network `none` is created once, with
-# an engine's data.
+# engine [NAME]: prints "ID DATA_ID HOST_NAME ADDRESS" for the current engine. NAME describes the
+# recorded engine in error messages. The engine's id alone is not enough: up to Docker 24.0 the id
+# comes from a key in /etc/docker, which survives the loss of all containers and is shared by all
+# engines on a host. DATA_ID is the id of the network `none`, which Docker creates once per data
+# directory.
 engine() {
   if ! data=$(timeout 10 docker network inspect --format '{{.Id}}' none 2>&1); then
     error=$(echo "$data" | tail -n 1)
@@ -33,11 +41,11 @@ engine() {
   echo "$told" | grep -Ex '[^ ]+ [0-9a-f]{64} [^ ]+ [^ ]+' || refuse "the Docker engine at $ADDRESS does not report its id" 3
 }
 
-# name ID DATA HOST ADDRESS: prints the name of an engine in messages.
+# name ID DATA HOST ADDRESS: prints a description of an engine for error messages.
 name() { echo "$3 at $4 (id $(echo "$1" | cut -c 1-9), data $(echo "$2" | cut -c 1-12))"; }
 
-# The docker command, which scripts use, follows the current docker context; Pulumi's docker
-# provider does not.
+# Fails if the docker command and Pulumi's Docker provider would use different engines. The command,
+# which the scripts use, follows the current docker context, but the provider does not.
 one_engine() {
   [ -z "${DOCKER_HOST:-}${DOCKER_CONTEXT:-}" ] || return 0
   beside=$(timeout 10 docker --host "$ADDRESS" network inspect --format '{{.Id}}' none 2>&1) || :

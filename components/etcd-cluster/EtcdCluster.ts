@@ -30,64 +30,66 @@ import {
   timingFlags,
 } from "./settings.ts";
 
-/** A member and its host. */
+/** An etcd member and the host that it runs on. */
 export interface EtcdClusterMember extends EtcdMemberPlace {
   /**
-   * Name of the member, `--name` of etcd: letters, digits and hyphens. Also part of its resource
-   * name.
+   * Name of the member (etcd's `--name`): letters, digits and hyphens. The name is also part of the
+   * member's Pulumi resource name.
    */
   readonly memberName: string;
-  /** The member's host. The scripts need root there. */
+  /** The host that runs the member. The setup scripts need root on this host. */
   readonly host: Host;
 }
 
 export interface EtcdClusterArgs extends EtcdSettings {
   /**
-   * The members, 1 to 7. A change adds, removes or replaces members of the running cluster, one
-   * after the other, while a quorum is healthy; data and token stay. A member on a host that was
-   * lost joins again if the others have a quorum; without one the update fails and changes nothing
-   * (see `continueFrom`). Only if Pulumi replaces the disks of all members at once is the cluster
-   * empty afterwards.
+   * The cluster's 1 to 7 members. Changing the list adds, removes or replaces members of the
+   * running cluster one at a time, while a quorum stays healthy; the data and the token are kept. A
+   * member whose host was lost rejoins if the other members have a quorum. Without a quorum, the
+   * update fails and changes nothing (see `continueFrom`). The cluster ends up empty only if Pulumi
+   * replaces the disks of all members at once.
    */
   readonly members: readonly EtcdClusterMember[];
   /**
-   * Prefix of the cluster's token; each creation of a cluster appends a random part. Changing the
-   * prefix replaces the cluster with a new, empty one. `protect: true` on this resource makes the
-   * preview refuse that.
+   * Prefix of the cluster's token; a random suffix is appended when the cluster is created.
+   * Changing the prefix replaces the cluster with a new, empty cluster. Set `protect: true` on this
+   * resource to make the preview refuse that replacement.
    * @default "etcd-cluster"
    */
   readonly tokenPrefix?: pulumi.Input<string>;
   /**
-   * Name of the member to recover the cluster from when too many hosts have lost their data to
-   * regain a quorum. If the update finds no quorum, that member starts a cluster of its own with
-   * its data (`--force-new-cluster` of etcd), and the others join it. Writes that only the others
-   * had are lost; each member keeps a copy of its old data. This happens once: remove the argument
-   * afterwards.
+   * Name of the member to recover the cluster from when so many hosts have lost their data that the
+   * quorum cannot return. If the update finds no quorum, the named member starts a single-member
+   * cluster from its data (etcd's `--force-new-cluster`), and the other members join it. Writes
+   * that only the other members had are lost; each member keeps a copy of its old data. The
+   * recovery runs once, so remove this argument afterwards.
    * @default - none: an update without a quorum fails
    */
   readonly continueFrom?: string;
   /**
-   * Time for all members to find each other and elect a leader, in seconds.
+   * How long to wait for all members to connect to each other and elect a leader, in seconds.
    * @default 60
    */
   readonly quorumTimeoutSec?: number;
   /**
-   * Whether members and clients talk TLS only, with certificates of the cluster's own CA, which
-   * openssl makes on the host that runs Pulumi. Clients need the outputs `caCertificate`,
-   * `clientCertificate` and `clientKey`. TLS cannot be turned on or off in a running cluster: the
-   * update fails before it changes a host. No certificate is issued while a host would reject it
-   * because of its clock, and certificates that are not valid yet by any clock are replaced.
+   * True if members and clients must use TLS. The certificates come from a CA for this cluster
+   * alone, which openssl creates on the host that runs Pulumi. Clients need the outputs
+   * `caCertificate`, `clientCertificate` and `clientKey`. TLS cannot be turned on or off in a
+   * running cluster: such an update fails before changing any host. No certificate is issued if a
+   * host's clock is so far off that the host would reject it. Certificates that are not yet valid
+   * according to every clock are replaced.
    * @default true
    */
   readonly tls?: boolean;
   /**
-   * A label for the current certificates. Changing it renews the CA and all certificates, one
-   * member at a time, while the cluster keeps serving.
+   * An arbitrary label for the current certificates. Changing the label renews the CA and all
+   * certificates, one member at a time, while the cluster keeps serving.
    * @default ""
    */
   readonly rotation?: pulumi.Input<string>;
   /**
-   * How long certificates are valid, in days, from 1 to 3650. Changing it renews all certificates.
+   * How long certificates are valid, in days, from 1 to 3650. Changing the value renews all
+   * certificates.
    * @default 365
    */
   readonly certificateDays?: pulumi.Input<number>;
@@ -96,11 +98,13 @@ export interface EtcdClusterArgs extends EtcdSettings {
 }
 
 /**
- * An etcd cluster, with the v2 API for Docker's cluster store unless `enableV2` is false. All
- * members of a new cluster start at the same time; those of a running one are added, changed and
- * removed one after the other, and a preview says what a change does to the quorum. Members and
- * clients talk TLS, unless `tls` is false. A change to an even size causes a warning, because it
- * tolerates no more failures than one member less.
+ * An etcd cluster. Unless `enableV2` is false, the cluster serves the v2 API that Docker's cluster
+ * store needs. Unless `tls` is false, members and clients use TLS.
+ *
+ * All members of a new cluster start at the same time. In a running cluster, members are added,
+ * changed and removed one at a time, and the preview shows how the change affects the quorum.
+ * Changing to an even number of members causes a warning, because such a cluster tolerates no more
+ * failures than a cluster with one member fewer.
  *
  * @example
  * ```ts
@@ -114,31 +118,32 @@ export interface EtcdClusterArgs extends EtcdSettings {
  * ```
  */
 export class EtcdCluster extends pulumi.ComponentResource {
-  /** Client URL of each member, by member name. Known once every member confirms the quorum. */
+  /** Client URL of each member, by member name. Resolves once every member has a quorum. */
   readonly clientUrls: pulumi.Output<Record<string, string>>;
   /** @internal */
   get endpoints(): EtcdCluster["clientUrls"] {
     return this.clientUrls;
   }
-  /** Peer URL of each member, by member name. Known once every member confirms the quorum. */
+  /** Peer URL of each member, by member name. Resolves once every member has a quorum. */
   readonly peerUrls: pulumi.Output<Record<string, string>>;
   /**
-   * Members, quorum and the failures that it tolerates, in words. It is known in a preview: as an
-   * output of the stack, it shows what a change of the members does.
+   * A readable summary of the members, the quorum size and the number of failures that the cluster
+   * tolerates. The value is known during a preview, so export it from the stack to see the effect
+   * of changing `members`.
    */
   readonly quorum: pulumi.Output<string>;
   /**
-   * The CAs of the cluster's certificates, as concatenated PEM; empty without TLS. Known once every
-   * member confirms the quorum.
+   * The cluster's CA certificates, as concatenated PEM; empty without TLS. Resolves once every
+   * member has a quorum.
    */
   readonly caCertificate: pulumi.Output<string>;
-  /** Certificate for clients in PEM; empty without TLS. */
+  /** The certificate that etcd clients authenticate with, in PEM; empty without TLS. */
   readonly clientCertificate: pulumi.Output<string>;
-  /** Private key of the certificate for clients in PEM, a secret; empty without TLS. */
+  /** The private key of `clientCertificate`, in PEM; a secret. Empty without TLS. */
   readonly clientKey: pulumi.Output<string>;
   /**
-   * The cluster's token, unique even among clusters of the same members. It stays when members
-   * change.
+   * The cluster's token, which is unique even among clusters with the same members. Adding or
+   * removing members does not change the token.
    */
   readonly token: pulumi.Output<string>;
 
@@ -160,9 +165,10 @@ export class EtcdCluster extends pulumi.ComponentResource {
       enableV2,
       ...settings
     } = others;
-    // Only the URL may be an output.
-    const [release, url] =
-      source?.kind === "archive" ? [{ ...source, url: undefined }, source.url] : [source];
+    // The archive's URL is the only part of `source` that may be a Pulumi output. Split the URL
+    // off, so that the rest can be validated synchronously.
+    const release = source?.kind === "archive" ? { ...source, url: undefined } : source;
+    const url = source?.kind === "archive" ? source.url : undefined;
     const [first] = members;
     const problem =
       sizeProblem(members.length) ??
@@ -183,8 +189,8 @@ export class EtcdCluster extends pulumi.ComponentResource {
       ...urlVariable(this, "etcd", url),
     };
 
-    const token = this.drawToken(name, prefix, opts);
-    const own = childOptions(opts, { parent: this });
+    const token = this.createToken(name, prefix, opts);
+    const childOpts = childOptions(opts, { parent: this });
     const certificates = tls
       ? issueCertificates(
           `${name}-certificates`,
@@ -195,18 +201,18 @@ export class EtcdCluster extends pulumi.ComponentResource {
             days: validity.days,
             readClocks: () => readHostClocks(members, this),
           },
-          own,
+          childOpts,
         )
       : undefined;
-    const printed = keepRoster(
+    const rosterText = keepRoster(
       name,
       pulumi.output({ members: withHosts(known, members), token, continueFrom }),
-      own,
+      childOpts,
     );
-    const roster = printed.apply(readRoster);
-    const ROSTER = printed.apply(digestOf);
-    const hasExisted = ROSTER.apply(isConfirmed);
-    // The scripts of a host that is gone do not run, so its member no longer counts.
+    const roster = rosterText.apply(readRoster);
+    const ROSTER = rosterText.apply(digestOf);
+    const hasExisted = ROSTER.apply(hasHadQuorum);
+    // No scripts run on a host that is permanently gone, so do not wait for that host's member.
     const alive = members.filter(({ host }) => !isGone(host));
     const wanted = known.apply((all) =>
       all.filter((_, index) => alive.length === 0 || alive.includes(members[index] ?? first)),
@@ -214,7 +220,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
     const peers = pulumi.all([known, roster]).apply(([all, { former }]) => [...all, ...former]);
     const exists = roster.apply((each) => each.exists);
     const alone = roster.apply((each) => each.alone);
-    // The same for all members (etcd's tuning guide).
+    // etcd's tuning guide requires the same timeouts on all members, so the slowest host decides.
     const flags = pulumi
       .all([
         ownFlags,
@@ -267,8 +273,8 @@ export class EtcdCluster extends pulumi.ComponentResource {
         },
         timeoutSec: quorumTimeoutSec + REMOVALS_SEC,
       },
-      // Its down does nothing, and the host may be lost when another member takes its place as the
-      // first one.
+      // Skip the delete step: quorum.sh has nothing to undo, and when the script moves to another
+      // member's host, the previous host may be unreachable.
       childOptions(opts, { parent: this, retainOnDelete: true }),
     );
 
@@ -293,7 +299,10 @@ export class EtcdCluster extends pulumi.ComponentResource {
     this.registerOutputs({ clientUrls, peerUrls, token, quorum: this.quorum, ...credentials });
   }
 
-  /** Says what a new cluster, or a change of its members, means for the quorum. */
+  /**
+   * Logs the new quorum when the list of members changes, and warns if a new or changed cluster has
+   * an even size.
+   */
   private async announce(
     name: string,
     quorum: string,
@@ -310,8 +319,11 @@ export class EtcdCluster extends pulumi.ComponentResource {
     if (warning) await pulumi.log.warn(`etcd cluster ${name}: ${warning}`, this);
   }
 
-  /** The token is generated once and kept in the state, so that it survives every member. */
-  private drawToken(
+  /**
+   * Generates the cluster token once and keeps it in the Pulumi state, so that the token survives
+   * the loss of any member.
+   */
+  private createToken(
     name: string,
     prefix: pulumi.Output<string>,
     opts?: pulumi.ComponentResourceOptions,
@@ -350,10 +362,11 @@ const digestOf = (text: string): string =>
   createHash("sha256").update(text).digest("hex").slice(0, 16);
 
 /**
- * Whether the state has a quorum script that succeeded with this roster. Its host, and so its name
- * and type, may have changed since.
+ * Returns true if the Pulumi state records a successful run of quorum.sh with this roster digest.
+ * All commands are searched, because the script's host, and with it the resource's name and type,
+ * may have changed since that run.
  */
-async function isConfirmed(roster: string): Promise<boolean> {
+async function hasHadQuorum(roster: string): Promise<boolean> {
   const types = ["command:local:Command", "command:remote:Command"];
   const scripts = await Promise.all(
     types.map((type) => recordedOfType<{ readonly stdin: string }>(type)),
@@ -363,12 +376,11 @@ async function isConfirmed(roster: string): Promise<boolean> {
 
 function survivorProblem(name: string, members: readonly EtcdClusterMember[]): string | undefined {
   const names = members.filter(({ host }) => !isGone(host)).map(({ memberName }) => memberName);
-  return name === "" || names.includes(name)
-    ? undefined
-    : `expected a member to continue from, one of ${names.join(", ")}, got ${JSON.stringify(name)}`;
+  if (name === "" || names.includes(name)) return undefined;
+  return `expected a member to continue from, one of ${names.join(", ")}, got ${JSON.stringify(name)}`;
 }
 
-/** Time to remove members one after the other, in seconds. */
+/** Extra time that quorum.sh gets for removing members one at a time, in seconds. */
 const REMOVALS_SEC = 240;
 
 const machineOf = (host?: Host) => (host?.kind === "ssh" ? host.resource : undefined);
@@ -392,9 +404,13 @@ const placeOf = (
 const prefixProblem = (prefix: string) =>
   /^[\w-]{1,64}$/.test(prefix)
     ? undefined
-    : `expected a token of 1 to 64 letters, digits, hyphens and underscores for the etcd cluster, got ${JSON.stringify(prefix)}`;
+    : "expected a token of 1 to 64 letters, digits, hyphens and underscores " +
+      `for the etcd cluster, got ${JSON.stringify(prefix)}`;
 
-/** A value that changes when the host has another disk; known once the host is reachable. */
+/**
+ * Returns an id that changes when the host gets a different disk. The output resolves once the host
+ * is reachable.
+ */
 const hostIdOf = (host: Host): pulumi.Output<string> =>
   host.kind === "local"
     ? pulumi.output("local")

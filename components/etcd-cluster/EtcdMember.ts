@@ -11,114 +11,120 @@ import {
   memberLine,
 } from "./settings.ts";
 
-/** Settings of a member that do not identify its cluster. */
+/** Settings of etcd members that can be changed without replacing the cluster. */
 export interface EtcdSettings {
   /**
-   * Source of the program. Changing the version upgrades the members of a running cluster, one
-   * after the other: by one minor version at a time, and never to an older one.
-   * @default - the distribution's package; on a host without apt the archive of 3.5.21
+   * Where to install etcd from. Changing the version upgrades the members of a running cluster one
+   * at a time. An upgrade cannot skip a minor version, and a downgrade to an older minor version is
+   * refused.
+   * @default - the distribution's package; on a host without apt, the archive of 3.5.21
    */
   readonly source?: EtcdPackage | EtcdArchive;
   /**
-   * Whether the members serve the v2 API too (`--enable-v2` of etcd), which Docker's cluster store
-   * needs and etcd 3.6 no longer has.
+   * True if the members also serve the v2 API (etcd's `--enable-v2`). Docker's cluster store needs
+   * this API, which etcd 3.6 removed.
    * @default true
    */
   readonly enableV2?: boolean;
   /**
-   * How the member runs: as a systemd unit, or unsupervised with `nohup etcd … &`. With `nohup` it
-   * runs as root, and stops at a crash or a reboot.
+   * How each member runs: as a systemd unit, or unsupervised with `nohup etcd … &`. With `nohup`,
+   * etcd runs as root and is not restarted after a crash or a reboot.
    * @default "systemd"
    */
   readonly supervisor?: "systemd" | "nohup";
   /**
-   * Additional etcd flags, without the hyphens, for example `{ "snapshot-count": "5000" }`. A
-   * change restarts the members; they keep their data.
-   * @default - none; in a cluster with a slow host (`slowness`) its factor times 100 ms as
-   * `heartbeat-interval`, and times 1000 ms as `election-timeout`
+   * Additional etcd flags, without the leading hyphens, for example `{ "snapshot-count": "5000" }`.
+   * Changing the flags restarts the members, which keep their data.
+   * @default - none; if a host has a `slowness` factor, `heartbeat-interval` is 100 ms and
+   * `election-timeout` is 1000 ms, each multiplied by the largest factor
    */
   readonly flags?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
-   * Owner mark, as `project/stack`, written into its unit and next to its data.
+   * Owner mark, as `project/stack`, written into each member's systemd unit and next to the
+   * member's data.
    * @default - no mark
    */
   readonly owner?: pulumi.Input<string>;
 }
 
-/** A member's name, address and ports. */
+/** An etcd member's name, address and ports. */
 export interface EtcdMemberPlace {
-  /** Name of the member, `--name` of etcd: letters, digits and hyphens. */
+  /** Name of the member (etcd's `--name`): letters, digits and hyphens. */
   readonly memberName: pulumi.Input<string>;
   /**
-   * IPv4 address at which peers and clients reach it. One of the host's interfaces must have it.
+   * IPv4 address at which peers and clients reach the member. The address must be assigned to an
+   * interface of the member's host.
    */
   readonly address: pulumi.Input<string>;
   /**
-   * TCP port for clients.
+   * TCP port on which the member listens for clients.
    * @default 2379 (IANA's etcd-client)
    */
   readonly clientPort?: pulumi.Input<number>;
   /**
-   * TCP port for peers, the other members.
+   * TCP port on which the member listens for the other members.
    * @default 2380 (IANA's etcd-server)
    */
   readonly peerPort?: pulumi.Input<number>;
 }
 
-/** A member with valid settings: {@link EtcdCluster} checks them for all. */
+/** Arguments of an etcd member. {@link EtcdCluster} has already validated the values. */
 export interface EtcdMemberArgs extends Omit<EtcdSettings, "source" | "enableV2"> {
   readonly host: Host;
-  /** The variables of install.sh. */
+  /** The variables that tell install.sh which etcd to install. */
   readonly installation: Readonly<Record<string, pulumi.Input<string>>>;
   readonly member: pulumi.Output<Required<MemberIdentity>>;
-  /** The cluster's token, `--initial-cluster-token` of etcd. A change replaces the member. */
+  /**
+   * The cluster's token (etcd's `--initial-cluster-token`). Changing the token replaces the member.
+   */
   readonly token: pulumi.Output<string>;
   /**
-   * All members as comma-separated `NAME=PEER_URL`, `--initial-cluster` of etcd. Only a member
-   * without data reads it: a change of it neither restarts nor replaces the member.
+   * All members as comma-separated `NAME=PEER_URL` (etcd's `--initial-cluster`). Only a member
+   * without data uses this list, so changing the list neither restarts nor replaces the member.
    */
   readonly initialCluster: pulumi.Output<string>;
   /**
-   * Members that the cluster has or had, which a member without data asks for the running cluster
-   * to join.
+   * The cluster's current and former members. A member without data contacts these peers to find
+   * the running cluster and join it.
    */
   readonly peers: pulumi.Output<readonly MemberIdentity[]>;
   /**
-   * Whether the cluster may be alive. A member without data then never starts another one: without
-   * an answer from a quorum its creation fails.
+   * `yes` if the cluster may already be running. A member without data then never bootstraps a
+   * second cluster: creating the member fails unless a quorum responds.
    */
   readonly exists: pulumi.Output<Roster["exists"]>;
   /**
-   * Whether the cluster has had a quorum since `exists` was decided, which then no longer counts.
+   * True if the cluster has had a quorum since `exists` was computed. The member then ignores
+   * `exists` and never bootstraps a new cluster.
    */
   readonly hasExisted: pulumi.Output<boolean>;
   /**
-   * After the loss of so many members that no quorum can come back: the name of the member that
-   * goes on without the others, and an id for the incident; empty if there was none. That member
-   * starts a single-member cluster from its data, once for each id (`--force-new-cluster` of etcd);
-   * a copy of the data stays beside it. The others join it.
+   * `MEMBER INCIDENT_ID` if so many members were lost that the quorum cannot return; otherwise
+   * empty. Once per incident id, the named member backs up its data and restarts as a single-member
+   * cluster (etcd's `--force-new-cluster`). The other members then join that cluster.
    */
   readonly alone: pulumi.Output<string>;
   /**
-   * Its certificate for servers and clients, and the CAs that it demands of both; undefined without
-   * TLS.
+   * The certificate that the member uses as both server and client, with the CAs that the member
+   * trusts for peers and clients. Undefined without TLS.
    */
   readonly issued: IssuedCertificate | undefined;
 }
 
 /**
- * One member of an etcd cluster. A member of a new cluster waits for the others, so all must be
- * created at the same time. If the cluster is alive, the member joins it. Deleting the member makes
- * it leave its cluster and deletes its data; changing its settings, program or supervisor keeps it.
- * Members of a running cluster are changed one after the other.
+ * One member of an etcd cluster. The members of a new cluster wait for each other, so all must be
+ * created at the same time. If the cluster is already running, the member joins it. Deleting this
+ * resource removes the member from the cluster and deletes the member's data. Changing the
+ * settings, the etcd version or the supervisor keeps the data. Members of a running cluster are
+ * changed one at a time.
  */
 export class EtcdMember extends pulumi.ComponentResource {
   /**
-   * Name, version and a hash of the running configuration. Known once the member listens for its
-   * peers.
+   * The member's name, etcd version and configuration hash. Resolves once the member listens on its
+   * peer port.
    */
   readonly started: pulumi.Output<string>;
-  /** Changes when the member is repaired. */
+  /** A counter that changes each time the member is repaired, so that quorum.sh runs again. */
   readonly repairs: Promise<number>;
 
   constructor(name: string, args: EtcdMemberArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -152,22 +158,26 @@ export class EtcdMember extends pulumi.ComponentResource {
         },
         identity: ["NAME", "TOKEN"],
         hasExisted: args.hasExisted,
-        timeoutSec: TURNS_SEC,
+        timeoutSec: MEMBER_TIMEOUT_SEC,
         expected: "[A-Za-z0-9-]+: etcd 3[.0-9]+, configuration [0-9a-f]{12}",
       },
       childOptions(opts, { parent: this }),
     );
 
-    // The key or a secret URL makes the whole script secret, but its output is not.
+    // The private key or a secret archive URL makes Pulumi mark the script's output as secret, but
+    // the output contains no secret.
     this.started = pulumi.unsecret(script.stdout);
     this.repairs = script.repairs;
     this.registerOutputs({ started: this.started });
   }
 }
 
-/** Time limit for a member, which waits for its turn while others are changed, in seconds. */
-const TURNS_SEC = 600;
+/**
+ * Timeout of member.sh, in seconds, including the wait for the cluster lock while other members are
+ * changed.
+ */
+const MEMBER_TIMEOUT_SEC = 600;
 
-/** Lines for cluster.sh, each once. */
+/** Returns the variable PEERS for cluster.sh: one line per member, without duplicates. */
 const memberLines = (members: readonly MemberIdentity[]): string =>
   [...new Set(members.map(memberLine))].join("\n");

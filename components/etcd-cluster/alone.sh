@@ -1,9 +1,13 @@
 # shellcheck shell=sh
-# What a member does after the loss of so many others that no quorum can come back. A member's
-# script includes this file (member.sh) after membership.sh. Variable: ALONE, the name of the member
-# that goes on without the others and a word for what happened; may be empty.
+# Recovers an etcd cluster that has lost so many members that the quorum cannot return: one
+# surviving member restarts as a single-member cluster, and the other members join it. member.sh
+# includes this file after membership.sh.
+#
+# Variable:
+#   ALONE  the surviving member's name and an id for the incident; empty if no recovery was ever
+#          needed
 
-# Whether that is new to this member, whose cluster does not answer.
+# Succeeds if ALONE requests a recovery that this member has not yet taken part in.
 is_alone() { [ -n "${ALONE-}" ] && [ "$(cat "$STATE/alone" 2>/dev/null)" != "$ALONE" ]; }
 
 after_the_loss() {
@@ -21,8 +25,8 @@ after_the_loss() {
   enter
 }
 
-# Stops the member and copies its data; sets `aside` to the copy, which gets that name only when it
-# is whole.
+# Stops the member, backs up its data, and sets `aside` to the backup's path. The backup gets its
+# final name only when the copy is complete.
 stop_and_copy() {
   aside=$STATE/data.before-${ALONE#* }
   stop
@@ -32,7 +36,7 @@ stop_and_copy() {
   mv "$aside.part" "$aside"
 }
 
-# A cluster of this member, with its data, of which a copy stays
+# Backs up this member's data, then restarts the member as a single-member cluster with that data
 # (https://etcd.io/docs/v3.4/op-guide/recovery/,
 # https://etcd.io/docs/v2.3/admin_guide/#disaster-recovery).
 go_on_alone() {
@@ -52,7 +56,8 @@ go_on_alone() {
   kill "$forced"
   { wait "$forced" || :; } 2>/dev/null
   rm -f "$STATE/alone.log"
-  # etcd ran as root, and the unit has a user of its own.
+  # Restore the ownership of the files: etcd just ran as root, but the systemd unit runs as a
+  # separate user.
   chown -R --reference="$STATE/." "$STATE/."
   start
   await_health

@@ -1,16 +1,18 @@
 # shellcheck shell=sh
-# Finds out from the log of the etcd member NAME why it has no quorum. A script includes this file
-# after common.sh and cluster.sh, whose variable PEERS it uses.
+# Reads the log of the etcd member NAME to explain why the member has no quorum. Include this file
+# after common.sh and cluster.sh; it uses the variable PEERS of cluster.sh.
 
-# Lines that name a cause. The texts are those of Go's libraries, so all versions of etcd log them.
+# Pattern of log lines that explain a missing quorum. The texts come from Go's libraries, so they
+# are the same in all etcd versions.
 CAUSES='x509: |dial tcp |cluster ID mismatch'
-# A peer that rejects a certificate tells the member no reason, so such a line is the last choice.
+# A peer that rejects a certificate does not tell the member why, so these log lines are used only
+# if no line matches CAUSES.
 REJECTIONS='remote error: tls: '
-# etcd logs its trouble with a peer every 5 seconds.
+# etcd logs a connection problem with a peer every 5 seconds, so watch the log slightly longer.
 WATCH_SEC=7
 
-# Prints what the member logs from now on, for WATCH_SEC. Older lines may name a cause that is over,
-# such as a peer's restart.
+# Prints what the member logs during the next WATCH_SEC seconds. Older lines are ignored, because
+# they may describe a problem that is over, such as a peer's restart.
 watch_log() {
   if [ "${SUPERVISOR:?}" = systemd ]; then
     watched_since=$(date +%s)
@@ -23,8 +25,8 @@ watch_log() {
   fi
 }
 
-# Prints the newest line that names a cause; nothing if the member logs none. Fails if the log
-# cannot be read.
+# Prints the newest log line that explains the missing quorum, or nothing if no line does. Fails if
+# the log cannot be read.
 logged_cause() {
   recent_log=$(watch_log) || return
   for cause_pattern in "$CAUSES" "$REJECTIONS"; do
@@ -32,14 +34,14 @@ logged_cause() {
   done
 }
 
-# member_at ADDRESS: prints the name of the member with this address, or the address if no member
-# has it.
+# member_at ADDRESS: prints the name of the member that has ADDRESS, or ADDRESS itself if no member
+# matches.
 member_at() { printf '%s\n' "${PEERS:?}" | awk -v address="$1" 'index($3, "//" address ":") { name = $1 } END { print name ? name : address }'; }
 
 peer_addresses() { printf '%s\n' "${PEERS:?}" | sed 's|.*//||; s|:.*||' | sort -u; }
 
-# source_address_fix LINE: etcd accepts a peer only from an address that the peer's certificate
-# names.
+# source_address_fix LINE: prints the routes that make a peer connect from the right source address.
+# etcd accepts a peer only from an address that is listed in the peer's certificate.
 source_address_fix() {
   certified=$(echo "$1" | sed 's/.*certificate is valid for \([0-9.]*\).*/\1/')
   actual=$(echo "$1" | sed 's/.*certificate is valid for [0-9., ]*not \([0-9.]*\).*/\1/')
@@ -51,7 +53,7 @@ source_address_fix() {
   done
 }
 
-# unreachable_fix LINE
+# unreachable_fix LINE: prints the fix for a log line that reports a failed connection to a peer.
 unreachable_fix() {
   socket=$(echo "$1" | sed 's/.*dial tcp \([0-9.:]*[0-9]\).*/\1/')
   peer_name=$(member_at "${socket%:*}")
@@ -62,7 +64,7 @@ unreachable_fix() {
   echo "start $what_to_start, or open its TCP port ${socket#*:} for the other members."
 }
 
-# fix_for LINE
+# fix_for LINE: prints the fix for the problem that an etcd log line reports.
 fix_for() {
   case $1 in
   *"rejected connection"*"certificate is valid for "*) source_address_fix "$1" ;;
@@ -79,8 +81,9 @@ fix_for() {
   esac
 }
 
-# Prints the cause and its fix, or the end of the log if no line names a cause. Sets cause to that
-# line, or to "unknown".
+# Prints why the member has no quorum and how to fix that, or the end of the member's log if no log
+# line explains it. Sets `cause` to the explaining line (empty if there is none), or to "unknown" if
+# the log cannot be read.
 explain_no_quorum() {
   if ! cause=$(logged_cause); then
     cause=unknown

@@ -8,10 +8,10 @@ export interface KeyPair {
 
 /** The certificates of an etcd cluster. */
 export interface EtcdCertificates {
-  /** The CAs that members and clients trust, one after the other. */
+  /** The CA certificates that members and clients trust, as concatenated PEM. */
   readonly ca: string;
   readonly client: KeyPair;
-  /** Those of the members, by name. */
+  /** Each member's certificate and key, by member name. */
   readonly members: Readonly<Record<string, KeyPair>>;
 }
 
@@ -21,24 +21,26 @@ const pair = (certificate?: string, key?: string): KeyPair => ({
   key: pem(key),
 });
 
-/** Reads the output of certificates.sh. */
+/** Parses the output of certificates.sh into PEM certificates and keys. */
 export function readCertificates(printed: string): EtcdCertificates {
   const lines = printed.split("\n").map((line) => line.split(" "));
-  const of = (kind: string) => lines.filter(([first]) => first === kind);
-  const trusted = ["ca", "next", "former"].flatMap(of).map(([, certificate]) => pem(certificate));
+  const linesOf = (kind: string): string[][] => lines.filter(([first]) => first === kind);
+  const caLines = ["ca", "next", "former"].flatMap(linesOf);
+  const trusted = caLines.map(([, certificate]) => pem(certificate));
   return {
     ca: trusted.join("\n"),
-    client: of("client").map(([, ...words]) => pair(...words))[0] ?? pair(),
+    client: linesOf("client").map(([, ...words]) => pair(...words))[0] ?? pair(),
     members: Object.fromEntries(
-      of("member").map(([, name = "", , ...words]) => [name, pair(...words)]),
+      linesOf("member").map(([, name = "", , ...words]) => [name, pair(...words)]),
     ),
   };
 }
 
 /**
- * Serial numbers of the certificates in the output of certificates.sh that are not valid yet by any
- * clock: neither at `nowSec` nor on a host with one of these offsets. None if an offset is unknown,
- * because then this machine's clock may be the wrong one.
+ * Returns the serial numbers of the certificates in the output of certificates.sh that are not yet
+ * valid by any clock: neither the workstation's (`nowSec`) nor a host's (`nowSec` plus the host's
+ * offset). Returns none if a host's offset is unknown, because the workstation's clock may then be
+ * the one that is wrong.
  */
 export function serialsNotValidYet(
   printed: string,
@@ -56,7 +58,10 @@ export function serialsNotValidYet(
     .map(({ serialNumber }) => serialNumber);
 }
 
-/** The certificates in a text in PEM; undefined if it has none or one that is damaged. */
+/**
+ * Parses the certificates in a PEM text. Returns undefined if the text has no certificate, or if
+ * any certificate is damaged.
+ */
 export function certificatesIn(text: string): X509Certificate[] | undefined {
   try {
     const found = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
@@ -66,7 +71,10 @@ export function certificatesIn(text: string): X509Certificate[] | undefined {
   }
 }
 
-/** A CA with a certificate of it and the key, each in PEM; all empty without TLS. */
+/**
+ * A CA certificate, a certificate issued by that CA, and the matching private key, in PEM. All
+ * three are empty without TLS.
+ */
 export interface Credentials {
   readonly caCertificate: string;
   readonly certificate: string;
@@ -74,8 +82,8 @@ export interface Credentials {
 }
 
 /**
- * An error message if these do not belong together; undefined if they do, or if all are empty. Its
- * texts show no key.
+ * Returns an error message unless the CA, the certificate and the key belong together or are all
+ * empty. The message never contains the key.
  */
 export function credentialsProblem({
   caCertificate,
@@ -87,16 +95,16 @@ export function credentialsProblem({
   if (given < 3) return "expected a CA certificate, a certificate and its key, or none of them";
   const trusted = certificatesIn(caCertificate);
   if (!trusted) return "expected the CA certificate in PEM (-----BEGIN CERTIFICATE-----)";
-  const [own] = certificatesIn(certificate) ?? [];
-  if (!own) return "expected the certificate in PEM (-----BEGIN CERTIFICATE-----)";
-  if (!trusted.some((ca) => own.checkIssued(ca) && own.verify(ca.publicKey))) {
-    return `the certificate ${nameOf(own.subject)} was not issued by the CA ${trusted.map((ca) => nameOf(ca.subject)).join(", ")}`;
+  const [leaf] = certificatesIn(certificate) ?? [];
+  if (!leaf) return "expected the certificate in PEM (-----BEGIN CERTIFICATE-----)";
+  if (!trusted.some((ca) => leaf.checkIssued(ca) && leaf.verify(ca.publicKey))) {
+    const caNames = trusted.map((ca) => nameOf(ca.subject)).join(", ");
+    return `the certificate ${nameOf(leaf.subject)} was not issued by the CA ${caNames}`;
   }
   const secret = privateKey(key);
   if (!secret) return "expected the key in PEM (-----BEGIN PRIVATE KEY-----), without a passphrase";
-  return own.checkPrivateKey(secret)
-    ? undefined
-    : `the key does not match the certificate ${nameOf(own.subject)}`;
+  if (leaf.checkPrivateKey(secret)) return undefined;
+  return `the key does not match the certificate ${nameOf(leaf.subject)}`;
 }
 
 function privateKey(text: string) {
@@ -107,6 +115,8 @@ function privateKey(text: string) {
   }
 }
 
-/** The common name in a subject. */
+/**
+ * Returns the common name (CN) in a certificate's subject, or the whole subject if there is no CN.
+ */
 const nameOf = (subject: string): string =>
   /^CN=(.*)$/m.exec(subject)?.[1] ?? subject.replaceAll("\n", ", ");

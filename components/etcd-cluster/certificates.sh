@@ -1,28 +1,37 @@
 # shellcheck shell=sh
-# The certificates of an etcd cluster, made on the host that runs Pulumi and kept in the state.
-# Prints secrets, a line each, every certificate and key in base64:
-#   settings -ROTATION DAYS
-#   former CERTIFICATE              the CA before the last rotation
-#   ca CERTIFICATE KEY              the CA that has signed all certificates
-#   next CERTIFICATE KEY            the CA that signs them after the next rotation
-#   client CERTIFICATE KEY
-#   member NAME ADDRESS CERTIFICATE KEY
-# Everything trusts all three CAs. So a rotation needs one pass over the members and engines: those
-# that have their new certificate and those that still have the old one trust each other.
-# Variables: MEMBERS, a line of name and address each; ROTATION, a word, another one renews
-# everything, may be empty; DAYS, how long certificates are valid; TOKEN of the cluster; DISCARDED,
-# serial numbers of certificates to replace, may be empty; PULUMI_COMMAND_STDOUT, what up printed
-# the last time, of which everything is kept that still fits.
+# Issues the certificates of an etcd cluster. Runs on the workstation, and Pulumi keeps the output
+# in its state as a secret.
+#
+# The output has these lines, with every certificate and key in base64:
+#   settings -ROTATION DAYS              the settings that the certificates were issued with
+#   former CERTIFICATE                   the CA from before the last rotation
+#   ca CERTIFICATE KEY                   the CA that signed the current certificates
+#   next CERTIFICATE KEY                 the CA that takes over at the next rotation
+#   client CERTIFICATE KEY               the certificate for etcd's clients
+#   member NAME ADDRESS CERTIFICATE KEY  the certificate of one member
+#
+# Members and engines trust all three CAs. So a rotation needs only one pass over the hosts: hosts
+# with a new certificate and hosts with an old certificate trust each other.
+#
+# Variables:
+#   MEMBERS                one "NAME ADDRESS" line per member
+#   ROTATION               a label; changing the label renews all certificates. May be empty
+#   DAYS                   how long certificates are valid
+#   TOKEN                  the cluster's token
+#   DISCARDED              serial numbers of certificates to replace; may be empty
+#   PULUMI_COMMAND_STDOUT  previous output of up; certificates that still match the settings are
+#                          reused
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/etcd-cluster/names.sh
 . ./names.sh
 
 SUBJECT="certificates of the etcd cluster"
-# A CA outlives every certificate that it signs, also as the next one.
+# Twenty years, so that a CA outlives every certificate that it signs, even after waiting a full
+# rotation period as the `next` CA.
 CA_DAYS=7300
-# Certificates are valid from an hour ago, since the hosts' clocks may be behind (BACKDATED_SEC in
-# etcd-cluster/clocks.ts).
+# Certificates are backdated by an hour, because a host's clock may be behind. Keep this value equal
+# to BACKDATED_SEC in etcd-cluster/clocks.ts.
 EARLIER_SEC=3600
 
 check() { require_program openssl openssl; }
@@ -70,8 +79,8 @@ authorityKeyIdentifier = keyid
 END
 }
 
-# issue KIND COMMON_NAME DAYS SIGNER_ARGUMENTS [ADDRESS]: makes a key and a certificate, in the
-# files new.key and new.pem
+# issue KIND COMMON_NAME DAYS SIGNER_ARGUMENTS [ADDRESS]: writes a new key to new.key and its
+# certificate to new.pem.
 issue() {
   config "$2" "${5-}" >new.cnf
   : >index
@@ -93,15 +102,16 @@ authority() {
   pair
 }
 
-# leaf KIND COMMON_NAME [ADDRESS]: a certificate of the CA
+# leaf KIND COMMON_NAME [ADDRESS]: prints a new certificate signed by the current CA, and the
+# certificate's key.
 leaf() {
   issue "$1" "$2" "${DAYS:?}" "-cert ca.pem -keyfile ca.key" "${3-}"
   pair
 }
 
-# Prints the last output without the certificates that etcd rejects: the discarded ones, and those
-# whose curve is spelled out. The genpkey of LibreSSL writes such keys, and earlier releases used
-# it.
+# Prints the previous output of up without the certificates that etcd would reject: certificates
+# listed in DISCARDED, and certificates with explicit curve parameters instead of a named curve.
+# Earlier releases used `openssl genpkey`, which writes explicit parameters under LibreSSL.
 usable() {
   printf '%s\n' "${PULUMI_COMMAND_STDOUT:-}" | while read -r line; do
     certificate=$(echo "$line" | awk '{ print ($1 == "member" ? $4 : $2) }')
@@ -113,7 +123,8 @@ usable() {
   done
 }
 
-# recorded WORDS: the end of the line of the last output that begins with these words
+# recorded WORDS: finds the line of the previous output that begins with WORDS, and prints the rest
+# of the line.
 recorded() { printf '%s\n' "$last" | sed -n "s|^$1 ||p" | head -n 1; }
 
 authorities() {
@@ -129,19 +140,20 @@ authorities() {
 
 up() {
   umask 077
-  # Printed last: the error of a failed command repeats everything that it printed.
+  # Print the keys only after everything has succeeded, because Pulumi's error for a failed command
+  # repeats the command's output.
   printed=$(certificates)
   printf '%s\n' "$printed"
 }
 
 certificates() {
   set -e
-  # The private folder of this run, which verbs.sh removes, also after a failure or at the time
-  # limit.
+  # $kept is this run's private temporary folder. verbs.sh removes the folder even after a failure
+  # or a timeout.
   cd "${kept:?}"
   last=$(usable)
   authorities
-  # With other settings all certificates are new, also if the CA is not.
+  # If ROTATION or DAYS has changed, reissue every certificate, even if the CA stays the same.
   [ "$(recorded settings)" = "-${ROTATION?} $DAYS" ] || last=
   echo "settings -$ROTATION $DAYS"
   [ -z "$former" ] || echo "former $former"

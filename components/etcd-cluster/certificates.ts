@@ -16,23 +16,23 @@ export interface CertificatesArgs {
   readonly rotation: pulumi.Input<string>;
   readonly days: pulumi.Input<number>;
   /**
-   * Costs an SSH login on each host, so it is called only if certificates are to be issued or seem
-   * not to be valid yet.
+   * Reads the clocks of the members' hosts. This costs an SSH login per host, so the function is
+   * called only if certificates are about to be issued or appear not to be valid yet.
    */
   readonly readClocks: () => Promise<readonly HostClock[]>;
 }
 
-/** A certificate with its key, and the CAs that its owner trusts, in PEM. */
+/** A certificate, its private key, and the CAs that the certificate's holder trusts, in PEM. */
 export interface IssuedCertificate {
   readonly caCertificate: pulumi.Output<string>;
   readonly certificate: pulumi.Output<string>;
-  /** A secret. */
+  /** The certificate's private key, marked as a Pulumi secret. */
   readonly key: pulumi.Output<string>;
 }
 
 /**
- * The certificates of an etcd cluster, made by openssl on the host that runs Pulumi and kept in the
- * state as secrets.
+ * Issues the certificates of an etcd cluster with openssl on the workstation. Pulumi keeps the
+ * certificates in its state as secrets.
  */
 export function issueCertificates(
   name: string,
@@ -78,9 +78,10 @@ export function issueCertificates(
 }
 
 /**
- * Throws before certificates are issued that a host would reject because of its clock. Returns the
- * variable DISCARDED: the serial numbers of recorded certificates that were issued by a clock that
- * was ahead.
+ * Throws if a host's clock is so far off that the host would reject newly issued certificates.
+ * Otherwise returns the variable DISCARDED for certificates.sh: the serial numbers of existing
+ * certificates that must be replaced, because the workstation's clock was ahead when they were
+ * issued.
  */
 async function checkClocks(
   name: string,
@@ -90,8 +91,8 @@ async function checkClocks(
 ): Promise<string> {
   const last = await lastRunOf(name, { kind: "local" }, cluster);
   const printed = unframed(last?.stdout) ?? "";
-  // The variable keeps its value after a replacement, or the next update would run the script
-  // again.
+  // Keep the previous value of DISCARDED after the certificates have been replaced. Clearing the
+  // variable would make the next update run the script again.
   const discardedBefore = assignedIn(last?.stdin ?? "").DISCARDED ?? "";
   const hasSameSettings =
     last !== undefined && (await unchanged(last, Object.keys(settings), settings));
@@ -114,19 +115,20 @@ async function checkClocks(
 }
 
 /**
- * An error message if a host would reject certificates that this machine issues now; undefined
- * otherwise.
+ * Returns an error message if a host's clock is so far off that the host would reject certificates
+ * issued now by the workstation.
  */
 export function clocksProblem(clocks: readonly HostClock[], validDays: number): string | undefined {
-  const wrong = clocks.flatMap(({ hostName, offsetSec }) => {
-    if (offsetSec === undefined || !rejectsNewCertificates(offsetSec, validDays)) return [];
-    return `the clock of ${hostName} is ${offsetText(offsetSec)} this machine's`;
-  });
+  const wrong: string[] = [];
+  for (const { hostName, offsetSec } of clocks) {
+    if (offsetSec === undefined || !rejectsNewCertificates(offsetSec, validDays)) continue;
+    wrong.push(`the clock of ${hostName} is ${offsetText(offsetSec)} this machine's`);
+  }
   if (wrong.length === 0) return undefined;
   return `etcd would reject new certificates, so none was issued: ${wrong.join(", and ")}.\nFix: ${CLOCK_FIX}`;
 }
 
-/** An error message if the settings of certificates are invalid; undefined otherwise. */
+/** Returns an error message if the rotation label or the certificates' lifetime is invalid. */
 export function certificatesProblem({
   rotation,
   days,
@@ -135,7 +137,10 @@ export function certificatesProblem({
   readonly days: number;
 }) {
   if (!/^[\w.-]{0,64}$/.test(rotation)) {
-    return `expected only letters, digits, dots, hyphens and underscores for the rotation, got ${JSON.stringify(rotation)}`;
+    return (
+      "expected only letters, digits, dots, hyphens and underscores for the rotation, " +
+      `got ${JSON.stringify(rotation)}`
+    );
   }
   return Number.isInteger(days) && days >= 1 && days <= 3650
     ? undefined

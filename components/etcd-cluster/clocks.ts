@@ -1,6 +1,6 @@
 /**
- * New certificates for etcd are valid from this many seconds ago, because a host's clock may be
- * behind (certificates.sh).
+ * certificates.sh backdates new etcd certificates by this many seconds, because a host's clock may
+ * be behind.
  */
 export const BACKDATED_SEC = 3_600;
 const DAY_SEC = 86_400;
@@ -8,13 +8,13 @@ const DAY_SEC = 86_400;
 export const CLOCK_FIX =
   "compare date -u on both machines, and correct the wrong clock (Linux: timedatectl set-ntp true)";
 
-/** The time on this machine, in seconds since 1970. */
+/** Returns the workstation's current time, in seconds since 1970. */
 export const nowSec = (): number => Date.now() / 1_000;
 
 /**
- * Seconds by which a host's clock is at least ahead of this machine's; negative if it is behind.
- * The host has read `hostSec` at some moment between the question and the answer, so a slow
- * connection does not count as an offset.
+ * Returns by how many seconds a host's clock is at least ahead of the workstation's; negative if
+ * the host's clock is behind. The host read `hostSec` at some point between `askedSec` and
+ * `answeredSec`, so any time in that range counts as no offset, however slow the connection.
  */
 export function clockOffset(
   hostSec: number,
@@ -25,13 +25,16 @@ export function clockOffset(
   return 0;
 }
 
-/** An offset in words that the other clock follows: "7200 s behind". */
+/**
+ * Formats a clock offset as "7200 s behind" or "7200 s ahead of". The caller appends the clock that
+ * it compares with.
+ */
 export const offsetText = (offsetSec: number): string =>
   `${Math.abs(offsetSec)} s ${offsetSec < 0 ? "behind" : "ahead of"}`;
 
 /**
- * True if a host with this offset would take a certificate that this machine issues now for
- * expired, or for not valid yet.
+ * True if a host with this clock offset would reject a certificate that the workstation issues now,
+ * as either expired or not yet valid.
  */
 export const rejectsNewCertificates = (offsetSec: number, validDays: number): boolean =>
   offsetSec < -BACKDATED_SEC || offsetSec >= validDays * DAY_SEC;

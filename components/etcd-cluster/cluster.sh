@@ -1,77 +1,86 @@
 # shellcheck shell=sh
-# Queries to an etcd cluster, and the removal of a member. A script includes this file after
-# common.sh, and http.sh. Variables: NAME of this host's member; PEERS, a line of name, client URL
-# and peer URL for each member that the cluster has or had; TOKEN.
+# Functions that query an etcd cluster or remove a member. Include this file after common.sh, and
+# also include http.sh.
+#
+# Variables:
+#   NAME   name of this host's member
+#   PEERS  one "NAME CLIENT_URL PEER_URL" line for each current or former member
+#   TOKEN  the cluster's token
 
-# The key with the cluster's token, in the cluster itself (API v3).
+# The etcd key (v3 API) under which the cluster stores its own token, so that scripts can tell this
+# cluster from others.
 MARK=dockernet/token
 
 # shellcheck disable=SC2153 # a variable of common.sh
 etcdctl_path() { echo "$(tail -n 1 "$STATE/program")/etcdctl"; }
 
-# ctl URLS SEC ARGUMENT...: etcdctl, v3 API
+# ctl URLS SEC ARGUMENT...: runs etcdctl with the v3 API against URLS, with a timeout of SEC
+# seconds.
 ctl() {
   urls=$1 sec=$2
   shift 2
   ask "$((sec + 2))" "$(etcdctl_path)" 3 "$urls" --dial-timeout 1s --command-timeout "${sec}s" "$@" </dev/null 2>&1
 }
 
-# continuing MEMBER: how a cluster goes on whose quorum cannot come back. Variable: OWNER, may be
-# empty.
+# continuing MEMBER: prints advice on recovering the cluster from MEMBER after the quorum is
+# permanently lost. If OWNER is set, the advice includes a `lab recover` command.
 continuing() {
   echo "if hosts have lost their data for good, continue from one that has it: ${OWNER:+npx lab recover ${OWNER#*/} --from $1, or in your own program }continueFrom of EtcdCluster"
 }
 
-# What etcdctl says went wrong, without its log.
+# reason OUTPUT: prints the error message in etcdctl's OUTPUT, without etcdctl's log lines.
 reason() { printf '%s\n' "$1" | sed -n 's/^Error: *//p' | tail -n 1 | grep . || echo "no answer"; }
 
-# listening URLS SEC: those client URLs whose port takes connections, a comma between them; all of
-# them without curl. etcdctl would wait for the others as long as it may, and for a second after
-# each refusal (https://github.com/grpc/grpc/blob/master/doc/connection-backoff.md).
+# listening URLS SEC: prints the client URLs that accept TCP connections, separated by commas, or
+# all URLS if curl is missing. Filtering saves time: etcdctl waits for an unreachable URL until its
+# timeout, and backs off for a second after each refused connection
+# (https://github.com/grpc/grpc/blob/master/doc/connection-backoff.md).
 listening() {
   if ! command -v curl >/dev/null; then
     echo "$1"
     return
   fi
   for url in $(echo "$1" | tr , ' '); do
-    # The time until it was connected, also if there was no answer after that; 0 if it never was.
+    # curl's time_connect is nonzero if the TCP connection succeeded, even if no response followed.
     case $(http "$2" -k -o /dev/null -w '%{time_connect}' "$url/version" 2>/dev/null) in *[1-9]*) echo "$url" ;; esac &
   done | paste -sd , -
 }
 
-# healthy URLS SEC: the client URLs whose members have a quorum, a line each. The check commits a
-# proposal, so a learner and a member without quorum fail it.
+# healthy URLS SEC: prints the client URLs of the members that have a quorum, one per line. etcd's
+# health check commits a proposal, so learners and members without a quorum fail the check.
 healthy() {
   asked=$(listening "$1" "$2")
   [ -z "$asked" ] || ctl "$asked" "$2" endpoint health | quorate
 }
 
-# alarms URLS: those of the cluster. In an alarm it has a quorum, and takes no key of the v3 API.
-# Fails if it does not answer.
+# alarms URLS: prints the cluster's active alarms, and fails if the cluster does not respond. During
+# an alarm the cluster still has a quorum, but rejects v3 writes.
 alarms() { listed=$(ctl "$1" 3 alarm list) && printf '%s\n' "$listed" | alarm_names; }
 
 client_urls() { printf '%s\n' "${PEERS:?}" | cut -d ' ' -f 2 | paste -sd , -; }
 
-# rows URLS: the members, a line each: id, status, name, peer URLs, client URLs, whether it is a
-# learner.
+# rows URLS: prints one row of `etcdctl member list` per member: id, status, name, peer URLs, client
+# URLs and the learner flag.
 rows() { ctl "$1" 3 member list | grep -E '^[0-9a-f]+, (un)?started, ' || :; }
 
-# entry URLS PEER_URL: the member with this peer URL.
+# entry URLS PEER_URL: prints the member list's row for the member that has PEER_URL.
 entry() { rows "$1" | grep -F ", $2, " || :; }
 id_of() { printf '%s\n' "${1%%,*}"; }
 column() { printf '%s\n' "$1" | awk -F ', *' -v column="$2" '{ print $column }'; }
 voters() { rows "$1" | grep -Evc ', true$' || :; }
 
-# place_member URL PEER_URL: tells the cluster where the member that answers at this client URL is
-# now, if it was elsewhere before.
+# place_member URL PEER_URL: registers PEER_URL as the peer URL of the member that responds at the
+# client URL, if the cluster still has an old address for that member.
 place_member() {
   place=$(column "$(ctl "$1" 3 endpoint status)" 2)
   [ "$(column "$(rows "$1" | grep "^$place, ")" 4)" = "$2" ] || said=$(ctl "$1" 5 member update "$place" --peer-urls "$2") ||
     { echo "etcd: the new address of a member could not be set ($2): $(reason "$said")" >&2 && return 1; }
 }
 
-# find_cluster SEC: sets CLUSTER to the client URLs of the members that have a quorum. Fails if
-# there are none, or if they belong to another cluster. A cluster gets its mark when it is complete.
+# find_cluster SEC: sets CLUSTER to the client URLs of this cluster's members that have a quorum,
+# and fails if there are none. The token in the key MARK identifies the cluster. quorum.sh writes
+# that key only once all members are up, so until then a matching member name and peer URL are
+# enough.
 find_cluster() {
   CLUSTER=
   for url in $(healthy "$(client_urls)" "$1"); do
@@ -83,12 +92,13 @@ find_cluster() {
   [ -n "$CLUSTER" ]
 }
 
-# leads STATUS: whether the member with this status is the leader. Later versions have further
-# columns before this first word.
+# leads STATUS: succeeds if STATUS, a line of `etcdctl endpoint status`, is the leader's. Reads the
+# first true or false in the line, because the column's position differs between etcd versions.
 leads() { printf '%s\n' "$1" | grep -Eo '\b(true|false)\b' | head -n 1 | grep -qx true; }
 
-# remove_member URLS ROW: takes a member out of the cluster, or sets said to what etcd answered. If
-# it is the leader, it hands over first to one of URLS.
+# remove_member URLS ROW: removes the member in ROW from the cluster, and leaves etcd's response in
+# `said` for error messages. If the member is the leader, leadership first moves to another member
+# in URLS.
 remove_member() {
   id=$(id_of "$2")
   for url in $(printf '%s\n' "$1,$(column "$2" 5)" | tr , ' '); do

@@ -1,6 +1,9 @@
 # shellcheck shell=sh
-# Paths of the etcd member NAME on this host, its log, and what all scripts that deal with it need.
-# Variables: SUPERVISOR; V2, whether it serves the v2 API (yes or no).
+# Paths and helper functions shared by all scripts that manage the etcd member NAME on this host.
+#
+# Variables:
+#   SUPERVISOR  systemd or nohup
+#   V2          yes if the member serves the v2 API, otherwise no
 # shellcheck source=components/etcd-cluster/etcdctl.sh
 . ./etcdctl.sh
 # shellcheck source=components/host-script/architecture.sh
@@ -10,20 +13,23 @@ UNIT=dockernet-etcd-${NAME-}
 UNIT_FILE=/etc/systemd/system/$UNIT.service
 # shellcheck disable=SC2034 # used by the including scripts
 STATE=/var/lib/$UNIT
-# Where systemd has that folder, which is then a link to it.
+# With DynamicUser=, systemd keeps the member's data in PRIVATE, and $STATE is a symlink to that
+# folder.
 # shellcheck disable=SC2034 # used by the including scripts
 PRIVATE=/var/lib/private/$UNIT
 LOG=/var/log/$UNIT.log
-# Exists while the member may start without data.
+# While this file exists, the systemd unit allows the member to start without data.
 # shellcheck disable=SC2034 # used by the including scripts
 MAY_BE_EMPTY=$STATE/may-be-empty
-# Beside its data, so that a member whose folder is lost can be restored.
+# The certificates are stored outside the data folder, so that a member whose data folder is lost
+# can still be restored.
 CERTIFICATES=/etc/$UNIT
 TLS=$(certificates_of "$CERTIFICATES")
 
 printable() { tr -cd '[:print:]'; }
 
-# Left out: the usage, which follows the line that names the wrong flag.
+# Prints the last ten lines of the member's log. Skips etcd's usage text, which would push out the
+# line that names a wrong flag.
 last_lines() {
   if [ "${SUPERVISOR:?}" = systemd ]; then
     journalctl -u "$UNIT" -n 100 -o cat --no-pager 2>/dev/null
@@ -32,16 +38,17 @@ last_lines() {
   fi | grep -Ev '^( |Usage:|$)' | tail -n 10
 }
 
-# etcd 3.4 refuses to start on other architectures without it.
+# Prints the ETCD_UNSUPPORTED_ARCH assignment that etcd 3.4 needs to start on any architecture but
+# amd64.
 architecture_variable() { [ "$(architecture)" = amd64 ] || echo "ETCD_UNSUPPORTED_ARCH=$(architecture)"; }
 
 version_of() { "$1" --version | sed -n 's/^etcd Version: *//p'; }
 
-# minor VERSION: its second number
+# minor VERSION: prints the minor version, for example 5 for 3.5.21.
 minor() { echo "$1" | cut -d . -f 2; }
 
-# v2_flag FOLDER: the flag for the v2 API of the etcd there, which is on by default in 3.3, off
-# since 3.4, and gone since 3.6.
+# v2_flag FOLDER: prints the flag, if any, that makes the etcd binary in FOLDER follow the variable
+# V2. The v2 API is on by default in 3.3, off by default in 3.4 and 3.5, and removed in 3.6.
 v2_flag() {
   case ${V2:?}-$(minor "$(version_of "$1/etcd")") in
   yes-[45]) echo " --enable-v2" ;;
@@ -49,7 +56,7 @@ v2_flag() {
   esac
 }
 
-# The command that the member was last started with.
+# Prints the command line that the member was last started with.
 last_command() {
   if [ -e "$UNIT_FILE" ]; then
     sed -n 's/^ExecStart=//p' "$UNIT_FILE"
@@ -58,12 +65,14 @@ last_command() {
   fi
 }
 
-# Keeps the flags with which the member was first started, where only its command has them.
+# Recreates a missing $STATE/bootstrap by extracting the --initial-cluster flags from the member's
+# last command line.
 keep_bootstrap() {
   [ -e "$STATE/bootstrap" ] ||
     last_command | sed -n 's/.* \(--initial-cluster-token .* --initial-cluster-state [a-z]*\) .*/\1/p' >"$STATE/bootstrap"
 }
 
-# The command that copies the certificates for etcd, which does not run as root, for a shell that
-# systemd starts, too.
+# Prints a shell command that copies the certificates to a folder that etcd's non-root user can
+# read. The command is printed instead of run, because the systemd unit also uses it in
+# ExecStartPre.
 copy_certificates() { echo "rm -rf $STATE/tls && cp -R $TLS/. $STATE/tls && chown -R --reference=$STATE/. $STATE/tls"; }

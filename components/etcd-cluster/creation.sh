@@ -1,8 +1,13 @@
 # shellcheck shell=sh
-# The token that distinguishes an etcd cluster from all others. It is generated once, on the host
-# that runs Pulumi, and kept in the state, whatever happens to the members' hosts. Variables: PREFIX
-# of the token; FORMER, the token of a cluster of the first release, may be empty;
-# PULUMI_COMMAND_STDOUT, the previous output of up, whose token is kept.
+# Prints the token that distinguishes an etcd cluster from all other clusters. The token is
+# generated once on the workstation and kept in the Pulumi state, so it survives the loss of the
+# members' hosts.
+#
+# Variables:
+#   PREFIX                 prefix of the token
+#   FORMER                 token to reuse if dockernet's first release created the cluster; may be
+#                          empty
+#   PULUMI_COMMAND_STDOUT  previous output of up, whose token is reused
 
 check() { :; }
 

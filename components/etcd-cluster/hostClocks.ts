@@ -10,21 +10,25 @@ import { errorTail } from "../lib/util/run.ts";
 import { clockOffset, nowSec } from "./clocks.ts";
 
 /**
- * Longer than a preview waits for drift, because a busy host's clock would go unchecked. ssh gives
- * up earlier on a host that is off.
+ * Timeout for reading a host's clock. It is longer than a drift probe's timeout, so that a busy
+ * host's clock still gets checked. A host that is off does not cost this long, because ssh gives up
+ * earlier.
  */
 const READ_MS = 30_000;
 
 export interface HostClock {
   readonly hostName: string;
-  /** Seconds by which the clock is ahead of this machine's; undefined if it was not read. */
+  /**
+   * Seconds by which the host's clock is ahead of the workstation's; undefined if the clock was not
+   * read.
+   */
   readonly offsetSec: number | undefined;
 }
 
 /**
- * Reads the clocks of the members' hosts. A host that does not answer causes only a warning on
- * `cluster`: a new VM may still be booting, and a later update replaces certificates that turn out
- * not to be valid yet.
+ * Reads the clocks of the members' hosts. An unreachable host only logs a warning on `cluster`,
+ * because a new VM may still be booting. If the certificates turn out not to be valid yet, a later
+ * update replaces them.
  */
 export function readHostClocks(
   members: readonly { readonly memberName: string; readonly host: Host }[],
@@ -49,8 +53,8 @@ export function readHostClocks(
 }
 
 /**
- * Undefined with Pulumi's mocks, with probes turned off, and in the preview of a host that does not
- * exist yet.
+ * Reads the host's clock offset over SSH, in seconds. Returns undefined under Pulumi's mocks, when
+ * drift probes are turned off, and in a preview where the host does not exist yet.
  */
 async function readOffset(host: SshHost): Promise<number | undefined> {
   if (!connection() || !probesOn()) return undefined;

@@ -1,7 +1,11 @@
 # shellcheck shell=sh
-# Requests to etcd's HTTP API. Variable: TLS (etcdctl.sh).
+# Requests to etcd's HTTP API.
+#
+# Variable:
+#   TLS  folder with the client certificates; empty without TLS (etcdctl.sh)
 
-# http SEC ARGUMENT...: curl
+# http SEC ARGUMENT...: runs curl with the certificates in TLS, no proxy, and a timeout of SEC
+# seconds.
 http() {
   limit=$1
   shift
@@ -9,8 +13,8 @@ http() {
   curl --noproxy '*' -sS -m "$limit" "$@"
 }
 
-# versions URL: the version of a member and that of its cluster, such as `3.5.35 3.5.0`; nothing if
-# it does not answer, or if its cluster has not settled on one yet
+# versions URL: prints the member's etcd version and the cluster version, such as `3.5.35 3.5.0`.
+# Prints nothing if the member does not respond, or if the cluster has not agreed on a version yet.
 versions() {
   http 3 -f "$1/version" 2>/dev/null | sed -n 's/.*"etcdserver":"\([0-9.]*\)".*"etcdcluster":"\([0-9.]*\)".*/\1 \2/p'
 }

@@ -1,8 +1,13 @@
 # shellcheck shell=sh
-# Installs the program etcd on this host and removes it again: the distribution's package or an
-# archive. A member's script includes this file (member.sh). Variables: SOURCE (package, archive, or
-# either, which is the archive on a host without apt and without the package); for an archive URL,
-# with {arch} for the architecture, VERSION and its checksums (archives.sh); V2 (common.sh).
+# Installs etcd on this host from the distribution's package or from an archive, and removes etcd
+# again. member.sh includes this file.
+#
+# Variables, in addition to the checksum variables of archives.sh:
+#   SOURCE   package, archive or either. "either" means the package, unless the host has neither apt
+#            nor an installed etcd package
+#   URL      URL of the archive, with {arch} standing for the architecture
+#   VERSION  version of the archive
+#   V2       yes if the member serves the v2 API, otherwise no
 # shellcheck source=components/host-script/packages.sh
 . ../host-script/packages.sh
 # shellcheck source=components/host-script/archives.sh
@@ -14,10 +19,11 @@ if [ "${SOURCE-}" = either ]; then
   if has_apt || [ -x /usr/bin/etcd ]; then SOURCE=package; else SOURCE=archive; fi
 fi
 
-# Links to the programs of an archive. etcdutl is part of etcd since 3.5.
+# Symlinks to the binaries of an installed archive. etcdutl exists only since etcd 3.5.
 LINKS="/usr/local/bin/etcd /usr/local/bin/etcdctl /usr/local/bin/etcdutl"
 
-# supported VERSION SUBJECT: sets WANTED
+# supported VERSION SUBJECT: sets WANTED to VERSION, or refuses an unsupported etcd version. SUBJECT
+# names the package or archive in the error.
 # shellcheck disable=SC2034 # used by upgrade.sh
 supported() {
   case ${V2:?}-$1 in
@@ -59,11 +65,12 @@ check_archive() {
 
 install_tools() {
   adopt_packages
-  # The scripts of a member and the checks call them.
+  # The member's scripts and the labs' checks need ip, ss and curl.
   if has_apt; then need_programs etcd ip:iproute2 ss:iproute2 curl:curl; fi
 }
 
-# Earlier releases listed the packages in a file of their own.
+# Migrates the list of installed packages that earlier releases kept in a separate file into the
+# ledger of packages.sh.
 adopt_packages() {
   listed=/var/lib/dockernet-etcd.packages
   [ -e "$listed" ] || return 0
@@ -76,11 +83,13 @@ adopt_packages() {
 install_package() {
   if [ -x /usr/bin/etcd ] && [ -x /usr/bin/etcdctl ] && [ ! -e "$LEDGER/unfinished" ]; then return; fi
   mkdir -p "$LEDGER"
-  # A purge deletes that user and those settings.
+  # Purging etcd-server deletes the user etcd and /etc/default/etcd. If either predates the package,
+  # mark the package as shared, so that it is never purged.
   status=$(status_of etcd-server) || exit
   if [ -z "$status" ] && { id etcd >/dev/null 2>&1 || [ -e "$PACKAGED_SETTINGS" ]; }; then add_to shared etcd-server; fi
-  # Debian's package enables and starts etcd.service, also one of the host's owner, which cannot be
-  # masked.
+  # Installing Debian's package enables and starts etcd.service, so mask the unit first. A unit that
+  # the host's administrator wrote cannot be masked, so a unit that was disabled is disabled again
+  # afterwards.
   if may_mask; then mask_packaged; fi
   was=$(packaged_state)
   need_programs etcd /usr/bin/etcd:etcd-server /usr/bin/etcdctl:etcd-client
@@ -115,7 +124,7 @@ link_programs() {
 
 has_members() { ls /var/lib/dockernet-etcd-*/token >/dev/null 2>&1; }
 
-# Removes what no member on this host needs.
+# Removes the etcd archives, packages and unit mask that no member on this host needs any more.
 prune() {
   prune_archives
   prune_packages
@@ -136,7 +145,8 @@ prune_packages() {
   if grep -Fqsx /usr/bin /var/lib/dockernet-etcd-*/program; then return; fi
   adopt_packages
   [ -d "$LEDGER" ] || return 0
-  # A purge deletes /var/lib/etcd, where no member of this project keeps anything.
+  # Purging etcd-server deletes /var/lib/etcd. dockernet's members store nothing there, so any
+  # content belongs to someone else: mark the package as shared to prevent the purge.
   if package_is_ours && [ -e /var/lib/etcd ] && ! rmdir /var/lib/etcd 2>/dev/null; then add_to shared etcd-server; fi
   made_user=
   if package_is_only_ours; then made_user=yes; fi
@@ -145,7 +155,8 @@ prune_packages() {
   else
     release_packages etcd
   fi
-  # After Debian 13 the package keeps its user in a purge.
+  # In releases after Debian 13, purging the package leaves the user etcd behind, so delete the user
+  # explicitly.
   status=$(status_of etcd-server) || exit
   if [ -n "$made_user" ] && [ -z "$status" ] && id etcd >/dev/null 2>&1; then
     userdel etcd

@@ -1,15 +1,32 @@
 # shellcheck shell=sh
-# One etcd member on this host: its program (install.sh), its data, its process (process.sh), and
-# its place in the cluster (membership.sh). Verbs: those of verbs.sh, and
-#   look NAME...   runs read-only checks (look.sh): programs, supervisor, address, owner, data,
-#                  ports, package, archive
-#   owned          prints the members on this host and their owners (owned.sh); takes no variables
-# Variables: NAME, which is all that down needs; with the others it leaves its cluster first. Of
-# check, look and up: ADDRESS, PEER_PORT, CLIENT_PORT; TOKEN, of look empty if the cluster does not
-# exist yet; SUPERVISOR (systemd or nohup); V2 (yes or no); SOURCE and what install.sh needs for it.
-# Of up: MEMBERS (as in --initial-cluster); PEERS (cluster.sh) and EXISTS (membership.sh); CA,
-# CERTIFICATE and KEY of the member in PEM, all empty for a cluster without TLS; ALONE (alone.sh),
-# FLAGS and OWNER (project/stack), each may be empty.
+# Manages one etcd member on this host: the etcd binary (install.sh), the data, the process
+# (process.sh) and the cluster membership (membership.sh).
+#
+# Verbs, in addition to the standard verbs of verbs.sh:
+#   look NAME...  runs read-only checks (look.sh): programs, supervisor, address, owner, data,
+#                 ports, package, archive
+#   owned         prints the members on this host and their owners (owned.sh); needs no variables
+#
+# down needs only NAME. Given the other variables too, down first removes the member from its
+# cluster.
+#
+# Variables of check, look and up:
+#   NAME                    name of the member
+#   ADDRESS                 IPv4 address of the member
+#   PEER_PORT, CLIENT_PORT  TCP ports of the member
+#   TOKEN                   the cluster's token; for look, empty if the cluster does not exist yet
+#   SUPERVISOR              systemd or nohup
+#   V2                      yes if the member serves the v2 API, otherwise no
+#   SOURCE                  where to install etcd from; install.sh lists the related variables
+#
+# Additional variables of up:
+#   MEMBERS                 all configured members, in the format of --initial-cluster
+#   PEERS                   current and former members (cluster.sh)
+#   EXISTS                  whether the cluster may already be running (membership.sh)
+#   CA, CERTIFICATE, KEY    the member's TLS credentials in PEM; all empty without TLS
+#   ALONE                   the member to recover the cluster from (alone.sh); may be empty
+#   FLAGS                   additional etcd flags; may be empty
+#   OWNER                   project/stack; may be empty
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/look.sh
@@ -55,7 +72,8 @@ check_address() {
   has_address "${ADDRESS:?}" || refuse "no interface of this host has the address $ADDRESS"
 }
 
-# Refuses the name and the ports of another environment's member, also while that one is stopped.
+# Fails if a member of another environment on this host has the same name or port, even if that
+# member is stopped.
 check_owner() {
   if [ -n "${TOKEN?}" ] && grep -Fqsx -e "$TOKEN" "$STATE/token" "$PRIVATE/token"; then return; fi
   for home in "${STATE%/*}"/dockernet-etcd-* "${PRIVATE%/*}"/dockernet-etcd-*; do
@@ -67,12 +85,13 @@ check_owner() {
   done
 }
 
-# has_same_port FOLDER: of another member. All members listen for clients on the loopback address,
-# too.
+# has_same_port FOLDER: succeeds if the member whose state is in FOLDER uses this member's client
+# port or peer socket. The client port conflicts whatever the address, because every member also
+# listens on 127.0.0.1.
 has_same_port() { grep -Fqs -e "//127.0.0.1:${CLIENT_PORT:?} " -e "//${ADDRESS:?}:${PEER_PORT:?} " "$1/arguments"; }
 
-# Whose data and unit are on this host: those of another cluster, or of nobody known, are never
-# changed or deleted.
+# Fails if the data or the systemd unit with this member's name belongs to another cluster or to an
+# unknown owner. Foreign data and units are never changed or deleted.
 check_data() {
   ours=
   for home in "$STATE" "$PRIVATE"; do
@@ -88,13 +107,15 @@ check_data() {
   fi
 }
 
-# refuse_cluster FOLDER: the owner may be this environment's namesake in another backend.
+# refuse_cluster FOLDER: exits with an error saying that FOLDER holds another cluster's data. The
+# owner mark may even match, if a stack with the same name exists in another Pulumi backend.
 refuse_cluster() {
   theirs=$(grep -s . "$1/owner" | printable)
   refuse "$1 has the data of the cluster $(printable <"$1/token")${theirs:+ of environment $theirs}, which is not in this state; use other hosts, or destroy it from the stack and backend that made it"
 }
 
-# The URLs of a running cluster's members are in its data, so they are not changed.
+# Refuses to turn TLS on or off for an existing member, because the members' http or https URLs are
+# stored in etcd's data.
 check_tls() {
   case $(cat "$STATE/bootstrap" 2>/dev/null) in
   *=https://*) [ -n "${CERTIFICATE-}" ] || refuse "its cluster runs with TLS, and $SCHEME_FIX" ;;
@@ -116,7 +137,8 @@ check() {
   check_upgrade
 }
 
-# Makes the member's folder where systemd would move it, which fails if that is another disk.
+# Creates the member's folder directly under /var/lib/private if that exists. Otherwise systemd
+# would have to move the folder there, which fails if /var/lib/private is on another disk.
 make_folder() {
   [ ! -e "$STATE" ] || return 0
   umask 077
@@ -186,7 +208,8 @@ holds() {
   holds_quorum
 }
 
-# Ends a failed up with its exit code. A program that the member does not run is removed.
+# go_back CODE: exits a failed up with CODE, after uninstalling any etcd version that the member's
+# unit does not use.
 go_back() {
   if [ -e "$UNIT_FILE" ]; then
     last_command | sed 's|/etcd .*||' >"$STATE/program"

@@ -1,26 +1,32 @@
 # shellcheck shell=sh
-# How the member NAME of an etcd cluster comes into it, stays in it and leaves it. A member's script
-# includes this file (member.sh) after process.sh, cause.sh and turn.sh. Variables: MEMBERS, as in
-# --initial-cluster, of the settings; EXISTS, whether the cluster was alive when its members or
-# hosts last changed (yes, no or lost: etcd-cluster/rosterRules.ts).
+# Functions with which the etcd member NAME joins its cluster, restarts within the cluster and
+# leaves it. member.sh includes this file after process.sh, cause.sh and turn.sh.
+#
+# Variables:
+#   MEMBERS  all configured members, in the format of --initial-cluster
+#   EXISTS   whether the cluster may have been running when its members or hosts last changed: yes,
+#            no or lost (etcd-cluster/rosterRules.ts)
 
-# The member's URLs, after TLS is set.
+# Sets PEER and OWN to the member's peer URL and client URL. Set TLS first, because TLS selects http
+# or https.
 own_urls() {
   PEER=$(scheme)://${ADDRESS-}:${PEER_PORT-}
   OWN=$(scheme)://${ADDRESS-}:${CLIENT_PORT-}
 }
-# Time for an answer of the running cluster, and for a new member to catch up with it, in seconds.
+# Timeouts in seconds: for the running cluster to respond, for a new member to catch up, and for a
+# member to become healthy.
 ANSWER_SEC=30
 CATCH_UP_SEC=120
 HEALTH_SEC=60
-# How long a probe waits for a leader. An election takes up to 2 s.
+# How long the drift probe waits for the member to have a leader, in seconds. An election takes up
+# to 2 s.
 ELECTION_SEC=3
 
 has_data() { [ -d "$STATE/data/member" ]; }
 
-# The id of the member to which the data on this host belongs, whatever its address: the log's
-# second record begins with it (walpb.Record and etcdserverpb.Metadata in etcd's sources). Nothing
-# without data.
+# Prints the id of the member that this host's data belongs to, or nothing if there is no data. The
+# id does not depend on the member's address: it is read from the start of the second record in the
+# write-ahead log (walpb.Record and etcdserverpb.Metadata in etcd's sources).
 member_id() {
   for log in "$STATE"/data/member/wal/*.wal; do
     od -An -v -tu1 -N 64 "$log" 2>/dev/null
@@ -43,7 +49,7 @@ member_id() {
     }'
 }
 
-# own_row URLS: this host's member, as its cluster knows it
+# own_row URLS: prints the row of the cluster's member list that describes this host's member.
 own_row() { rows "$1" | grep "^$(member_id), " || :; }
 
 wipe() {
@@ -57,7 +63,8 @@ start() {
   await_data
 }
 
-# etcd creates its data after it has begun to listen, and from then on it does not start without.
+# Waits until etcd has created its data, which happens after etcd starts listening. Then removes
+# MAY_BE_EMPTY, so that the unit refuses any later start without data.
 await_data() {
   for _ in $(seq 100); do
     if has_data; then
@@ -68,22 +75,25 @@ await_data() {
   done
 }
 
-# remember LIST STATE: keeps the flags of the first start, without data.
+# remember LIST STATE: prepares a start without data, by saving LIST as --initial-cluster and STATE
+# (new or existing) as --initial-cluster-state.
 remember() {
   stop # systemd keeps starting a member that has lost its data, with the old flags
   : >"$MAY_BE_EMPTY"
   echo "--initial-cluster-token $TOKEN --initial-cluster $1 --initial-cluster-state $2" >"$STATE/bootstrap"
 }
 
-# EXISTS stays as it is after the cluster has started. From then on every run is a repair
-# (hasExisted in EtcdCluster.ts).
+# Succeeds if this member may bootstrap a new cluster. EXISTS alone cannot decide this, because
+# EXISTS keeps its value after the cluster has started. From then on every run counts as a repair
+# (hasExisted in EtcdCluster.ts), and a repair never bootstraps.
 may_found() {
   if repairing; then return 1; fi
   case $EXISTS-$VERB in no-up | lost-*) ;; *) return 1 ;; esac
 }
 
-# A member without data starts the first cluster together with the others, or joins the running one.
-# etcd itself refuses to start the first one again while members of it answer.
+# Starts a member that has no data: the member either bootstraps a new cluster with the other
+# members, or joins the running cluster. As a safeguard, etcd itself refuses to bootstrap again
+# while members of the running cluster respond.
 enter() {
   if may_found && ! find_cluster 1; then
     remember "${MEMBERS:?}" new
@@ -105,15 +115,17 @@ enter() {
   done
 }
 
-# The name of the only other member, or a placeholder.
+# Prints the other member's name in a two-member cluster, or else the placeholder MEMBER, for an
+# error message.
 other_member() { echo "$MEMBERS" | tr , '\n' | awk -F = -v own="${NAME:?}" '$1 != own { other = $1; count++ } END { print count == 1 ? other : "MEMBER" }'; }
 
-# wanted NAME PEER_URL: whether the settings have this member, which may not have its new address
-# yet, or no name before it starts.
+# wanted NAME PEER_URL: succeeds if MEMBERS has a member with this name or this peer URL. Either
+# match is enough, because a moved member is still listed with its old URL, and a member that has
+# not started has no name yet.
 wanted() { case ,$MEMBERS, in *",${1:-=}="* | *"=$2,"*) ;; *) return 1 ;; esac }
 
-# Removes what keeps the cluster from taking a new member: an entry of this one's own whose data is
-# lost, and members that do not answer and are not in the settings.
+# Removes the entries that would keep the cluster from accepting a new member: this member's own old
+# entry, whose data is lost, and unresponsive members that are no longer configured.
 forget() {
   rows "$CLUSTER" | while read -r row; do
     name=$(column "$row" 3) peer=$(column "$row" 4) client=$(column "$row" 5)
@@ -126,12 +138,13 @@ forget() {
   done
 }
 
-# A learner has no vote until it has caught up, so its start takes no quorum away. etcd has learners
-# since 3.4.
+# Prints the flag --learner, except for etcd 3.3, which has no learners. A learner does not vote
+# until it has caught up, so adding a learner cannot cost the cluster its quorum.
 learner() { [ "$(minor "$(version_of "$(program_folder)/etcd")")" = 3 ] || echo --learner; }
 
-# The members as in --initial-cluster. etcd compares the URLs only, and the name of a member that
-# has not started is empty.
+# Prints the running cluster's members in the format of --initial-cluster. The other members get
+# placeholder names, because a member that has not started has no name, and etcd compares only the
+# URLs.
 member_list() {
   rows "$CLUSTER" | awk -F ', ' -v name="$NAME" -v own="$PEER" '{
     count = split($4, urls, ",")
@@ -169,8 +182,8 @@ await_health() {
   done
 }
 
-# Each member tells for itself, because any other host may be off. Its repair makes quorum.sh wait
-# again.
+# Reports drift if this member has no quorum. Each member probes itself, because any other host may
+# be off. Repairing the member makes quorum.sh run again and wait for the quorum.
 holds_quorum() {
   own_urls
   end=$(($(date +%s) + ELECTION_SEC))
@@ -181,8 +194,9 @@ holds_quorum() {
   done
 }
 
-# Unlike a health check, this tells a lost quorum from a slow answer. Before its first quorum a
-# member answers no client.
+# Succeeds if the member reports a leader. Unlike etcd's health check, this distinguishes a lost
+# quorum from a slow response. A unit that is still activating counts as having no leader, because
+# etcd serves no clients before its first quorum.
 has_leader() {
   [ "$(unit_state)" != activating ] || return 1
   said=$(ctl "$OWN" 3 endpoint status -w fields) || :
@@ -193,11 +207,12 @@ has_leader() {
   esac
 }
 
-# Whether this host's member is a learner or a voter. Nothing while the cluster does not answer, or
-# the log has no record yet.
+# Prints "learner" or "voter" for this host's member. Prints nothing if the cluster does not
+# respond, or if the write-ahead log does not contain the member's id yet.
 standing() { own_row "$CLUSTER" | awk -F ', *' '{ print $6 == "true" ? "learner" : "voter" }'; }
 
-# etcd refuses to give a learner its vote before it has the leader's data.
+# Promotes this member from learner to voter. Retries, because etcd refuses the promotion until the
+# learner has caught up with the leader.
 catch_up() {
   end=$(($(date +%s) + CATCH_UP_SEC))
   until [ "$(standing)" = voter ]; do
@@ -213,26 +228,27 @@ catch_up() {
   await_health
 }
 
-# Whether the running cluster does not have the member to which this host's data belongs: it was
-# removed there, or was added once more without its data. Certain only of a cluster with this one's
-# mark.
+# Succeeds if the member id in this host's data is no longer in the running cluster, because the
+# member was removed, or was added again under a new id. Succeeds only if the cluster holds this
+# environment's token, which proves that the right cluster responded.
 stranger() {
   own=$(member_id) all=$(rows "$CLUSTER")
   [ -n "$own" ] && [ -n "$all" ] && ! printf '%s\n' "$all" | grep -q "^$own, " &&
     [ "$(ctl "$CLUSTER" 3 get --print-value-only "$MARK")" = "$TOKEN" ]
 }
 
-# The peer URL of the last start.
+# Prints the peer URL that the member was last started with.
 last_peer() { last_command | sed -n 's/.* --listen-peer-urls \([^ ]*\) .*/\1/p'; }
 
-# Members keep dialling each other at the addresses that their data has (quorum.sh changes these),
-# so one that has another address now finds the others only where they were. It must not start at an
-# address that they have for another member: etcd checks only in streams for whom a message is, and
-# what is for the other one would damage its data.
+# Fails if the member's address has changed and starting at the new address would not work. Members
+# keep dialling each other at the addresses stored in their data until quorum.sh updates them, so at
+# least one other member must still respond at its old address. The new address also must not be
+# registered to another member: etcd verifies a message's recipient only on streams, so messages
+# meant for the other member would corrupt this member's data.
 check_move() {
   [ -n "$(last_peer)" ] && [ "$(last_peer)" != "$PEER" ] || return 0
   others=$(printf '%s\n' "${PEERS:?}" | awk -v name="$NAME" '$1 != name { print $3 }')
-  # With TLS, a member takes HTTP/2 from its peers for gRPC.
+  # Force HTTP/1.1, because with TLS etcd treats an HTTP/2 request on the peer port as gRPC.
   known=$(for url in $others; do http 3 --http1.1 "$url/members" 2>/dev/null | tr '{' '\n' | grep '"id"' || :; done)
   [ "$MEMBERS" = "$NAME=$PEER" ] || [ -n "$known" ] ||
     refuse "this host's address has changed, and no other member answers at its last known address; start them, or change the address of one host at a time"
@@ -240,7 +256,9 @@ check_move() {
     refuse "this host's address is still registered to another member; give it one that none of them had"
 }
 
-# A member with data keeps it, whatever the settings say of the others.
+# Starts or reconfigures a member that already has data. The member keeps its data even if the
+# configured list of members has changed, unless the cluster has dropped the member or is being
+# recovered from another member.
 resume() {
   CLUSTER=
   if [ -z "$(healthy "$OWN" 1)" ]; then
@@ -264,8 +282,9 @@ resume() {
   if [ "${standing-voter}" != voter ]; then in_turn catch_up; fi
 }
 
-# A quorum must be healthy without this member. Of two members none can do without the other, so
-# both must be healthy; and all must be before an upgrade.
+# Restarts the member once enough other members are healthy to keep the quorum without it. A
+# two-member cluster always loses its quorum during a restart, so there the other member only has to
+# be healthy. Before an upgrade, all other members must be healthy.
 restart() {
   size=$(voters "$CLUSTER")
   least=$((size / 2 + 1)) why="its restart would end the quorum"
@@ -284,8 +303,8 @@ restart() {
   place_member "$OWN" "$PEER"
 }
 
-# Leaves the cluster, so that the others do not count on it any more. Without a quorum there is none
-# to leave.
+# Removes this member from the cluster, so that the member no longer counts towards the quorum. Does
+# nothing if the cluster has no quorum or no other voting member.
 leave() {
   if [ -z "${CLIENT_PORT:-}" ] || ! has_data || [ -z "$(healthy "$OWN" 1)" ] || [ "$(voters "$OWN")" -le 1 ]; then return 0; fi
   remove_member "$(rows "$OWN" | awk -F ', ' '$5 { print $5 }' | paste -sd , -)" "$(own_row "$OWN")" || :

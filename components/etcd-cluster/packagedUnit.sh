@@ -1,11 +1,15 @@
 # shellcheck shell=sh
-# Keeps etcd.service of the distribution's package from running. It listens on etcd's usual ports,
-# and an update of the package may enable it, so it is masked while this host has a member.
-# install.sh includes this file. Variables: CLIENT_PORT, PEER_PORT.
+# Keeps etcd.service, the unit of the distribution's etcd package, from running. That unit listens
+# on etcd's default ports, and a package update may enable it, so the unit is masked while this host
+# has a member. install.sh includes this file.
+#
+# Variables:
+#   CLIENT_PORT, PEER_PORT  TCP ports of the member
 
-# Exists if the mask was set here.
+# This file exists if dockernet masked etcd.service.
 MASK_RECORD=/var/lib/dockernet-etcd.masked
-# A mask, or a unit of the host's owner.
+# This path holds either the mask (a symlink to /dev/null) or a unit that the host's administrator
+# wrote.
 UNIT_OVERRIDE=/etc/systemd/system/etcd.service
 PACKAGED_SETTINGS=/etc/default/etcd
 PACKAGED_DATA=/var/lib/etcd/default
@@ -18,10 +22,12 @@ packaged_runs() { case $(systemctl is-active etcd.service 2>/dev/null) in inacti
 packaged_is_configured() { [ -f "$UNIT_OVERRIDE" ] || [ -d "$UNIT_OVERRIDE.d" ] || grep -qs '^[[:space:]]*[A-Z]' "$PACKAGED_SETTINGS"; }
 has_usual_port() { case " ${CLIENT_PORT:?} ${PEER_PORT:?} " in *" 2379 "* | *" 2380 "*) ;; *) return 1 ;; esac }
 
-# Whether it runs on the member's ports only because the package was installed here.
+# Succeeds if the packaged etcd.service occupies the member's ports only as a side effect of
+# dockernet installing the package: the unit runs, but nobody has configured it.
 packaged_is_stray() { has_data && has_usual_port && package_is_ours && packaged_runs && ! packaged_is_configured; }
 
-# An etcd that the host's owner uses is left alone.
+# Succeeds if etcd.service may be masked. An etcd.service that the host's administrator uses is left
+# alone.
 may_mask() {
   if ! has_program systemctl || [ -e "$UNIT_OVERRIDE" ] || packaged_runs; then return 1; fi
   [ "$(packaged_state)" != enabled ] || ! packaged_is_configured
@@ -34,8 +40,8 @@ lacks_mask() {
 
 mask_packaged() {
   : >"$MASK_RECORD"
-  # Before the package is installed, systemctl remarks that there is no such unit, even with
-  # --quiet.
+  # Capture the output: before the package is installed, systemctl warns that the unit does not
+  # exist, even with --quiet.
   said=$(systemctl mask --quiet etcd.service 2>&1) || refuse "etcd.service could not be masked: $said"
 }
 
@@ -52,13 +58,15 @@ keep_packaged_off() {
   mask_packaged
 }
 
-# was_never_written STATUS: the revision counts only v3 keys. Users and v2 keys show in the log, to
-# which etcd itself adds two entries a term.
+# was_never_written STATUS: succeeds if the `endpoint status` fields in STATUS show that no client
+# ever wrote to that etcd. The revision counts only v3 writes. Users and v2 writes show up in the
+# Raft index, which etcd itself advances by two entries per term.
 was_never_written() {
   echo "$1" | awk -F '[" :]+' '{ is[$2] = $3 } END { exit !(is["Revision"] == 1 && is["RaftIndex"] > 0 && is["RaftIndex"] == 2 * is["RaftTerm"]) }'
 }
 
-# Clients may have taken it for the member, so its data is deleted only if it is new and empty.
+# Stops the packaged etcd.service. Clients may have mistaken it for the member and written keys, so
+# its data is deleted only if the data is newer than the member and was never written to.
 stop_stray() {
   # shellcheck disable=SC2034 # used by ask
   fields=$(TLS='' && ask 5 /usr/bin/etcdctl 3 http://127.0.0.1:2379 endpoint status -w fields 2>/dev/null </dev/null) || :

@@ -1,14 +1,18 @@
 # shellcheck shell=sh
-# Who else listens on the ports of the member NAME. A member's script includes this file (member.sh)
-# after process.sh. Variables: CLIENT_PORT, PEER_PORT.
+# Detects other processes that listen on the ports of the etcd member NAME. member.sh includes this
+# file after process.sh.
+#
+# Variables:
+#   CLIENT_PORT, PEER_PORT  TCP ports of the member
 
 listeners() { ss -H -ltnp "sport = :$1" 2>/dev/null | sed -n 's/.*users:(("[^"]*",pid=\([0-9]*\).*/\1/p'; }
 
-# holder_of PORT: the program, process and unit of a listener that is not the member
+# holder_of PORT: prints the program name, process id and systemd unit of a process other than the
+# member that listens on PORT.
 holder_of() {
   for process in $(listeners "$1"); do
     [ "$process" != "$(nohup_pid || main_pid)" ] || continue
-    # A member in a crash loop has a port for a moment.
+    # Skip a process that has already exited: a crash-looping member holds its port only briefly.
     called=$(cat "/proc/$process/comm" 2>/dev/null) || continue
     service=$(sed -n 's|.*/\([^/]*\.service\)$|\1|p' "/proc/$process/cgroup" 2>/dev/null | head -n 1)
     echo "$called, process $process${service:+, unit $service}" | printable
@@ -16,8 +20,9 @@ holder_of() {
   done
 }
 
-# Says which port is taken, and by whom; fails if none is. Beside a member that runs, others listen
-# on other addresses.
+# Prints which of the member's ports is taken, and by which process; fails if both ports are free.
+# While the member is running there is no conflict, because any other listener must be on a
+# different address.
 taken_port() {
   for port in "${CLIENT_PORT:?}" "${PEER_PORT:?}"; do
     holder=$(holder_of "$port")

@@ -1,18 +1,26 @@
 # shellcheck shell=sh
-# The process of the etcd member NAME on this host: a systemd unit, or unsupervised. A member's
-# script includes this file (member.sh) after common.sh and install.sh. Variables: ADDRESS,
-# CLIENT_PORT, PEER_PORT, SUPERVISOR (systemd or nohup), V2 (yes or no); TLS (etcdctl.sh), FLAGS and
-# OWNER, each may be empty.
+# Starts and stops the process of the etcd member NAME on this host, either as a systemd unit or
+# unsupervised with nohup. member.sh includes this file after common.sh and install.sh.
+#
+# Variables:
+#   ADDRESS                 IPv4 address of the member
+#   CLIENT_PORT, PEER_PORT  TCP ports of the member
+#   SUPERVISOR              systemd or nohup
+#   V2                      yes if the member serves the v2 API, otherwise no
+#   TLS                     folder with the certificates (etcdctl.sh); empty without TLS
+#   FLAGS                   additional etcd flags; may be empty
+#   OWNER                   project/stack; may be empty
 # shellcheck source=components/etcd-cluster/names.sh
 . ./names.sh
 
 PID_FILE=/run/$UNIT.pid
 
-# The flags with which the member was started first. etcd reads them only without data, so they stay
-# as they were.
+# Prints the --initial-cluster flags of the member's first start. etcd ignores these flags once it
+# has data, so they are never updated.
 bootstrap() { cat "$STATE/bootstrap"; }
 
-# etcd's command line: the tutorial's flags in the tutorial's order, then further ones.
+# Prints etcd's arguments: first the flags that the original tutorial uses, in the tutorial's order,
+# then the remaining flags.
 arguments() {
   client=$(scheme)://$ADDRESS:$CLIENT_PORT
   peer=$(scheme)://$ADDRESS:$PEER_PORT
@@ -22,7 +30,8 @@ arguments() {
     "--data-dir $STATE/data$(v2_flag "$(program_folder)")$(tls_flags)${FLAGS:+ $FLAGS}"
 }
 
-# etcd reads its own copy of the certificates, which it may read as the user that it runs as.
+# Prints etcd's TLS flags. The flags point to a copy of the certificates, because only root can read
+# the originals.
 tls_flags() {
   [ -n "$TLS" ] || return 0
   own=$STATE/tls
@@ -33,15 +42,17 @@ tls_flags() {
 
 copy_line() { [ -z "$TLS" ] || printf '\nExecStartPre=+/bin/sh -c "%s"\n' "$(copy_certificates)"; }
 
-# A member that comes back empty has forgotten which writes it acknowledged, and a majority with it
-# may lack them.
+# Prints an ExecStartPre line that keeps a member from starting after its data is lost. An empty
+# member has forgotten which writes it acknowledged, so a quorum that includes this member could
+# lose committed writes.
 guard_line() {
   printf 'ExecStartPre=/bin/sh -c "[ -d %s/data/member ] || [ -e %s ] || { echo Its data is gone, so it does not start: a disk to mount, or lab recover; exit 1; }"\n' "$STATE" "$MAY_BE_EMPTY"
 }
 
-# The unit is ready when there is a quorum, which may take long in a new cluster, and systemd
-# restarts it without limit. A leader that stops transfers its leadership first; when all members
-# stop together it would wait for 7 seconds.
+# Prints the member's systemd unit. The unit becomes ready only when the cluster has a quorum, which
+# can take long in a new cluster, so there is no start timeout and no restart limit. The stop
+# timeout is short because a stopping leader tries to transfer its leadership, and would wait for 7
+# seconds when all members stop together.
 unit() {
   cat <<EOF
 # Owner: ${OWNER-}
@@ -80,7 +91,7 @@ nohup_pid() {
 unit_state() { systemctl is-active "$UNIT" 2>/dev/null || :; }
 main_pid() { systemctl show -p MainPID --value "$UNIT" 2>/dev/null; }
 
-# Whether it runs, or systemd keeps trying.
+# Succeeds if the member is running, or if systemd is still trying to start the member.
 is_started() { nohup_pid >/dev/null || unit_state | grep -Eqx 'active|activating'; }
 
 running() {
@@ -92,7 +103,8 @@ running() {
   esac
 }
 
-# A unit is activating both while it waits for a quorum and in a crash loop.
+# Succeeds if the unit's main process stays the same for one second. systemd reports "activating"
+# both while etcd waits for a quorum and during a crash loop, and this test tells the two apart.
 keeps_process() { first_pid=$(main_pid) && [ "$first_pid" != 0 ] && sleep 1 && [ "$(main_pid)" = "$first_pid" ]; }
 
 stop_nohup() {
@@ -103,7 +115,8 @@ stop_nohup() {
   rm -f "$PID_FILE"
 }
 
-# Stops the member before its data is copied or deleted.
+# Stops the member and fails unless the stop is confirmed, so that the caller can safely copy or
+# delete the data.
 stop() {
   [ ! -e "$UNIT_FILE" ] || systemctl stop "$UNIT" || :
   stop_nohup
@@ -120,8 +133,8 @@ stop_systemd() {
   systemctl reset-failed "$UNIT" 2>/dev/null || true
 }
 
-# Whether it runs with these settings already. What differs in comments only is written without a
-# restart.
+# Succeeds if the member is already running with the wanted unit file. If only comments differ, such
+# as the owner mark, the file is updated without a restart.
 unchanged_systemd() {
   unit >"$UNIT_FILE.new"
   same_settings "$UNIT_FILE.new" "$UNIT_FILE" && running || return
@@ -150,10 +163,11 @@ start_systemd() {
   systemctl daemon-reload
   systemctl --quiet enable "$UNIT"
   systemctl stop "$UNIT"
-  # systemd counts restarts until the unit is ready. Those of the old settings say nothing about the
-  # new ones.
+  # Reset systemd's restart counter, which gave_up reads. Restarts under the old settings say
+  # nothing about the new settings.
   systemctl reset-failed "$UNIT" 2>/dev/null || true
-  # Does not wait until it is ready, which may need the other members.
+  # Do not wait for the unit to become ready, because that needs a quorum and the other members may
+  # not have started yet.
   systemctl start --no-block "$UNIT"
 }
 
@@ -178,7 +192,8 @@ gave_up() {
   if [ "$SUPERVISOR" = systemd ]; then [ "$(systemctl show -p NRestarts --value "$UNIT")" -gt 0 ]; else ! kill -0 "$(cat "$PID_FILE")" 2>/dev/null; fi
 }
 
-# etcd listens for its peers at once, and for clients when there is a quorum.
+# Waits until the member listens on its peer port, and rolls back if the member exits. The client
+# port cannot be used for this, because etcd serves clients only once there is a quorum.
 await_listening() {
   for _ in $(seq 150); do
     if [ -n "$(ss -H -ltn "src $ADDRESS and sport = :$PEER_PORT")" ]; then return; fi
@@ -191,7 +206,8 @@ await_listening() {
   return 1
 }
 
-# After a change that does not start, the previous configuration runs again with the same data.
+# Restores the previous systemd unit and restarts the member with the same data, after the member
+# failed to start with a new configuration.
 roll_back() {
   [ -e "$UNIT_FILE.old" ] || return 0
   mv "$UNIT_FILE.old" "$UNIT_FILE"

@@ -1,11 +1,19 @@
 # shellcheck shell=sh
-# Waits until every member of an etcd cluster is healthy, which needs a quorum; then removes the
-# members that are not in the settings, one after the other, while all others stay healthy.
-# Variables: NAME, the member on this host; PEERS and TOKEN (cluster.sh), here the members of the
-# settings only; TIMEOUT in seconds; SUPERVISOR (systemd or nohup); STARTED, REPAIRS and MACHINES of
-# the members, which make this script run again after theirs; ROSTER, which the state keeps as proof
-# of the quorum; OWNER, may be empty. After an upgrade it waits until the cluster has the new
-# version.
+# Waits until every member of an etcd cluster is healthy, which requires a quorum. After an upgrade,
+# also waits until the cluster has switched to the new version. Then removes the members that are no
+# longer configured, one at a time, while the remaining members stay healthy.
+#
+# Variables:
+#   NAME                        name of this host's member
+#   PEERS                       as in cluster.sh, but without former members
+#   TOKEN                       the cluster's token
+#   TIMEOUT                     timeout of each wait, in seconds
+#   SUPERVISOR                  systemd or nohup
+#   STARTED, REPAIRS, MACHINES  not read; these values change whenever a member's script runs, which
+#                               makes Pulumi run this script again
+#   ROSTER                      not read; the roster's digest, which the Pulumi state keeps as proof
+#                               that the cluster had a quorum
+#   OWNER                       project/stack; may be empty
 # shellcheck source=components/etcd-cluster/common.sh
 . ./common.sh
 # shellcheck source=components/etcd-cluster/cluster.sh
@@ -18,7 +26,8 @@
 check() { :; }
 down() { :; }
 
-# etcd's health check commits a proposal, so a member that passes it has a quorum.
+# Prints each unhealthy member with its URL and the reason. etcd's health check commits a proposal,
+# so a member that passes the check has a quorum.
 silent() {
   said=
   if [ -n "${WHY-}" ] || all_listen; then said=$(ctl "$(client_urls)" 3 endpoint health || :); fi
@@ -31,8 +40,9 @@ all_listen() { [ "$(listening "$(client_urls)" 3 | tr , '\n' | grep -c .)" = "$(
 
 said_of() { { [ -z "${WHY-}" ] || tls_problem "$(etcdctl_path)" "$1"; } | grep . || printf '%s\n' "$said" | sed -n "s|^$1 is unhealthy: *||p" | grep . || echo "no answer"; }
 
-# Continuing from one member can lose writes, so it is not advised while the peers run, or while any
-# member has a quorum.
+# Succeeds if the missing quorum might be due to hosts that lost their data. Recovering from one
+# member can lose writes, so that advice is withheld if the log shows that the peers are running, or
+# if any member has a quorum.
 may_have_lost_data() {
   case $cause in "" | *"dial tcp "*) ;; *) return 1 ;; esac
   [ -z "$(healthy "$(client_urls)" 3)" ]
@@ -56,10 +66,11 @@ await_all() {
   done
 }
 
-# The members that are not in the settings, by their peer URLs.
+# Prints the member list's rows for members whose peer URL is no longer configured.
 unwanted() { rows "$(client_urls)" | awk -F ', ' -v peers="$(echo "$PEERS" | cut -d ' ' -f 3 | paste -sd ' ' -)" 'index(" " peers " ", " " $4 " ") == 0'; }
 
-# etcd refuses while a member has been connected to the others for less than 5 seconds.
+# remove_when_safe ROW: removes a member, with retries. etcd refuses a removal while any member has
+# been connected to the others for less than 5 seconds.
 remove_when_safe() {
   end=$(($(date +%s) + TIMEOUT))
   until remove_member "$(client_urls)" "$1"; do
@@ -71,14 +82,15 @@ remove_when_safe() {
   done
 }
 
-# The leader raises the cluster's version within some seconds after the last member was upgraded. An
-# upgrade needs curl.
+# Waits until the cluster version matches the members' version. The leader raises the cluster
+# version a few seconds after the last member is upgraded. Skipped without curl, because upgrade.sh
+# allows no upgrade without curl.
 await_version() {
   command -v curl >/dev/null || return 0
   end=$(($(date +%s) + TIMEOUT))
   while
     all=$(echo "$PEERS" | while read -r _ url _; do versions "$url"; done)
-    # A member's own minor version, and that of its cluster
+    # Print the cluster version if it is lower than the oldest member's minor version.
     behind=$(echo "$all" | awk -F '[. ]' '!least || $2 < least { least = $2 } { cluster = $5 } END { if (cluster < least) print "3." cluster }')
     [ -n "$behind" ]
   do
@@ -90,8 +102,8 @@ await_version() {
   done
 }
 
-# Members that restarted with a larger quota are still in the alarm. If there is no room yet, the
-# next write brings it back.
+# Clears a NOSPACE alarm, which stays active even after the members restart with a larger quota. If
+# the database is still full, the next write raises the alarm again.
 end_alarm() {
   case $(alarms "$(client_urls)" || echo unknown) in
   "") ;;
@@ -114,7 +126,8 @@ up() {
   else
     ctl "$(client_urls)" 5 put "$MARK" "$TOKEN" >/dev/null
   fi
-  # A member whose host has another address is still known at the old one.
+  # The cluster still lists a moved member under its old address. Update the addresses first, or the
+  # moved member would be removed as no longer configured.
   if [ -n "$(unwanted)" ]; then echo "$PEERS" | while read -r _ url peer; do place_member "$url" "$peer" || exit; done; fi
   unwanted | while read -r row; do
     remove_when_safe "$row"

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Keeps a text in the state, as its output. Variable: TEXT.
+# Prints the variable TEXT, so that Pulumi records the text in its state as this script's output.
 
 check() { :; }
 up() { echo "${TEXT:?}"; }

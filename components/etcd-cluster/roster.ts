@@ -14,8 +14,9 @@ import {
 } from "./rosterRules.ts";
 
 /**
- * Keeps the roster of a cluster in the state. Its text is known once it is recorded, so no member
- * acts on a decision that is not.
+ * Records the cluster's roster (its members, and whether to bootstrap, join or recover) in the
+ * Pulumi state, and returns the roster's text. The output resolves only after the roster is
+ * recorded, so no member acts on an unrecorded decision.
  */
 export function keepRoster(
   cluster: string,
@@ -28,7 +29,7 @@ export function keepRoster(
     const next = nextRoster(last, known, new Date());
     const warning = lossWarning(last, next);
     if (warning) await pulumi.log.warn(`etcd cluster ${cluster}: ${warning}`, opts.parent);
-    // A request to continue gets the time of the update.
+    // A `continueFrom` request is stamped with the time of the update, which a preview cannot know.
     return known.continueFrom && pulumi.runtime.isDryRun() ? (unknown as string) : rosterText(next);
   });
   const script = new URL("record.sh", import.meta.url);
@@ -40,8 +41,9 @@ export function keepRoster(
 
 interface RecordedRoster extends Roster {
   /**
-   * Its state may lack the proof that the cluster has had a quorum, so its `exists no` must not
-   * stand.
+   * True if an earlier release recorded the roster. That release's state may lack the proof that
+   * the cluster has had a quorum, so the roster must be recomputed instead of trusting its
+   * `exists no`.
    */
   readonly isOfEarlierRelease: boolean;
 }
@@ -49,7 +51,10 @@ interface RecordedRoster extends Roster {
 const isCurrent = (last: RecordedRoster, settings: RosterSettings): boolean =>
   !last.isOfEarlierRelease && rosterText({ ...last, ...settings }) === rosterText(last);
 
-/** Found by its token, which stays when the cluster is renamed or moved. */
+/**
+ * Reads the cluster's roster from the Pulumi state. The roster is looked up by the cluster's token,
+ * which stays the same when the resource is renamed or moved.
+ */
 async function recordedRoster(token: string): Promise<RecordedRoster | undefined> {
   const scripts = await recordedOfType<{ readonly stdin: string; readonly stdout: string }>(
     "command:local:Command",

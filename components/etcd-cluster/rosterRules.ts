@@ -1,39 +1,49 @@
 import { clientUrl, type MemberIdentity, memberLine } from "./settings.ts";
 
-/** A member with its host. */
+/** An etcd member together with the identity of its host. */
 export interface RosterMember extends MemberIdentity {
-  /** Id of the host: that of the resource which makes it, else its address. */
+  /**
+   * Id of the member's host: the id of the Pulumi resource that creates the host, or else the
+   * host's address.
+   */
   readonly hostId: string;
-  /** Whether Pulumi makes the host: with another id it has another, empty disk. */
+  /** True if Pulumi creates the member's host. A new `hostId` then means a new, empty disk. */
   readonly made: boolean;
 }
 
-/** The part of a roster that the program declares. */
+/** The part of an etcd cluster's roster that comes from the arguments of EtcdCluster. */
 export interface RosterSettings {
   readonly token: string;
   readonly members: readonly RosterMember[];
   /**
-   * The member that is asked to go on alone, or empty. It is recorded, so that this happens once.
+   * The member that the user asked to recover the cluster from, or empty. The request is recorded
+   * so that the recovery runs only once.
    */
   readonly continueFrom: string;
 }
 
-/** What the state knows about the membership of an etcd cluster. */
+/** The membership of an etcd cluster, as recorded in the Pulumi state. */
 export interface Roster extends RosterSettings {
-  /** `yes` if the cluster may be alive, `no` if it is new, `lost` if all of its data is lost. */
+  /**
+   * `yes` if the cluster may be running, `no` if the cluster is new, and `lost` if every member has
+   * lost its data.
+   */
   readonly exists: "yes" | "no" | "lost";
   /**
-   * The member that went on without the others, and a word for the incident; empty if none ever
-   * did.
+   * The member that the cluster was last recovered from, followed by an id for that incident. Empty
+   * if the cluster never needed a recovery.
    */
   readonly alone: string;
-  /** Earlier members, latest first. A new member asks them, too, for the running cluster. */
+  /**
+   * The cluster's former members, most recent first. A new member also contacts these when
+   * searching for the running cluster.
+   */
   readonly former: readonly RosterMember[];
 }
 
-const MOST_FORMER = 20;
+const MAX_FORMER_MEMBERS = 20;
 
-/** The roster after a change of the settings. */
+/** Returns the new roster, given the previously recorded roster and the current settings. */
 export function nextRoster(last: Roster | undefined, settings: RosterSettings, now: Date): Roster {
   const { token, members, continueFrom } = settings;
   const request = continueFrom && `${continueFrom} ${timeWord(now)}`;
@@ -46,11 +56,17 @@ export function nextRoster(last: Roster | undefined, settings: RosterSettings, n
   return { ...settings, exists: "yes", alone, former: formerMembers(last, members) };
 }
 
-/** Part of a folder's name on the hosts. */
+/**
+ * Formats a time as an incident id. The id has no colons, because it becomes part of a backup
+ * folder's name on the hosts.
+ */
 const timeWord = (time: Date): string =>
   time.toISOString().replace(/\.\d+/, "").replaceAll(":", "-");
 
-/** A roster knows a member by its client URL. */
+/**
+ * Returns the current member that has the same client URL as `old`. The roster identifies members
+ * by client URL.
+ */
 const inPlaceOf = (old: RosterMember, members: readonly RosterMember[]): RosterMember | undefined =>
   members.find((each) => clientUrl(each) === clientUrl(old));
 
@@ -63,14 +79,16 @@ function mayHaveData(old: RosterMember, members: readonly RosterMember[]): boole
 }
 
 /**
- * The first member that has its data, if too few have theirs for a quorum. The incident is named
- * after the lost hosts.
+ * Returns `MEMBER INCIDENT_ID` if too many members lost their data for a quorum, or else undefined.
+ * MEMBER is the first member that still has its data, and the incident id is built from the lost
+ * hosts' ids.
  */
 function survivor(
   before: readonly RosterMember[],
   members: readonly RosterMember[],
 ): string | undefined {
-  // A member that is removed from the settings leaves with its data, so it does not count as lost.
+  // A member that the user removed from the settings leaves the cluster in an orderly way, so that
+  // member does not count as lost.
   const staying = before.filter((old) => inPlaceOf(old, members));
   const lost = staying.filter((old) => !mayHaveData(old, members));
   const first = staying.find((old) => !lost.includes(old));
@@ -79,54 +97,66 @@ function survivor(
 }
 
 const formerMembers = (last: Roster, members: readonly RosterMember[]): RosterMember[] =>
-  [...last.members, ...last.former].filter((old) => !inPlaceOf(old, members)).slice(0, MOST_FORMER);
+  [...last.members, ...last.former]
+    .filter((old) => !inPlaceOf(old, members))
+    .slice(0, MAX_FORMER_MEMBERS);
 
 /**
- * What the loss of hosts does to a cluster in this change, in words; undefined if it keeps its
- * quorum.
+ * Returns a warning if this update replaces so many hosts that the cluster loses its quorum or all
+ * of its data.
  */
 export function lossWarning(last: Roster | undefined, next: Roster): string | undefined {
-  if (next.exists === "lost")
-    return "the hosts of all its members were replaced, and their data is lost: it starts empty";
+  if (next.exists === "lost") {
+    return (
+      "the hosts of all members were replaced, so all etcd data is lost " +
+      "and the cluster starts empty"
+    );
+  }
   if (!last || next.exists === "no" || !survivor(last.members, next.members)) return undefined;
   const [name] = next.alone.split(" ");
-  return `too many hosts were replaced for a quorum: the member ${name} goes on with its data, and the others join it`;
+  return (
+    "too many hosts were replaced to keep a quorum. The cluster is recovered from " +
+    `the data of the member ${name}, and the other members rejoin`
+  );
 }
 
-/** A roster as the state has it. */
-export const rosterText = ({
+/** Serializes a roster to the text that is stored in the Pulumi state. */
+export function rosterText({
   exists,
   token,
   continueFrom,
   alone,
   members,
   former,
-}: Roster): string =>
-  [
-    `exists ${exists}`,
-    `token ${token}`,
-    ...(continueFrom ? [`asked ${continueFrom}`] : []),
-    ...(alone ? [`alone ${alone}`] : []),
-    ...members.map((each) => `member ${rosterLine(each)}`),
-    ...former.map((each) => `former ${rosterLine(each)}`),
-  ].join("\n");
+}: Roster): string {
+  const lines = [`exists ${exists}`, `token ${token}`];
+  if (continueFrom) lines.push(`asked ${continueFrom}`);
+  if (alone) lines.push(`alone ${alone}`);
+  for (const member of members) lines.push(`member ${rosterLine(member)}`);
+  for (const member of former) lines.push(`former ${rosterLine(member)}`);
+  return lines.join("\n");
+}
 
 export const rosterLine = (member: RosterMember): string =>
   `${memberLine(member)} ${member.hostId} ${member.made ? "made" : "own"}`;
 
-/** Throws if a member cannot be read: without it, the cluster could seem lost. */
+/**
+ * Parses the output of {@link rosterText}. Throws if a member's line is malformed, because skipping
+ * that member could make the cluster appear lost.
+ */
 export function readRoster(text: string): Roster {
-  const all = (key: string): string[] =>
+  const valuesOf = (key: string): string[] =>
     text
       .split("\n")
-      .flatMap((line) => (line.startsWith(`${key} `) ? line.slice(key.length + 1) : []));
+      .filter((line) => line.startsWith(`${key} `))
+      .map((line) => line.slice(key.length + 1));
   return {
-    exists: (["yes", "lost"] as const).find((word) => all("exists").includes(word)) ?? "no",
-    token: all("token")[0] ?? "",
-    continueFrom: all("asked")[0] ?? "",
-    alone: all("alone")[0] ?? "",
-    members: all("member").map(readMember),
-    former: all("former").map(readMember),
+    exists: (["yes", "lost"] as const).find((word) => valuesOf("exists").includes(word)) ?? "no",
+    token: valuesOf("token")[0] ?? "",
+    continueFrom: valuesOf("asked")[0] ?? "",
+    alone: valuesOf("alone")[0] ?? "",
+    members: valuesOf("member").map(readMember),
+    former: valuesOf("former").map(readMember),
   };
 }
 

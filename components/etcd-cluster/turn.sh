@@ -1,32 +1,35 @@
 # shellcheck shell=sh
-# Whose turn it is to change a running etcd cluster. A script includes this file after prelude.sh
-# and cluster.sh, whose variable CLUSTER it uses.
+# A lock, stored in etcd itself, that lets only one member change a running cluster at a time.
+# Include this file after prelude.sh and cluster.sh; it uses the variable CLUSTER of cluster.sh.
 
-# The keys of the member that is being changed, and of the last one whose change failed, in the
-# cluster itself (API v3).
+# Two etcd keys (v3 API): TURN names the member that holds the lock, and FAILED names the last
+# member whose change failed.
 TURN=dockernet/turn
 FAILED=dockernet/failed
-# A turn that is not renewed ends after this time, in seconds, and a member waits at most this long
-# for its turn.
+# The lock expires after TURN_SEC seconds unless it is renewed. A member waits at most WAIT_SEC
+# seconds for the lock.
 TURN_SEC=60
 WAIT_SEC=240
 
-# revision FIELD: of the whole store (Revision), or of the last failed change (ModRevision).
-# Fails if the cluster does not answer.
+# revision FIELD: prints the store's current revision (FIELD is Revision), or the revision at which
+# a member's change last failed (FIELD is ModRevision). Fails if the cluster does not respond.
 revision() {
   fields=$(ctl "$CLUSTER" 3 get -w fields "$FAILED") || return
   printf '%s\n' "$fields" | sed -n "s/^\"$1\" : //p"
 }
 
-# begin_change: notes what a turn is compared with later.
+# begin_change: records the cluster's current revision and alarms, so that take_turn can tell
+# whether another member's change has failed since.
 begin_change() {
-  # If this is unknown, every failure on record counts as recent, and the member is left unchanged.
+  # If the revision is unknown, every recorded failure counts as recent, so the member is left
+  # unchanged.
   since=$(revision Revision) || since=
   alarm=$(alarms "$CLUSTER") || since=
   [ -z "$alarm" ] || starts=$(starts_before)
 }
 
-# starts_before: the members before this one in the list, each with the time of its start
+# starts_before: prints the client URL and process start time of each member that precedes this
+# member in the sorted member list.
 starts_before() {
   rows "$CLUSTER" | sort |
     awk -F ', ' -v own="$OWN" '{ url[NR] = $5 } $5 == own { last = NR } END { for (each = 1; each < last; each++) print url[each] }' |
@@ -35,8 +38,9 @@ starts_before() {
 
 start_of() { http 3 -f "$1/metrics" 2>/dev/null | sed -n 's/^process_start_time_seconds //p'; }
 
-# In an alarm no member can write that it has the turn. So they go in the order of the list: this
-# one after each before it has started again, or did not for TURN_SEC, since it may have no change.
+# Replaces the lock during an etcd alarm, when no member can write the lock's key. Members then go
+# in the order of the member list: wait until each preceding member has restarted. Give each member
+# at most TURN_SEC, because a member without changes never restarts.
 await_others() {
   end=$(date +%s)
   echo "${starts-}" | while read -r url start; do
@@ -55,7 +59,7 @@ claim() {
     ask 5 "$(etcdctl_path)" 3 "$CLUSTER" --command-timeout 3s txn 2>/dev/null)
   case $ctl_txn in SUCCESS*) return ;; esac
   holder=$(ctl "$CLUSTER" 3 get --print-value-only "$TURN")
-  # A turn of this member is left from a run that was killed.
+  # If the lock already names this member, a killed run left the lock behind, so take it over.
   [ "$holder" = "$NAME" ] && ctl "$CLUSTER" 3 put "$TURN" "$NAME" --lease "$lease" >/dev/null
 }
 
@@ -63,8 +67,8 @@ renew() { [ -z "${lease-}" ] || ctl "$CLUSTER" 3 lease keep-alive --once "$lease
 
 read_failure() { failed=$(revision ModRevision); }
 
-# with_quorum COMMAND: repeats it until it succeeds. A cluster of two has no quorum while the member
-# that has the turn restarts.
+# with_quorum COMMAND: retries COMMAND for up to TURN_SEC seconds. A two-member cluster has no
+# quorum while the member that holds the lock restarts.
 with_quorum() {
   end=$(($(date +%s) + TURN_SEC))
   until "$1"; do
@@ -96,9 +100,10 @@ take_turn() {
 
 end_turn() { [ -z "${lease-}" ] || ctl "$CLUSTER" 3 lease revoke "$lease" >/dev/null || :; }
 
-# in_turn COMMAND...: runs it while no other member changes the cluster. If it fails, this script
-# ends, and those that wait for their turn are left unchanged. The exit code 75 is not a failure: it
-# sets again to yes (EX_TEMPFAIL of sysexits.h).
+# in_turn COMMAND...: runs COMMAND while holding the cluster lock. If COMMAND fails, this script
+# exits, and the members that are waiting for the lock give up without changing anything. Exit code
+# 75 (EX_TEMPFAIL in sysexits.h) is not a failure: it sets `again` to yes, so that the caller
+# retries.
 in_turn() {
   take_turn
   set +e

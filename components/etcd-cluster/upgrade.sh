@@ -1,17 +1,20 @@
 # shellcheck shell=sh
-# Whether the program in the settings may follow the one with which the member NAME last used its
-# data (https://etcd.io/docs/v3.6/upgrades/). A member's script includes this file (member.sh) after
-# process.sh and membership.sh. Variables: WANTED, the version in the settings (install.sh); V2
-# (common.sh).
+# Checks that the configured etcd version can take over the data that the member NAME wrote with its
+# previous version (https://etcd.io/docs/v3.6/upgrades/). member.sh includes this file after
+# process.sh and membership.sh.
+#
+# Variables:
+#   WANTED  the configured etcd version, set by install.sh
+#   V2      yes if the member serves the v2 API, otherwise no
 
-# The first patch release of 3.5 whose members 3.6 reads as they are
+# The first patch release of etcd 3.5 that can be safely upgraded to 3.6
 # (https://etcd.io/blog/2025/zombie_members_upgrade/).
 LEAST_OF_3_5=26
-# The key of a cluster that has served the v2 API before, in the cluster itself (API v3).
+# This etcd key (v3 API) is set if the cluster served the v2 API in the past.
 SERVED_V2=dockernet/served-v2
 
-# Refuses a version that cannot use the existing data. Sets upgrade to yes if the minor version
-# changes.
+# Refuses an etcd version that cannot use the member's existing data. Sets `upgrade` to yes if the
+# minor version changes.
 check_upgrade() {
   has_data || return 0
   own_urls
@@ -30,10 +33,11 @@ check_upgrade() {
   upgrade=yes
 }
 
-# before MINOR: the versions from which etcd is upgraded to this one
+# before MINOR: prints the version that a cluster must run before it can be upgraded to 3.MINOR.
 before() { if [ "$1" -eq 6 ]; then echo "3.5.$LEAST_OF_3_5 or a later 3.5"; else echo "3.$(($1 - 1))"; fi; }
 
-# The version of the running member, or of the program that it was last started with.
+# Prints the etcd version of the running member, or else of the binary that the member was last
+# started with.
 last_version() {
   found=$(versions "$OWN" | cut -d ' ' -f 1)
   echo "${found:-$(version_of "$(last_command | cut -d ' ' -f 1)" 2>/dev/null)}"
@@ -51,7 +55,7 @@ check_3_6() {
   fi
 }
 
-# Whether the member was last started with the v2 API.
+# Succeeds if the member was last started with the v2 API enabled.
 served_v2() {
   case "$(last_command) " in
   *" --enable-v2 "*) ;;
@@ -60,7 +64,8 @@ served_v2() {
   esac
 }
 
-# Notes in the cluster that the member is about to stop serving the v2 API.
+# If the member is about to stop serving the v2 API, sets the key SERVED_V2, so that check_3_6 can
+# still refuse an upgrade to 3.6 later.
 note_v2() {
   if [ "$V2" = no ] && served_v2; then ctl "$OWN" 3 put "$SERVED_V2" yes >/dev/null || :; fi
 }

@@ -12,19 +12,19 @@ import { reservedProblem } from "../lib/util/ranges.ts";
 import { childUrn, nameIn } from "../lib/util/urn.ts";
 import { mtuProblem, mtuVariables } from "./mtu.ts";
 
-/** An engine with a cluster store. */
+/** A Docker engine that is configured with a cluster store and takes part in an overlay network. */
 export interface OverlayEngine {
-  /** The engine's host, whose `docker` command reaches it. */
+  /** The host on which the `docker` command runs to reach the engine. */
   readonly host: Host;
-  /** URL of its store: {@link ClusterStoreEngine.store}. */
+  /** URL of the engine's cluster store: {@link ClusterStoreEngine.store}. */
   readonly store: pulumi.Input<string>;
   /**
-   * IPv4 address that the engine advertises. Endpoints on the network that a lost host or a lost
-   * engine has left in the store are released, so that containers can have their names and
-   * addresses again. After a host has changed its address or was lost, the engines that still send
-   * packets there are restarted, with their containers on the network. Give it for all engines or
-   * for none.
-   * @default - none: they are not released
+   * IPv4 address that the engine advertises. Set the address for all engines or for none. The
+   * addresses enable two repairs. Stale endpoints that a lost host or engine left in the store are
+   * released, so that containers can reuse the names and IP addresses. And after a host has changed
+   * its address or was lost, engines that still send packets to the old address are restarted,
+   * together with their containers on the network.
+   * @default - none: stale endpoints are not released
    */
   readonly address?: pulumi.Input<string>;
 }
@@ -33,28 +33,28 @@ export interface OverlayNetworkArgs {
   /** The network's name on every engine. */
   readonly networkName: pulumi.Input<string>;
   /**
-   * IPv4 subnet of the network in CIDR notation, for example `10.10.0.0/24`. It must not overlap a
-   * route of the hosts.
+   * IPv4 subnet of the network in CIDR notation, for example `10.10.0.0/24`. The subnet must not
+   * overlap a route on any of the hosts.
    */
   readonly subnet: pulumi.Input<string>;
   /**
-   * The engines, at least one; the network is created on the first, and is replaced if another host
-   * takes that place.
+   * The engines that share the network; at least one. The network is created on the first engine,
+   * and is replaced if a different host becomes the first in the list.
    */
   readonly engines: readonly OverlayEngine[];
   /**
-   * Token of the etcd cluster behind the store. If the cluster changes, the network is replaced.
+   * Token of the etcd cluster that serves as the cluster store. A new token replaces the network.
    */
   readonly clusterToken: pulumi.Input<string>;
   /**
-   * MTU of the path between the hosts, 576 to 65485 bytes. Containers get 50 bytes less, which
-   * VXLAN needs. A change replaces the network.
+   * MTU of the path between the hosts, 576 to 65485 bytes. Containers get an MTU that is 50 bytes
+   * smaller, to leave room for the VXLAN headers. Changing the MTU replaces the network.
    * @default - the smallest MTU of the hosts' interfaces when the network is created, at most 1500
    */
   readonly mtu?: pulumi.Input<number>;
   /**
-   * Labels of the network, without spaces. An existing network of the same name with other labels
-   * is refused and not changed.
+   * Labels of the network, which must not contain spaces. If a network with the same name but
+   * different labels exists, the update fails and leaves that network unchanged.
    * @default - `dockernet.project` and `dockernet.stack` of the program
    */
   readonly labels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
@@ -66,13 +66,14 @@ const NETWORK_ID = "[0-9a-f]{64}";
 
 /**
  * An overlay network on engines that share a cluster store, like `docker network create -d overlay`
- * on the first engine. Its containers reach each other across hosts through VXLAN (RFC 7348).
+ * on the first engine. Containers on the network reach each other across hosts through VXLAN (RFC
+ * 7348).
  *
- * Give its containers fixed addresses where a host may be lost (`address` of {@link Container}): an
- * engine keeps sending an address's packets to the first host that had it, even after a container
- * on another host takes it.
+ * If a host may be lost, give the containers fixed addresses (`address` of {@link Container}). An
+ * engine keeps sending the packets for an IP address to the first host that had the address, even
+ * after a container on another host has taken the address over.
  *
- * All outputs are known once every engine shows the network.
+ * The outputs resolve once the network is visible on every engine.
  *
  * @example
  * ```ts
@@ -90,7 +91,7 @@ const NETWORK_ID = "[0-9a-f]{64}";
  *   return { name, address, host: new dockernet.PracticeNode(name, args).host };
  * });
  *
- * // Each runs an etcd member and an engine that keeps its networks there
+ * // Each host runs an etcd member, and an engine that stores its networks in etcd
  * const members = hosts.map(({ name, address, host }) => ({ memberName: name, address, host }));
  * const etcd = new dockernet.EtcdCluster("etcd", { members });
  * const { clientUrls, token: clusterToken, caCertificate, clientCertificate, clientKey } = etcd;
@@ -133,7 +134,8 @@ export class OverlayNetwork extends pulumi.ComponentResource {
     const addresses = pulumi
       .all(args.engines.map(({ address = "" }) => address))
       .apply((all) => (all.includes("") ? [] : all));
-    // The endpoints of any other address are released.
+    // Leave hosts that are gone out of ADDRESSES: the scripts release the endpoints of every
+    // address that is not listed.
     const isAlive = args.engines.map(({ host }) => !isGone(host));
     const endpoints = (index: number) => ({
       ADDRESS: addresses.apply((all) => all[index] ?? ""),
@@ -149,7 +151,8 @@ export class OverlayNetwork extends pulumi.ComponentResource {
           NAME: known.networkName,
           SUBNET: known.subnet,
           LABELS: ownLabels(known.labels).apply(labelLines),
-          // Depends on all engines, so that each keeps its store until the network is deleted.
+          // Depend on the stores of all engines, so that no engine loses its store before the
+          // network is deleted.
           STORE: pulumi.all(args.engines.map(({ store }) => store)).apply(([store = ""]) => store),
           CLUSTER: args.clusterToken,
           ...endpoints(0),
@@ -189,8 +192,9 @@ export class OverlayNetwork extends pulumi.ComponentResource {
 }
 
 /**
- * The script that has created the network, whose name has that of its host. As another resource it
- * would be deleted last, and fail because the network is still in use.
+ * Returns an alias to the recorded script that created the network, whose resource name includes
+ * its host's name. Without the alias, a change of that name would make Pulumi delete the old script
+ * at the end of the update, which fails because the network is still in use.
  */
 const formerCreator = (component: pulumi.Resource, name: string): pulumi.Output<pulumi.Alias> =>
   component.urn.apply(async (urn) => {

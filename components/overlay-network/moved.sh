@@ -1,9 +1,12 @@
 # shellcheck shell=sh
-# Follows a host that has got another address. A script includes this file after endpoints.sh of the
-# cluster store, whose variables it uses, and settled.sh. Variable: NAME of the network.
+# Repairs an overlay network after a host's address has changed. Include this file after settled.sh
+# and the cluster store's endpoints.sh, whose variables it uses.
+#
+# Variable:
+#   NAME  name of the overlay network
 
-# forwards_to_lost NETWORK_ID: whether this host still sends packets of the network to an address
-# that no engine has.
+# forwards_to_lost NETWORK_ID: succeeds if this host still forwards the network's VXLAN packets to
+# an address that no engine has any more.
 forwards_to_lost() {
   for namespace in /var/run/docker/netns/*-"$(echo "$1" | cut -c 1-10)"; do
     for far in $(nsenter --net="$namespace" bridge fdb show 2>/dev/null | sed -n 's/.* dst \([0-9.]*\).*/\1/p'); do
@@ -13,8 +16,10 @@ forwards_to_lost() {
   return 1
 }
 
-# follow_moves NETWORK_ID. An engine keeps the first address that it has learned for a container
-# until it restarts, and the kernel until the last container has left the network.
+# follow_moves NETWORK_ID: restarts the engine and the network's containers if they still use a
+# host's old address. Both restarts are needed: Docker keeps the first host address that it learned
+# for a container until the engine restarts, and the kernel keeps that address until the last local
+# container leaves the network.
 follow_moves() {
   [ -n "${ADDRESSES:-}" ] || return 0
   attached=$(timeout 20 docker ps --quiet --filter "network=${NAME:?}")
@@ -23,14 +28,16 @@ follow_moves() {
     echo "restarting Docker and its containers on $NAME, because another host's address has changed" >&2
     # shellcheck disable=SC2086 # one word a container
     timeout 120 docker stop $attached >/dev/null
-    # The next run would not know which containers this one has stopped.
+    # Start the containers even if the engine's restart fails, because the next run would not know
+    # which containers were stopped.
     restarted=0
     restart || restarted=$?
     # shellcheck disable=SC2086
     timeout 120 docker start $attached >/dev/null
     return "$restarted"
   fi
-  # Another engine has released the endpoints that this one had at its old address.
+  # If this host's own address changed, another engine has released this host's endpoints. Restart
+  # each container whose endpoint is missing from the store.
   endpoints=$(store ls --quorum --recursive /docker/network/v1.0/endpoint) || return 0
   for container in $attached; do
     own=$(timeout 20 docker inspect --format "{{(index .NetworkSettings.Networks \"$NAME\").EndpointID}}" "$container") || continue

@@ -1,10 +1,14 @@
 # shellcheck shell=sh
-# The MTU between the hosts of an overlay network. Docker assumes 1500 and gives containers 50 bytes
-# less, for VXLAN. Variables of mtu_options: MTU, of the settings, and OTHER_MTUS, those of the
-# other hosts; each may be empty. A script includes this file with shown.sh of the cluster store.
+# Determines the MTU between the hosts of an overlay network. Docker assumes 1500 and gives
+# containers 50 bytes less, to leave room for VXLAN. The including script must also include the
+# cluster store's shown.sh.
+#
+# Variables of mtu_options:
+#   MTU         the MTU that the user configured; may be empty
+#   OTHER_MTUS  the MTUs of the other hosts; may be empty
 
-# Prints the MTU of the interface with the address that this host's engine advertises; nothing if
-# that is unknown.
+# Prints the MTU of the interface that has the engine's advertised address, or nothing if the
+# address or interface is unknown.
 host_mtu() {
   advertised=$(timeout 20 docker info --format '{{.Swarm.NodeAddr}}' 2>/dev/null </dev/null | grep . || shown_store | sed 's/.* //; s/:.*//')
   [ -n "$advertised" ] || return 0
@@ -12,8 +16,9 @@ host_mtu() {
   cat "/sys/class/net/$device/mtu" 2>/dev/null || :
 }
 
-# Prints the option of `docker network create`. A larger MTU than 1500 is not followed: a router
-# between the hosts may not carry it.
+# Prints the MTU option for `docker network create`: the configured MTU, or else the smallest host
+# MTU. Host MTUs above 1500 are ignored, because a router between the hosts may not carry larger
+# packets.
 mtu_options() {
   # shellcheck disable=SC2086 # one word a host
   least=${MTU:-$(printf '%s\n' "$(host_mtu)" ${OTHER_MTUS-} | awk '/^[0-9]+$/ && $0 < 1500' | sort -n | head -n 1)}

@@ -1,20 +1,29 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
 
-/** An error message if the MTU between hosts is invalid; 0 stands for none. */
+/**
+ * Returns an error message if the MTU between the hosts is out of range. 0 means that no MTU is
+ * configured.
+ */
 export const mtuProblem = (mtu: number): string | undefined =>
   mtu === 0 || (Number.isInteger(mtu) && mtu >= 576 && mtu <= 65_485)
     ? undefined
     : `expected an MTU of 576 to 65485 bytes, got ${mtu}`;
 
-/** A host of a network that another one creates. */
+/** A host that takes part in an overlay network, other than the host that creates the network. */
 interface OtherHost {
   readonly host: Host;
-  /** Known once its engine advertises an address. */
+  /**
+   * Any value that resolves once the host's engine advertises an address. The host's MTU is read
+   * only after that.
+   */
   readonly joined: pulumi.Input<string>;
 }
 
-/** The variables of mtu.sh. Hosts that Pulumi creates share one LAN, so they are not asked. */
+/**
+ * Returns the variables of mtu.sh, and creates a script that reads each other host's MTU. Hosts
+ * that Pulumi creates are skipped, because they all share one LAN.
+ */
 export function mtuVariables(
   name: string,
   mtu: pulumi.Output<number>,
@@ -22,14 +31,18 @@ export function mtuVariables(
   opts: pulumi.CustomResourceOptions,
 ) {
   const script = new URL("hostMtu.sh", import.meta.url);
-  const found = others.flatMap(({ host, joined: JOINED }, index) => {
-    if (host.kind === "ssh" && host.resource) return [];
+  const otherMtus: pulumi.Output<string>[] = [];
+  for (const [index, { host, joined: JOINED }] of others.entries()) {
+    if (host.kind === "ssh" && host.resource) continue;
     const args = { host, script, variables: { JOINED }, expected: "[0-9]+|unknown" };
-    return new HostScript(`${name}-mtu-${index + 1}`, args, { ...opts, retainOnDelete: true })
-      .stdout;
-  });
+    const readMtu = new HostScript(`${name}-mtu-${index + 1}`, args, {
+      ...opts,
+      retainOnDelete: true,
+    });
+    otherMtus.push(readMtu.stdout);
+  }
   return {
     MTU: mtu.apply((size) => (size === 0 ? "" : String(size))),
-    OTHER_MTUS: pulumi.all(found).apply((all) => all.join(" ")),
+    OTHER_MTUS: pulumi.all(otherMtus).apply((all) => all.join(" ")),
   };
 }

@@ -1,10 +1,15 @@
 # shellcheck shell=sh
-# The network of this host's engine that has a name. Variables: NAME; LABELS, one per line.
+# Functions that inspect the Docker network NAME on this host's engine.
+#
+# Variables:
+#   NAME    name of the network
+#   LABELS  the network's expected labels, one per line
 # shellcheck source=components/host-script/engineObjects.sh
 . ../host-script/engineObjects.sh
 
 engine() { timeout 60 docker "$@" </dev/null; }
-# network FORMAT
+# network FORMAT: succeeds if the network exists, and sets `found` to the output of
+# `docker network inspect --format FORMAT`.
 network() { engine_has network "${NAME:?}" "$1"; }
 
 # shellcheck disable=SC2016 # a template of Go, not of the shell
@@ -13,5 +18,6 @@ has_labels() {
     [ "$(echo "$found" | grep . | sort)" = "$(echo "${LABELS:?}" | sort)" ]
 }
 
-# The options of `docker network create` for the labels, which have no spaces.
+# Prints the --label options for `docker network create`. No quoting is needed, because labels
+# contain no spaces.
 label_options() { echo "$LABELS" | sed 's/^/--label /'; }

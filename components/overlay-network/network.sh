@@ -1,7 +1,15 @@
 # shellcheck shell=sh
-# An overlay network in the cluster store of this host's engine. Variables: NAME; SUBNET; LABELS,
-# one per line; STORE, the URL that the engine must report; CLUSTER, the token of the etcd cluster
-# behind it; ADDRESS and ADDRESSES (endpoints.sh of the cluster store); MTU and OTHER_MTUS (mtu.sh).
+# Creates and removes an overlay network in the cluster store of this host's engine.
+#
+# Variables:
+#   NAME             name of the network
+#   SUBNET           IPv4 subnet of the network
+#   LABELS           labels of the network, one per line
+#   STORE            the cluster store URL that the engine must report
+#   CLUSTER          token of the etcd cluster that serves as the store
+#   ADDRESS          the address that this engine advertises (the cluster store's endpoints.sh)
+#   ADDRESSES        the addresses of all live engines (the cluster store's endpoints.sh)
+#   MTU, OTHER_MTUS  the configured MTU and the other hosts' MTUs (mtu.sh)
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/overlay-network/named.sh
@@ -49,7 +57,8 @@ holds() {
     settled_holds
     return
   fi
-  # An engine also says "not found" without its store, and if that has no quorum.
+  # Ask etcd directly before reporting the network as missing: Docker also reports "not found" when
+  # the engine runs without its store, or when etcd has no quorum.
   networks=$(store ls --quorum --recursive /) || refuse "the engine does not show it, and its store does not answer"
   case $networks in *"/network/$PULUMI_COMMAND_STDOUT"*) ;; *) lost "it is missing" ;; esac
   settled_holds

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
-# Restarts this host's engine if one of its threads is in a deleted network namespace, before
-# containers join the overlay network NAME again: the engine might not resolve the names of the
-# others, or not reach its store. A script includes this file.
+# Restarts this host's engine if a dockerd thread is stuck in a deleted network namespace, before
+# containers rejoin the overlay network NAME. With a stuck thread, the engine may fail to resolve
+# container names or to reach its cluster store. network.sh and visible.sh include this file.
 # shellcheck source=components/cluster-store-engine/restart.sh
 . ../cluster-store-engine/restart.sh
 # shellcheck source=components/cluster-store-engine/strays.sh

@@ -1,6 +1,13 @@
 # shellcheck shell=sh
-# Waits until this host's engine shows a network that was created on another one. Variables: NAME,
-# ID, STORE; ADDRESS and ADDRESSES (endpoints.sh of the cluster store).
+# Waits until an overlay network that was created on another engine is visible on this host's
+# engine.
+#
+# Variables:
+#   NAME       name of the network
+#   ID         id of the network
+#   STORE      URL of the engine's cluster store
+#   ADDRESS    the address that this engine advertises (the cluster store's endpoints.sh)
+#   ADDRESSES  the addresses of all live engines (the cluster store's endpoints.sh)
 # shellcheck source=components/cluster-store-engine/endpoints.sh
 . ../cluster-store-engine/endpoints.sh
 # shellcheck source=components/overlay-network/settled.sh
@@ -10,7 +17,8 @@
 
 check() { :; }
 holds() { settled_holds; }
-# Those of containers that were removed after a crash would keep the network from being removed.
+# Release stale endpoints of containers that were removed after a crash, because Docker cannot
+# remove a network that still has endpoints.
 down() { release_endpoints "${ID:?}"; }
 
 up() {

@@ -5,19 +5,20 @@ import { gated } from "../lib/pulumi/gated.ts";
 
 export interface SshKeyArgs {
   /**
-   * Path of a file to write the private key to, absolute or relative to the folder of Pulumi.yaml,
-   * for programs that only read keys from files. A file that exists already is refused and not
-   * changed. The file gets mode 0600, and a new folder mode 0700; both are removed with the key.
-   * @default - none: the key is in the state only
+   * Path of a file to write the private key to, for programs that read keys only from files. The
+   * path is absolute or relative to the folder of Pulumi.yaml. If the file already exists, the
+   * update fails and leaves the file unchanged. The file gets mode 0600, and a newly created folder
+   * gets mode 0700; both are removed when this resource is deleted.
+   * @default - none: the key is kept only in the Pulumi state
    */
   readonly file?: pulumi.Input<string>;
 }
 
-const HERE = { kind: "local" } as const;
+const WORKSTATION = { kind: "local" } as const;
 
 /**
  * An ed25519 key pair without a passphrase (ssh-keygen(1)), generated once and stored encrypted in
- * the state.
+ * the Pulumi state.
  *
  * @example
  * ```ts
@@ -31,7 +32,10 @@ export class SshKey extends pulumi.ComponentResource {
   readonly privateKey: pulumi.Output<string>;
   /** The public key: `ssh-ed25519 AAAA…`. */
   readonly publicKey: pulumi.Output<string>;
-  /** Path of the private key's file; empty without one. Known once the file exists. */
+  /**
+   * Path of the private key file, or empty if the argument `file` was not set. Resolves once the
+   * file has been written.
+   */
   readonly file: pulumi.Output<string>;
 
   constructor(name: string, args: SshKeyArgs = {}, opts?: pulumi.ComponentResourceOptions) {
@@ -40,7 +44,7 @@ export class SshKey extends pulumi.ComponentResource {
     const pair = new HostScript(
       name,
       {
-        host: HERE,
+        host: WORKSTATION,
         script: new URL("generate.sh", import.meta.url),
         variables: {},
         expected:
@@ -68,7 +72,7 @@ export class SshKey extends pulumi.ComponentResource {
     const script = new HostScript(
       `${name}-file`,
       {
-        host: HERE,
+        host: WORKSTATION,
         script: new URL("file.sh", import.meta.url),
         variables: { FILE: file, KEY: this.privateKey },
         identity: ["FILE"],

@@ -1,7 +1,12 @@
 # shellcheck shell=sh
-# A private key in a file that only its owner may read. Variables: FILE; KEY, without which down
-# removes the file whatever is in it; PULUMI_COMMAND_STDOUT, the previous output of up: the checksum
-# of the key, then the folders that were made for it.
+# Writes a private SSH key to a file that only the file's owner can read.
+#
+# Variables:
+#   FILE                   path of the key file
+#   KEY                    the private key. If KEY is unset, down removes the file whatever it
+#                          contains
+#   PULUMI_COMMAND_STDOUT  previous output of up: the key's checksum, then the folders that were
+#                          created for the file
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 
@@ -13,7 +18,7 @@ recorded() { printf '%s\n' "${PULUMI_COMMAND_STDOUT-}"; }
 key_sum() { printf '%s' "${KEY:?}" | cksum; }
 exists() { [ -e "$FILE" ] || [ -L "$FILE" ]; }
 
-# Whether the file has this key, or the one that this key replaces.
+# Succeeds if the file contains KEY, or the previous key that this script wrote.
 ours() {
   sum=$(cksum 2>/dev/null <"$FILE") || return
   [ "$sum" = "$(key_sum)" ] || [ "$sum" = "$(recorded | head -n 1)" ]
@@ -23,7 +28,7 @@ check() {
   if exists && ! ours; then refuse "it exists already and was not written by this stack; it was left unchanged: use another file, or move it away"; fi
 }
 
-# missing FOLDER: prints the folders on its path that do not exist, the innermost first.
+# missing FOLDER: prints FOLDER and its parent folders as far as they do not exist, innermost first.
 missing() {
   [ -d "$1" ] || {
     echo "$1"
@@ -31,12 +36,13 @@ missing() {
   }
 }
 
-# Replaces the file atomically: another program's ssh may be reading it.
+# Replaces the key file atomically, because another program's ssh may be reading the file.
 up() {
   umask 077
   folder=$(dirname "$FILE")
   made=$(missing "$folder")
-  # Earlier releases recorded nothing, and removed the folder with the key.
+  # Earlier releases did not record which folders they created, and always removed the key's folder.
+  # So treat that folder as created by this script.
   if [ "${VERB-}" = update ] && [ -z "$(recorded)" ]; then made=$folder; fi
   mkdir -p "$folder"
   if ! { printf '%s' "$KEY" >"$NEW" && mv -f "$NEW" "$FILE"; }; then
@@ -52,7 +58,7 @@ holds() {
   exists || drifted "the file is missing"
 }
 
-# The folders that were made for the key, the innermost first.
+# Prints the folders that this run or an earlier run created for the key file, innermost first.
 folders() {
   {
     recorded | sed 1d
