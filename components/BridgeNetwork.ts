@@ -11,9 +11,9 @@ export interface BridgeNetworkArgs {
   /** The network's name on the engine, as `docker network ls` shows it. */
   readonly networkName: pulumi.Input<string>;
   /**
-   * IPv4 subnet of the network in CIDR notation, for example `172.20.8.0/24`. It must not overlap
-   * another network.
-   * @default - the engine chooses a free one; no container can have a fixed address then
+   * IPv4 subnet of the network in CIDR notation, for example `172.20.8.0/24`. The subnet must not
+   * overlap the subnet of another network.
+   * @default - the engine chooses a free subnet, and containers then cannot have fixed addresses
    */
   readonly subnet?: pulumi.Input<string>;
   /**
@@ -22,25 +22,26 @@ export interface BridgeNetworkArgs {
    */
   readonly gateway?: pulumi.Input<string>;
   /**
-   * IPv4 range within the subnet from which the engine allocates addresses. The others are free for
-   * containers with an `address`.
+   * IPv4 range within the subnet from which the engine allocates addresses. Addresses outside this
+   * range stay free for containers that set a fixed `address`.
    * @default - the subnet
    */
   readonly ipRange?: pulumi.Input<string>;
   /**
-   * IPv6 subnet in addition to the IPv4 one, for example `fd00:1::/64`. The bridge gets its first
-   * host address.
+   * IPv6 subnet of the network, in addition to the IPv4 subnet, for example `fd00:1::/64`. The
+   * bridge gets the first host address of the IPv6 subnet.
    * @default - none: IPv4 only
    */
   readonly ipv6?: pulumi.Input<string>;
   /**
-   * Whether containers reach only each other and the host, not the outside.
+   * True if containers on the network can reach only each other and the host, not outside networks.
    * @default false
    */
   readonly internal?: pulumi.Input<boolean>;
   /**
-   * Options of the driver, such as `com.docker.network.driver.mtu` (docker-network-create(1)).
-   * @default - the engine's
+   * Options of the bridge driver, such as `com.docker.network.driver.mtu`
+   * (docker-network-create(1)).
+   * @default - the engine's default options
    */
   readonly options?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
@@ -53,15 +54,16 @@ export interface BridgeNetworkArgs {
 }
 
 /**
- * An engine whose settings enable IPv6 on new networks (`default-network-opts`) would add a second
- * subnet, and after a refresh Pulumi would replace the network to remove it.
+ * The driver option that turns IPv6 off. Without this option, an engine that enables IPv6 on new
+ * networks (`default-network-opts`) would add an IPv6 subnet, and after a refresh Pulumi would
+ * replace the network to remove that subnet.
  */
 const IPV4_ONLY = { "com.docker.network.enable_ipv6": "false" };
 
 /**
- * A user-defined bridge network, like `docker network create -d bridge`. Containers on it reach
- * each other by address and, through the engine's embedded DNS server, by name; they reach the
- * outside through NAT (docker-network-create(1)).
+ * A user-defined bridge network, like `docker network create -d bridge`. Containers on the network
+ * reach each other by address, and by name through the engine's embedded DNS server. The containers
+ * reach outside networks through NAT (docker-network-create(1)).
  *
  * All outputs are known once the network exists.
  *
@@ -95,7 +97,8 @@ export class BridgeNetwork extends pulumi.ComponentResource {
       {
         name: args.networkName,
         driver: "bridge",
-        // The provider does not notice its removal.
+        // Always send true or false, because the Docker provider does not notice when the
+        // `internal` input is removed.
         internal: pulumi.output(args.internal).apply(Boolean),
         ...(ipv6 !== undefined && { ipv6: true }),
         ipamConfigs: pools,

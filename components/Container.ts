@@ -21,15 +21,18 @@ import { quote } from "./lib/util/quote.ts";
 export type { ContainerArgs, Publish };
 
 /**
- * A container with safe defaults: no new privileges, only the listed capabilities, time to stop,
- * and volumes that survive a replacement. For a whole Compose file use {@link ComposeProject}.
+ * A Docker container with safe defaults: processes cannot gain privileges, only the listed kernel
+ * capabilities are granted, a stop has a grace period, and volumes survive a replacement of the
+ * container. For a whole Compose file use {@link ComposeProject}.
  *
- * Every change is a step that the preview lists (docs/internals/container.md). If a container has
- * lost a network, `up` reconnects it.
+ * Every change to the container is a Pulumi step that the preview lists
+ * (docs/internals/container.md). If the container was disconnected from a network, `up` reconnects
+ * the container.
  *
- * All outputs are known once the container is ready: its health check passes, or without one it has
- * stayed up for 3 seconds. A container that never becomes ready fails the `up`, which shows its
- * last output. It stays, and the next `up` restarts it.
+ * All outputs are known once the container is ready. A container is ready when its health check
+ * passes or, if it has no health check, when it has stayed up for 3 seconds. If the container never
+ * becomes ready, `up` fails and shows the container's last output. The failed container is kept,
+ * and the next `up` restarts it.
  *
  * @example
  * ```ts
@@ -51,17 +54,19 @@ export class Container extends pulumi.ComponentResource {
   /** The container's name on the engine. */
   readonly containerName: pulumi.Output<string>;
   /**
-   * Its IPv4 address when Pulumi last started or refreshed it; empty on the networks `none`, `host`
-   * and `container:…`.
+   * The container's IPv4 address at the time that Pulumi last started or refreshed the container.
+   * Empty on the networks `none`, `host` and `container:…`.
    */
   readonly address: pulumi.Output<string>;
-  /** Its hostname. */
+  /** The container's hostname. */
   readonly hostname: pulumi.Output<string>;
-  /** The host's port for each published port, by names such as `80/tcp`. */
+  /**
+   * The host port of each published port, keyed by container port and protocol, such as `80/tcp`.
+   */
   readonly hostPorts: pulumi.Output<Record<string, number>>;
   /**
-   * For `dependsOn` of a resource that waits until the container has started, and not until it is
-   * ready.
+   * Resolves once the container has started. Pass this promise in `dependsOn` of a resource that
+   * must wait for the container's start, but not for its readiness.
    * @internal
    */
   readonly started: Promise<docker.Container>;
@@ -91,13 +96,13 @@ export class Container extends pulumi.ComponentResource {
       const context = await containerContextOf({ component: this, name, inputs, opts });
       await pullImage(context);
       const volumes = await keepVolumes(context);
-      const wasCutOff = await reconnect(context, args.restartOnReconnect);
+      const wasDisconnected = await reconnect(context, args.restartOnReconnect);
       await warnIfPruned(context);
       const declared = await declareContainer(context, volumes);
       await refuseMissing(context, declared.container);
       announceStart(declared.container);
       await removeHolder(context, volumes.record);
-      const ready = await becomeReady(context, args, declared, wasCutOff);
+      const ready = await becomeReady(context, args, declared, wasDisconnected);
 
       const { container } = declared;
       return {
@@ -108,7 +113,8 @@ export class Container extends pulumi.ComponentResource {
     });
 
     this.started = Promise.race([announcedStart, children.then(({ container }) => container)]);
-    // The outputs report a failure, also if no resource waits for the start.
+    // The component's outputs already report a failure. Ignore the rejection of `started`, which
+    // would be unhandled if no resource waits for the container's start.
     this.started.catch(() => undefined);
 
     const onceReady = <T>(value: (made: Awaited<typeof children>) => pulumi.Output<T>) =>
@@ -130,12 +136,16 @@ export class Container extends pulumi.ComponentResource {
       hostname,
       hostPorts,
     }));
-    // The outputs report a refusal. The SDK would repeat it here, with a stack trace.
+    // The individual outputs already report an error. Catch the error, or `registerOutputs` would
+    // print it a second time, with a stack trace.
     this.registerOutputs(outputs.catch(() => ({})));
   }
 }
 
-/** The id of a job, once it has exited with code 0. */
+/**
+ * Returns the id of a job's container if the job has exited with code 0. Otherwise the returned
+ * output fails with the job's last log lines.
+ */
 const succeeded = ({ id, urn, exitCode, containerLogs }: docker.Container): pulumi.Output<string> =>
   pulumi.unsecret(
     pulumi.all([id, urn, exitCode, containerLogs]).apply(([known, urn, code = 0, logs = ""]) => {

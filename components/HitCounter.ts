@@ -10,11 +10,11 @@ import { valueIfKnown } from "./lib/pulumi/sdk.ts";
 export interface HitCounterArgs {
   /** Name of the user-defined network for both containers. */
   readonly network: pulumi.Input<string>;
-  /** Ids of the images. */
+  /** Ids of the images for the redis container and the web container. */
   readonly images: { readonly redis: pulumi.Input<string>; readonly web: pulumi.Input<string> };
   /**
-   * Names on the engine: of the two containers, and of the volume for the hits. An existing volume
-   * is refused.
+   * Names on the engine of the two containers, and of the volume that stores the hit count. The
+   * update fails if the engine already has a volume of that name from another owner.
    */
   readonly names: {
     readonly redis: pulumi.Input<string>;
@@ -27,21 +27,24 @@ export interface HitCounterArgs {
    */
   readonly publish?: Pick<Publish, "address" | "port">;
   /**
-   * Labels of the containers and of a new volume.
+   * Labels of both containers. The volume gets these labels only when the volume is created.
    * @default - none
    */
   readonly labels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
-   * Fixed addresses on the network.
+   * Fixed IPv4 addresses of the redis container and the web container on the network.
    * @internal
    */
   readonly addresses?: { readonly redis?: string; readonly web?: string };
   /**
-   * Puts the web container on another engine than redis.
+   * If set, the web container runs on a different engine than the redis container.
    * @internal
    */
   readonly acrossHosts?: {
-    /** A dependency of the redis container, but not of its volume. */
+    /**
+     * A resource that the redis container depends on. The redis volume does not depend on this
+     * resource.
+     */
     readonly redisAfter: pulumi.Resource | undefined;
     /** Labels of the web container, in place of `labels`. */
     readonly webLabels: Record<string, string>;
@@ -54,8 +57,8 @@ export interface HitCounterArgs {
 
 /**
  * A web application that counts its visits in redis: a published front end, and a back end that
- * only containers reach. The hits are on a volume, so they survive the loss of either container;
- * destroying the stack removes them.
+ * only containers can reach. The hit count is stored on a volume, so the count survives the loss of
+ * either container. Destroying the stack deletes the volume.
  *
  * @example
  * ```ts
@@ -69,9 +72,12 @@ export interface HitCounterArgs {
  * ```
  */
 export class HitCounter extends pulumi.ComponentResource {
-  /** The redis container. Its outputs are known once redis answers. */
+  /** The redis container. The container's outputs are known once redis responds. */
   readonly redis: Container;
-  /** The web application's container. Its outputs are known once it answers and reaches redis. */
+  /**
+   * The web application's container. The container's outputs are known once the application
+   * responds and can reach redis.
+   */
   readonly web: Container;
   /** @internal */
   get redisName(): pulumi.Output<string> {
@@ -137,8 +143,9 @@ export class HitCounter extends pulumi.ComponentResource {
 }
 
 /**
- * Waits for a container on another host, but records no dependency: if that host is lost, its
- * dependents leave the state with it.
+ * Returns a `dependsOn` value that waits until a container on another host is ready, but records no
+ * dependency. With a recorded dependency, the loss of that host would also remove the dependent
+ * resources from the Pulumi state.
  */
 const onceReady = (container: Container): Promise<pulumi.Resource[]> =>
   valueIfKnown(container.containerId).then(() => []);

@@ -12,7 +12,8 @@ export interface LabContainerArgs extends Omit<ContainerArgs, "network" | "publi
 }
 
 /**
- * @deprecated The first release's name of {@link Container}, for programs that were written for it.
+ * @deprecated Use {@link Container}. `LabContainer` is the name from the first release, and is kept
+ * for programs that were written for that release.
  */
 export class LabContainer extends Container {
   constructor(

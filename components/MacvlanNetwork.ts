@@ -7,32 +7,33 @@ import { declareNetwork, NETWORK_TYPE } from "./network/declareNetwork.ts";
 import { networkOutputs } from "./network/outputs.ts";
 import { poolProblem, poolsOf } from "./network/pools.ts";
 
-/** Modes of the network's interfaces (ip-link(8), macvlan). */
+/** The supported modes of a macvlan interface (ip-link(8), macvlan). */
 const MODES = ["bridge", "private", "vepa"] as const;
 
 export interface MacvlanNetworkArgs {
   /** The network's name on the engine, as `docker network ls` shows it. */
   readonly networkName: pulumi.Input<string>;
   /**
-   * Interface of the engine's host that is connected to the LAN, at most 15 bytes (IFNAMSIZ in
-   * netdevice(7)). It must exist. Older engines refuse an interface that another macvlan network
-   * uses.
+   * Name of the interface that connects the engine's host to the LAN, at most 15 bytes (IFNAMSIZ in
+   * netdevice(7)). The interface must exist. Older engines refuse an interface that another macvlan
+   * network uses.
    */
   readonly parent: pulumi.Input<string>;
   /**
-   * IPv4 subnet of the LAN in CIDR notation, for example `192.168.1.0/24`. It must not overlap
-   * another network.
+   * IPv4 subnet of the LAN in CIDR notation, for example `192.168.1.0/24`. The subnet must not
+   * overlap the subnet of another network.
    */
   readonly subnet: pulumi.Input<string>;
   /**
-   * IPv4 address of the LAN's router, the containers' default gateway. The engine creates nothing
-   * with this address.
+   * IPv4 address of the LAN's router, which is the containers' default gateway. The engine does not
+   * assign this address to any interface.
    * @default - the first host address of the subnet
    */
   readonly gateway?: pulumi.Input<string>;
   /**
-   * IPv4 range within the subnet from which the engine allocates addresses. Exclude those of other
-   * machines and of the LAN's DHCP server, which the engine does not know.
+   * IPv4 range within the subnet from which the engine allocates addresses. Choose a range without
+   * the addresses of other machines and without the LAN's DHCP pool, because the engine does not
+   * know that those addresses are taken.
    * @default - the subnet
    */
   readonly ipRange?: pulumi.Input<string>;
@@ -50,13 +51,13 @@ export interface MacvlanNetworkArgs {
 }
 
 /**
- * A macvlan network, like `docker network create -d macvlan -o parent=INTERFACE`. Each of its
- * containers is on the LAN of the parent interface, with its own MAC address and without an
- * engine's bridge, NAT or published ports. The host and the containers cannot reach each other
- * through the parent.
+ * A macvlan network, like `docker network create -d macvlan -o parent=INTERFACE`. Each container on
+ * the network is directly on the LAN of the parent interface, with its own MAC address and without
+ * a Docker bridge, NAT or published ports. The host and the containers cannot reach each other
+ * through the parent interface.
  *
  * All outputs are known once the network exists. If `parent` is an output of the resource that
- * creates the interface, the network is replaced with that resource.
+ * creates the interface, replacing that resource also replaces the network.
  *
  * @example
  * ```ts

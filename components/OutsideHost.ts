@@ -10,24 +10,25 @@ import { interfaceNameProblem } from "./lib/util/kernelNames.ts";
 import { reservedProblem } from "./lib/util/ranges.ts";
 
 export interface OutsideHostArgs {
-  /** Name on the engine of the container that keeps the namespace. */
+  /** Name on the engine of the container that holds the outside host's network namespace. */
   readonly containerName: pulumi.Input<string>;
-  /** Id of the image, built from images/box. */
+  /** Id of the container's image, which must be built from images/box. */
   readonly image: pulumi.Input<string>;
   /** Name of the host's end of the veth pair, at most 15 bytes (IFNAMSIZ in netdevice(7)). */
   readonly interface: pulumi.Input<string>;
   /**
-   * IPv4 subnet of the veth pair in CIDR notation: the host gets the first address, the outside
-   * host the second.
+   * IPv4 subnet of the veth pair in CIDR notation. The engine's host gets the first address, and
+   * the outside host gets the second address.
    */
   readonly subnet: pulumi.Input<string>;
   /**
-   * TCP port of its web server, which returns each visitor's source address.
+   * TCP port of the outside host's web server, which responds with each client's source address.
    * @default 8080
    */
   readonly port?: pulumi.Input<number>;
   /**
-   * Owner mark, as `project/stack`: the alias of the host's end of the veth pair.
+   * Owner mark, as `project/stack`. The mark is stored as the interface alias of the host's end of
+   * the veth pair.
    * @default - no alias
    */
   readonly owner?: pulumi.Input<string>;
@@ -43,11 +44,12 @@ export interface OutsideHostArgs {
 const PORT = 8080;
 
 /**
- * A simulated outside host: a network namespace behind a veth pair to the engine's host, with a web
- * server in it. Its only route is to the subnet of the veth pair, so it can only reply to packets
- * from an address of the host. The container that keeps it uses the host's network and the
- * capabilities NET_ADMIN, for the veth pair, and SYS_ADMIN, for the namespace
- * (network_namespaces(7)). Both are removed with the container.
+ * A simulated outside host: a network namespace that runs a web server and is connected to the
+ * engine's host by a veth pair. The namespace has a route only to the subnet of the veth pair, so
+ * the outside host can reply only to packets whose source address is the host's. A container holds
+ * the namespace. That container uses the host's network, and has the capabilities NET_ADMIN to
+ * create the veth pair and SYS_ADMIN to create the namespace (network_namespaces(7)). The veth pair
+ * and the namespace are removed with the container.
  *
  * @example
  * ```ts
@@ -59,14 +61,14 @@ const PORT = 8080;
  * ```
  */
 export class OutsideHost extends pulumi.ComponentResource {
-  /** Its IPv4 address. Known once its web server answers. */
+  /** IPv4 address of the outside host. Known once the outside host's web server responds. */
   readonly address: pulumi.Output<string>;
   /**
-   * IPv4 address of the host's end of the veth pair: the host as seen from outside. Known once the
-   * web server answers.
+   * IPv4 address of the host's end of the veth pair, which is the address at which the outside host
+   * sees the engine's host. Known once the web server responds.
    */
   readonly gateway: pulumi.Output<string>;
-  /** Name of the host's end of the veth pair. Known once the web server answers. */
+  /** Name of the host's end of the veth pair. Known once the web server responds. */
   readonly interface: pulumi.Output<string>;
 
   constructor(name: string, args: OutsideHostArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -92,13 +94,9 @@ export class OutsideHost extends pulumi.ComponentResource {
           const ends = [1, 2].map(
             (index) => `${hostAddress(subnet, index)}/${parseCidr(subnet).subnetMask}`,
           );
-          return [
-            "outside.sh",
-            name,
-            ...ends,
-            String(port),
-            ...(owner === undefined ? [] : [owner]),
-          ];
+          const command = ["outside.sh", name, ...ends, String(port)];
+          if (owner !== undefined) command.push(owner);
+          return command;
         }),
         capabilities: ["NET_ADMIN", "SYS_ADMIN"],
         healthcheck: pulumi.interpolate`curl -fsS -o /dev/null http://${address}:${port}/`,

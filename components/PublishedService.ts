@@ -11,7 +11,8 @@ export interface PublishedServiceArgs extends Omit<ContainerArgs, "publish"> {
 }
 
 /**
- * @deprecated The first release's name of {@link Container}, for programs that were written for it.
+ * @deprecated Use {@link Container}. `PublishedService` is a name from the first release, and is
+ * kept for programs that were written for that release.
  */
 export class PublishedService extends Container {
   constructor(

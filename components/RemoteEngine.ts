@@ -8,14 +8,15 @@ import { providerHosts } from "./lib/pulumi/engineShell.ts";
 
 export interface RemoteEngineArgs {
   /**
-   * The host, with the file of its private key unless the SSH agent has the key. Its user must have
-   * access to the engine: root, or a member of the group docker.
+   * The SSH login to the engine's host. Give the private key file unless the SSH agent has the key.
+   * The SSH user must have access to the engine: root, or a member of the group docker.
    */
   readonly host: SshHost;
   /**
-   * The host's address, if it is known before the connection's address is. If it changes,
-   * everything on the engine is deleted from the old host and created on the new one. For a host
-   * with `resource` or `identity`, that decides instead.
+   * The host's address, for cases where the address is known earlier than the address in the SSH
+   * connection. If the address changes, everything on the engine is deleted from the old host and
+   * created on the new host. If `host` has a `resource` or an `identity`, a change of that field
+   * triggers the move instead.
    * @default - the address of the connection
    */
   readonly address?: pulumi.Input<string>;
@@ -23,8 +24,8 @@ export interface RemoteEngineArgs {
 
 /**
  * The Docker engine of another host, reached over SSH with a pinned host key (dockerd(8),
- * `ssh://`). The host needs the `docker` command, this host OpenSSH 8.5 or newer. The settings of
- * the user's own SSH client are ignored.
+ * `ssh://`). The remote host needs the `docker` command, and the workstation needs OpenSSH 8.5 or
+ * newer. The user's own SSH client configuration is ignored.
  *
  * @example
  * ```ts
@@ -36,12 +37,12 @@ export interface RemoteEngineArgs {
  * ```
  */
 export class RemoteEngine extends pulumi.ComponentResource {
-  /** The Docker provider for that engine. */
+  /** The Docker provider that connects to the remote engine. */
   readonly provider: docker.Provider;
   /**
-   * Options for everything on that engine: components, and resources of the Docker provider. They
-   * are replaced if the host changes. If Pulumi deletes the host, they are deleted with it, without
-   * a connection to it.
+   * Resource options to pass to every component and Docker provider resource on the remote engine.
+   * Resources with these options are replaced if the host changes. If Pulumi deletes the host,
+   * Pulumi drops these resources from the state without connecting to the host.
    */
   readonly options: Pick<
     pulumi.CustomResourceOptions,
@@ -51,7 +52,8 @@ export class RemoteEngine extends pulumi.ComponentResource {
   constructor(name: string, args: RemoteEngineArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:RemoteEngine", name, {}, componentOptions(opts));
     const { connection, identity, resource, storage } = args.host;
-    const user = pulumi.output(connection.user ?? "root").apply(encodeURI); // a domain's user has a backslash
+    // Encode the user name for the URL, because the name of a domain user contains a backslash.
+    const user = pulumi.output(connection.user ?? "root").apply(encodeURI);
     const machine = identity ?? args.address ?? connection.host;
 
     this.provider = new docker.Provider(
@@ -62,10 +64,12 @@ export class RemoteEngine extends pulumi.ComponentResource {
       },
       childOptions(opts, {
         parent: this,
-        // A restart would interrupt what uses the engine.
+        // Wait for the last resource that configures the engine, because an engine restart would
+        // interrupt the resources that use this provider.
         dependsOn: lastInChain(engineChainKey(args.host)),
-        // After a move the old provider is still needed, to delete resources on the old host. A new
-        // port or user is not a move.
+        // Replace the provider when the engine moves to another machine, because Pulumi still needs
+        // the old provider to delete the resources on the old host. A new SSH port or user is not a
+        // move.
         ...(!resource && { replacementTrigger: machine }),
       }),
     );

@@ -18,8 +18,8 @@ export interface ServiceImageArgs {
 }
 
 /**
- * An image on the engine, pulled or built. It stays on the engine when the stack is destroyed, as a
- * cache that environments share; remove it with `docker image rm`.
+ * An image on the engine, pulled or built. The image stays on the engine when the stack is
+ * destroyed, as a cache that environments share. Remove the image with `docker image rm`.
  *
  * @example
  * ```ts
@@ -31,15 +31,16 @@ export interface ServiceImageArgs {
  */
 export class ServiceImage extends pulumi.ComponentResource {
   /**
-   * The image's id, to pass to a container; unlike a tag it never moves. Known once the image is on
-   * the engine.
+   * The image's id, to pass to a container. Unlike a tag, an id always refers to the same image.
+   * Known once the image is on the engine.
    */
   readonly imageId: pulumi.Output<string>;
 
   constructor(name: string, args: ServiceImageArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:ServiceImage", name, {}, componentOptions(opts));
 
-    // The tag covers the relevant parts of `build`. The rest differs between providers and folders.
+    // Ignore changes to `build`: the image's tag already changes with the build inputs that affect
+    // the image, and the other build inputs differ between providers and checkout folders.
     const own = { parent: this, ignoreChanges: ["build"] };
     const image = new docker.RemoteImage(
       name,
@@ -71,8 +72,8 @@ function imageArgs(
         ...(release !== undefined && { RELEASE: release }),
       },
       ...withoutAttestation(component),
-      // The provider's buildx ignores the provider's host, and builds on the local engine. This
-      // option uses the engine's own BuildKit.
+      // The Docker provider's buildx ignores the provider's `host` and builds on the local engine.
+      // With `useLegacyBuilder`, the remote engine's own BuildKit builds the image.
       ...(isOnOtherEngine(component) && { useLegacyBuilder: true }),
     },
     triggers: { context: tag },
@@ -81,14 +82,17 @@ function imageArgs(
 }
 
 /**
- * An attestation has the time of the build. With containerd's image store each build would get a
- * new id, and take the tag from other stacks, whose containers would then be replaced.
+ * Returns the build option that turns off provenance attestations, or warns if the provider is too
+ * old for that option. An attestation contains the build time, so with containerd's image store
+ * each build would get a new image id. The new image would take the tag from other stacks, whose
+ * containers would then be replaced.
  */
 function withoutAttestation(component: pulumi.Resource): { provenance?: string } {
   const version = getVersion();
   if (!version.startsWith("5.0.")) return { provenance: "false" };
   pulumi.log.warn(
-    `@pulumi/docker ${version} cannot turn off build attestations, so with containerd's image store a build may replace the ` +
+    `@pulumi/docker ${version} cannot turn off build attestations, ` +
+      "so with containerd's image store a build may replace the " +
       "containers of other stacks that use this image. Upgrade @pulumi/docker to 5.1.0 or newer",
     component,
   );

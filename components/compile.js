@@ -15,11 +15,11 @@ import { join } from "node:path";
 const sources = import.meta.dirname;
 const compiled = join(sources, "..", "dist");
 
-// npm would also pack what an earlier build has left.
+// Empty dist/ first, or npm would also pack stale files from an earlier build.
 rmSync(compiled, { recursive: true, force: true });
 const tsc = createRequire(import.meta.url).resolve("typescript/bin/tsc");
-// Declarations keep their comments for editors. The JavaScript needs none, because its source maps
-// have the sources.
+// Compile twice. The .d.ts files keep their comments, which editors show. The JavaScript is emitted
+// without comments, because the source maps contain the original sources.
 for (const options of [
   ["--emitDeclarationOnly"],
   ["--declaration", "false", "--removeComments", "--noCheck"],
@@ -30,15 +30,18 @@ for (const options of [
   if (status !== 0) process.exit(status ?? 1);
 }
 
-// Scripts and the schema, which the modules beside them read.
+// Copy the shell scripts and the provider schema into dist/, next to the compiled modules that read
+// these files.
 for (const file of readdirSync(sources, { recursive: true, encoding: "utf8" })) {
-  const beside = existsSync(join(compiled, file, "..", "."));
-  if (/\.sh$|schema\.json$/.test(file) && beside)
+  const hasCompiledFolder = existsSync(join(compiled, file, "..", "."));
+  if (/\.sh$|schema\.json$/.test(file) && hasCompiledFolder)
     copyFileSync(join(sources, file), join(compiled, file));
 }
-// Pulumi starts it as a program, also where npm has not linked it.
+// Pulumi runs provider/main.js as an executable, even where npm has not linked the file and set its
+// execute bit.
 chmodSync(join(compiled, "provider", "main.js"), 0o755);
-// The compiler rewrites these imports in JavaScript only, and compilers before 5.0 refuse them.
+// Change `.ts` to `.js` in the relative imports of the .d.ts files. tsc rewrites the extension only
+// in JavaScript output, and TypeScript before 5.0 refuses imports that end in `.ts`.
 for (const file of readdirSync(compiled, { recursive: true, encoding: "utf8" })) {
   if (!file.endsWith(".d.ts")) continue;
   const text = readFileSync(join(compiled, file), "utf8");

@@ -1,7 +1,8 @@
 import type { Variable } from "../container/envSyntax.ts";
 
-// Needed by: env files that 1.0.0 and the last 0.1.0 release (42bc41b) have read. Another value for
-// a line would replace its container.
+// Needed by: env files that were read by release 1.0.0 or by the last 0.1.0 release (42bc41b). A
+// line must keep the value that those releases parsed, because a different value would replace the
+// container.
 
 const ASSIGNMENT = /^(?:export\s+)?([^\s=]+)\s*(?:=\s*(\S.*|))?$/;
 const QUOTED = /^(?:'([^']*)'|"((?:[^"\\]|\\.)*)")\s*(?:#.*)?$/;
@@ -14,7 +15,10 @@ const ESCAPES: Readonly<Record<string, string>> = {
   $: "$",
 };
 
-/** Undefined if earlier releases refused the line. */
+/**
+ * Parses a line of an env file the way earlier releases did. Returns undefined if those releases
+ * refused the line.
+ */
 export function releasedReading(line: string): Variable | undefined {
   const [, name, given] = ASSIGNMENT.exec(line) ?? [];
   if (name === undefined) return undefined;

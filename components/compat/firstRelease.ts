@@ -5,12 +5,15 @@ import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 // Needed by: programs and states of the first 0.1.0 release (81c5658).
 
 /**
- * What programs of the first release pass as the argument `after`, which is the option `dependsOn`
- * now.
+ * The type of the `after` argument, which programs written for the first release pass instead of
+ * the resource option `dependsOn`.
  */
 export type After = pulumi.ResourceOptions["dependsOn"];
 
-/** The options of a component, with what such a program passes as an argument. */
+/**
+ * Returns a component's resource options, with the first release's `after` argument merged into
+ * `dependsOn`.
+ */
 export const withAfter = <T extends pulumi.ResourceOptions>(
   opts: T | undefined,
   after: After,
@@ -18,9 +21,11 @@ export const withAfter = <T extends pulumi.ResourceOptions>(
   after === undefined ? opts : (pulumi.mergeOptions(opts, { dependsOn: after }) as T);
 
 /**
- * In the first release a script was a component of its own, below which was its command. That of an
- * etcd member had another identity, so it is taken over only with its record, from which
- * `keptTriggers` prevents a replacement and the loss of its data.
+ * Returns the URN of the parent that a script's command had in the first release, for use in an
+ * alias. In that release each script was a `HostScript` component with the command as its child. An
+ * etcd member's script had different identity variables then, so that script gets the alias only if
+ * its last run is recorded in the Pulumi state. `keptTriggers` needs that record to prevent a
+ * replacement, which would delete the member's data.
  */
 export const formerParent = (
   name: string,
@@ -32,22 +37,24 @@ export const formerParent = (
     .apply(async (urn = `urn:pulumi:${pulumi.getStack()}::${pulumi.getProject()}`) => {
       const [stack, project, types] = urn.split("::");
       const outer = types?.replace(/^dockernet:index:(Lab|PracticeNodes)\$/, "") ?? "";
-      const isLeft = outer.endsWith(":EtcdMember") && !(await record);
-      const chain = isLeft ? [outer] : [outer, "dockernet:index:HostScript"];
+      const skipsAlias = outer.endsWith(":EtcdMember") && !(await record);
+      const chain = skipsAlias ? [outer] : [outer, "dockernet:index:HostScript"];
       return [stack, project, chain.filter((each) => each !== "").join("$"), name].join("::");
     });
 
 /**
- * The token of an etcd cluster that the first release has created: it was kept on the first
- * member's host. Empty for any other.
+ * Returns the token of an etcd cluster that the first release created, read from the Pulumi state.
+ * That release stored the token on the first member's host. Returns an empty string for any other
+ * cluster.
  */
 export async function formerToken(name: string, prefix: pulumi.Input<string>): Promise<string> {
   const scripts = await recordedOfType<{ readonly stdout: string }>("command:remote:Command");
-  const own = `EtcdCluster$dockernet:index:HostScript$command:remote:Command::${name}-creation`;
-  const token = scripts
-    .find(({ urn }) => urn.endsWith(own) || urn.includes(`${own}@`))
-    ?.stdout?.trim();
-  return token !== undefined && token.replace(/-[0-9a-f]{12}$/, "") === (await valueIfKnown(prefix))
-    ? token
-    : "";
+  const urnSuffix = `EtcdCluster$dockernet:index:HostScript$command:remote:Command::${name}-creation`;
+  const creation = scripts.find(
+    ({ urn }) => urn.endsWith(urnSuffix) || urn.includes(`${urnSuffix}@`),
+  );
+  const token = creation?.stdout?.trim();
+  if (token === undefined) return "";
+  const recordedPrefix = token.replace(/-[0-9a-f]{12}$/, "");
+  return recordedPrefix === (await valueIfKnown(prefix)) ? token : "";
 }

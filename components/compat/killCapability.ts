@@ -7,13 +7,16 @@ import { quote } from "../lib/util/quote.ts";
 // Needed by: containers of the 0.1.0 releases before 42bc41b, which lack the capability KILL.
 
 /**
- * The missing capability alone does not replace a container, because a replacement stops the
- * container, which would kill its process.
+ * Warns if the existing container needs the capability KILL and lacks it. The container is not
+ * replaced just to add KILL: a replacement stops the container, and without KILL that stop would
+ * kill the container's process with no grace period.
  */
 export async function warnIfLacksKill({ old, component, inputs }: ContainerContext): Promise<void> {
   if (!old || inputs.removeVolumes || !needsKill(old.capabilities?.adds ?? [])) return;
   if (!(await valueIfKnown(inputs.capabilities))?.adds?.includes("CAP_KILL")) return;
-  const advice = `Have it save its data, then recreate it: pulumi up --replace ${quote(old.urn)}`;
+  const advice =
+    "Make the application save its data, then recreate the container: " +
+    `pulumi up --replace ${quote(old.urn)}`;
   await pulumi.log.warn(
     `the container lacks the capability KILL, so a stop may kill its process at once. ${advice}`,
     component,

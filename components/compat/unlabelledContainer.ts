@@ -13,18 +13,19 @@ import { covers, isEmpty, sameItems } from "../lib/util/covers.ts";
 type Values = Partial<pulumi.Unwrap<docker.ContainerArgs>>;
 
 /**
- * The inputs that a container of an earlier release, which has no digests, was not made with.
- * Undefined if the engine cannot tell.
+ * Returns the names of the inputs in which an existing container differs from the program. This
+ * comparison is for containers of earlier releases, which have no digests label. Returns undefined
+ * if the container or its image cannot be inspected.
  */
 export async function outdatedInputs(
   { engine, old, component }: ContainerContext,
   wanted: Values,
 ): Promise<string[] | undefined> {
   if (!engine || !old) return undefined;
-  const unread = (error: Error) =>
+  const reportUnreadable = (error: Error) =>
     reportUnknown(`cannot compare containers with the program: ${error.message}`, component);
-  const found = await survey(engine, old.id).catch(unread);
-  const image = found && (await engine.image(found.Image).catch(unread));
+  const found = await survey(engine, old.id).catch(reportUnreadable);
+  const image = found && (await engine.image(found.Image).catch(reportUnreadable));
   if (!found || !image) return undefined;
   const { Config: config, HostConfig: host } = found;
   const isDefault = (own: unknown, ofImage: unknown) =>
@@ -37,15 +38,16 @@ export async function outdatedInputs(
   const mode = host.NetworkMode.replace(/^default$/, "bridge").replace(/:.*/, "");
   const hasNoHostname =
     ["host", "container"].includes(mode) || found.Id.startsWith(config.Hostname ?? "");
-  // A `PublishedService` of the first release has no init, and its hostname only as an alias.
+  // The first release's `PublishedService` ran without an init process, and used the `hostname`
+  // argument only as a DNS alias.
   const isFirstService = !old.init && typeof old.destroyGraceSeconds !== "number";
 
-  const holds: Partial<Record<keyof Values, unknown>> = {
+  const isUpToDate: Partial<Record<keyof Values, unknown>> = {
     capabilities:
       sameItems(withoutKill(old.capabilities?.adds), withoutKill(wanted.capabilities?.adds)) &&
       sameItems(old.capabilities?.drops, wanted.capabilities?.drops),
     cpus: host.NanoCpus === Math.round(Number(wanted.cpus ?? 0) * 1e9),
-    healthcheck: hasCheck(
+    healthcheck: hasWantedHealthcheck(
       isDefault(config.Healthcheck?.Test, image.Healthcheck?.Test),
       old.healthcheck,
       wanted.healthcheck,
@@ -80,19 +82,23 @@ export async function outdatedInputs(
     user: wanted.user || isDefault(config.User, image.User),
     workingDir: wanted.workingDir || normal(config.WorkingDir) === normal(image.WorkingDir),
   };
-  return Object.entries(holds).flatMap(([key, isSame]) => (isSame ? [] : [key]));
+  return Object.entries(isUpToDate)
+    .filter(([, isSame]) => !isSame)
+    .map(([key]) => key);
 }
 
 /**
- * Each release has wrapped a command in another probe, and some have given a probe to a container
- * without a check.
+ * Returns true if an existing container has the health check that the program wants. A plain
+ * comparison would fail, because each release wrapped the health command in different shell code,
+ * and some releases added a placeholder probe to containers without a health check.
  */
-function hasCheck(
+function hasWantedHealthcheck(
   isOfImage: boolean,
   found: Values["healthcheck"],
   wanted: Values["healthcheck"],
 ): boolean {
-  const [had, tests] = [found?.tests ?? [], wanted?.tests ?? ["NONE"]];
+  const had = found?.tests ?? [];
+  const tests = wanted?.tests ?? ["NONE"];
   if (tests[0] === "NONE") return isOfImage || had.join().includes("exec sleep 86400");
   const command = probedCommand(tests);
   if (command !== undefined) return command === (probedCommand(had) ?? had[1]);

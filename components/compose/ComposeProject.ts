@@ -12,13 +12,14 @@ import type { ComposeSite, Placement } from "./sites.ts";
 
 export interface ComposeProjectArgs extends ComposeSource {
   /**
-   * The address of the host for ports that name none. Compose uses all addresses, which is
-   * `0.0.0.0` here.
+   * The host address to listen on for published ports that have no address in the Compose file.
+   * Docker Compose listens on all addresses; set `0.0.0.0` to get that behaviour.
    * @default "127.0.0.1"
    */
   readonly publishAddress?: pulumi.Input<string>;
   /**
-   * The project as the lab `app` has read and placed it. The other arguments then have no effect.
+   * The Compose project that the lab `app` has already read and assigned to hosts. If `placement`
+   * is set, the other arguments have no effect.
    * @internal
    */
   readonly placement?: Placement;
@@ -31,24 +32,26 @@ export interface ComposeContainer {
   /** The container's name on the engine, such as `shop-web-1`. */
   readonly containerName: string;
   /**
-   * Its IPv4 address on the first of its networks, in alphabetical order; empty without a network
-   * of its own.
+   * The container's IPv4 address on its alphabetically first network. Empty if the container has no
+   * network of its own.
    */
   readonly address: string;
-  /** The host's port for each published port, by names such as `80/tcp`. */
+  /**
+   * The host port of each published port, keyed by container port and protocol, such as `80/tcp`.
+   */
   readonly hostPorts: Record<string, number>;
 }
 
 /**
  * The application of a Compose file: a {@link Container} for each replica of a service, a
  * {@link BridgeNetwork} for each network, and a {@link ServiceImage} for each image. Docker Compose
- * 2 or newer reads the file, so it must be installed. A key that is not supported is refused before
- * any change (docs/guides/from-compose.md).
+ * 2 or newer must be installed, because Compose parses the file. A file with an unsupported key is
+ * refused before any change (docs/guides/from-compose.md).
  *
- * The project mounts the named volumes that `docker compose` has made, and a destroy keeps them. On
- * a {@link RemoteEngine}, images are built on that engine, and mounted files of the project's
- * folder are copied to its host. The values of `environment` and the contents of secrets and
- * configs are encrypted in Pulumi's state.
+ * The project mounts the named volumes that `docker compose` has created, and a destroy keeps those
+ * volumes. On a {@link RemoteEngine}, images are built on the remote engine, and files that
+ * services mount from the project's folder are copied to the remote host. The values of
+ * `environment` and the contents of secrets and configs are encrypted in Pulumi's state.
  *
  * The outputs of a service are known once its container is ready.
  *
@@ -61,11 +64,16 @@ export interface ComposeContainer {
  * ```
  */
 export class ComposeProject extends pulumi.ComponentResource {
-  /** The project's name, which begins the names of its containers, networks and volumes. */
+  /**
+   * The project's name, which is the prefix of the names of its containers, networks and volumes.
+   */
   readonly projectName: pulumi.Output<string>;
-  /** The container of each service, by the service's name. Of several replicas it is the first. */
+  /**
+   * The container of each service, keyed by service name. For a service with several replicas, the
+   * entry is the first replica.
+   */
   readonly services: pulumi.Output<Record<string, ComposeContainer>>;
-  /** All containers, by their names. */
+  /** All containers of the project, keyed by container name. */
   readonly containers: pulumi.Output<Record<string, ComposeContainer>>;
 
   constructor(name: string, args: ComposeProjectArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -86,9 +94,10 @@ export class ComposeProject extends pulumi.ComponentResource {
     this.projectName = pulumi.output(model.name);
     this.services = pulumi.output(outputs.then(({ services }) => services));
     this.containers = pulumi.output(outputs.then(({ containers }) => containers));
-    // An inline program ends when nothing is being registered, and Pulumi then deletes the
-    // resources that were not declared yet. So this registration waits for the children. The state
-    // has the other outputs with each container.
+    // Register the outputs only after all children are declared. An inline Pulumi program ends as
+    // soon as no registration is pending, and Pulumi would then delete the resources that were not
+    // declared yet. Only `projectName` is registered, because the state already records the other
+    // outputs with each container.
     this.registerOutputs(
       Promise.allSettled([outputs]).then(() => ({ projectName: this.projectName })),
     );

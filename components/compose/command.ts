@@ -1,22 +1,24 @@
 import { spawnSync } from "node:child_process";
 import { UserError } from "../lib/util/userError.ts";
 
-/** A program and its first arguments. */
+/** The command that starts Compose: a program and its first arguments, such as `docker compose`. */
 export type ComposeCommand = readonly string[];
 
-/** What is wrong with a Compose project, in a message for the user. */
+/** An error in a Compose project. The error's message is written for the user. */
 export class ComposeError extends UserError {}
 
 const TIMEOUT_SEC = 60;
-const MOST_OUTPUT_MIB = 64;
+const MAX_OUTPUT_MIB = 64;
 
 export const HOW_TO_GET_COMPOSE =
-  "Docker Compose 2 or newer is needed to read the Compose file, and was not found. Install the package docker-compose-plugin " +
-  "of Docker, or put the program docker-compose of https://github.com/docker/compose/releases on PATH";
+  "Docker Compose 2 or newer is needed to read the Compose file, and was not found. " +
+  "Install the package docker-compose-plugin " +
+  "of Docker, or put the program docker-compose of " +
+  "https://github.com/docker/compose/releases on PATH";
 
 /**
- * The first Compose of version 2 or newer: Docker's plugin, the program on PATH, or one of
- * `others`.
+ * Returns the first installed Compose of version 2 or newer, or undefined if none is found. Tries
+ * Docker's plugin, then `docker-compose` on PATH, then the programs in `others`.
  */
 export function findCompose(others: readonly string[] = []): ComposeCommand | undefined {
   const candidates = [
@@ -28,8 +30,9 @@ export function findCompose(others: readonly string[] = []): ComposeCommand | un
 }
 
 /**
- * Compose 1 has no `config --format json`. Some builds of later versions print no number, such as
- * conda-forge's.
+ * Returns true if the command runs a Compose that is not version 0 or 1, which lack
+ * `config --format json`. A version that is not a number passes, because some recent builds, such
+ * as conda-forge's, print no version number.
  */
 function isRecentCompose([program = "", ...words]: ComposeCommand): boolean {
   const options = { encoding: "utf8", timeout: 1000 * TIMEOUT_SEC } as const;
@@ -39,13 +42,16 @@ function isRecentCompose([program = "", ...words]: ComposeCommand): boolean {
 
 export interface ComposeCall {
   readonly command: ComposeCommand;
-  /** The options before the verb `config`. */
+  /** The Compose options that come before the subcommand `config`. */
   readonly options: readonly string[];
-  /** The project's folder. */
+  /** The Compose project's folder, in which Compose runs. */
   readonly folder: string;
-  /** Variables in addition to those of this process. */
+  /** Environment variables for Compose, in addition to the environment of this process. */
   readonly variables?: Readonly<Record<string, string>>;
-  /** The text of a last Compose file. */
+  /**
+   * The text of an extra Compose file, which Compose reads from standard input after all other
+   * files.
+   */
   readonly override?: string;
 }
 
@@ -71,31 +77,36 @@ export function composeConfig({
     program,
     [...words, ...options, ...lastFile, "config", "--format", "json"],
     {
-      // A file may use $PWD, and expects the folder in which its user runs Compose.
+      // A Compose file may use $PWD and expect the project's folder, where a user would run
+      // Compose.
       cwd: folder,
       env: { ...process.env, PWD: folder, ...variables },
       input: override ?? "",
       encoding: "utf8",
       timeout: 1000 * TIMEOUT_SEC,
       killSignal: "SIGKILL",
-      maxBuffer: MOST_OUTPUT_MIB * 2 ** 20,
+      maxBuffer: MAX_OUTPUT_MIB * 2 ** 20,
     },
   );
   if (result.error) throw new ComposeError(`Compose ${whyAborted(result.error)}`);
   const messages = result.stderr.split("\n").map(messageIn).filter(Boolean);
   if (result.status !== 0)
     throw new ComposeError(`Compose cannot read the project:\n${messages.join("\n")}`);
-  // The output is a Compose file again, so each dollar sign is still doubled.
+  // `compose config` prints a valid Compose file, in which a literal dollar sign is escaped as
+  // `$$`. Undo that escaping.
   return { json: result.stdout.replaceAll("$$", () => "$"), warnings: [...new Set(messages)] };
 }
 
 function whyAborted({ code, message }: NodeJS.ErrnoException): string {
-  if (code === "ETIMEDOUT") return `has not read the project within ${TIMEOUT_SEC} s`;
-  if (code === "ENOBUFS") return `prints more than ${MOST_OUTPUT_MIB} MiB for the project`;
+  if (code === "ETIMEDOUT") return `did not finish reading the project within ${TIMEOUT_SEC} s`;
+  if (code === "ENOBUFS") return `printed more than ${MAX_OUTPUT_MIB} MiB for the project`;
   return `cannot be run: ${message}`;
 }
 
-/** A line of Compose's standard error, without the time and the level that its logger adds. */
+/**
+ * Returns a line of Compose's standard error without the time and the level that Compose's logger
+ * adds.
+ */
 function messageIn(line: string): string {
   const logged = /^time="[^"]*" level=\w+ msg="(.*)"$/.exec(line)?.[1];
   const message = logged?.replaceAll(/\\(["\\])/g, "$1") ?? line;

@@ -19,24 +19,33 @@ import {
   sizesOf,
 } from "./services.ts";
 
-// A service of a Compose file as the arguments of a `Container`, with Compose's defaults in place
-// of the component's.
+// Converts a service of a Compose file into the arguments of a `Container`. Where the defaults of
+// Compose and `Container` differ, Compose's defaults apply.
 
-/** What a service refers to, as the resources of its host provide it. */
+/**
+ * The image, networks, volumes and containers that a Compose service refers to, resolved for the
+ * service's host.
+ */
 export interface ServiceResources {
   readonly image: pulumi.Input<string>;
-  /** The image's entrypoint. Only a call reads it. */
+  /**
+   * Returns the image's entrypoint. This is a function so that the image is inspected only when the
+   * entrypoint is needed.
+   */
   imageEntrypoint(): pulumi.Input<string[]>;
   networkName(key: string): pulumi.Input<string>;
   volumeName(key: string): pulumi.Input<string>;
   bindSource(path: string): pulumi.Input<string>;
-  /** The id of the first container of another service. */
+  /** Returns the id of the first container of another service. */
   containerId(service: string): pulumi.Input<string>;
   readonly publishAddress: pulumi.Input<string>;
   readonly labels: Readonly<Record<string, pulumi.Input<string>>>;
 }
 
-/** Long enough to see a service fail on its settings, as `docker compose up --wait` does. */
+/**
+ * Seconds that a Compose service must stay up to count as ready. This is long enough to catch a
+ * service that exits on bad settings, as `docker compose up --wait` does.
+ */
 const STAY_UP_SEC = 1;
 
 export function containerArgs(
@@ -62,7 +71,7 @@ export function containerArgs(
       service.stop_grace_period === undefined
         ? undefined
         : Math.floor(secondsOf(service.stop_grace_period)),
-    ...lifeArgs(project, name, service),
+    ...lifecycleArgs(project, name, service),
 
     ...networkArgs(name, service, resources),
     hostname: service.hostname,
@@ -109,8 +118,9 @@ const upperCase = (text: string): string => text.toUpperCase();
 const inMib = (bytes: number): number | undefined => (bytes === 0 ? undefined : bytes / MIB);
 
 /**
- * The provider takes neither an empty entrypoint nor an empty word in a command. The whole line as
- * the entrypoint runs the same process.
+ * Returns the `entrypoint` and `command` arguments for a service. The Docker provider accepts
+ * neither an empty entrypoint nor an empty string in a command. In those cases the whole command
+ * line is passed as the entrypoint, which runs the same process.
  */
 function processArgs(
   { entrypoint, command }: Service,
@@ -130,7 +140,7 @@ function environmentOf({ environment = {} }: Service): ContainerArgs["environmen
   return Object.fromEntries(variables.map(([key, value]) => [key, pulumi.secret(value)]));
 }
 
-function lifeArgs({ model }: Project, name: string, service: Service): Partial<ContainerArgs> {
+function lifecycleArgs({ model }: Project, name: string, service: Service): Partial<ContainerArgs> {
   if (isJob(model, name)) return { job: true };
   const { policy, retries } = restartOf(service);
   const common = {

@@ -1,9 +1,13 @@
 # shellcheck shell=sh
-# Copies of the files that a Compose project mounts. A copy that has changed on this host is data:
-# it is never overwritten or deleted. Variables: PROJECT; MOUNTS, the mounted paths; FILES, lines of
-# a SHA-256, a mode and a path; CONTENTS, a line of Base64 for each line of FILES. Paths are
-# relative to the project's folder. Prints an id that changes when lost copies are restored, and the
-# folder.
+# Keeps copies, on the engine's host, of the files that a Compose project mounts. A copy that was
+# modified on the host counts as data, and is never overwritten or deleted. Prints an id and the
+# folder of the copies. The id changes when lost copies are restored.
+#
+# Variables (all paths are relative to the project's folder):
+#   PROJECT   the name of the Compose project
+#   MOUNTS    the mounted paths, one per line
+#   FILES     one line per file, with the file's SHA-256, mode and path
+#   CONTENTS  one line per line of FILES, with the file's content in Base64
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/engineObjects.sh
@@ -13,11 +17,13 @@ SUBJECT="files of ${PROJECT:?}"
 if [ "$(id -u)" -eq 0 ]; then base=/var/lib; else base=${HOME:?}/.local/share; fi
 home=$base/dockernet/compose/$PROJECT
 copies=$home/files
-# Lines of a SHA-256 and a path: what was last copied to each path.
+# The manifest has one line per copied file: the SHA-256 of the content that was last copied, and
+# the file's path.
 manifest=$home/manifest
 
-# state_of PATH: prints the SHA-256 of a regular file, `missing`, or `other`. A container may have
-# made a symlink, which is never followed.
+# state_of PATH: prints the SHA-256 of the copy at PATH if the copy is a regular file, otherwise
+# `missing` or `other`. A container may have created a symlink in the path, and symlinks are never
+# followed.
 state_of() {
   at=$copies
   rest=$1/
@@ -32,7 +38,8 @@ state_of() {
   if is_absent "$at"; then
     echo missing
   elif [ -s "$at-wal" ] || [ -s "$at-journal" ]; then
-    # SQLite has changes of this file in its journal.
+    # The file is an SQLite database with pending changes in its journal, so treat the file as
+    # modified.
     echo other
   elif [ -f "$at" ] && sum=$(sha256sum 2>/dev/null <"$at"); then
     echo "${sum%% *}"
@@ -41,27 +48,29 @@ state_of() {
   fi
 }
 
-# The engine creates an empty folder in place of a mounted path that is missing.
+# is_absent PATH: succeeds if PATH is missing or is an empty folder. The engine creates an empty
+# folder in place of a missing mount source.
 is_absent() { [ ! -e "$1" ] || { [ -d "$1" ] && entries=$(ls -A "$1") && [ -z "$entries" ]; }; }
 
 recorded() { if [ -e "$manifest" ]; then cat "$manifest"; fi; }
 
-# under MOUNT 0|1: filters lines of the manifest for paths outside (0) or inside (1) of a mounted
-# path.
+# under MOUNT 0|1: reads manifest lines from standard input, and prints the lines whose path is
+# outside (0) or inside (1) the mounted path MOUNT.
 under() {
   MOUNT=$1 awk -v wanted="$2" '{ path = substr($0, 66) "/" }
     (ENVIRON["MOUNT"] == "." || index(path, ENVIRON["MOUNT"] "/") == 1) == wanted'
 }
 
-# Prints the mounted paths that have lost all of their copies. A single file that is missing from a
-# folder was deleted on purpose.
+# lost_mounts: prints the mounted paths whose copies have all disappeared. If only some files are
+# missing from a mounted folder, those files are assumed to be deleted on purpose.
 lost_mounts() {
   echo "${MOUNTS:?}" | while read -r mount; do
     if is_absent "$copies/$mount" && [ -n "$(recorded | under "$mount" 1)" ]; then echo "$mount"; fi
   done
 }
 
-# Prints the manifest without the lost paths, so that their files count as new.
+# still_recorded: prints the manifest without the files of lost mounts, so that those files count as
+# new and are copied again.
 still_recorded() {
   lines=$(recorded)
   while read -r mount; do
@@ -72,8 +81,9 @@ LOST
   echo "$lines"
 }
 
-# action_for SHA256 PATH: prints `same`, `keep`, `write` or `conflict`. Reads the variable last,
-# which has the manifest.
+# action_for SHA256 PATH: prints what to do with the host's copy of a project file: `same` (the copy
+# is up to date), `keep` (only the copy changed), `write` (copy the file) or `conflict` (both
+# changed). Expects the manifest in the variable `last`.
 action_for() {
   copied=$(echo "$last" | WANTED=$2 awk 'substr($0, 66) == ENVIRON["WANTED"] { print $1 }')
   state=$(state_of "$2")
@@ -88,7 +98,9 @@ action_for() {
   fi
 }
 
-# The folder depends on the user. Another user would start the services without their data.
+# refuse_other_folder: fails if the project's containers mount copies from another folder. The
+# folder of the copies depends on the SSH user, so a different user would start the services without
+# their data.
 refuse_other_folder() {
   engine_says ps --all --quiet --filter "label=com.docker.compose.project=$PROJECT"
   [ -n "${found?}" ] || return 0
@@ -108,8 +120,9 @@ check() {
   done
 }
 
-# remove_unwanted WANTED: deletes the unchanged copies that are not among these lines of paths.
-# Prints the manifest's lines for the changed ones.
+# remove_unwanted WANTED: deletes the unmodified copies whose paths are not in WANTED (one path per
+# line). Unwanted copies that were modified on the host are kept, and their manifest lines are
+# printed.
 remove_unwanted() {
   echo "$last" | while read -r copied path; do
     if [ -z "$path" ] || echo "$1" | grep -Fqx -- "$path"; then continue; fi
@@ -121,7 +134,8 @@ remove_unwanted() {
   done
 }
 
-# write_copy MODE PATH BASE64
+# write_copy MODE PATH BASE64: decodes BASE64 into a temporary file, then moves that file into place
+# as the copy at PATH.
 write_copy() {
   echo "$3" | base64 -d >"$home/new"
   chmod "$1" "$home/new"
@@ -132,8 +146,8 @@ write_copy() {
 
 up() {
   mkdir -p "$copies"
-  # The copies are readable for every user of a container. This folder keeps the users of the host
-  # out.
+  # The copies must be readable by every user inside a container. Make their parent folder private,
+  # so that other users of the host cannot read the copies.
   chmod 700 "$home"
   if [ ! -s "$home/id" ] || [ -n "$(lost_mounts)" ]; then od -An -N8 -tx1 /dev/urandom | tr -d ' ' >"$home/id"; fi
   last=$(still_recorded)
@@ -165,7 +179,8 @@ down() {
   remove_unwanted "" >"$manifest.new"
   mv "$manifest.new" "$manifest"
   rm -f "$home/id" "$home/new" "$home/contents"
-  # A container may have made folders that this user cannot read or remove.
+  # Ignore errors, because a container may have created folders that the SSH user cannot read or
+  # remove.
   find "$copies" -depth -type d -empty -delete 2>/dev/null || :
   if [ -e "$copies" ]; then
     echo "$SUBJECT: the files that have changed on this host stay in $copies" >&2

@@ -5,18 +5,18 @@ import { digest } from "../lib/util/digest.ts";
 import { isWithin, type MountedFiles, mountedPaths, pathInProject } from "./mountedFiles.ts";
 import type { Project } from "./readProject.ts";
 
-/** The copies of a project's mounted files on a host. */
+/** The copies, on a remote host, of the files that a Compose project mounts. */
 export interface HostFileCopies {
-  /** The path on the host for the source of a mount. */
+  /** Returns the path on the remote host to use as the source of a bind mount. */
   sourceOnHost(source: string): pulumi.Input<string>;
   /**
-   * A value that changes with the files that a service mounts; undefined if the service mounts no
-   * copy.
+   * Returns a digest that changes whenever the copied files that a service mounts change. Returns
+   * undefined if the service mounts no copied file.
    */
   versionFor(service: string): pulumi.Output<string> | undefined;
 }
 
-/** Declares the step that copies the files. */
+/** Declares the script that copies a Compose project's mounted files to a remote host. */
 export function declareCopies(
   name: string,
   project: Project,
@@ -33,7 +33,8 @@ export function declareCopies(
         PROJECT: project.model.name,
         MOUNTS: mounts.join("\n"),
         FILES: files.map(({ sha256, mode, path }) => `${sha256} ${mode} ${path}`).join("\n"),
-        // A configuration file may contain a password.
+        // Encrypt the file contents in the Pulumi state, because a configuration file may contain a
+        // password.
         CONTENTS: pulumi.secret(files.map(({ content }) => content.toString("base64")).join("\n")),
       },
       identity: ["PROJECT"],
@@ -54,13 +55,16 @@ export function declareCopies(
         : printed.apply(({ folder }) => posix.join("/", folder, path));
     },
     versionFor(service) {
-      const own = mountedPaths(project, service);
-      if (own.length === 0) return undefined;
-      const mounted = files.filter(({ path }) => own.some((mount) => isWithin(mount, path)));
+      const serviceMounts = mountedPaths(project, service);
+      if (serviceMounts.length === 0) return undefined;
+      const mounted = files.filter(({ path }) =>
+        serviceMounts.some((mount) => isWithin(mount, path)),
+      );
       const version = printed.apply(({ id }) =>
         digest([id, ...mounted.map(({ sha256, mode, path }) => `${sha256} ${mode} ${path}`)]),
       );
-      // A short secret could be guessed from its hash.
+      // If the service mounts a secret or config, encrypt the digest too, because a short secret
+      // could be guessed from its hash.
       const mountsSecret = Boolean(project.files.get(service)?.mounted.length);
       return mountsSecret ? pulumi.secret(version) : version;
     },

@@ -18,19 +18,20 @@ import { type ComposeSite, type Placement, placesByNetwork } from "./sites.ts";
 import { blocksOf } from "./subnets.ts";
 
 /**
- * A label whose value changes with the copied files that a container mounts, and so replaces the
- * container.
+ * A container label with a digest of the copied files that the container mounts. When a file
+ * changes, the label changes, and Pulumi replaces the container.
  */
 const FILES_LABEL = "dockernet.files";
 /**
- * A label with the ids of the containers whose replacement also replaces this container:
- * `restart: true` in `depends_on`.
+ * A container label with the container ids of the dependencies that have `restart: true` in
+ * `depends_on`. When such a dependency is replaced, the label changes, and Pulumi replaces the
+ * labelled container too.
  */
 const RESTARTS_WITH_LABEL = "dockernet.restarts-with";
 
-/** Declares the resources of a project that has passed its preflight. */
+/** Declares the resources of a Compose project that has passed the preflight checks. */
 export class ProjectResources {
-  /** The containers of each service. */
+  /** The project's containers, keyed by service name and then by container name. */
   readonly containers = new Map<string, ReadonlyMap<string, Container>>();
 
   private readonly component: pulumi.Resource;
@@ -44,7 +45,9 @@ export class ProjectResources {
   private readonly copies: ReadonlyMap<ComposeSite, HostFileCopies>;
   private readonly volumes = new Map<string, pulumi.Input<string>>();
 
-  /** `dependsOn` has the resources that come before the project. */
+  /**
+   * `dependsOn` lists the resources that must exist before any resource of the project is created.
+   */
   constructor(
     component: pulumi.Resource,
     name: string,
@@ -65,13 +68,17 @@ export class ProjectResources {
   }
 
   /**
-   * Everything waits for the record, so the state has the project's name before any volume exists.
+   * Returns the options for a resource of the project. Every resource depends on the project's
+   * record, so the project's name is in the Pulumi state before any volume exists.
    */
   private optionsOn(site?: ComposeSite): pulumi.ComponentResourceOptions {
     return pulumi.mergeOptions(site?.options, { parent: this.component, dependsOn: this.record });
   }
 
-  /** A step that runs no command. */
+  /**
+   * Declares the resource that stores the project's record in the Pulumi state. The resource runs
+   * no command.
+   */
   private declareRecord(dependsOn: pulumi.ResourceOptions["dependsOn"]): pulumi.Resource {
     const environment = { RECORD: JSON.stringify(this.checked.record) };
     const options = { ...commandOptions(this.component), parent: this.component, dependsOn };
@@ -120,8 +127,9 @@ export class ProjectResources {
   }
 
   /**
-   * The engine creates a plain volume when it is first mounted. Only a volume with settings needs a
-   * resource, and no volume is ever deleted.
+   * Returns a volume's name on the engine, and declares a resource for the volume if it has a
+   * driver, driver options or labels. The engine creates any other volume at the first mount. No
+   * volume is ever deleted.
    */
   private volumeName(key: string, site: ComposeSite): pulumi.Input<string> {
     const {
@@ -135,8 +143,8 @@ export class ProjectResources {
     const resource = `${this.name}-${name}${hostSuffix(site.host)}`;
     const known = this.volumes.get(resource);
     if (known) return known;
-    // The engine returns an existing volume as it is. The preflight has compared the driver and its
-    // options.
+    // Ignore changes to the volume's settings, because the engine leaves an existing volume
+    // unchanged. The preflight checks have already compared the driver and its options.
     const keep = { retainOnDelete: true, ignoreChanges: ["driver", "driverOpts", "labels"] };
     const args = { name, driver, driverOpts, labels: labels && labelList(labels) };
     const volume = new docker.Volume(resource, args, { ...this.optionsOn(site), ...keep });
@@ -145,12 +153,13 @@ export class ProjectResources {
   }
 
   /**
-   * Declares a service's containers at the first call, after the services that it depends on.
-   * Compose has refused cycles.
+   * Returns a service's containers. The first call declares the containers, after the containers of
+   * the service's dependencies. The recursion ends because Compose refuses dependency cycles.
    */
   private containersOf(name: string): Container[] {
     const service = this.model.services[name];
-    // A dependency with `required: false` may belong to an inactive profile.
+    // A service can be missing from the model: a dependency with `required: false` may belong to an
+    // inactive profile.
     if (!service) return [];
     const containers = this.containers.get(name) ?? this.declareService(name, service);
     this.containers.set(name, containers);
@@ -208,13 +217,17 @@ export class ProjectResources {
   }
 }
 
-/** A resource for `dependsOn`, once a container meets a condition of `depends_on`. */
+/**
+ * Returns a resource for `dependsOn`. The promise resolves once the container meets a condition of
+ * Compose's `depends_on`.
+ */
 async function whenMet(
   container: Container,
   condition: Dependency["condition"],
 ): Promise<pulumi.Resource> {
   if (condition === "service_started") return container.started;
-  // Only the outputs tell that a job has failed.
+  // Wait for the container's id, because a failed job shows only in the component's outputs, and
+  // `dependsOn` alone would miss the failure.
   await valueIfKnown(container.containerId);
   return container;
 }
@@ -226,11 +239,11 @@ function entrypointOf(
   return image.apply(async (id) => {
     const config = await engine?.image(id);
     if (config) return [...(config.Entrypoint ?? [])];
-    // Mocks have no engine.
+    // Under Pulumi's test mocks there is no engine to inspect the image on.
     if (!engine) return [];
     if (pulumi.runtime.isDryRun()) return unknown as string[];
     throw new pulumi.RunError(
-      `the engine does not have the image ${id}; pulumi up --refresh brings it again`,
+      `the engine does not have the image ${id}; run pulumi up --refresh to restore the image`,
     );
   });
 }

@@ -7,25 +7,32 @@ import { word } from "../lib/util/quote.ts";
 import type { ComposeModel, Service } from "./model.ts";
 import { namedVolumesOf, networkKeysOf } from "./services.ts";
 
-// What an engine must have, or must not have, before a project changes anything there.
+// Checks the containers, volumes, networks and platform of an engine for conflicts with a Compose
+// project, before the project changes anything on that engine.
 
-/** Only Compose sets this label, and Compose ignores a container without it. */
+/**
+ * The label that identifies containers created by Docker Compose. Only Compose sets this label, and
+ * Compose ignores containers that lack it.
+ */
 const COMPOSE_HASH = "com.docker.compose.config-hash";
 
-/** The part of a project that is on one engine. */
+/** The part of a Compose project that runs on one engine. */
 export interface OnEngine {
   readonly engine: Engine;
   readonly model: ComposeModel;
   readonly services: readonly (readonly [string, Service])[];
-  /** The keys of the networks that are bridges of this engine. */
+  /** The Compose keys of the project's networks that are bridge networks on this engine. */
   readonly bridges: readonly string[];
-  /** The ids of the networks in the stack's state. */
+  /** The ids of the networks that are recorded in the stack's Pulumi state. */
   readonly ownNetworks: readonly string[];
-  /** The named volumes that the project has used. */
+  /** The named volumes that the project's services have used in earlier updates. */
   readonly usedVolumes: readonly string[];
 }
 
-/** Throws if the engine does not answer. */
+/**
+ * Returns a message for each conflict between a Compose project and an engine. Throws if the engine
+ * does not respond.
+ */
 export async function engineProblems(part: OnEngine): Promise<string[]> {
   const [ofCompose, ...others] = await Promise.all([
     composeProblems(part),
@@ -33,7 +40,8 @@ export async function engineProblems(part: OnEngine): Promise<string[]> {
     networkProblems(part),
     platformProblems(part),
   ]);
-  // While Compose runs the project, its networks exist too.
+  // If Docker Compose still runs the project, report only that problem. Compose's networks exist
+  // too in that case, and would show up as further conflicts.
   return ofCompose.length > 0 ? ofCompose : others.flat();
 }
 
@@ -43,18 +51,23 @@ async function composeProblems({ engine, model }: OnEngine): Promise<string[]> {
   const names = containers.map(({ Name }) => Name.slice(1)).sort();
   const anonymous = containers.flatMap((container) => anonymousVolumeLines(container, model));
   const lines = [
-    `Compose still has containers of the project ${model.name}: ${names.join(", ")}. Remove the containers, which keeps all ` +
+    `Compose still has containers of the project ${model.name}: ${names.join(", ")}. ` +
+      "Remove the containers, which keeps all " +
       `named volumes: docker compose --project-name ${word(model.name)} down`,
   ];
   if (anonymous.length > 0) {
     lines.push(
-      "That command leaves these anonymous volumes behind. To keep using a volume, first name it in the Compose file:",
+      "That command leaves these anonymous volumes behind. " +
+        "To keep using a volume, first name it in the Compose file:",
     );
   }
   return [[...lines, ...anonymous].join("\n")];
 }
 
-/** For each anonymous volume that the file does not name yet, the keys that would name it. */
+/**
+ * Returns a line of advice for each anonymous volume of a container, with the Compose keys that
+ * would keep the volume in use. Skips volumes that the Compose file already names.
+ */
 function anonymousVolumeLines(
   { Name, Config, Mounts }: InspectedContainer,
   model: ComposeModel,
@@ -65,7 +78,10 @@ function anonymousVolumeLines(
     if (!isAnonymous(volume) || named.includes(volume)) return [];
     const key = `kept-${volume.slice(0, 8)}`;
     const mount = JSON.stringify(`${key}:${Destination}`);
-    return `  ${Name.slice(1)}: add ${mount} to services.${service}.volumes, and ${key}: {external: true, name: "${volume}"} to volumes`;
+    return (
+      `  ${Name.slice(1)}: add ${mount} to services.${service}.volumes, and ${key}: ` +
+      `{external: true, name: "${volume}"} to volumes`
+    );
   });
 }
 
@@ -86,15 +102,21 @@ async function volumeProblems({
     const subject = `services.${users[0]}.volumes`;
     const create = `docker volume create ${word(name)}`;
     if (!found && external)
-      return `${subject}: the external volume ${name} does not exist. Correct its name, or run ${create}`;
+      return (
+        `${subject}: the external volume ${name} does not exist. ` +
+        `Correct its name, or run ${create}`
+      );
     if (!found && usedVolumes.includes(name)) {
       return (
-        `${subject}: the volume ${name} was in use, and this engine does not have it. ` +
+        `${subject}: the volume ${name} was in use, but is missing on this engine. ` +
         `Use the former engine, or restore the volume. To start with an empty volume, run ${create}`
       );
     }
     if (found && !covers(found, { Driver: driver, Options: driver_opts })) {
-      return `volumes.${key}: the volume ${name} exists with another driver or other options. Undo the change, or give the volume another name`;
+      return (
+        `volumes.${key}: the volume ${name} exists with another driver or other options. ` +
+        "Undo the change, or give the volume another name"
+      );
     }
     return [];
   });
@@ -108,14 +130,18 @@ async function networkProblems({
   ownNetworks,
 }: OnEngine): Promise<string[]> {
   const existing = await engine.networks();
-  // A worker of a swarm lists a network only while one of its containers is on that network.
+  // A swarm worker lists an overlay network only while a local container is attached to it, so in a
+  // swarm an unlisted network may still exist.
   const isListComplete = !existing.some(({ Scope }) => Scope === "swarm");
   const keys = new Set(services.flatMap(([, service]) => networkKeysOf(service)));
   return [...keys].flatMap((key) => {
     const { name = key, external } = model.networks?.[key] ?? {};
     const found = existing.find(({ Name }) => Name === name);
     if (!found && external && isListComplete) {
-      return `networks.${key}: the external network ${name} does not exist. Correct its name, or run docker network create ${word(name)}`;
+      return (
+        `networks.${key}: the external network ${name} does not exist. ` +
+        `Correct its name, or run docker network create ${word(name)}`
+      );
     }
     if (found && bridges.includes(key) && !ownNetworks.includes(found.ID)) {
       return (
@@ -127,21 +153,30 @@ async function networkProblems({
   });
 }
 
-/** The names that Compose also accepts for an architecture. */
+/**
+ * Maps the alternative architecture names that Compose accepts to the names that the engine
+ * reports.
+ */
 const ARCHITECTURES: Readonly<Record<string, string>> = {
   x86_64: "amd64",
   "x86-64": "amd64",
   aarch64: "arm64",
 };
 
-/** Images are pulled and built for the engine's platform. */
+/**
+ * Returns a problem for each service whose `platform` differs from the engine's platform. Images
+ * are always pulled and built for the engine's platform.
+ */
 async function platformProblems({ engine, services }: OnEngine): Promise<string[]> {
-  const demanding = services.filter(([, { platform }]) => platform?.includes("/"));
-  if (demanding.length === 0) return [];
+  const withPlatform = services.filter(([, { platform }]) => platform?.includes("/"));
+  if (withPlatform.length === 0) return [];
   const own = await engine.platform();
-  return demanding.flatMap(([name, { platform = "" }]) => {
+  return withPlatform.flatMap(([name, { platform = "" }]) => {
     const [system, architecture = ""] = platform.split("/");
     if (`${system}/${ARCHITECTURES[architecture] ?? architecture}` === own) return [];
-    return `services.${name}.platform: the engine is ${own}, and emulation of ${platform} is not supported. Remove the key`;
+    return (
+      `services.${name}.platform: the engine is ${own}, ` +
+      `and emulation of ${platform} is not supported. Remove the key`
+    );
   });
 }

@@ -6,14 +6,14 @@ import { hostSuffix } from "./record.ts";
 import type { ComposeSite } from "./sites.ts";
 
 interface ImagePlan {
-  /** Unique for each image of the project. */
+  /** The image's part of the resource name, unique among the project's images. */
   readonly name: string;
   readonly source: RegistryImage | BuiltImage;
 }
 
 /**
- * A service may name the image that another service builds. Services with the same name and build
- * share one image.
+ * Returns the resource name and the source of a service's image. A service may use an image that
+ * another service builds. Services with the same `image` and `build` keys share one image.
  */
 function planImage(model: ComposeModel, name: string, service: Service): ImagePlan {
   const isBuilderOf = ({ image, build }: Service) =>
@@ -25,7 +25,8 @@ function planImage(model: ComposeModel, name: string, service: Service): ImagePl
       ? undefined
       : Object.entries(model.services).find(([, other]) => isBuilderOf(other));
   const [builder, { build, image }] = shared ?? [name, service];
-  // In the names of steps, a host follows the @.
+  // Replace the @ of an image digest, because in this project's resource names an @ introduces a
+  // host name.
   if (!build)
     return { name: `image-${image?.replace("@", "-")}`, source: { reference: image ?? "" } };
   const repository = image?.replace(/:[^:/]+$/, "") ?? `${model.name}-${builder}`.toLowerCase();
@@ -37,8 +38,8 @@ function planImage(model: ComposeModel, name: string, service: Service): ImagePl
 }
 
 /**
- * Returns a function that gives the id of a service's image on a site. It declares each image once,
- * at its first use.
+ * Returns a function that gives the id of a service's image on an engine. The function declares
+ * each image once, at the image's first use.
  */
 export function projectImages(
   component: pulumi.Resource,

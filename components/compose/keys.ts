@@ -1,14 +1,16 @@
 import type { ComposeModel } from "./model.ts";
 
-// Which keys of a Compose file are supported. Every other key is refused, so a key of a later
-// Compose cannot be ignored by accident.
+// Lists the supported keys of a Compose file. Every other key is refused, so a key that a later
+// Compose version adds is never silently ignored.
 
-/** A value with any content. */
+/** Marks a supported key whose value is not searched for unsupported keys. */
 const ANY = true;
-/** Stands for the names that the user chooses, such as those of services. */
+/** A wildcard for keys that the user chooses, such as service names. */
 const EACH = "*";
 
-/** The supported keys of a map, or of the maps in a list. */
+/**
+ * The supported keys of a map in a Compose file. For a list of maps, the keys apply to each item.
+ */
 export interface SupportedKeys {
   readonly [key: string]: SupportedKeys | typeof ANY;
 }
@@ -70,7 +72,8 @@ const SERVICE: SupportedKeys = {
     "tty",
   ),
   ...plain("ulimits", "user", "working_dir"),
-  // `docker compose up --detach` does not use these either.
+  // `attach` and `develop` are accepted and ignored, because `docker compose up --detach` ignores
+  // these keys too.
   ...plain("attach", "develop"),
   build: plain("context", "dockerfile", "target", "args"),
   configs: plain("source", "target"),
@@ -117,12 +120,15 @@ export const SUPPORTED: SupportedKeys = {
   configs: { [EACH]: plain("name", "file", "environment", "content") },
 };
 
-/** What to do about an unsupported key, by a pattern for its path. The first match counts. */
+/**
+ * Advice for unsupported Compose keys, as pairs of a pattern for the key's path and a message. The
+ * first matching pattern wins.
+ */
 const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/\.volumes_from$/, "Mount the same named volume in both services"],
   [/\.external_links$/, "Join the other container's network, as an external network"],
   [/\.build\.dockerfile_inline$/, "Put the text into a Dockerfile"],
-  [/\.build\.\w+$/, "Remove the key, or build the image yourself and name it with the key image"],
+  [/\.build\.\w+$/, "Remove the key, or build the image yourself and set the key image"],
   [
     /\.healthcheck\.start_interval$/,
     "Remove the key; interval then also applies during start_period",
@@ -135,10 +141,10 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
     /\.(secrets|configs)\.(uid|gid|mode)$/,
     "Remove the key; every user of the container can read the file",
   ],
-  [/^(secrets|configs)\..*\.external$/, "Give its content with file or environment"],
+  [/^(secrets|configs)\..*\.external$/, "Provide the content with the key file or environment"],
   [
     /\.(gpus|reservations\.devices)$/,
-    "Name the device files with the key devices, or use the key runtime",
+    "List the device files under the key devices, or use the key runtime",
   ],
   [
     /\.deploy\.placement$/,
@@ -150,13 +156,13 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /\.(post_start|pre_start|pre_stop)$/,
-    "Run the command in the service's entrypoint, or as a service of its own",
+    "Run the command in the service's entrypoint, or as a separate service",
   ],
   [/\.env_file$/, "Upgrade Compose, whose newer versions merge the file into environment"],
 ];
 const USUAL_ADVICE = "Remove the key, or run this part with Compose";
 
-/** A problem for each key that is not supported. */
+/** Returns a message, with advice, for each unsupported key in a Compose project. */
 export const unsupportedKeys = (model: ComposeModel): string[] =>
   unknownPaths(model, SUPPORTED, []).map((path) => {
     const advice = ADVICE.find(([pattern]) => pattern.test(path))?.[1] ?? USUAL_ADVICE;
@@ -175,6 +181,9 @@ function unknownPaths(value: unknown, keys: SupportedKeys, path: readonly string
   });
 }
 
-/** Compose prints some keys that the file does not have, with an empty value. */
+/**
+ * Returns true for null and for an empty map or list. `compose config` prints such empty values for
+ * some keys that are not in the file.
+ */
 const isBlank = (value: unknown): boolean =>
   value === null || (typeof value === "object" && Object.keys(value).length === 0);

@@ -1,5 +1,5 @@
-// The output of `compose config --format json`, as far as it is supported (keys.ts). All short
-// forms are expanded, and paths are absolute.
+// Types for the output of `compose config --format json`, limited to the supported keys (keys.ts).
+// In that output, Compose has expanded all short forms and made all paths absolute.
 
 type Strings = Readonly<Record<string, string>>;
 /** Compose prints some numbers as strings. */
@@ -36,10 +36,13 @@ export interface Service {
   readonly dns_search?: string[];
   readonly domainname?: string;
   readonly entrypoint?: string[] | null;
-  /** Null for a variable that is only passed through, and is not set. */
+  /**
+   * The service's environment variables. A value is null if the file only passes the variable
+   * through from the shell, and the shell does not set it.
+   */
   readonly environment?: Readonly<Record<string, string | null>>;
   readonly expose?: readonly string[];
-  /** Each is `NAME=ADDRESS`. */
+  /** The service's extra /etc/hosts entries, each as `NAME=ADDRESS`. */
   readonly extra_hosts?: readonly string[];
   readonly group_add?: string[];
   readonly healthcheck?: Healthcheck;
@@ -72,7 +75,7 @@ export interface Service {
   readonly stop_grace_period?: string;
   readonly stop_signal?: string;
   readonly sysctls?: Strings;
-  /** Each is `PATH` or `PATH:OPTIONS`. */
+  /** The service's tmpfs mounts, each as `PATH` or `PATH:OPTIONS`. */
   readonly tmpfs?: readonly string[];
   readonly tty?: boolean;
   readonly ulimits?: Readonly<
@@ -117,7 +120,7 @@ interface Healthcheck {
 
 export interface Port {
   readonly target: number;
-  /** A port, or a range from which the engine chooses. */
+  /** The host port, or a range of host ports from which the engine chooses one. */
   readonly published?: Numeric;
   readonly host_ip?: string;
   readonly protocol?: string;
@@ -125,7 +128,7 @@ export interface Port {
 
 export interface ServiceMount {
   readonly type: string;
-  /** The key of a volume, or a path. */
+  /** The mount's source: the Compose key of a volume, or the path of a bind mount. */
   readonly source?: string;
   readonly target: string;
   readonly read_only?: boolean;
@@ -133,13 +136,13 @@ export interface ServiceMount {
   readonly tmpfs?: { readonly size?: Numeric; readonly mode?: number };
 }
 
-/** A secret or a config, as a service uses it. */
+/** A service's reference to a Compose secret or config. */
 export interface FileUse {
   readonly source: string;
   readonly target?: string;
 }
 
-/** The definition of a secret or a config. */
+/** The top-level definition of a secret or a config in a Compose file. */
 export interface FileSource {
   readonly file?: string;
   readonly environment?: string;

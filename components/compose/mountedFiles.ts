@@ -5,48 +5,50 @@ import { ComposeError } from "./command.ts";
 import { bindsOf, type Project } from "./readProject.ts";
 import { MIB } from "./services.ts";
 
-// The local files that services on another host mount. Their content travels in a step's input, so
-// it is in the state, and must be small.
+// Reads the workstation's files that Compose services on another host mount. The contents are sent
+// as an input of a Pulumi resource and end up in the state, so the files must be small.
 
 export const MOST_COPIED_MIB = 2;
 export const MOST_COPIED_FILES = 1000;
 
 export interface MountedFile {
-  /** Relative to the project's folder. */
+  /** The file's path, relative to the Compose project's folder. */
   readonly path: string;
   readonly sha256: string;
   /**
-   * As in Git, only the owner's execute bit counts: the other bits depend on the umask of a clone.
+   * The mode of the file's copy. As in Git, only the owner's execute bit counts, because the other
+   * permission bits depend on the umask of each clone.
    */
   readonly mode: "644" | "755";
   readonly content: Buffer;
 }
 
 export interface MountedFiles {
-  /** The mounted paths, relative to the project's folder, which is `.`. */
+  /** The mounted paths, relative to the Compose project's folder. The folder itself is `.`. */
   readonly mounts: readonly string[];
   readonly files: readonly MountedFile[];
 }
 
 /**
- * A mount's source relative to the project's folder; undefined for a path outside, which belongs to
- * the engine's host.
+ * Returns a mount's source relative to the Compose project's folder. Returns undefined for a source
+ * outside that folder, which is treated as a path on the engine's host.
  */
 export function pathInProject({ folder }: Project, source: string): string | undefined {
   const parts = relative(folder, source).split(sep);
-  return parts[0] === ".." ? undefined : parts.join("/") || ".";
+  if (parts[0] === "..") return undefined;
+  return parts.join("/") || ".";
 }
 
 export const isWithin = (mount: string, path: string): boolean =>
   mount === "." || `${path}/`.startsWith(`${mount}/`);
 
-/** The paths in the project's folder that a service mounts. */
+/** Returns the paths inside the Compose project's folder that a service mounts. */
 export const mountedPaths = (project: Project, service: string): string[] =>
   bindsOf(project, service).flatMap(({ source }) => pathInProject(project, source) ?? []);
 
 /**
- * Reads what these services mount from the project's folder. Throws a ComposeError as soon as a
- * limit is passed.
+ * Reads the files that the given services mount from the Compose project's folder. Throws a
+ * ComposeError as soon as the files exceed the limit on total size or count.
  */
 export function readMountedFiles(project: Project, services: readonly string[]): MountedFiles {
   const files = new Map<string, MountedFile>();
@@ -56,7 +58,8 @@ export function readMountedFiles(project: Project, services: readonly string[]):
     bytes += stats.size;
     if (bytes > MOST_COPIED_MIB * MIB || files.size === MOST_COPIED_FILES) {
       throw new Error(
-        `a host takes at most ${MOST_COPIED_MIB} MiB and ${MOST_COPIED_FILES} files. Put the files into the image, or mount an absolute path of the host`,
+        `at most ${MOST_COPIED_MIB} MiB and ${MOST_COPIED_FILES} files can be copied to a host. ` +
+          "Put the files into the image, or mount an absolute path of the host",
       );
     }
     const content = readFileSync(join(project.folder, path));
@@ -69,7 +72,8 @@ export function readMountedFiles(project: Project, services: readonly string[]):
       ?.mounted.find(({ source }) => pathInProject(project, source) === undefined);
     if (outside) {
       throw new ComposeError(
-        `services.${service}: the secret or config ${shown(outside.target)} must be mounted, and only the project's files are copied to the host. ` +
+        `services.${service}: the secret or config ${shown(outside.target)} must be mounted, ` +
+          "and only the project's files are copied to the host. " +
           `Move ${shown(outside.source)} into ${shown(project.folder)}`,
       );
     }
@@ -78,7 +82,8 @@ export function readMountedFiles(project: Project, services: readonly string[]):
         for (const [path, stats] of filesAt(project.folder, mount)) add(path, stats);
       } catch (error) {
         throw new ComposeError(
-          `services.${service}.volumes: cannot copy ${shown(mount)} to the host: ${(error as Error).message}`,
+          `services.${service}.volumes: cannot copy ${shown(mount)} to the host: ` +
+            `${(error as Error).message}`,
         );
       }
     }
@@ -93,13 +98,16 @@ export function readMountedFiles(project: Project, services: readonly string[]):
 const shown = (path: string): string => JSON.stringify(path);
 
 /**
- * The regular files at a path. Like the engine, this follows a symlink that is mounted, and takes a
- * missing path for an empty folder.
+ * Yields the regular files at or below a mounted path. As in a Docker bind mount, a symlink is
+ * followed if the symlink is the mounted path itself, and a missing path counts as an empty folder.
  */
 function* filesAt(folder: string, path: string): Generator<[string, Stats]> {
-  // copies.sh reads paths as lines.
+  // copies.sh reads one path per line, so a path must not contain control characters or begin or
+  // end with whitespace.
   if (/\p{Cc}|^\s|\s$/u.test(path))
-    throw new Error(`${shown(path)} has a control character or an outer space. Rename the file`);
+    throw new Error(
+      `${shown(path)} has a control character or a leading or trailing space. ` + "Rename the file",
+    );
   const stats = statSync(join(folder, path), { throwIfNoEntry: false });
   if (!stats) return;
   if (stats.isFile()) {

@@ -11,11 +11,20 @@ import { changeProblems, lastUpOf, type ProjectRecord, recordOf } from "./record
 import { runningServices } from "./services.ts";
 import { type ComposeSite, type Placement, placesByNetwork } from "./sites.ts";
 
-/** What is known of a site before anything is declared there. */
+/**
+ * The result of the preflight checks for one engine, gathered before any resource is declared on
+ * that engine.
+ */
 export interface CheckedSite {
-  /** Undefined with mocks, and in a preview that does not know the engine yet. */
+  /**
+   * The site's Docker engine. Undefined under Pulumi's test mocks, and in a preview that does not
+   * know the engine's address yet.
+   */
   readonly engine: Engine | undefined;
-  /** Undefined if the engine sees the local files. */
+  /**
+   * The files to copy to the engine's host. Undefined if the engine can mount the workstation's
+   * files directly.
+   */
   readonly mounted: MountedFiles | undefined;
 }
 
@@ -25,8 +34,8 @@ export interface Preflight {
 }
 
 /**
- * Compares a project with the state and with its engines. Throws a ComposeError if the project must
- * not be changed.
+ * Checks a Compose project against the Pulumi state and against the engines that will run the
+ * project. Throws a ComposeError if the update must not go ahead.
  */
 export async function preflight(
   component: pulumi.Resource,
@@ -82,9 +91,11 @@ async function checkSite(
     ownNetworks,
     usedVolumes,
   }).catch(async (error: Error) => {
-    const reason = `${where}cannot check the engine's containers, volumes and networks: ${error.message}`;
+    const reason =
+      `${where}cannot check the engine's containers, volumes and networks: ` + `${error.message}`;
     if (!pulumi.runtime.isDryRun()) return [reason];
-    // The update may start the host first.
+    // An unreachable engine does not fail a preview, because the update may start the engine's host
+    // first.
     await reportUnknown(reason, component);
     return [];
   });
@@ -93,5 +104,6 @@ async function checkSite(
 }
 
 const uncopiedProblem = (service: string): string =>
-  `services.${service}.volumes: the engine is on another host, and only a RemoteEngine gets copies of the project's files. ` +
+  `services.${service}.volumes: the engine is on another host, ` +
+  "and only a RemoteEngine gets copies of the project's files. " +
   "Use a RemoteEngine, put the files into the image, or mount an absolute path of that host";

@@ -9,9 +9,11 @@ import { unsupportedValues } from "./values.ts";
 import { isAboutUnsetVariable, unsetVariables, variablesOfFiles } from "./variables.ts";
 
 export const MOST_CONTAINERS = 500;
-const MOST_SHOWN_PROBLEMS = 20;
+const MAX_SHOWN_PROBLEMS = 20;
 
-/** Which project to read: the options of `docker compose`. */
+/**
+ * Selects the Compose project to read. The fields correspond to the options of `docker compose`.
+ */
 export interface ComposeSource {
   /**
    * The Compose files, absolute or relative to the folder of Pulumi.yaml. Later files override
@@ -19,15 +21,16 @@ export interface ComposeSource {
    */
   readonly files: readonly string[];
   /**
-   * The project's name, which begins the names of its containers, networks and volumes. Another
-   * name means other, empty volumes, so the name may change only with this argument.
+   * The project's name, which is the prefix of the names of its containers, networks and volumes. A
+   * renamed project would get new, empty volumes, so a change of name is refused unless this
+   * argument sets the new name.
    * @default - as in Compose: `COMPOSE_PROJECT_NAME`, the key `name`, or the name of the first
    * file's folder
    */
   readonly projectName?: string;
   /**
    * The profiles whose services run, in addition to the services without a profile.
-   * @default - those in `COMPOSE_PROFILES`
+   * @default - the profiles in `COMPOSE_PROFILES`
    */
   readonly profiles?: readonly string[];
   /**
@@ -37,21 +40,23 @@ export interface ComposeSource {
   readonly envFiles?: readonly string[];
 }
 
-/** A Compose project in which everything is supported. */
+/** A parsed Compose project that uses only supported keys and values. */
 export interface Project {
   readonly model: ComposeModel;
-  /** The folder of the first file. */
+  /** The project's folder, which is the folder of the first Compose file. */
   readonly folder: string;
-  /** True if the source gives the project's name. */
+  /** True if the project's name was set explicitly with the `projectName` argument. */
   readonly isNamed: boolean;
-  /** The secrets and configs of each service that has containers. */
+  /**
+   * The secrets and configs of each service that has at least one replica, keyed by service name.
+   */
   readonly files: ReadonlyMap<string, ServiceFiles>;
   readonly warnings: readonly string[];
 }
 
 /**
- * Lets Compose read a project. Throws a ComposeError that lists all that is not supported. Relative
- * paths start at `base`.
+ * Reads a project by running `compose config`. Throws a ComposeError that lists the unsupported
+ * keys or values. Relative paths in `source` are resolved against `base`.
  */
 export function readProject(source: ComposeSource, command: ComposeCommand, base: string): Project {
   const files = source.files.map((file) => regularFile("files", resolve(base, file)));
@@ -64,8 +69,8 @@ export function readProject(source: ComposeSource, command: ComposeCommand, base
     ...files.map((file) => `--file=${file}`),
     ...envFiles.map((file) => `--env-file=${file}`),
     ...(source.profiles ?? []).map((profile) => `--profile=${profile}`),
-    ...(source.projectName === undefined ? [] : [`--project-name=${source.projectName}`]),
   ];
+  if (source.projectName !== undefined) options.push(`--project-name=${source.projectName}`);
   const call: ComposeCall = { command, options, folder };
   const { json, warnings } = composeConfig(call);
   const model: ComposeModel = { services: {}, ...JSON.parse(json) };
@@ -92,19 +97,21 @@ export function readProject(source: ComposeSource, command: ComposeCommand, base
   };
 }
 
-/** Throws a ComposeError with these problems, if there are any. */
+/** Throws a ComposeError that lists the given problems. Does nothing if the list is empty. */
 export function refuse(problems: readonly string[]): void {
   if (problems.length === 0) return;
   const shown = problems
-    .slice(0, MOST_SHOWN_PROBLEMS)
+    .slice(0, MAX_SHOWN_PROBLEMS)
     .map((problem) => problem.replaceAll(/(?!\n)\p{Cc}|<\{%/gu, ""));
   const hidden = problems.length - shown.length;
-  throw new ComposeError(
-    [...shown, ...(hidden > 0 ? [`and ${hidden} more problems`] : [])].join("\n"),
-  );
+  if (hidden > 0) shown.push(`and ${hidden} more problems`);
+  throw new ComposeError(shown.join("\n"));
 }
 
-/** Compose would wait for ever on a pipe. */
+/**
+ * Returns `path`, or throws if `path` is not a regular file. Compose would block forever when
+ * reading a named pipe.
+ */
 function regularFile(argument: string, path: string): string {
   if (!statSync(path, { throwIfNoEntry: false })?.isFile())
     refuse([`${argument}: there is no file ${path}`]);
@@ -115,12 +122,15 @@ function sizeProblems(model: ComposeModel): string[] {
   const count = runningServices(model).reduce((sum, [, service]) => sum + replicasOf(service), 0);
   if (count <= MOST_CONTAINERS) return [];
   return [
-    `services: expected at most ${MOST_CONTAINERS} containers, got ${count}. Split the project, or lower its replicas`,
+    `services: expected at most ${MOST_CONTAINERS} containers, got ${count}. ` +
+      "Split the project, or lower its replicas",
   ];
 }
 
 /**
- * `docker compose` without `--file` also reads an override file, so a user may expect its settings.
+ * Returns a warning for each override file, such as compose.override.yaml, that exists but is not
+ * listed in `files`. Plain `docker compose` reads that file automatically, so a user may expect its
+ * settings to apply.
  */
 function unlistedOverrides([first = "", ...others]: readonly string[]): string[] {
   const stem = /^((?:docker-)?compose)\.ya?ml$/.exec(basename(first))?.[1];
@@ -132,7 +142,10 @@ function unlistedOverrides([first = "", ...others]: readonly string[]): string[]
     .map((file) => `${file} is not read. Add it to files if you want its settings`);
 }
 
-/** The paths that a service mounts, with those of its secrets and configs. */
+/**
+ * Returns the bind mounts of a service, including the secrets and configs that are mounted as
+ * files.
+ */
 export function bindsOf({ model, files }: Project, service: string): Bind[] {
   const binds = (model.services[service]?.volumes ?? []).filter(({ type }) => type === "bind");
   return [

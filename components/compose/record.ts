@@ -3,36 +3,46 @@ import { ComposeError } from "./command.ts";
 import { bindsOf, type Project } from "./readProject.ts";
 import { containerNames, namedVolumesOf, runningServices } from "./services.ts";
 
-// What a project stores about itself, and the changes that this record forbids because a service
-// would start without its data.
+// A Compose project stores a record of its name and services in the Pulumi state. The next update
+// compares the project with that record, and refuses changes that would start a service without its
+// data.
 
 export const PROJECT_TYPE = "dockernet:index:ComposeProject";
 const COMMAND_TYPE = "command:local:Command";
 
 export interface RecordedService {
-  /** The name of the service's host, in a lab. */
+  /** The name of the service's host. Set only if a lab has placed the service. */
   readonly host?: string | undefined;
-  /** Identifies the machine behind that name. */
+  /**
+   * Identifies the machine that the service's host name refers to, so that a move to another
+   * machine is detected.
+   */
   readonly machine?: string | undefined;
   /** The named volumes that the service mounts. */
   readonly volumes: readonly string[];
-  /** The paths in the container at which the service can write to its host. */
+  /**
+   * The container paths of the service's writable bind mounts, through which the service can store
+   * data on its host.
+   */
   readonly writablePaths: readonly string[];
   readonly containers: readonly string[];
-  /** The host ports that the file names, as `PORT/PROTOCOL`. */
+  /** The service's fixed host ports from the Compose file, each as `PORT/PROTOCOL`. */
   readonly ports: readonly string[];
 }
 
-/** Unknown keys are ignored, because a later release may add some. */
+/**
+ * The record that a Compose project stores in the Pulumi state. Readers ignore unknown keys,
+ * because a later release may add keys.
+ */
 export interface ProjectRecord {
   readonly projectName: string;
   readonly services: Readonly<Record<string, RecordedService>>;
 }
 
-/** Where a service runs. */
+/** Returns the host and the machine on which a Compose service runs. */
 export type PlaceOf = (service: string) => Pick<RecordedService, "host" | "machine">;
 
-/** A resource of the state. */
+/** A resource as recorded in the Pulumi state. */
 interface Stored {
   readonly urn: string;
   readonly outputs?: Readonly<Record<string, unknown>> | undefined;
@@ -41,8 +51,9 @@ interface Stored {
 export const recordName = (component: string): string => `${component}-record`;
 
 /**
- * The name of a container's resource. It has the host, so a service that moves starts on its new
- * host before it stops on the old one.
+ * Returns the Pulumi resource name of a service's container. The name includes the host, so a
+ * service that moves to another host is a new resource, and starts on the new host before it stops
+ * on the old host.
  */
 export const containerResource = (
   component: string,
@@ -77,20 +88,22 @@ export function recordOf(project: Project, placeOf: PlaceOf): ProjectRecord {
   return { projectName: model.name, services: Object.fromEntries(services) };
 }
 
-/** What the state has of a project. */
+/** What the Pulumi state records about a Compose project from the previous update. */
 export interface LastUp {
   readonly record: ProjectRecord;
-  /** Whether a service's containers have anonymous volumes. */
+  /** Returns true if the service's containers have anonymous volumes. */
   hasAnonymousVolumes(service: string): boolean;
   /**
-   * The named volumes of the services that have been ready. The engine has created these volumes.
+   * The named volumes of the services that have been ready at least once. The engine must have
+   * created these volumes, so a missing volume means lost data.
    */
   readonly usedVolumes: readonly string[];
 }
 
 /**
- * `urns` are those that the component may have. Undefined before the first `up`; throws if the
- * record is unreadable.
+ * Reads a Compose project's record from the Pulumi state. `urns` are the URNs that the component
+ * may have in the state. Returns undefined before the first `up`, and throws if the record is
+ * unreadable.
  */
 export function lastUpOf(urns: readonly string[], state: readonly Stored[]): LastUp | undefined {
   const variablesOf = (urn: string) =>
@@ -102,8 +115,8 @@ export function lastUpOf(urns: readonly string[], state: readonly Stored[]): Las
   const component = urns.find(recordAt);
   if (component === undefined) return undefined;
   const record = parseRecord(recordAt(component)?.RECORD);
-  // Unlike a container, its steps stay in the state if the container is removed and the state is
-  // refreshed.
+  // Look up the container's helper steps (`ready`, `volumes`) instead of the container. If a
+  // container is removed by hand, a refresh drops the container from the state but keeps its steps.
   const stepOf = (service: string, step: string): string => {
     const name = containerResource(nameIn(component), service, 0, record.services[service]?.host);
     return childUrn(
@@ -136,15 +149,19 @@ function parseRecord(text: unknown): ProjectRecord {
     ]);
     if (typeof record.projectName === "string" && lists.every(isList)) return record;
   } catch {
-    // Reported below.
+    // A malformed record leads to the ComposeError below.
   }
   throw new ComposeError(
-    "the state's record of the Compose project cannot be read, so nothing was changed. If a newer dockernet wrote the state, " +
+    "the state's record of the Compose project cannot be read, so nothing was changed. " +
+      "If a newer dockernet wrote the state, " +
       "upgrade dockernet. If the state was edited, import the original with pulumi stack import",
   );
 }
 
-/** The changes since the last `up` that must not be made. */
+/**
+ * Returns a message for each forbidden change since the previous update: an implicit rename of the
+ * project, a move that leaves data behind, or a container name or host port that is still taken.
+ */
 export function changeProblems(
   project: Project,
   now: ProjectRecord,
@@ -154,7 +171,8 @@ export function changeProblems(
   const was = last.record.projectName;
   if (was !== now.projectName && !project.isNamed) {
     return [
-      `the project's name would change from ${was} to ${now.projectName}, and its services would start with new, empty volumes. ` +
+      `the project's name would change from ${was} to ${now.projectName}, ` +
+        "and its services would start with new, empty volumes. " +
         `Set projectName to ${was} to keep the data, or to ${now.projectName} to start anew`,
     ];
   }
@@ -178,18 +196,22 @@ function moveProblems(name: string, service: RecordedService, last: LastUp): str
       if (last.hasAnonymousVolumes(name)) data.push("an anonymous volume");
     }
     if (data.length === 0) continue;
-    const [from, to] = [former.machine ?? "this host", service.machine ?? "this host"];
+    const from = former.machine ?? "this host";
+    const to = service.machine ?? "this host";
     return [
-      `services.${name}: would move from ${from} to ${to} without its data: ${data.join(", ")}. Keep the service on its host, ` +
-        "mark a mount that has no data with :ro, or move the data as in docs/guides/from-compose.md#moving-a-service-with-data",
+      `services.${name}: would move from ${from} to ${to} without its data: ` +
+        `${data.join(", ")}. Keep the service on its host, ` +
+        "mark a mount that has no data with :ro, " +
+        "or move the data as in docs/guides/from-compose.md#moving-a-service-with-data",
     ];
   }
   return [];
 }
 
 /**
- * Pulumi creates before it deletes, so a new service cannot take a name or a port from a service
- * that leaves in the same update.
+ * Returns a problem if a service needs the container name or host port of a service that leaves the
+ * machine in the same update. Pulumi creates new resources before it deletes old resources, so the
+ * name or port would still be taken.
  */
 function successorProblems(
   name: string,
@@ -209,7 +231,8 @@ function successorProblems(
     const taken =
       container === undefined ? `the host port ${port}` : `the container name ${container}`;
     return (
-      `services.${name}: needs ${taken}, which the service ${formerName} has until the end of this update. ` +
+      `services.${name}: needs ${taken}, ` +
+      `which the service ${formerName} holds until the end of this update. ` +
       `Run one update with scale: 0 for ${name}, then remove that key`
     );
   });

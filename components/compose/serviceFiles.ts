@@ -5,9 +5,9 @@ import type { ContainerFile } from "../container/parts.ts";
 import type { ComposeModel, FileSource, Service } from "./model.ts";
 import { MIB } from "./services.ts";
 
-// The secrets and configs of a service. Their text is written into the container, so it needs no
-// file on the engine's host, and a new text replaces the container. Where the provider cannot write
-// a file, the file is mounted, as Compose mounts it.
+// Delivers the secrets and configs of a Compose service. Their text is normally written into the
+// container, so no file is needed on the engine's host, and a changed text replaces the container.
+// If the Docker provider cannot write a file, the file is bind-mounted instead, as Compose does.
 
 export interface Bind {
   readonly source: string;
@@ -18,15 +18,24 @@ export interface Bind {
 export interface ServiceFiles {
   readonly written: readonly (ContainerFile & { readonly content: string })[];
   readonly mounted: readonly Bind[];
-  /** Each begins with its key. */
+  /**
+   * Error messages about the service's secrets and configs. Each message begins with the Compose
+   * key, such as `secrets.NAME`.
+   */
   readonly problems: readonly string[];
 }
 
 const FOLDERS = { secrets: "/run/secrets", configs: "/" } as const;
-/** The state has each written file twice, and Pulumi saves the state at every step. */
-const MOST_WRITTEN_BYTES = MIB;
+/**
+ * The size limit for a file that is written into a container. The Pulumi state holds each written
+ * file twice, and Pulumi saves the state after every step.
+ */
+const MAX_WRITTEN_BYTES = MIB;
 
-/** `variables` has the values of the variables that secrets and configs name. */
+/**
+ * Sorts a service's secrets and configs into files to write into the container and files to mount.
+ * `variables` has the values of the environment variables that the secrets and configs refer to.
+ */
 export function serviceFiles(
   model: ComposeModel,
   service: Service,
@@ -48,7 +57,8 @@ export function serviceFiles(
           mounted.push({ source: source.file, target, readOnly: true });
         else
           throw new Error(
-            `${target} is in a read-only container or under a mount. Give the content with file`,
+            `${target} is in a read-only container or under a mount. ` +
+              "Provide the content with the key file",
           );
       } catch (error) {
         problems.push(`${kind}.${use.source}: ${(error as Error).message}`);
@@ -58,7 +68,10 @@ export function serviceFiles(
   return { written, mounted, problems };
 }
 
-/** A file that is written under a mount would be hidden, or would change the mounted folder. */
+/**
+ * Returns true if a container path is inside one of the service's mounts. A file written to such a
+ * path would be hidden by the mount, or would modify the mounted folder.
+ */
 function isUnderMount({ volumes = [], tmpfs = [] }: Service, path: string): boolean {
   const targets = [
     ...volumes.map(({ target }) => target),
@@ -74,17 +87,20 @@ function inlineText(
   const text = environment === undefined ? content : variables[environment];
   if (text) return text;
   if (environment === undefined)
-    throw new Error("the content is empty. Give it a text, or remove it from the service");
+    throw new Error("the content is empty. Add content, or remove the entry from the service");
   throw new Error(
     `the variable ${environment} is empty or not set. Set ${environment} in .env or in your shell`,
   );
 }
 
-/** Undefined for what cannot be written: a folder, and a file that is empty, large or not UTF-8. */
+/**
+ * Returns a file's text, or undefined if the provider cannot write the file into a container: a
+ * folder, or a file that is empty, too large or not UTF-8.
+ */
 function textOf(path: string): string | undefined {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (!stats) throw new Error(`there is no file ${path}`);
-  if (!stats.isFile() || stats.size === 0 || stats.size > MOST_WRITTEN_BYTES) return undefined;
+  if (!stats.isFile() || stats.size === 0 || stats.size > MAX_WRITTEN_BYTES) return undefined;
   const bytes = readFileSync(path);
   return isUtf8(bytes) ? bytes.toString() : undefined;
 }

@@ -1,21 +1,25 @@
 import type { ComposeModel, Dependency, Port, Service } from "./model.ts";
 
-// What follows from the services of a model, by Compose's rules.
+// Derives facts about Compose services, such as replica counts, container names and restart
+// policies, by the same rules as Docker Compose.
 
 export const replicasOf = ({ scale, deploy }: Service): number => scale ?? deploy?.replicas ?? 1;
 
-/** The services that have containers, with their names. */
+/** Returns the services that have at least one replica, as pairs of name and service. */
 export const runningServices = ({ services }: ComposeModel): [string, Service][] =>
   Object.entries(services).filter(([, service]) => replicasOf(service) > 0);
 
-/** The names of a service's containers on their engine. */
+/** Returns the names that a service's containers have on the engine. */
 export const containerNames = (model: ComposeModel, name: string, service: Service): string[] =>
   Array.from(
     { length: replicasOf(service) },
     (_, index) => service.container_name ?? `${model.name}-${name}-${index + 1}`,
   );
 
-/** Whether another service waits for this service with this condition. */
+/**
+ * Returns true if another service lists the service `name` in `depends_on` with the given
+ * condition.
+ */
 export const isAwaitedAs = (
   model: ComposeModel,
   name: string,
@@ -23,31 +27,41 @@ export const isAwaitedAs = (
 ): boolean =>
   runningServices(model).some(([, { depends_on }]) => depends_on?.[name]?.condition === condition);
 
-/** A service is a job if another service waits for its end. */
+/**
+ * Returns true if a service is a one-off job, which means that another service waits for it with
+ * `service_completed_successfully`.
+ */
 export const isJob = (model: ComposeModel, name: string): boolean =>
   isAwaitedAs(model, name, "service_completed_successfully");
 
-/** The engine discards the ports of a container on the host's network. */
+/**
+ * Returns a service's published ports. A service with `network_mode: host` has none, because the
+ * engine discards published ports on the host network.
+ */
 export const publishedPortsOf = ({ ports = [], network_mode }: Service): readonly Port[] =>
   network_mode === "host" ? [] : ports;
 
-/** The keys with which a service can join a namespace of another service. */
+/** The Compose keys with which a service can join a Linux namespace of another service. */
 export const NAMESPACE_KEYS = ["network_mode", "pid", "ipc"] as const;
 
-/** The service in a value such as `service:vpn`; undefined for any other value. */
+/** Returns the service name in a value such as `service:vpn`, or undefined for any other value. */
 export const joinedService = (mode: string | undefined): string | undefined =>
   /^service:(.+)$/.exec(mode ?? "")?.[1];
 
 /**
- * The service whose network namespace a service has: usually that service itself. Compose refuses a
- * circle.
+ * Returns the service that owns the network namespace of the service `name`, by following
+ * `network_mode: service:…`. The owner is usually the service itself. The recursion ends because
+ * Compose refuses cycles.
  */
 export function networkOwnerOf(model: ComposeModel, name: string): string {
   const joined = joinedService(model.services[name]?.network_mode);
   return joined === undefined ? name : networkOwnerOf(model, joined);
 }
 
-/** The keys of a service's networks, in the order in which Compose connects them. */
+/**
+ * Returns the keys of a service's networks in alphabetical order, which is the order in which
+ * Compose connects the networks.
+ */
 export const networkKeysOf = ({ networks }: Service): string[] =>
   Object.keys(networks ?? {}).sort();
 
@@ -56,7 +70,10 @@ export const isHealthcheckOff = ({ healthcheck }: Service): boolean =>
 
 const POLICIES: Readonly<Record<string, string>> = { none: "no", any: "always" };
 
-/** A service's restart policy, in the engine's words. `retries` is undefined without a limit. */
+/**
+ * Returns a service's restart policy under the name that the engine uses. `retries` is undefined if
+ * the number of restarts is unlimited.
+ */
 export function restartOf({ restart = "no", deploy }: Service): {
   policy: string;
   retries: number | undefined;
@@ -69,8 +86,8 @@ export function restartOf({ restart = "no", deploy }: Service): {
 }
 
 /**
- * The address and the name of each entry of `extra_hosts`. Older versions of Compose print a colon
- * between the two.
+ * Returns the name and the address of each `extra_hosts` entry. Compose separates name and address
+ * with `=`, and older Compose versions use a colon.
  */
 export const extraHostsOf = ({ extra_hosts = [] }: Service): [name: string, address: string][] =>
   extra_hosts.map((entry) => {
@@ -78,7 +95,10 @@ export const extraHostsOf = ({ extra_hosts = [] }: Service): [name: string, addr
     return [name, address];
   });
 
-/** The sizes of a service in bytes, by the path of their keys. */
+/**
+ * Returns a service's memory limit, memory reservation and /dev/shm size in bytes, keyed by Compose
+ * key. An unset size is 0.
+ */
 export const sizesOf = ({ mem_limit, mem_reservation, shm_size, deploy }: Service) => ({
   mem_limit: Number(deploy?.resources?.limits?.memory ?? mem_limit ?? 0),
   mem_reservation: Number(deploy?.resources?.reservations?.memory ?? mem_reservation ?? 0),
@@ -87,15 +107,18 @@ export const sizesOf = ({ mem_limit, mem_reservation, shm_size, deploy }: Servic
 
 export const MIB = 2 ** 20;
 
-/** The names on the engine of the named volumes that a service mounts, by their keys. */
-export const namedVolumesOf = (
+/**
+ * Returns a map from Compose key to name on the engine, for each named volume that a service
+ * mounts.
+ */
+export function namedVolumesOf(
   model: ComposeModel,
   { volumes = [] }: Service,
-): Map<string, string> =>
-  new Map(
-    volumes.flatMap(({ type, source }) =>
-      type === "volume" && source !== undefined
-        ? [[source, model.volumes?.[source]?.name ?? source]]
-        : [],
-    ),
-  );
+): Map<string, string> {
+  const names = new Map<string, string>();
+  for (const { type, source } of volumes) {
+    if (type !== "volume" || source === undefined) continue;
+    names.set(source, model.volumes?.[source]?.name ?? source);
+  }
+  return names;
+}

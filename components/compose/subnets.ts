@@ -1,7 +1,7 @@
 import type { NetworkSubnets } from "../network/pools.ts";
 import type { Network } from "./model.ts";
 
-/** The subnets of a network, as `BridgeNetwork` takes them. */
+/** Returns the subnets of a Compose network as arguments for `BridgeNetwork`. */
 export function blocksOf({ ipam }: Network): NetworkSubnets {
   const pools = ipam?.config ?? [];
   const ipv4 = pools.find(({ subnet }) => !subnet?.includes(":"));

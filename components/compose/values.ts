@@ -18,8 +18,8 @@ import {
 } from "./services.ts";
 import { blocksOf } from "./subnets.ts";
 
-// The values of supported keys that cannot be given Compose's meaning. Each problem begins with its
-// key.
+// Finds values of supported Compose keys that dockernet cannot apply the way Compose does. Each
+// problem message begins with the path of the key.
 
 export function unsupportedValues(model: ComposeModel): string[] {
   const ofServices = runningServices(model).flatMap(([name, service]) =>
@@ -39,17 +39,22 @@ const imageProblems: Rule = ({ build, platform, pull_policy = "missing" }) => {
   const problems: string[] = [];
   if (platform !== undefined && !/^linux(\/|$)/.test(platform)) {
     problems.push(
-      `platform: ${platform} is not supported. Run this service with Compose, or use an image for Linux`,
+      `platform: ${platform} is not supported. ` +
+        "Run this service with Compose, or use an image for Linux",
     );
   }
-  if (!["missing", "if_not_present", ...(build ? ["build"] : [])].includes(pull_policy)) {
+  const pullPolicies = ["missing", "if_not_present"];
+  if (build) pullPolicies.push("build");
+  if (!pullPolicies.includes(pull_policy)) {
     problems.push(
-      `pull_policy: ${pull_policy} is not supported. Remove the key, and change the tag or digest to update`,
+      `pull_policy: ${pull_policy} is not supported. ` +
+        "Remove the key, and change the tag or digest to update",
     );
   }
   if (build && !isAbsolute(build.context)) {
     problems.push(
-      "build.context: a URL is not supported. Clone the repository, and name its folder",
+      "build.context: a URL is not supported. " +
+        "Clone the repository, and use its folder as the context",
     );
   } else if (build && !statSync(build.context, { throwIfNoEntry: false })?.isDirectory()) {
     problems.push(`build.context: there is no folder ${build.context}`);
@@ -65,18 +70,20 @@ const processProblems: Rule = ({ entrypoint, command, security_opt = [] }) => {
   const problems: string[] = [];
   if (entrypoint?.length === 0 && !command?.length) {
     problems.push(
-      "entrypoint: an empty entrypoint needs a command. Repeat the image's command with the key command",
+      "entrypoint: an empty entrypoint needs a command. " +
+        "Repeat the image's command with the key command",
     );
   }
   if (security_opt.some((option) => /^seccomp[=:](?!unconfined$|builtin$)/.test(option))) {
     problems.push(
-      "security_opt: a file with a seccomp profile is not supported. Set seccomp-profile in daemon.json",
+      "security_opt: a file with a seccomp profile is not supported. " +
+        "Set seccomp-profile in daemon.json",
     );
   }
   return problems;
 };
 
-const lifeProblems: Rule = (service, name, model) => {
+const lifecycleProblems: Rule = (service, name, model) => {
   const { healthcheck, deploy } = service;
   const { policy, retries } = restartOf(service);
   const problems: string[] = [];
@@ -94,16 +101,17 @@ const lifeProblems: Rule = (service, name, model) => {
   const hasCheck = healthcheck !== undefined && !isHealthcheckOff(service);
   if (isJob(model, name) && policy !== "no") {
     problems.push(
-      'restart: another service waits for the end of this service, so it runs once. Set restart: "no"',
+      "restart: another service waits for this service to complete, so it runs once. " +
+        'Set restart: "no"',
     );
   }
   if (isJob(model, name) && hasCheck) {
     problems.push(
-      "healthcheck: another service waits for the end of this service. Remove the health check",
+      "healthcheck: another service waits for this service to complete. Remove the health check",
     );
   }
   if (hasCheck && !healthcheck.test?.length) {
-    problems.push("healthcheck.test: missing. Repeat the test of the image, to change its times");
+    problems.push("healthcheck.test: missing. To change the timings, also repeat the image's test");
   } else if (hasCheck) {
     const { test: tests = [], interval, timeout, start_period: startPeriod } = healthcheck;
     const problem = healthcheckProblem({ tests, interval, timeout, startPeriod });
@@ -116,10 +124,16 @@ const portProblems: Rule = (service) =>
   (service.ports ?? []).flatMap(({ published = 0, target, protocol = "tcp" }) => {
     if (!["tcp", "udp"].includes(protocol)) return `ports: expected tcp or udp, got ${protocol}`;
     if (!/^\d*$/.test(`${published}`)) {
-      return `ports: a range of host ports (${published}) for the port ${target} is not supported. Name one host port, or none`;
+      return (
+        `ports: a range of host ports (${published}) for the port ${target} is not ` +
+        "supported. Specify a single host port, or omit the host port"
+      );
     }
     if (Number(published) > 0 && replicasOf(service) > 1) {
-      return `ports: several replicas cannot share the host port ${published}. Write only the container's port, "${target}"`;
+      return (
+        `ports: several replicas cannot share the host port ${published}. ` +
+        `Write only the container's port, "${target}"`
+      );
     }
     return [];
   });
@@ -144,19 +158,19 @@ const nameProblems: Rule = (service) => {
 const namespaceProblems: Rule = (service, _, model) =>
   NAMESPACE_KEYS.flatMap((key) => {
     const joined = joinedService(service[key]);
-    const other = joined === undefined ? undefined : model.services[joined];
-    const hasContainer = joined === undefined || (other !== undefined && replicasOf(other) > 0);
-    return hasContainer
-      ? []
-      : `${key}: the service ${joined} has no container. Give that service a replica`;
+    if (joined === undefined) return [];
+    const other = model.services[joined];
+    if (other !== undefined && replicasOf(other) > 0) return [];
+    return `${key}: the service ${joined} has no container. Give that service a replica`;
   });
 
 const sizeProblems: Rule = (service) =>
-  Object.entries(sizesOf(service)).flatMap(([key, bytes]) =>
-    bytes % MIB === 0
-      ? []
-      : `${key}: expected whole MiB, got ${bytes} bytes. Write ${Math.ceil(bytes / MIB)}m`,
-  );
+  Object.entries(sizesOf(service))
+    .filter(([, bytes]) => bytes % MIB !== 0)
+    .map(
+      ([key, bytes]) =>
+        `${key}: expected whole MiB, got ${bytes} bytes. Write ${Math.ceil(bytes / MIB)}m`,
+    );
 
 const mountProblems: Rule = ({ volumes = [] }) =>
   volumes.flatMap(({ type, source = "", target, bind }) => {
@@ -167,7 +181,10 @@ const mountProblems: Rule = ({ volumes = [] }) =>
     if (`${source}${target}`.includes(":"))
       return `volumes: a colon in the mount of ${target} is not supported`;
     if (bind?.create_host_path === false) {
-      return "volumes.bind.create_host_path: false is not supported. Remove the key; a missing path is then created";
+      return (
+        "volumes.bind.create_host_path: false is not supported. Remove the key; " +
+        "a missing path is then created"
+      );
     }
     return [];
   });
@@ -175,7 +192,7 @@ const mountProblems: Rule = ({ volumes = [] }) =>
 const RULES: readonly Rule[] = [
   imageProblems,
   processProblems,
-  lifeProblems,
+  lifecycleProblems,
   portProblems,
   nameProblems,
   namespaceProblems,
@@ -188,7 +205,8 @@ function networkProblems(network: Network): string[] {
   if (external) return [];
   if (driver !== "bridge") {
     return [
-      `driver: ${driver} is not supported. Remove the key, or create the network first and mark it external: true`,
+      `driver: ${driver} is not supported. ` +
+        "Remove the key, or create the network first and mark it external: true",
     ];
   }
   if ((ipam?.driver ?? "default") !== "default")
@@ -201,11 +219,15 @@ function networkProblems(network: Network): string[] {
   );
   if (pools.length > usedPools || hasIpv6Options) {
     return [
-      "ipam.config: expected one IPv4 subnet, and at most one IPv6 subnet without gateway and ip_range",
+      "ipam.config: expected one IPv4 subnet, " +
+        "and at most one IPv6 subnet without gateway and ip_range",
     ];
   }
   if (Boolean(enable_ipv6) !== (blocks.ipv6 !== undefined)) {
-    return ["enable_ipv6: IPv6 needs this key, and both an IPv4 and an IPv6 subnet in ipam.config"];
+    return [
+      "enable_ipv6: IPv6 needs enable_ipv6: true, " +
+        "and both an IPv4 and an IPv6 subnet in ipam.config",
+    ];
   }
   try {
     const problem = poolProblem(blocks);

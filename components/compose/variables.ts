@@ -1,35 +1,41 @@
 import { type ComposeCall, ComposeError, composeConfig } from "./command.ts";
 import type { ComposeModel } from "./model.ts";
 
-// Compose takes a variable that is not set for an empty string, and only warns. An empty password
-// or path must not reach a container.
+// Compose replaces an unset variable with an empty string, and only warns. dockernet refuses unset
+// variables, so that an empty password or path cannot reach a container.
 
 const UNSET = /^The "(\w+)" variable is not set/;
 const MARK = "dockernet-unset-";
 
 export const isAboutUnsetVariable = (warning: string): boolean => UNSET.test(warning);
 
-/** A problem for each place that uses a variable which Compose has reported as not set. */
+/**
+ * Returns a problem for each Compose key that uses a variable which Compose has reported as not
+ * set.
+ */
 export function unsetVariables(call: ComposeCall, warnings: readonly string[]): string[] {
   const names = warnings.flatMap((warning) => UNSET.exec(warning)?.[1] ?? []);
   return names.flatMap((name) =>
     placesOf(name, call).map(
       (place) =>
-        `${place}: the variable ${name} is not set. Set ${name} in .env or in your shell, or give it a default: \${${name}:-VALUE}`,
+        `${place}: the variable ${name} is not set. ` +
+        `Set ${name} in .env or in your shell, or give it a default: \${${name}:-VALUE}`,
     ),
   );
 }
 
 /**
- * Reads the project again with a marker as the variable's value. A service of an inactive profile
- * is no place.
+ * Returns the paths of the Compose keys that use the variable `name`. Finds the keys by reading the
+ * project again with a marker as the variable's value. Services of inactive profiles are not in
+ * Compose's output, so their keys are not reported.
  */
 function placesOf(name: string, call: ComposeCall): string[] {
   try {
     const { json } = composeConfig({ ...call, variables: { [name]: MARK } });
     return [...new Set(markedPaths(JSON.parse(json), []))];
   } catch (error) {
-    // The marker is no valid value for a key such as a port.
+    // Compose rejects the marker in a typed key such as a port. The key is then unknown, so name
+    // the whole file.
     if (error instanceof ComposeError) return ["the Compose file"];
     throw error;
   }
@@ -48,8 +54,8 @@ function markedPaths(value: unknown, path: readonly string[]): string[] {
 const LOOKUP_KEY = "x-dockernet-variables";
 
 /**
- * The values of the variables that secrets and configs name. Compose looks them up, because they
- * may be in an env file.
+ * Returns the values of the environment variables that secrets and configs refer to. Compose does
+ * the lookup, because a variable may be defined in an env file.
  */
 export function variablesOfFiles(
   call: ComposeCall,

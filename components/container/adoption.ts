@@ -27,12 +27,14 @@ import {
 } from "./mounts.ts";
 import { recordedStep, repair } from "./steps.ts";
 
-// Containers whose anonymous volumes are not in the state yet: those of earlier releases, foreign
-// containers (takeOver.ts), and those that have had `removeVolumes`.
+// Protects containers whose anonymous volumes are not recorded in the Pulumi state yet: containers
+// of earlier releases, containers that no `Container` component created (takeOver.ts), and
+// containers that had `removeVolumes` set.
 
 /**
- * The volumes that the component's container has, or had. Without a record, it stops the run unless
- * it can name them all.
+ * Returns the anonymous volumes that the component's container has, or had before it was removed.
+ * Throws if the volumes cannot all be identified and the Pulumi state has no complete record of the
+ * volumes.
  */
 export async function adopted(
   context: ContainerContext,
@@ -52,15 +54,18 @@ export async function adopted(
     const image = await engine.image(`${old.image}`);
     if (!image) {
       const advice =
-        "Mount its volumes by name (docker volume ls --filter dangling=true), then run pulumi refresh";
+        "Mount its volumes by name (docker volume ls --filter dangling=true), " +
+        "then run pulumi refresh";
       throw new Error(`its container and its image are gone. ${advice}`);
     }
     const paths = [...Object.keys(image.Volumes ?? {}).map(normal), ...declared(old)];
     const lost = paths.find((path) => !isCovered(old, path) && !isCovered(wanted, path));
     if (lost === undefined) return recorded;
     throw new Error(
-      `its container is gone. Find its volume of ${JSON.stringify(lost)} (docker volume ls --filter dangling=true) and mount it by name, ` +
-        "or run pulumi refresh to start with an empty one",
+      "its container is gone. " +
+        `Find the volume that was mounted at ${JSON.stringify(lost)} (docker volume ls ` +
+        "--filter dangling=true) and mount it by name, " +
+        "or run pulumi refresh to start with an empty volume",
     );
   } catch (error) {
     if (isComplete) return recorded;
@@ -75,25 +80,28 @@ const recordedComponents = perRun(
   async () => new Set((await recordedOfType(COMPONENT_TYPE)).map(({ urn }) => urn)),
 );
 
-/** The stopped container in which a failed update of release 42bc41b has left the volumes. */
+/**
+ * Returns the holder container, if one exists. Release 42bc41b kept anonymous volumes in a stopped
+ * holder container during a replacement, and a failed update left the holder behind.
+ */
 async function holderOf({
   engine,
   urns,
   old,
 }: ContainerContext): Promise<InspectedContainer | undefined> {
   const components = await recordedComponents();
-  const home = urns.find((urn) => components.has(urn));
-  const urn = old?.urn ?? (home && childUrn(home, CONTAINER_TYPE, nameIn(home)));
-  return urn
-    ? engine?.inspect(
-        `dockernet-volumes-${createHash("sha256").update(urn).digest("hex").slice(0, 12)}`,
-      )
-    : undefined;
+  const componentUrn = urns.find((urn) => components.has(urn));
+  const urn =
+    old?.urn ?? (componentUrn && childUrn(componentUrn, CONTAINER_TYPE, nameIn(componentUrn)));
+  if (!urn) return undefined;
+  const urnHash = createHash("sha256").update(urn).digest("hex").slice(0, 12);
+  return engine?.inspect(`dockernet-volumes-${urnHash}`);
 }
 
 /**
- * The step `holder`, which removes that container once its volumes are recorded. `--volumes`
- * deletes only those that its image has added.
+ * Declares the step `holder`, which removes the stopped container that release 42bc41b used to hold
+ * anonymous volumes. The step runs once the volumes are recorded in the Pulumi state.
+ * `docker rm --volumes` deletes only the volumes that the holder's own image added.
  */
 export async function removeHolder(
   context: ContainerContext,
@@ -108,13 +116,15 @@ export async function removeHolder(
   );
 }
 
-const inTwoUpdates = ({ name }: RecordedContainer): string =>
-  `this replacement could lose the data of the container ${name}, which the state does not protect yet. ` +
-  "Run pulumi up once without this change, then make it (docs/guides/upgrading.md)";
+const needsTwoUpdatesMessage = ({ name }: RecordedContainer): string =>
+  `this replacement could lose the data of the container ${name}, ` +
+  "which the state does not protect yet. " +
+  "Run pulumi up once without this change, then apply the change (docs/guides/upgrading.md)";
 
 /**
- * Containers whose anonymous volumes are unrecorded, or would be deleted although no program has
- * asked for that.
+ * Returns the containers that would lose their anonymous volumes in a replacement: either the
+ * volumes are not recorded in the Pulumi state, or the provider would delete the volumes although
+ * the program never set `removeVolumes`.
  */
 export const unprotected = perRun(async () => {
   const all = (await recordedContainers()).map(async (old) => {
@@ -122,7 +132,8 @@ export const unprotected = perRun(async () => {
     if (!COMPONENT_TYPES.includes(typeIn(parent))) return [];
     if (old.removeVolumes === false)
       return (await recordedStep({ urns: [parent] }, "volumes")) ? [] : [old];
-    // Only releases that record a time to stop have `removeVolumes` as an argument.
+    // A recorded stop grace period marks a release that has the `removeVolumes` argument, so the
+    // program asked for the deletion. Older releases deleted the volumes without being asked.
     return typeof old.destroyGraceSeconds === "number" ? [] : [old];
   });
   return (await Promise.all(all)).flat();
@@ -136,27 +147,28 @@ export async function volumesAtStake(
     const found = await survey(engine, old.id).catch((error: Error) => error);
     if (found instanceof Error)
       return `cannot tell whether the container ${old.name} has volumes: ${found.message}`;
-    if (anonymous(mountsOf(found), old).length > 0) return inTwoUpdates(old);
+    if (anonymous(mountsOf(found), old).length > 0) return needsTwoUpdatesMessage(old);
   }
   return undefined;
 }
 
 /**
- * The provider removes a container as the state says, which for earlier releases is: kill it, and
- * delete its anonymous volumes. It also removes those that depend on it, and the program cannot
- * read which they are. The labs keep no data in such volumes.
+ * Returns an error message if replacing the container could lose data. The provider removes a
+ * container with the settings in the Pulumi state, and for containers of earlier releases those
+ * settings kill the container and delete its anonymous volumes. A replacement also removes
+ * dependent containers, and the program cannot find out which containers those are, so all
+ * unprotected containers are checked. Lab containers are exempt, because labs keep no data in
+ * anonymous volumes.
  */
 export async function replacementProblem({
   engine,
   old,
   inputs,
 }: ContainerContext): Promise<string | undefined> {
-  if (
-    !old ||
-    !engine ||
-    (inputs.removeVolumes && old.labels?.some(({ label }) => label === LAB_LABEL))
-  )
-    return undefined;
+  if (!old || !engine) return undefined;
+  const isLabContainer =
+    inputs.removeVolumes && old.labels?.some(({ label }) => label === LAB_LABEL);
+  if (isLabContainer) return undefined;
   const others = (await unprotected()).filter(({ id }) => id !== old.id);
   if (old.removeVolumes === false || inputs.removeVolumes) return volumesAtStake(engine, others);
   const found = await survey(engine, old.id);
@@ -164,5 +176,5 @@ export async function replacementProblem({
     !old.destroyGraceSeconds &&
     found?.State.Status === "running" &&
     found.Mounts.some(({ RW }) => RW);
-  return isKilled ? inTwoUpdates(old) : volumesAtStake(engine, [old, ...others]);
+  return isKilled ? needsTwoUpdatesMessage(old) : volumesAtStake(engine, [old, ...others]);
 }

@@ -21,9 +21,9 @@ export interface ContainerArgs extends Limits {
    */
   readonly hostname?: pulumi.Input<string>;
   /**
-   * The image: an id, such as {@link ServiceImage.imageId}, or a reference, such as
-   * `nginx:1.30-alpine`, which the engine pulls if it does not have it. A tag that moves to a new
-   * image is not detected; {@link ServiceImage} pins a digest. For registry credentials use
+   * The container's image: an id, such as {@link ServiceImage.imageId}, or a reference, such as
+   * `nginx:1.30-alpine`. The engine pulls a referenced image that is missing. A tag that moves to a
+   * new image is not detected; {@link ServiceImage} pins a digest. For registry credentials use
    * `registryAuth` of `docker.Provider`.
    */
   readonly image: pulumi.Input<string>;
@@ -33,22 +33,24 @@ export interface ContainerArgs extends Limits {
    */
   readonly domainname?: pulumi.Input<string>;
   /**
-   * Network to join: `bridge` is the engine's default bridge, `none` no network, `host` the host's
-   * own, `container:ID` that of another container (docker-run(1), `--network`); any other value is
-   * the name of a user-defined network, such as {@link BridgeNetwork.networkName} or
-   * {@link MacvlanNetwork.networkName}. Give the other container's `containerId`, not its name:
-   * then this one is replaced with it.
+   * Network to join: `bridge` is the engine's default bridge, `none` is no network, `host` is the
+   * host's network, and `container:ID` is the network of another container (docker-run(1),
+   * `--network`). Any other value is the name of a user-defined network, such as
+   * {@link BridgeNetwork.networkName} or {@link MacvlanNetwork.networkName}. In `container:ID`, use
+   * the other container's `containerId` and not its name, so that replacing the other container
+   * also replaces this container.
    */
   readonly network: pulumi.Input<string>;
   /**
-   * IPv4 address on a user-defined network. The engine refuses one that another container has: keep
-   * it out of the network's `ipRange`, from which the engine chooses the others.
-   * @default - the engine chooses one
+   * The container's fixed IPv4 address on a user-defined network. The engine refuses an address
+   * that another container has, so choose an address outside the network's `ipRange`, from which
+   * the engine allocates dynamic addresses.
+   * @default - the engine chooses an address
    */
   readonly address?: pulumi.Input<string>;
   /**
    * DNS aliases on a user-defined network, in addition to the container's name.
-   * @default - its hostname, if set
+   * @default - the container's hostname, if set
    */
   readonly aliases?: pulumi.Input<pulumi.Input<string>[]>;
   /**
@@ -57,14 +59,15 @@ export interface ContainerArgs extends Limits {
    */
   readonly networks?: readonly NetworkPlace[];
   /**
-   * Whether a container that has lost a network is stopped while `up` reconnects it, so that its
-   * interface gets its former name.
+   * True if `up` stops a container that was disconnected from a network before reconnecting the
+   * container. After the restart, the container's interface has its former name again, such as
+   * `eth0`.
    * @default false
    */
   readonly restartOnReconnect?: boolean;
   /**
-   * Port to publish.
-   * @default - none: it is reachable only at its own address
+   * Container port to publish on the host.
+   * @default - none: the container is reachable only at its own address
    */
   readonly publish?: Publish;
   /**
@@ -73,82 +76,85 @@ export interface ContainerArgs extends Limits {
    */
   readonly ports?: readonly Publish[];
   /**
-   * Health check: a command that exits 0 when the container is ready. Runs with `sh -c` inside the
-   * container, every second until it passes, then twice a minute. For other timings, or an image
-   * without a shell, pass a {@link Healthcheck}.
-   * @default - ready when it has stayed up for 3 seconds
+   * The container's health check: a command that exits 0 when the container is ready. The command
+   * runs with `sh -c` inside the container, every second until it passes, then twice a minute. For
+   * other timings, or an image without a shell, pass a {@link Healthcheck}.
+   * @default - the container is ready when it has stayed up for 3 seconds
    */
   readonly healthcheck?: pulumi.Input<string> | Healthcheck;
   /**
-   * Time limit for one run of a `healthcheck` that is a command, in seconds.
+   * Time limit in seconds for one run of the health check. Applies only if `healthcheck` is a
+   * command string.
    * @default 30
    */
   readonly probeTimeoutSec?: number;
   /**
-   * Whether the container is ready when the health check of its image (`HEALTHCHECK`) passes.
-   * Without this argument or a `healthcheck`, the image's check is overridden.
+   * True if the container is ready when the health check of its image (`HEALTHCHECK`) passes.
+   * Without this argument or a `healthcheck`, the image's health check is overridden.
    * @default false
    */
   readonly imageHealthcheck?: boolean;
   /**
-   * Time to wait until the container is ready, in seconds.
+   * Maximum time to wait for the container to become ready, in seconds.
    * @default - 60, plus the start period and the retries of a {@link Healthcheck}
    */
   readonly healthTimeoutSec?: pulumi.Input<number>;
   /**
-   * Seconds that a new container without a health check must stay up to be ready; 0 for a command
-   * that cannot fail.
+   * Seconds that a new container without a health check must stay up to count as ready. Use 0 to
+   * skip the wait for a command that cannot fail.
    * @default 3
    */
   readonly stayUpSec?: number;
   /**
-   * Judges readiness as Compose does: a health check counts if the container has any, and an exit
-   * with code 0 is no failure. `requiresCheck` is true if another service waits for this
-   * container's health.
+   * If set, the container's readiness is decided as in Compose: any health check of the container
+   * or its image must pass, and an exit with code 0 is not a failure. `requiresCheck` is true if
+   * another service waits for this container to be healthy.
    * @internal
    */
   readonly likeCompose?: { readonly requiresCheck: boolean };
   /**
-   * Whether the container is a one-off job, such as a migration. It is ready when it has exited
-   * with code 0; any other code fails this and every later `up` until the container is replaced. It
-   * runs again only when it is replaced.
+   * True if the container is a one-off job, such as a migration. A job is ready when it has exited
+   * with code 0. Any other exit code fails the current `up` and every later `up` until the
+   * container is replaced. A job runs again only when its container is replaced.
    * @default false
    */
   readonly job?: boolean;
   /**
-   * Restart policy. Not allowed for a job.
+   * The container's restart policy. Not allowed for a job.
    * @default "unless-stopped"
    */
   readonly restart?: pulumi.Input<"no" | "on-failure" | "always" | "unless-stopped">;
   /**
-   * How often the restart policy `on-failure` restarts the container.
+   * Maximum number of times that the restart policy `on-failure` restarts the container.
    * @default - no limit
    */
   readonly restartRetries?: pulumi.Input<number>;
   /**
-   * Seconds to wait after the stop signal before killing the container. A new value applies to
-   * Pulumi at once, and to `docker stop` from the next replacement on.
+   * Seconds to wait after the stop signal before killing the container. Pulumi uses a new value
+   * immediately, but `docker stop` uses the new value only after the container's next replacement.
    * @default 10
    */
   readonly stopGraceSec?: pulumi.Input<number>;
   /**
    * Signal that asks the container to stop, such as `SIGINT`.
-   * @default - the image's, or SIGTERM
+   * @default - the image's stop signal, or SIGTERM
    */
   readonly stopSignal?: pulumi.Input<string>;
   /**
-   * Whether the engine's init is process 1. It passes signals on, which a shell as process 1 would
-   * ignore. Images with an init of their own, such as s6-overlay or systemd, need `false`.
+   * True if the engine's init program runs as process 1 of the container. The init forwards signals
+   * to the command; a shell that runs as process 1 would ignore those signals. Images with their
+   * own init, such as s6-overlay or systemd, need `false`.
    * @default true
    */
   readonly init?: boolean;
   /**
-   * Command and arguments. Only `entrypoint` may have an empty word.
+   * The container's command and its arguments. An empty string is not allowed in `command`, only in
+   * `entrypoint`.
    * @default - the image's command
    */
   readonly command?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Program that runs the command, and its first arguments.
+   * The container's entrypoint: the program that runs `command`, and the program's first arguments.
    * @default - the image's entrypoint
    */
   readonly entrypoint?: pulumi.Input<pulumi.Input<string>[]>;
@@ -158,35 +164,35 @@ export interface ContainerArgs extends Limits {
    */
   readonly user?: pulumi.Input<string>;
   /**
-   * Additional groups of that user, as names or ids.
+   * Additional groups of the user that the container's command runs as, given as names or ids.
    * @default - none
    */
   readonly groupAdd?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Whether the command gets a terminal.
+   * True if the container's command gets a terminal (TTY).
    * @default false
    */
   readonly tty?: pulumi.Input<boolean>;
   /**
-   * Whether the command's standard input stays open.
+   * True if the standard input of the container's command stays open.
    * @default false
    */
   readonly stdinOpen?: pulumi.Input<boolean>;
   /**
-   * Working directory of the command.
-   * @default - the image's
+   * Working directory of the container's command.
+   * @default - the image's working directory
    */
   readonly workingDir?: pulumi.Input<string>;
   /**
-   * Environment variables, in addition to the image's.
+   * Environment variables of the container, in addition to the variables that the image sets.
    * @default - none
    */
   readonly environment?: Readonly<Record<string, pulumi.Input<string>>>;
   /**
-   * Files with further variables, as `NAME=VALUE` lines, relative to the folder of Pulumi.yaml.
-   * Later files win, and `environment` wins over all. The syntax is Compose's, but `$NAME` is not
-   * expanded; a line that Compose reads differently gets a warning (docs/internals/container.md).
-   * The values are encrypted in Pulumi's state.
+   * Files with more environment variables, as `NAME=VALUE` lines. Paths are relative to the folder
+   * of Pulumi.yaml. Later files override earlier files, and `environment` overrides all files. The
+   * syntax is Compose's, but `$NAME` is not expanded; a line that Compose reads differently gets a
+   * warning (docs/internals/container.md). The values are encrypted in Pulumi's state.
    * @default - none
    */
   readonly envFiles?: readonly string[];
@@ -197,19 +203,19 @@ export interface ContainerArgs extends Limits {
    */
   readonly capabilities?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Kernel capabilities to drop from those that the engine gives each container. An empty list
-   * keeps them all, which images that were made for `docker run` may need.
+   * Kernel capabilities to drop from the engine's default set. An empty list keeps the whole
+   * default set, which images that were built for `docker run` may need.
    * @default ["ALL"]
    */
   readonly dropCapabilities?: pulumi.Input<pulumi.Input<string>[]>;
   /**
    * Security options, like `docker run --security-opt`. The default keeps `sudo` and other setuid
-   * programs from working; an empty list allows them.
+   * programs from gaining privileges; an empty list allows such programs.
    * @default ["no-new-privileges"]
    */
   readonly securityOpts?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Whether the container gets all capabilities and all devices of its host. Root in such a
+   * True if the container gets all capabilities and all devices of its host. Root in a privileged
    * container is root on the host.
    * @default false
    */
@@ -221,7 +227,7 @@ export interface ContainerArgs extends Limits {
   readonly devices?: readonly Device[];
   /**
    * The PID namespace to join: `host`, or `container:ID`.
-   * @default - a namespace of its own
+   * @default - the container gets its own PID namespace
    */
   readonly pidMode?: pulumi.Input<string>;
   /**
@@ -245,7 +251,8 @@ export interface ContainerArgs extends Limits {
    */
   readonly memoryReservation?: pulumi.Input<number>;
   /**
-   * The container's weight when processors are scarce.
+   * The container's CPU weight relative to other containers, which applies when the host's CPUs are
+   * busy.
    * @default 1024
    */
   readonly cpuShares?: pulumi.Input<number>;
@@ -260,13 +267,13 @@ export interface ContainerArgs extends Limits {
    */
   readonly sysctls?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
-   * Limits of its processes.
-   * @default - the engine's
+   * Resource limits (ulimits) of the container's processes.
+   * @default - the engine's default limits
    */
   readonly ulimits?: readonly Ulimit[];
   /**
-   * Volume to mount: its name on the engine, and the path inside the container. The engine creates
-   * it if it is missing, and it stays when the stack is destroyed.
+   * Volume to mount: the volume's name on the engine, and the path inside the container. The engine
+   * creates a missing volume, and the volume is kept when the stack is destroyed.
    * @default - none
    */
   readonly volume?: { readonly name: pulumi.Input<string>; readonly path: pulumi.Input<string> };
@@ -282,47 +289,48 @@ export interface ContainerArgs extends Limits {
    */
   readonly tmpfs?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
-   * Whether anonymous volumes, such as those of the image's `VOLUME` lines, are deleted with the
-   * container. Otherwise the container that replaces it gets them, and they stay when the stack is
-   * destroyed, as with Compose.
+   * True if anonymous volumes, such as the volumes from the image's `VOLUME` lines, are deleted
+   * with the container. If false, a replacement container mounts the same volumes, and the volumes
+   * are kept when the stack is destroyed, as with Compose.
    * @default false
    */
   readonly removeVolumes?: boolean;
   /**
-   * Whether the container can write only to its mounts.
+   * True if the container's root file system is read-only, so that the container can write only to
+   * its mounts.
    * @default false
    */
   readonly readOnly?: pulumi.Input<boolean>;
   /**
-   * Secrets, each a file in `/run/secrets` that every user of the container can read. They need a
-   * writable container.
+   * Secrets, each written as a file in `/run/secrets` that every user of the container can read.
+   * Secrets cannot be combined with `readOnly`.
    * @default - none
    */
   readonly secrets?: readonly SecretFile[];
   /**
-   * Files that are written into the container before it starts, and that all its users can read.
-   * They need a writable container.
+   * Files that are written into the container before it starts, and that every user of the
+   * container can read. Files cannot be combined with `readOnly`.
    * @default - none
    */
   readonly files?: readonly ContainerFile[];
   /**
-   * DNS servers that the engine asks for names outside of its networks.
-   * @default - the engine's
+   * DNS servers that resolve the names which do not belong to the container's Docker networks.
+   * @default - the engine's DNS servers
    */
   readonly dns?: pulumi.Input<pulumi.Input<string>[]>;
   /**
    * Search domains for the container's `/etc/resolv.conf`.
-   * @default - those of the engine's host
+   * @default - the search domains of the engine's host
    */
   readonly dnsSearch?: pulumi.Input<pulumi.Input<string>[]>;
   /**
    * Options for the container's `/etc/resolv.conf`, such as `ndots:2`.
-   * @default - those of the engine's host
+   * @default - the resolver options of the engine's host
    */
   readonly dnsOptions?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Lines for the container's `/etc/hosts`: the address of each name. `host-gateway` is the address
-   * of the engine's host.
+   * Entries for the container's `/etc/hosts`, as a map from name to address. The special address
+   * `host-gateway` stands for the address of the engine's host.
    * @default - none
    */
   readonly extraHosts?: pulumi.Input<Record<string, pulumi.Input<string>>>;

@@ -7,14 +7,16 @@ import { DIGESTS_LABEL, digest } from "../lib/util/digest.ts";
 import type { ContainerContext } from "./context.ts";
 import { recordedStep } from "./steps.ts";
 
-// The provider's comparison of some inputs would replace an up-to-date container, or miss a change.
-// So a container has a label with their digests. Not a `replacementTrigger`:
-// `refresh --run-program` stores a new one, and replaces nothing.
+// Detects changes to a container's inputs. For some inputs, the Docker provider's own comparison
+// would replace an up-to-date container or miss a change, so each container has a label with
+// digests of those inputs. A `replacementTrigger` would not work: `refresh --run-program` stores
+// the new trigger without replacing the container.
 
 /**
- * Inputs that the provider reads back changed: the ports of a stopped container as none, `cpus`
- * rounded, IPv6 `hosts` cut off, others with the defaults of the engine, the image or an earlier
- * release. They are ignored while their digests are the same.
+ * Container inputs that the provider reads back with a different value: a stopped container has no
+ * `ports`, `cpus` is rounded, IPv6 `hosts` are truncated, and other inputs gain defaults from the
+ * engine, the image or an earlier release. Pulumi is told to ignore each of these inputs while its
+ * digest is unchanged.
  */
 export const MISREAD = [
   "capabilities",
@@ -29,7 +31,10 @@ export const MISREAD = [
   "ports",
   "ulimits",
 ] as const;
-/** Inputs whose removal the provider does not notice. Only their presence is recorded. */
+/**
+ * Container inputs whose removal the provider does not notice. The digests label records only
+ * whether each of these inputs is set.
+ */
 const STICKY = [
   "command",
   "entrypoints",
@@ -41,48 +46,54 @@ const STICKY = [
   "workingDir",
 ] as const;
 /**
- * Further such inputs, which are recorded only if they are arguments. Existing programs set them
- * with transformations, and their containers must keep their digests.
+ * More inputs whose removal the provider does not notice. These inputs are recorded only if they
+ * were passed as `Container` arguments. Existing programs set the same inputs with transformations,
+ * and the digests of those programs' containers must not change.
  */
 const STICKY_ARGUMENTS = ["ipcMode", "runtime", "shmSize"] as const;
 const TRACKED = [...MISREAD, ...STICKY, ...STICKY_ARGUMENTS];
 
 type Values = Partial<pulumi.Unwrap<Pick<docker.ContainerArgs, (typeof TRACKED)[number]>>>;
 
-/** Stored with containers: a digest that changes in a later release replaces them. */
+/**
+ * Returns the digests of a container's tracked inputs. The digests are stored in a container label,
+ * so a release that computes a digest differently would replace existing containers.
+ */
 export function digestsOf(values: Values): URLSearchParams {
   const present = (key: keyof Values) => !isEmpty(values[key]);
-  return new URLSearchParams([
-    ...MISREAD.filter(present).map((key): [string, string] => [
-      key,
-      digest(values[key], ["tests"]),
-    ]),
-    ...[...STICKY, ...STICKY_ARGUMENTS]
-      .filter(present)
-      .map((key): [string, string] => [key, "set"]),
-  ]);
+  const digests = new URLSearchParams();
+  for (const key of MISREAD.filter(present)) digests.append(key, digest(values[key], ["tests"]));
+  for (const key of [...STICKY, ...STICKY_ARGUMENTS].filter(present)) digests.append(key, "set");
+  return digests;
 }
 
 /**
- * The digests in a container's label; undefined for a foreign container, and for a container of a
- * 0.1.0 release.
+ * Returns the value of a container's digests label. Returns undefined for a container that no
+ * `Container` component created, and for a container of a 0.1.0 release.
  */
 export const labelledDigests = (container: ContainerContext["old"]): string | undefined =>
   container?.labels?.find(({ label }) => label === DIGESTS_LABEL)?.value;
 
 export interface ChangeDetection {
-  /** The value of the label, for a new container. */
+  /** The value of the digests label that a newly created container gets. */
   readonly digests: pulumi.Output<string>;
   readonly ignoreChanges: readonly string[];
-  /** The digests of an existing container without the label. The step `ready` keeps them. */
+  /**
+   * The digests of an existing container that has no digests label. The step `ready` stores these
+   * digests in the Pulumi state instead.
+   */
   readonly unlabelled?: pulumi.Output<string>;
-  /** The variables to send in place of the program's. */
+  /**
+   * If set, the environment variables to send to the provider instead of the variables from the
+   * program.
+   */
   readonly envs?: readonly string[];
 }
 
 /**
- * Compares the inputs with those of the existing container. `ignored` are those whose changes the
- * program ignores.
+ * Compares the program's inputs with the inputs of the existing container, and returns the new
+ * digests and the inputs that Pulumi should ignore. `ignored` is the program's own `ignoreChanges`
+ * list.
  */
 export async function findChanges(
   context: ContainerContext,
@@ -106,12 +117,16 @@ export async function findChanges(
   const isIgnored = (key: string) =>
     ignored.some((path) => path === "*" || path.split(/[.[]/)[0] === key);
   const changed = TRACKED.filter((key) => !(key in values) || had.get(key) !== wanted.get(key));
-  // What the provider sees is left to it, and so to every way of ignoring it. For the rest, the
-  // label replaces the container.
-  const isResized = (key: string) => key === "ports" && old?.ports?.length !== values.ports?.length;
-  const isSeen = (key: keyof Values) =>
-    !isEmpty(values[key]) && (isResized(key) || !covers(old?.[key], values[key]));
-  const isForced = changed.some((key) => key in values && !isIgnored(key) && !isSeen(key));
+  // Leave a change that the provider detects to the provider, so that every way of ignoring the
+  // change still works. For a change that the provider would miss, the changed digests label forces
+  // the replacement.
+  const hasOtherPortCount = (key: string) =>
+    key === "ports" && old?.ports?.length !== values.ports?.length;
+  const isSeenByProvider = (key: keyof Values) =>
+    !isEmpty(values[key]) && (hasOtherPortCount(key) || !covers(old?.[key], values[key]));
+  const isForced = changed.some(
+    (key) => key in values && !isIgnored(key) && !isSeenByProvider(key),
+  );
   const ignoreChanges = [...ignored, ...MISREAD.filter((key) => !changed.includes(key))];
 
   const isSecret = await pulumi.isSecret(pulumi.all(MISREAD.map((key) => inputs[key])));
@@ -127,9 +142,10 @@ async function formerDigests(
   context: ContainerContext,
   values: Values,
 ): Promise<string | undefined> {
-  const kept = (await recordedStep(context, "ready"))?.environment?.DIGESTS;
-  const outdated = kept === undefined && (await outdatedInputs(context, values));
-  if (!outdated) return kept;
+  const recorded = (await recordedStep(context, "ready"))?.environment?.DIGESTS;
+  if (recorded !== undefined) return recorded;
+  const outdated = await outdatedInputs(context, values);
+  if (!outdated) return undefined;
   const digests = digestsOf(values);
   for (const key of outdated) digests.set(key, "other");
   return `${digests}`;

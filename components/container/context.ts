@@ -16,19 +16,25 @@ export const COMPONENT_TYPES = [COMPONENT_TYPE, ...FORMER_TYPES];
 type Outputs = pulumi.Unwrap<docker.ContainerArgs & Pick<docker.Container, "id" | "networkDatas">>;
 export type RecordedContainer = RecordedResource<Outputs> & { readonly id: string };
 
-/** What a component knows before it declares its container. */
+/** The facts that a `Container` component gathers before it declares its `docker.Container`. */
 export interface ContainerContext {
   readonly component: pulumi.ComponentResource;
   readonly name: string;
   /** The inputs of the container, before any transformation. */
   readonly inputs: docker.ContainerArgs;
   readonly opts: pulumi.ComponentResourceOptions | undefined;
-  /** The component's URN, and those that it may have had. */
+  /**
+   * The component's current URN, followed by the URNs that the component may have had under
+   * aliases.
+   */
   readonly urns: readonly string[];
   readonly engine: Engine | undefined;
-  /** Its container, as the state had it when this run began. */
+  /** The component's container as recorded in the Pulumi state when this run began. */
   readonly old: RecordedContainer | undefined;
-  /** Whether a step has ever reconnected or restarted it, which may change its address. */
+  /**
+   * True if a repair step has ever reconnected or restarted the container, which may have changed
+   * the container's address.
+   */
   isRepaired?: boolean;
 }
 
@@ -37,8 +43,9 @@ export async function containerContextOf(
 ): Promise<ContainerContext> {
   const { component, name, opts } = given;
   const [engine] = await Promise.all([engineOf(component), recordedContainers()]);
-  // At once: by the component's turn, a replaced dependency may have taken the container with it.
-  // Later calls report an error.
+  // Start inspecting the recorded containers right away. By the time this component's steps run,
+  // the replacement of a dependency may already have removed the container. An error is ignored for
+  // now, because later calls of `survey` report it.
   if (engine) survey(engine, "").catch(() => undefined);
   const urns = await possibleUrns(component);
   const old =
@@ -62,11 +69,13 @@ const surveys = perRun(
 );
 
 /**
- * A container of the state. Each engine is asked for all of them at once, and again after a script
- * has run.
+ * Returns the `docker inspect` result for a container that is recorded in the Pulumi state, or
+ * undefined if the container no longer exists. All recorded containers are inspected in one request
+ * per engine, and the result is cached until a host script runs.
  */
 export async function survey(engine: Engine, id: string): Promise<InspectedContainer | undefined> {
-  const [last, { changes }] = [surveys().get(engine), progress()];
+  const last = surveys().get(engine);
+  const { changes } = progress();
   const all =
     last?.changes === changes
       ? last.all
@@ -76,8 +85,9 @@ export async function survey(engine: Engine, id: string): Promise<InspectedConta
 }
 
 /**
- * Explains why a creation is going to fail if another resource has the container's name on this
- * engine.
+ * Warns if another Pulumi resource already has a container with the wanted name on the same engine.
+ * Creating the container will then fail, and the usual cause is a resource that was renamed without
+ * an alias.
  */
 export async function warnIfRenamed({
   component,
@@ -88,11 +98,14 @@ export async function warnIfRenamed({
   if (old || !engine) return;
   const wanted = await valueIfKnown(inputs.name);
   for (const { id, urn } of (await recordedContainers()).filter(({ name }) => name === wanted)) {
-    // If the engine fails, so does the creation.
+    // If the engine cannot be inspected, skip the warning: creating the container will fail with
+    // the engine's error anyway.
     if (!(await survey(engine, id).catch(() => undefined))) continue;
     await pulumi.log.warn(
-      `the container ${wanted} belongs to the resource ${nameIn(urn)}. If you renamed or moved it, give it the option aliases, ` +
-        `such as [{ name: ${JSON.stringify(nameIn(urn))} }]; otherwise its name is in use`,
+      `the container ${wanted} belongs to the resource ${nameIn(urn)}. ` +
+        "If you renamed or moved that resource, give it the option aliases, " +
+        `such as [{ name: ${JSON.stringify(nameIn(urn))} }]; ` +
+        "otherwise the creation fails because the container's name is in use",
       component,
     );
   }

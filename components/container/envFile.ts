@@ -2,22 +2,24 @@ import { readFileSync } from "node:fs";
 import { releasedReading } from "../compat/envLine.ts";
 import { firstStatement, type Statement, type Variable } from "./envSyntax.ts";
 
-// Messages have only line numbers: any part of a line may be a secret.
+// Messages about an env file give only the line number and never quote the line, because any part
+// of a line may be a secret.
 const WARNINGS = {
   dollar:
-    "Compose expands a $ that is kept as written here. Put the intended value in single quotes",
-  differs: "Compose reads this differently. Write it as NAME='VALUE'",
+    "Compose expands a $ in this line, but dockernet keeps it as written. " +
+    "Put the intended value in single quotes",
+  differs: "Compose reads this line differently. Write the line as NAME='VALUE'",
   carriageReturn:
     "a carriage return alone does not end a line. Save the file with LF or CRLF line ends",
 };
-const MOST_WARNINGS = 20;
+const MAX_WARNINGS = 20;
 
 export interface EnvFile {
   readonly variables: Record<string, string>;
   readonly warnings: readonly string[];
 }
 
-/** A comment or a statement. */
+/** One entry of an env file: a comment, or a statement that sets a variable. */
 interface Entry {
   readonly length: number;
   readonly variable?: Variable;
@@ -26,8 +28,8 @@ interface Entry {
 
 /**
  * Reads a file in the format of Compose's `env_file`, without expanding variables. A line that
- * earlier releases accepted keeps its value, because another value would replace the container.
- * Each difference from Compose gets a warning.
+ * earlier releases accepted keeps the value that those releases parsed, because a different value
+ * would replace the container. Each line that Compose would read differently gets a warning.
  */
 export function readEnvFile(file: string): EnvFile {
   const text = readFileSync(file, "utf8");
@@ -45,7 +47,7 @@ export function readEnvFile(file: string): EnvFile {
       throw new Error(
         `${lineAt(offset)}: expected NAME=VALUE, with a closing quote if the value is quoted`,
       );
-    if (entry.warning && warnings.length < MOST_WARNINGS)
+    if (entry.warning && warnings.length < MAX_WARNINGS)
       warnings.push(`${lineAt(offset)}: ${entry.warning}`);
     if (entry.variable) {
       const { name, value = process.env[name] } = entry.variable;

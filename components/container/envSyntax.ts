@@ -1,18 +1,22 @@
-// The syntax of Compose's `env_file`. Not Node's parseEnv: it ends a value at any #, which would
-// silently truncate a password.
+// Parses the syntax of Compose's `env_file`. Node's parseEnv is not used, because parseEnv ends a
+// value at any #, which would silently truncate a password.
 
 export interface Variable {
   readonly name: string;
-  /** Undefined for a bare name, which takes its value from the environment. */
+  /**
+   * The variable's value. Undefined for a line with only a name, which takes its value from the
+   * process environment.
+   */
   readonly value: string | undefined;
 }
 
 export interface Statement extends Variable {
   /**
-   * Whether the value has a `$NAME` or `${…}`. Compose expands these; here they stay as written.
+   * True if the value contains `$NAME` or `${…}`. Compose expands such references, but dockernet
+   * keeps the text as written.
    */
   readonly hasReference: boolean;
-  /** The number of characters that were read. */
+  /** The number of characters that the statement takes up in the env file. */
   readonly length: number;
 }
 
@@ -32,7 +36,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   $: "$$",
 };
 
-/** The statement that a text begins with; undefined if it is malformed. */
+/** Parses the statement at the start of `text`. Returns undefined if the statement is malformed. */
 export function firstStatement(text: string): Statement | undefined {
   const [head = "", name, separator] = NAME.exec(text) ?? [];
   if (name === undefined) return undefined;

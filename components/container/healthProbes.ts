@@ -2,17 +2,20 @@ import type * as pulumi from "@pulumi/pulumi";
 import { quote } from "../lib/util/quote.ts";
 import type { Healthcheck } from "./parts.ts";
 
-/** File that exists once a probe has passed. Each start of a container has a new /dev/shm. */
+/**
+ * A marker file that exists after a health probe has passed. The marker does not survive a restart,
+ * because each start of a container gets a new /dev/shm.
+ */
 const PASSED = "/dev/shm/passed";
-/** Time between two passing probes, in seconds. */
+/** Seconds that a health probe sleeps before running its command, if the previous probe passed. */
 const CALM_SEC = 28;
 
 /**
- * A container's health check: `command` runs with `sh -c` inside the container and passes if it
- * exits 0 within `limitSec`. It runs every second until it passes, then twice a minute until it
- * fails. Starting a probe is expensive for the engine (it starts runc five times), and engines
- * before 25.0 have no separate start interval. So after a passed probe, the next probe itself
- * waits.
+ * Returns a Docker health check that runs `command` with `sh -c` inside the container, and passes
+ * if the command exits 0 within `limitSec`. The command runs every second until it passes, then
+ * twice a minute until it fails. Starting a probe is expensive (the engine starts runc five times),
+ * and engines before 25.0 have no separate interval for the start period. So the interval stays at
+ * one second, and a probe sleeps first if the previous probe passed.
  */
 export const healthProbe = (command: string, limitSec: number) => ({
   tests: [
@@ -24,16 +27,20 @@ export const healthProbe = (command: string, limitSec: number) => ({
   retries: 10,
 });
 
-/** The command in the tests of a {@link healthProbe}; undefined for any other health check. */
-export const probedCommand = ([, line = ""]: readonly string[]): string | undefined =>
-  new RegExp(`; timeout \\d+ sh -c '(.*)' && : >${PASSED}$`, "s")
-    .exec(line)?.[1]
-    ?.replaceAll("'\\''", "'");
+/**
+ * Extracts the original command from the `tests` of a {@link healthProbe}. Returns undefined for
+ * any other health check.
+ */
+export function probedCommand([, line = ""]: readonly string[]): string | undefined {
+  const pattern = new RegExp(`; timeout \\d+ sh -c '(.*)' && : >${PASSED}$`, "s");
+  const quotedCommand = pattern.exec(line)?.[1];
+  return quotedCommand?.replaceAll("'\\''", "'");
+}
 
 const UNITS: Readonly<Record<string, number>> = { ms: 0.001, s: 1, m: 60, h: 3600 };
 const PART = /(\d+(?:\.\d+)?)(ms|s|m|h)/g;
 
-/** The seconds of a duration such as `1m30s`. */
+/** Converts a duration such as `1m30s` to seconds. */
 export const secondsOf = (duration: string): number =>
   [...duration.matchAll(PART)].reduce(
     (sum, [, number, unit = ""]) => sum + Number(number) * (UNITS[unit] ?? 0),
@@ -41,8 +48,8 @@ export const secondsOf = (duration: string): number =>
   );
 
 /**
- * The time until the last of a health check's retries has begun, in seconds. The defaults are the
- * engine's.
+ * Returns the seconds from a container's start until the last retry of its health check begins.
+ * Missing settings get the engine's defaults.
  */
 export const retryTimeSec = ({
   startPeriod = "0s",
@@ -51,13 +58,14 @@ export const retryTimeSec = ({
 }: pulumi.Unwrap<Healthcheck>): number =>
   Math.ceil(secondsOf(startPeriod) + retries * secondsOf(interval));
 
-/** An error message if the engine cannot run a health check; undefined otherwise. */
+/** Returns an error message if the engine cannot run the health check, otherwise undefined. */
 export function healthcheckProblem(
   check: string | pulumi.Unwrap<Healthcheck> | undefined,
 ): string | undefined {
   if (typeof check !== "object") return undefined;
   const { tests, interval, timeout, startPeriod, retries = 1 } = check;
-  // The engine ignores any other kind, and the container never gets ready.
+  // The engine silently ignores a test that is neither CMD nor CMD-SHELL, so the container would
+  // never become ready.
   if (!Array.isArray(tests) || !["CMD", "CMD-SHELL"].includes(tests[0] ?? "") || tests.length < 2) {
     return "healthcheck.tests: expected CMD or CMD-SHELL, and a command";
   }

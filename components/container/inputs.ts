@@ -24,18 +24,25 @@ import {
   stopGraceProblem,
 } from "./parts.ts";
 
-/** Time to stop, in seconds, as with `docker stop`. The provider's own default is none. */
+/**
+ * The default stop grace period in seconds, as with `docker stop`. The Docker provider's own
+ * default is no grace period.
+ */
 const STOP_GRACE_SEC = 10;
 const PROBE_SEC = 30;
 
-/** The arguments of a component's container in the form of the Docker provider. */
+/**
+ * Validates the arguments of a `Container`, and converts the arguments into inputs for
+ * `docker.Container`.
+ */
 export function containerInputs(
   component: pulumi.Resource,
   args: ContainerArgs,
 ): docker.ContainerArgs {
   const { publish, ports = [], volume, mounts = [], secrets = [], logging, init = true } = args;
   checked(component, undefined, () => combinationProblem(args) ?? secretProblem(secrets));
-  const published = checked(component, [...(publish ? [publish] : []), ...ports], portsProblem);
+  const allPorts = publish ? [publish, ...ports] : [...ports];
+  const published = checked(component, allPorts, portsProblem);
   const named = volume ? [{ source: volume.name, target: volume.path }] : [];
   const mounted = checked(component, [...named, ...mounts], (all) =>
     mountProblem(all.map(withAbsoluteSource)),
@@ -52,7 +59,8 @@ export function containerInputs(
     groupAdds: args.groupAdd,
     tty: args.tty,
     stdinOpen: args.stdinOpen,
-    // As the engine stores it, or every update would replace the container.
+    // Normalize the working directory the way the engine stores it, or every update would see a
+    // difference and replace the container.
     workingDir: checked(component, args.workingDir, workingDirProblem).apply(
       (path) => path && normal(path),
     ),
@@ -63,7 +71,7 @@ export function containerInputs(
     dnsSearches: args.dnsSearch,
     dnsOpts: args.dnsOptions,
     hosts: args.extraHosts && pulumi.output(args.extraHosts).apply(hostList),
-    volumes: mounted.apply((all) => onThisHost(component, all)).apply(volumeList),
+    volumes: mounted.apply((all) => resolveBindSources(component, all)).apply(volumeList),
     removeVolumes: args.removeVolumes ?? false,
     tmpfs: pulumi
       .all([mounted, args.tmpfs])
@@ -105,10 +113,12 @@ export function containerInputs(
   };
 }
 
-// The provider refuses these only after it has removed the old container.
+// Check the command and the working directory early, because the provider refuses invalid values
+// only after it has removed the old container.
 const commandProblem = (words: readonly string[] = []): string | undefined =>
   words.includes("")
-    ? 'command: the Docker provider refuses an empty word. Put the whole command line in entrypoint, which may have ""'
+    ? "command: the Docker provider refuses an empty word. " +
+      'Put the whole command line in entrypoint, which may have ""'
     : undefined;
 
 const workingDirProblem = (path = ""): string | undefined =>
@@ -147,17 +157,20 @@ function combinationProblem({
     (name) => typeof name === "string" && isNetworkMode(name),
   );
   return args.networks && mode !== undefined
-    ? `expected user-defined networks only, got ${mode} among several`
+    ? `expected user-defined networks only, got ${mode} among several networks`
     : undefined;
 }
 
-/** Whether this is a network mode, which excludes further networks. */
+/**
+ * Returns true if `network` is a network mode (`bridge`, `host`, `none` or `container:…`) and not a
+ * user-defined network. A container with a network mode cannot join more networks.
+ */
 const isNetworkMode = (network: string): boolean =>
   isEngineNetwork(network) || network.startsWith("container:");
 
 /**
- * Network mode and networks. The mode is `bridge` for a user-defined network: without it every
- * preview shows a change (pulumi-docker#1272).
+ * Returns the provider inputs `networkMode` and `networksAdvanced`. For a user-defined network the
+ * mode is set to `bridge`, because with no mode every preview shows a change (pulumi-docker#1272).
  */
 const networking = ({
   network,
@@ -173,17 +186,20 @@ const networking = ({
       ...networks.map((each) => ({ ...each, aliases: each.aliases ?? aliases })),
     ])
     .apply((places) =>
-      places.some(({ name }) => isNetworkMode(name)) ? undefined : places.map(placeOn),
+      places.some(({ name }) => isNetworkMode(name)) ? undefined : places.map(networkInput),
     ),
 });
 
-const placeOn = ({ name, address, aliases = [] }: pulumi.Unwrap<NetworkPlace>) => ({
+const networkInput = ({ name, address, aliases = [] }: pulumi.Unwrap<NetworkPlace>) => ({
   name,
   ...(aliases.length > 0 && { aliases }),
   ...(address !== undefined && { ipv4Address: address }),
 });
 
-/** Unlike a service, a container may have the host port 0, but not in a range. */
+/**
+ * Returns an error message if a container's published ports are invalid. Unlike a swarm service, a
+ * container may use host port 0 to let the engine choose a port, but not in a port range.
+ */
 const portsProblem = (ports: readonly pulumi.Unwrap<Publish>[]): string | undefined =>
   publishProblem(
     ports.map((each) =>
@@ -192,8 +208,8 @@ const portsProblem = (ports: readonly pulumi.Unwrap<Publish>[]): string | undefi
   );
 
 /**
- * An entry for each port, in the order in which the provider reads them back; undefined without
- * any.
+ * Expands port ranges into one provider entry per port, sorted in the order in which the provider
+ * reads ports back. Returns undefined if no port is published.
  */
 const portList = (ports: readonly pulumi.Unwrap<Publish>[]) =>
   listed(
@@ -218,20 +234,29 @@ const withAbsoluteSource = (mount: pulumi.Unwrap<Mount>): pulumi.Unwrap<Mount> =
     ? { ...mount, source: resolve(String(mount.source).replace(/^~(?=\/|$)/, homedir)) }
     : mount;
 
-/** Resolves relative paths. An engine on another host would create an empty folder there. */
-async function onThisHost(component: pulumi.Resource, mounts: readonly pulumi.Unwrap<Mount>[]) {
+/**
+ * Makes the relative sources of bind mounts absolute. Throws if a source is relative and the engine
+ * is remote, because a remote engine would mount a new, empty folder instead of the workstation's
+ * files.
+ */
+async function resolveBindSources(
+  component: pulumi.Resource,
+  mounts: readonly pulumi.Unwrap<Mount>[],
+) {
   const relative = mounts.find(isRelative);
   if (relative && (await engineShellOf(component))?.isRemote) {
     throw new pulumi.RunError(
-      `mount ${JSON.stringify(relative.target)}: the engine is on another host; give an absolute path on that host`,
+      `mount ${JSON.stringify(relative.target)}: the engine is on another host; ` +
+        "give an absolute path on that host",
     );
   }
   return mounts.map(withAbsoluteSource);
 }
 
 /**
- * Volumes and binds. Not the provider's `mounts`, whose options a refresh reads back with the
- * engine's defaults.
+ * Converts volume mounts and bind mounts into the provider's `volumes` input. The provider's
+ * `mounts` input is avoided, because a refresh fills that input's options with the engine's
+ * defaults, which then count as changes.
  */
 const volumeList = (mounts: readonly pulumi.Unwrap<Mount>[]) =>
   listed(
@@ -272,7 +297,10 @@ function uploadList(component: pulumi.Resource, { secrets, files }: ContainerArg
   ];
 }
 
-/** With all fields, because the provider reads the engine's defaults back as changes. */
+/**
+ * Converts a device into the provider's input. Every field is set, because the provider would
+ * report the engine's defaults for missing fields as changes.
+ */
 const deviceInput = ({ source, target = source, permissions = "rwm" }: Device) => ({
   hostPath: source,
   containerPath: target,
@@ -305,7 +333,8 @@ function environmentList(component: pulumi.Resource, { environment, envFiles }: 
       throw refusal(`envFiles: ${(error as Error).message}`, component);
     }
   };
-  return Object.entries({ ...Object.fromEntries((envFiles ?? []).flatMap(read)), ...environment })
+  const fromFiles = Object.fromEntries((envFiles ?? []).flatMap(read));
+  return Object.entries({ ...fromFiles, ...environment })
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([key, value]) => pulumi.interpolate`${key}=${value}`);
 }

@@ -1,8 +1,10 @@
 import type { ContainerArgs } from "./args.ts";
 
 /**
- * Arguments for the containers of labs. They keep their data in named volumes, lessons call their
- * interface eth0, and a probe may hang until its network exists.
+ * The `Container` arguments that all lab containers share. Anonymous volumes are removed, because
+ * labs keep their data in named volumes. A reconnect restarts the container, because the lessons
+ * expect the interface name eth0. The health probe's timeout is short, because a probe may hang
+ * until the container's network exists.
  */
 export const IN_A_LAB = {
   removeVolumes: true,

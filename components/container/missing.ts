@@ -7,13 +7,15 @@ import { veto } from "../lib/pulumi/veto.ts";
 import { type ContainerContext, survey } from "./context.ts";
 import { step } from "./steps.ts";
 
-// A container that was removed behind Pulumi's back, as by `docker system prune`. Its image and its
-// networks may be gone too, and only a refresh makes Pulumi create those again. The program cannot
-// tell whether its run has had one, except by the container's step.
+// Handles a container that was removed outside Pulumi, for example by `docker system prune`. The
+// container's image and networks may be gone too, and Pulumi recreates those only after a refresh.
+// The program cannot ask whether the current run included a refresh; it can only see whether Pulumi
+// kept or recreated the container.
 
 /**
- * An engine that does not answer is reported by the look at the container's networks. A job's
- * container has done its work.
+ * Returns true if the container in the Pulumi state no longer exists on the engine. Returns false
+ * if the engine does not respond, because the check of the container's networks reports that error.
+ * Returns false for a job, whose container is not needed once the job has run.
  */
 async function isGone({ engine, old, inputs }: ContainerContext): Promise<boolean> {
   if (!engine || !old || inputs.attach || !probesOn()) return false;
@@ -24,28 +26,32 @@ async function isGone({ engine, old, inputs }: ContainerContext): Promise<boolea
 }
 
 /**
- * Explains why a replacement is going to fail: the provider only says that it cannot find a
- * network.
+ * Warns if the container and one of its networks were both removed outside Pulumi. Replacing the
+ * container will then fail, and the provider's own error only reports that a network was not found.
  */
 export async function warnIfPruned(context: ContainerContext): Promise<void> {
   const { engine, old, inputs, component } = context;
   if (pulumi.runtime.isDryRun() || !(await isGone(context))) return;
   const wanted = (await valueIfKnown(inputs.networksAdvanced)) ?? [];
   const networks = await engine?.networks().catch(() => undefined);
-  // A worker of a swarm lists a network only while one of its containers is on it.
+  // A swarm worker lists an overlay network only while a local container is attached to it, so in a
+  // swarm an unlisted network may still exist.
   if (!networks || networks.some(({ Scope }) => Scope === "swarm")) return;
   const lost = wanted.find(
     ({ name }) => !networks.some(({ Name, ID }) => name === Name || name === ID),
   );
   if (!lost) return;
-  const reason = `container ${old?.name} and its network ${lost.name} are gone; pulumi up --refresh creates them again`;
+  const reason =
+    `container ${old?.name} and its network ${lost.name} are gone; ` +
+    "pulumi up --refresh creates them again";
   await reportDrift(reason, component);
 }
 
 /**
- * The step `missing`, which fails an update that has kept a container that is gone. As a step it
- * shows in the preview, and stays out of a refresh and of an update with other targets. It never
- * enters the state.
+ * Declares the step `missing`, which fails the update if Pulumi has kept a container that no longer
+ * exists on the engine. A step is used instead of an exception because a step shows in the preview,
+ * and is skipped by a refresh and by an update that targets other resources. The step is never
+ * recorded in the Pulumi state.
  */
 export async function refuseMissing(
   context: ContainerContext,
@@ -55,7 +61,8 @@ export async function refuseMissing(
   if (!old || (await valueIfKnown(container.id)) !== old.id || !(await isGone(context))) return;
   const reason = `container ${old.name} is gone; pulumi up --refresh creates it again`;
   await reportDrift(reason, component);
-  // A preview goes on, to show all other drift.
+  // Do not fail a preview for a missing container, so that the preview can show all other drift
+  // too.
   const refusal = veto(`${urns[0]} missing`, pulumi.runtime.isDryRun() ? undefined : reason);
   await valueIfKnown(step(context, "missing", local.Command, {}, refusal).urn);
 }

@@ -3,11 +3,17 @@ import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
 import type { InspectedContainer } from "../lib/util/inspected.ts";
 
-/** An anonymous volume. */
+/**
+ * An anonymous volume of a container: `source` is the volume's name, and `target` is its path in
+ * the container.
+ */
 export interface Volume {
   readonly source: string;
   readonly target: string;
-  /** Whether an image has declared it. It then stays mounted, also with an image that does not. */
+  /**
+   * True if an image declared the volume with `VOLUME`. Such a volume stays mounted even if a later
+   * image no longer declares the volume.
+   */
   readonly ofImage: boolean;
 }
 
@@ -17,21 +23,28 @@ export type Mounts = Partial<
 
 export const normal = (path = ""): string => posix.resolve("/", path);
 
-/** The paths of the program's mounts without a source. */
+/**
+ * Returns the container paths at which the program asks for an anonymous volume, which is a mount
+ * without a source.
+ */
 export const declared = ({ volumes }: Mounts): string[] =>
   (volumes ?? [])
     .filter((each) => each.containerPath && !each.volumeName && !each.hostPath)
     .map(({ containerPath }) => normal(containerPath));
 
-/** Whether the program mounts something else at a path. */
-export const isCovered = ({ volumes, tmpfs, mounts }: Mounts, path: string): boolean =>
-  [
-    ...(volumes ?? [])
-      .filter((each) => each.volumeName || each.hostPath)
-      .map(({ containerPath }) => containerPath),
+/**
+ * Returns true if the program mounts something other than an anonymous volume at `path`, such as a
+ * named volume, a bind mount or a tmpfs.
+ */
+export function isCovered({ volumes, tmpfs, mounts }: Mounts, path: string): boolean {
+  const withSource = (volumes ?? []).filter((each) => each.volumeName || each.hostPath);
+  const targets = [
+    ...withSource.map(({ containerPath }) => containerPath),
     ...Object.keys(tmpfs ?? {}),
     ...(mounts ?? []).map(({ target }) => target),
-  ].some((each) => normal(each) === path);
+  ];
+  return targets.some((each) => normal(each) === path);
+}
 
 export const mounted = (all: readonly Volume[], wanted: Mounts): Volume[] =>
   all.filter(
@@ -44,12 +57,14 @@ type Mounted = readonly { readonly source?: string; readonly target: string }[];
 export const mountsOf = (found: InspectedContainer | undefined): Mounted =>
   (found?.Mounts ?? []).map(({ Name, Destination }) => ({ source: Name, target: Destination }));
 
-/** Whether a volume has a name that the engine has chosen. */
+/**
+ * Returns true if a volume's name was generated, as for an anonymous volume: 64 hexadecimal digits.
+ */
 export const isAnonymous = (volume: string): boolean => /^[0-9a-f]{64}$/.test(volume);
 
 /**
- * The anonymous volumes among a container's mounts. The second argument has the mounts that its
- * program has declared.
+ * Returns the anonymous volumes among a container's mounts. The second argument holds the mounts
+ * that the Pulumi program declared for that container.
  */
 export const anonymous = (mounts: Mounted, { volumes, tmpfs }: Mounts = {}): Volume[] =>
   mounts

@@ -11,13 +11,18 @@ import { repair } from "./steps.ts";
 type Membership = pulumi.Unwrap<docker.types.input.ContainerNetworksAdvanced>;
 
 /**
- * The step `reconnect`, for a container that has lost a network: the provider does not see that,
- * and could only replace it. This comes before the provider's step, which starts a stopped
- * container and would fail without its network. Returns whether it had lost one.
+ * Declares the step `reconnect`, which reattaches a container that was disconnected from a network.
+ * The provider does not detect the disconnection, and could repair it only by replacing the
+ * container. This step runs before the provider's own step, which starts a stopped container and
+ * would fail without the network. Returns true if the container was disconnected.
  */
 export async function reconnect(context: ContainerContext, restarts = false): Promise<boolean> {
   const drift = await repairableDrift(context, restarts);
-  await repair(context, "reconnect", drift ? reconnection(drift.found, drift.lost, restarts) : []);
+  await repair(
+    context,
+    "reconnect",
+    drift ? reconnectCommands(drift.found, drift.lost, restarts) : [],
+  );
   return drift !== undefined;
 }
 
@@ -33,7 +38,9 @@ async function repairableDrift(
     ),
   );
   if (!drift) return undefined;
-  const reason = `container ${old.name}: it has lost the network ${drift.lost.map(({ name }) => name).join(", ")}`;
+  const reason =
+    `container ${old.name}: ` +
+    `it has lost the network ${drift.lost.map(({ name }) => name).join(", ")}`;
   if (!pulumi.runtime.isDryRun() && drift.missing.length > 0) {
     await reportUnknown(
       `${reason}, which is gone; pulumi up --refresh creates it again`,
@@ -47,54 +54,54 @@ async function repairableDrift(
 }
 
 /**
- * The networks that a container has lost, and the names of those among them that the engine does
- * not have.
+ * Returns the networks from which a container was disconnected (`lost`), and the names of the lost
+ * networks that no longer exist on the engine (`missing`). Returns undefined if there is nothing to
+ * reconnect.
  */
 async function findDrift(engine: Engine, inputs: docker.ContainerArgs, old: RecordedContainer) {
-  const recorded = placesOf(old);
-  // In an update these are known once the networks exist.
+  const recorded = membershipsOf(old);
+  // In an update, awaiting the network inputs waits until the networks exist. In a preview the
+  // inputs may be unknown.
   const known = await valueIfKnown({
     networkMode: inputs.networkMode,
     networksAdvanced: inputs.networksAdvanced,
   });
   const first = await survey(engine, old.id);
-  // One that has never started is replaced.
-  if (
-    !first ||
-    first.State.Status === "created" ||
-    (isRunning(first) && recorded.every(({ name }) => networksOf(first)[name]))
-  )
-    return undefined;
+  // A container that has never started needs no reconnect, because Pulumi replaces that container.
+  if (!first || first.State.Status === "created") return undefined;
+  if (isRunning(first) && recorded.every(({ name }) => networksOf(first)[name])) return undefined;
 
-  // It may have been deleted since, with a network that was replaced.
+  // In an update, inspect the container again: the replacement of a network may have deleted the
+  // container since the first inspection.
   const found = pulumi.runtime.isDryRun() ? first : await engine.inspect(old.id);
   if (!found) return undefined;
   const networks = await engine.networks();
   const isListed = (name: string) => networks.some(({ Name }) => Name === name);
-  // A worker of a swarm lists a network only while one of its containers is on it.
+  // A swarm worker lists an overlay network only while a local container is attached to it, so in a
+  // swarm an unlisted network may still exist.
   const isMissing = (name: string) =>
     !isListed(name) && !networks.some(({ Scope }) => Scope === "swarm");
   const isLost = ({ name }: Membership) => {
     const id = networksOf(found)[name]?.NetworkID;
     if (id === undefined) return true;
-    // A stopped container looks for its network by id, and does not find a new one of the same
-    // name.
+    // A stopped container refers to its network by id, so the container cannot find a network that
+    // was recreated under the same name.
     const isStale = !isRunning(found) && id !== "" && !networks.some(({ ID }) => ID === id);
     return isStale && (isListed(name) || isMissing(name));
   };
-  const lost = (known ? placesOf(known) : recorded)
+  const lost = (known ? membershipsOf(known) : recorded)
     .filter((place) => recorded.some(({ name }) => name === place.name))
     .filter(isLost);
-  return lost.length === 0
-    ? undefined
-    : { found, lost, missing: lost.map(({ name }) => name).filter(isMissing) };
+  if (lost.length === 0) return undefined;
+  const missing = lost.map(({ name }) => name).filter(isMissing);
+  return { found, lost, missing };
 }
 
 const isRunning = ({ State }: InspectedContainer): boolean =>
   ["running", "paused"].includes(State.Status);
 const networksOf = ({ NetworkSettings }: InspectedContainer) => NetworkSettings.Networks ?? {};
 
-function placesOf({
+function membershipsOf({
   networkMode,
   networksAdvanced,
 }: Pick<RecordedContainer, "networkMode" | "networksAdvanced">): Membership[] {
@@ -102,24 +109,23 @@ function placesOf({
   return networkMode === "bridge" || networkMode === "default" ? [{ name: "bridge" }] : [];
 }
 
-function reconnection(
+function reconnectCommands(
   found: InspectedContainer,
   lost: readonly Membership[],
   restarts: boolean,
 ): string[] {
   const id = word(found.Id);
   const commands = lost.flatMap(({ name, aliases = [], ipv4Address }) => {
-    const options = [
-      ...aliases.map((alias) => `--alias=${alias}`),
-      ...(ipv4Address ? [`--ip=${ipv4Address}`] : []),
-    ];
+    const options = aliases.map((alias) => `--alias=${alias}`);
+    if (ipv4Address) options.push(`--ip=${ipv4Address}`);
     const connect = `attach network connect ${[...options, "--", name].map(word).join(" ")} ${id}`;
     return networksOf(found)[name]
       ? [`docker network disconnect --force -- ${word(name)} ${id}`, connect]
       : [connect];
   });
-  // Not a restart afterwards: each time that its last container leaves an overlay network, an
-  // engine may lose a thread.
+  // Stop the container before connecting it, instead of restarting it afterwards. A restart would
+  // make the container leave the network once more, and an engine may lose a thread each time its
+  // last container leaves an overlay network.
   return restarts && isRunning(found)
     ? [`docker stop ${id}`, ...commands, `attach start ${id}`]
     : commands;

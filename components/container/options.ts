@@ -2,30 +2,36 @@ import type * as pulumi from "@pulumi/pulumi";
 import { childOptions } from "../lib/pulumi/childOptions.ts";
 
 /**
- * Properties that no engine changes in place. The official docker provider reports an update of
- * them at every `up` and does nothing; with `replaceOnChanges` the container is replaced.
+ * Container properties that no engine can change in place. The official Docker provider would
+ * report an update of these properties at every `up` and change nothing, so `replaceOnChanges`
+ * replaces the container instead.
  */
 const NEVER_IN_PLACE = ["healthcheck", "init", "tmpfs"];
 /**
- * The engine ignores an update that removes one of these limits. A new memory limit also needs a
- * new swap limit, which the engine chooses only for a new container.
+ * Resource limits whose change replaces the container. The engine ignores an in-place update that
+ * removes a limit. A new memory limit also needs a new swap limit, which the engine chooses only
+ * for a new container.
  */
 const LIMITS = ["memory", "cpuSet", "cpuShares"];
 /**
- * A container that failed to start. The official provider keeps it, and Pulumi would take it as
- * running at the next `up`. This is the engine's key for errors of a creation.
+ * The pseudo-property under which Pulumi reports errors from a resource's creation. Listing this
+ * key in `replaceOnChanges` replaces a container that failed to start. Otherwise the official
+ * provider keeps the failed container, and the next `up` treats the container as running.
  */
 const FAILED = "#initerror";
 
-/** Options for the container of a component that was created with the options `given`. */
+/**
+ * Returns the resource options for a component's `docker.Container`. `given` are the options that
+ * the component was created with.
+ */
 export const containerOptions = (
   component: pulumi.ComponentResource,
   given?: pulumi.ComponentResourceOptions,
 ): pulumi.CustomResourceOptions =>
   childOptions(given, {
     parent: component,
-    // Name and port are free only after the old container is deleted, even one that failed to
-    // start.
+    // Delete the old container first, because it holds the container name and the host ports, even
+    // if it failed to start.
     deleteBeforeReplace: true,
     replaceOnChanges: [...NEVER_IN_PLACE, ...LIMITS, FAILED],
   });

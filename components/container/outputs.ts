@@ -3,23 +3,28 @@ import * as pulumi from "@pulumi/pulumi";
 import type { InspectedContainer } from "../lib/util/inspected.ts";
 import type { ContainerContext } from "./context.ts";
 
-// The provider reads nothing back after it has started a container again, and knows nothing of
-// repairs. Then the engine is asked.
+// Computes a container's address and host ports. The provider does not reread these values after it
+// restarts a container, and does not know about repair steps. In those cases the values are read
+// from the engine.
 
-/** A preview goes on if the engine's host is off: the update may start it. */
+/**
+ * Reads a container's network settings from the engine. In a preview an error gives undefined,
+ * because the engine's host may be off until the update starts that host.
+ */
 const settingsOf = async (
   { engine }: ContainerContext,
   id: string,
-): Promise<InspectedContainer["NetworkSettings"] | undefined> =>
-  (
-    await engine
-      ?.inspect(id)
-      .catch((error) => (pulumi.runtime.isDryRun() ? undefined : Promise.reject(error)))
-  )?.NetworkSettings;
+): Promise<InspectedContainer["NetworkSettings"] | undefined> => {
+  const found = await engine
+    ?.inspect(id)
+    .catch((error) => (pulumi.runtime.isDryRun() ? undefined : Promise.reject(error)));
+  return found?.NetworkSettings;
+};
 
 /**
- * A container's IPv4 address on a network; empty if it has none. For a stopped one, a preview
- * expects the address that it had.
+ * Returns a container's IPv4 address on a network, or an empty string if the container has no
+ * address. For a stopped container, a preview assumes the address that is recorded in the Pulumi
+ * state.
  */
 export const addressOf = (
   context: ContainerContext,
@@ -27,7 +32,8 @@ export const addressOf = (
   network: pulumi.Input<string>,
 ): pulumi.Output<string> =>
   pulumi.all([container.id, container.networkDatas, network]).apply(async ([id, places, name]) => {
-    // The engine lists the networks in any order, and the default one by another name.
+    // Find the network by name, because the engine lists networks in any order. Fall back to the
+    // first entry, because the engine lists the default network under a different name.
     const addressIn = (all: typeof places | undefined) =>
       (all?.find(({ networkName }) => networkName === name) ?? all?.[0])?.ipAddress ?? "";
     const recorded = addressIn(places);
@@ -40,7 +46,8 @@ export const addressOf = (
   });
 
 /**
- * The host's port for each published port. Those that the engine chooses change with every start.
+ * Returns the host port of each published port. Host ports that the engine chooses change with
+ * every start of the container, so those ports are read from the engine.
  */
 export const hostPortsOf = (
   context: ContainerContext,

@@ -4,20 +4,21 @@ import { repeated } from "../lib/util/lists.ts";
 /** A published port, or a range of ports, like `docker run -p ADDRESS:PORT:CONTAINERPORT`. */
 export interface Publish {
   /**
-   * IPv4 address of the host to listen on; `0.0.0.0` means all, and bypasses firewalls such as ufw.
+   * IPv4 address of the host to listen on. `0.0.0.0` means all addresses, and bypasses firewalls
+   * such as ufw.
    * @default "127.0.0.1"
    */
   readonly address?: pulumi.Input<string>;
   /**
-   * Port of the host, 1 to 65535. With 0 the engine chooses a free one at each start: see
+   * Port on the host, 1 to 65535. With 0 the engine chooses a free port at each start: see
    * {@link Container.hostPorts}.
    */
   readonly port: pulumi.Input<number>;
   /** Port inside the container, 1 to 65535. */
   readonly containerPort: pulumi.Input<number>;
   /**
-   * Last port of the host, if this is a range: it starts with `port`, and inside the container with
-   * `containerPort`.
+   * Last host port of a port range. The range starts at `port` on the host, and at `containerPort`
+   * inside the container.
    * @default - the same as `port`: a single port
    */
   readonly lastPort?: pulumi.Input<number>;
@@ -28,23 +29,25 @@ export interface Publish {
   readonly protocol?: pulumi.Input<"tcp" | "udp">;
 }
 
-/** Something mounted into a container. */
+/** A volume, bind mount or tmpfs that is mounted into a container. */
 export interface Mount {
   /**
-   * A volume of the engine (`volume`), a file or folder of its host (`bind`), or memory (`tmpfs`).
+   * The mount's type: a Docker volume (`volume`), a file or folder of the engine's host (`bind`),
+   * or memory (`tmpfs`).
    * @default "volume"
    */
   readonly type?: pulumi.Input<"volume" | "bind" | "tmpfs">;
   /**
-   * Name of the volume, or path on the engine's host. For a `Container` on this host, the path may
-   * start with `~/`, or with `./` or `../` for the folder of Pulumi.yaml.
+   * Name of the volume, or path on the engine's host. For a `Container` on the workstation's
+   * engine, the path may start with `~/`, or with `./` or `../` to be relative to the folder of
+   * Pulumi.yaml.
    * @default - none: an anonymous volume, or a tmpfs
    */
   readonly source?: pulumi.Input<string>;
   /** Absolute path inside the container. */
   readonly target: pulumi.Input<string>;
   /**
-   * Whether the container can only read it.
+   * True if the container can read the mount but not write to it.
    * @default false
    */
   readonly readOnly?: pulumi.Input<boolean>;
@@ -55,22 +58,22 @@ export interface NetworkPlace {
   /** Name of a user-defined network. */
   readonly name: pulumi.Input<string>;
   /**
-   * IPv4 address of the container on it.
-   * @default - the engine chooses one
+   * The container's fixed IPv4 address on this network.
+   * @default - the engine chooses an address
    */
   readonly address?: pulumi.Input<string>;
   /**
-   * DNS aliases of the container on it, in addition to its name.
+   * The container's DNS aliases on this network, in addition to the container's name.
    * @default - none
    */
   readonly aliases?: pulumi.Input<pulumi.Input<string>[]>;
 }
 
-/** A file with a secret, `/run/secrets/NAME`. */
+/** A secret that a container gets as the file `/run/secrets/NAME`. */
 export interface SecretFile {
   /** Name of the file: letters, digits and `_.-`. */
   readonly name: string;
-  /** Content, in UTF-8. Encrypted in Pulumi's state. */
+  /** The secret's content, in UTF-8. Encrypted in Pulumi's state. */
   readonly content: pulumi.Input<string>;
 }
 
@@ -78,7 +81,7 @@ export interface SecretFile {
 export interface ContainerFile {
   /** Absolute path inside the container. */
   readonly target: string;
-  /** Content, in UTF-8; not empty. Encrypted in Pulumi's state. */
+  /** The file's content, in UTF-8. Must not be empty. Encrypted in Pulumi's state. */
   readonly content: pulumi.Input<string>;
 }
 
@@ -107,69 +110,73 @@ export interface Logging {
    */
   readonly driver?: pulumi.Input<string>;
   /**
-   * Options of the driver, such as `max-size`.
-   * @default - the engine's
+   * Options of the logging driver, such as `max-size`.
+   * @default - the engine's default options
    */
   readonly options?: pulumi.Input<Record<string, pulumi.Input<string>>>;
 }
 
-/** A health check with the engine's own settings. Durations are written like `10s` or `1m30s`. */
+/**
+ * A container health check, given as Docker's native health check settings. Durations are written
+ * like `10s` or `1m30s`.
+ */
 export interface Healthcheck {
   /**
-   * `["CMD", PROGRAM, ARGUMENT…]`, which needs no shell, or `["CMD-SHELL", COMMAND]`. It passes if
-   * it exits 0.
+   * The health check's command: `["CMD", PROGRAM, ARGUMENT…]`, which needs no shell, or
+   * `["CMD-SHELL", COMMAND]`. A probe passes if the command exits 0.
    */
   readonly tests: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Time before the first probe, and between two probes.
-   * @default - the image's, or 30s
+   * Time before the first health probe, and between two probes.
+   * @default - the image's interval, or 30s
    */
   readonly interval?: pulumi.Input<string>;
   /**
-   * Time limit of a probe.
-   * @default - the image's, or 30s
+   * Time limit of one health probe.
+   * @default - the image's timeout, or 30s
    */
   readonly timeout?: pulumi.Input<string>;
   /**
    * Number of failed probes in a row after which the container is unhealthy.
-   * @default - the image's, or 3
+   * @default - the image's number of retries, or 3
    */
   readonly retries?: pulumi.Input<number>;
   /**
-   * Time after a start in which failed probes do not count.
-   * @default - the image's, or 0s
+   * Time after the container's start during which failed health probes do not count.
+   * @default - the image's start period, or 0s
    */
   readonly startPeriod?: pulumi.Input<string>;
 }
 
 /**
- * A limit of each process (getrlimit(2)), like `docker run --ulimit NAME=SOFT:HARD`. -1 means
- * unlimited.
+ * A resource limit for each process of a container (getrlimit(2)), like
+ * `docker run --ulimit NAME=SOFT:HARD`. -1 means unlimited.
  */
 export interface Ulimit {
   /** Name of the limit, such as `nofile`. */
   readonly name: pulumi.Input<string>;
-  /** The limit in effect. */
+  /** The soft limit, which the kernel enforces. */
   readonly soft: pulumi.Input<number>;
-  /** The highest value to which a process may raise it. */
+  /** The hard limit: the highest value to which a process may raise its soft limit. */
   readonly hard: pulumi.Input<number>;
 }
 
 /** Resource limits of a container. */
 export interface Limits {
   /**
-   * Memory, in MiB. Above it the kernel kills a process of the container.
+   * The container's memory limit, in MiB. If the container exceeds the limit, the kernel kills one
+   * of the container's processes.
    * @default - no limit
    */
   readonly memory?: pulumi.Input<number>;
   /**
-   * Number of processors, such as 0.5.
+   * Number of CPUs that the container may use, such as 0.5.
    * @default - no limit
    */
   readonly cpus?: pulumi.Input<number>;
 }
 
-/** An error message if ports cannot be published; undefined otherwise. */
+/** Returns an error message if a port or port range is invalid, otherwise undefined. */
 export function publishProblem(ports: readonly pulumi.Unwrap<Publish>[]): string | undefined {
   for (const { port, containerPort, lastPort = port } of ports) {
     if (lastPort < port) return `expected a last port of ${port} or more, got ${lastPort}`;
@@ -180,7 +187,7 @@ export function publishProblem(ports: readonly pulumi.Unwrap<Publish>[]): string
   return undefined;
 }
 
-/** An error message if something cannot be mounted; undefined otherwise. */
+/** Returns an error message if a mount has an invalid source or target, otherwise undefined. */
 export function mountProblem(mounts: readonly pulumi.Unwrap<Mount>[]): string | undefined {
   for (const { type = "volume", source, target } of mounts) {
     const mount = `mount ${JSON.stringify(target)}`;
@@ -190,13 +197,16 @@ export function mountProblem(mounts: readonly pulumi.Unwrap<Mount>[]): string | 
     if (type === "tmpfs" && source !== undefined)
       return `${mount}: a tmpfs mount takes no source, got ${JSON.stringify(source)}`;
     if (type === "volume" && source?.includes("/")) {
-      return `${mount}: expected the name of a volume, got ${JSON.stringify(source)}; a path needs the type bind`;
+      return (
+        `${mount}: expected the name of a volume, got ${JSON.stringify(source)}; ` +
+        "a path needs the type bind"
+      );
     }
   }
   return undefined;
 }
 
-/** An error message if a container cannot have these secrets; undefined otherwise. */
+/** Returns an error message if a secret's name is invalid or is used twice, otherwise undefined. */
 export function secretProblem(secrets: readonly SecretFile[]): string | undefined {
   const names = secrets.map(({ name }) => name);
   const wrong = names.find((name) => !/^[A-Za-z0-9][\w.-]*$/.test(name));
@@ -207,22 +217,27 @@ export function secretProblem(secrets: readonly SecretFile[]): string | undefine
 }
 
 /**
- * A kernel capability as engines call it: `CAP_NET_RAW` for `NET_RAW` and for itself, and `ALL`.
+ * Returns a kernel capability's name in the form that engines report: `NET_RAW` becomes
+ * `CAP_NET_RAW`. `ALL` and names that already have the prefix stay unchanged.
  */
 export const capabilityName = (name: string): string =>
   name === "ALL" || name.startsWith("CAP_") ? name : `CAP_${name}`;
 
 /**
- * Whether a container with only these capabilities also needs KILL. Once its process has switched
- * to another user, the engine's init may not signal it: init would exit at the first stop signal,
- * which kills the process.
+ * Returns true if a container with only the given capabilities also needs KILL. Once the
+ * container's process has switched to another user (SETUID), the engine's init may not signal that
+ * process without KILL. The init would then exit at the first stop signal, which kills the process
+ * with no grace period.
  */
 export function needsKill(capabilities: readonly string[]): boolean {
   const names = capabilities.map(capabilityName);
   return names.includes("CAP_SETUID") && !names.includes("CAP_KILL");
 }
 
-/** The capabilities to add and to drop, as engines call them. */
+/**
+ * Returns the capabilities to add and to drop, named as engines report them. Adds KILL if the
+ * container's init needs KILL to forward the stop signal.
+ */
 export function capabilitySet(
   added: readonly string[] = [],
   dropped: readonly string[] = ["ALL"],
@@ -232,7 +247,7 @@ export function capabilitySet(
   return { drops: dropped.map(capabilityName), adds: [...added, ...kill].map(capabilityName) };
 }
 
-/** An error message if the stop grace period is invalid; undefined otherwise. */
+/** Returns an error message if the stop grace period is invalid, otherwise undefined. */
 export const stopGraceProblem = (seconds = 0): string | undefined =>
   Number.isInteger(seconds) && seconds >= 0
     ? undefined

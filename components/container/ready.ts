@@ -10,16 +10,17 @@ import { recordedStep, repair, step } from "./steps.ts";
 import { needsRestart, startProblem } from "./wait.ts";
 
 /**
- * Declares the step `ready`, which enters the state once the container has been ready, and fails
- * otherwise. The step runs no command: the wait only reads, so it happens before the step and takes
- * none of Pulumi's parallel slots. A container that has failed before gets another chance in the
- * step `restart`. The result resolves after the step.
+ * Waits for the container to become ready, then declares the step `ready`. The step is recorded in
+ * the Pulumi state if the container became ready, and fails otherwise. The step runs no command:
+ * waiting only reads from the engine, so the program does the waiting and uses none of Pulumi's
+ * parallel slots. A container that failed in an earlier update is first restarted by the step
+ * `restart`. The returned output resolves after the step `ready`.
  */
 export async function becomeReady(
   context: ContainerContext,
   args: ContainerArgs,
   declared: DeclaredContainer,
-  wasCutOff: boolean,
+  wasDisconnected: boolean,
 ): Promise<pulumi.Output<unknown>> {
   const { container, isUpgrade, isTakenOver, unlabelled } = declared;
   const [id, last] = await Promise.all([
@@ -30,25 +31,28 @@ export async function becomeReady(
   const wasReady = isOld && (isUpgrade || isTakenOver || last?.triggers?.[0] === id);
   const restarts = id && isOld && !wasReady && (await needsRestart(context, args, id));
   await repair(context, "restart", restarts ? [`attach restart ${quote(id)}`] : [], container);
-  const waits = !wasReady || (wasCutOff && args.restartOnReconnect);
+  const waits = !wasReady || (wasDisconnected && args.restartOnReconnect);
   const problem = id && waits ? await startProblem(context, args, id) : undefined;
   if (problem && wasReady) await pulumi.log.warn(problem, context.component);
 
-  // Release 1.0.0 stored a `docker stop` as this step's deletion. An update to inputs without any
-  // command drops it and runs nothing.
+  // Release 1.0.0 recorded `docker stop` as the delete command of the step `ready`. Updating the
+  // step to inputs without any command removes that delete command and runs nothing.
   const inputs = {
     environment: isOld && unlabelled ? { DIGESTS: unlabelled } : undefined,
     triggers: [container.id],
   };
   const ready = step(context, "ready", local.Command, inputs, {
-    // The step must follow its container, which can be unprotected and replaced in one update.
+    // Never protect the step `ready`: the step is replaced with its container, and one update can
+    // both unprotect and replace the container.
     protect: false,
-    // After an update that failed for lack of an alias, Pulumi no longer passes the component's
-    // aliases on, and would delete this step.
+    // Give the step an explicit alias. After an update has failed because an alias was missing,
+    // Pulumi no longer passes the component's aliases on to its children, and would delete the
+    // step.
     ...(last && context.opts?.aliases && { aliases: [last.urn] }),
     ...veto(`${context.urns[0]} ready`, problem),
   });
-  // Unlike the step's id, its URN is known in the preview of an upgrade, which then shows no change
-  // of what depends on the container.
+  // If the container is ready, return the step's URN and not its id. Only the URN is known in the
+  // preview of an upgrade from an earlier release, so that preview shows no false changes to the
+  // container's dependents.
   return problem ? ready.id : ready.urn;
 }

@@ -1,10 +1,10 @@
 # shellcheck shell=sh
-# Precedes the commands of a repair.
+# Shell code that steps.ts puts in front of the docker commands of each container repair step.
 set -eu
 
-# attach ARGUMENTS: runs a docker command that attaches a container. A manager that rejoins its
-# swarm can remove its copy of the overlay while a container starts on it, so that error gets two
-# more attempts.
+# attach ARGUMENTS: runs `docker ARGUMENTS` for a command that attaches a container to a network. A
+# manager that rejoins its swarm can remove its local copy of an overlay network while a container
+# is starting on that network, so a failed attachment is retried twice.
 attach() {
   for _ in 1 2 3; do
     if said=$(docker "$@" 2>&1); then return; fi

@@ -1,10 +1,10 @@
 import type { InspectedContainer } from "../lib/util/inspected.ts";
 import type { ContainerArgs } from "./args.ts";
 
-/** Number of lines of a container's output in a message. */
+/** The number of lines of a container's output that an error message shows. */
 export const LINES = 10;
 
-/** The last lines of an output, without control characters. */
+/** Returns the last lines of a program's output, without control characters. */
 export const lastLines = (output: string): string =>
   output
     .replace(/(?![\n\t])\p{Cc}/gu, "")
@@ -15,28 +15,32 @@ export const lastLines = (output: string): string =>
 
 export interface FailedStart {
   readonly found: Pick<InspectedContainer, "State">;
-  /** Undefined if it cannot be read. */
+  /** The container's log output, or undefined if the logs cannot be read. */
   readonly output: string | undefined;
   readonly args: Partial<ContainerArgs>;
   readonly exited: boolean;
 }
 
-/** What a container and its health check last printed, and the argument that probably helps. */
+/**
+ * Returns the error message for a container that did not become ready: the last output of the
+ * container and its health check, and a hint at the argument that probably fixes the failure.
+ */
 export function startReport(start: FailedStart): string {
   const { found, output, exited } = start;
   const probe = found.State.Health?.Log?.at(-1);
-  // The hints name arguments that a Compose file does not have.
+  // Give no hint for a Compose service, because the hints name `Container` arguments that a Compose
+  // file does not have.
   const hint = start.args.likeCompose ? undefined : likelyCause(start);
   const code =
     found.State.Status === "running" ? "repeatedly" : `with code ${found.State.ExitCode}`;
-  return [
+  const lines = [
     exited ? `the container exited ${code} before it was ready` : "the container is not ready",
     `Output:${output === undefined ? " not available" : shown(output)}`,
-    ...(probe && probe.ExitCode !== 0
-      ? [`Health check (exit code ${probe.ExitCode}):${shown(probe.Output)}`]
-      : []),
-    ...(hint ? [`Likely cause: ${hint}`] : []),
-  ].join("\n");
+  ];
+  if (probe && probe.ExitCode !== 0)
+    lines.push(`Health check (exit code ${probe.ExitCode}):${shown(probe.Output)}`);
+  if (hint) lines.push(`Likely cause: ${hint}`);
+  return lines.join("\n");
 }
 
 const shown = (output: string): string =>
@@ -50,30 +54,38 @@ function likelyCause({
 }: FailedStart): string | undefined {
   const probe = State.Health?.Log?.at(-1);
   const printed = `${output}\n${probe?.Output ?? ""}`;
-  const ownCheck = args.healthcheck !== undefined || args.imageHealthcheck;
-  const keepsAll = Array.isArray(args.dropCapabilities) && args.dropCapabilities.length === 0;
-  if (State.OOMKilled) return "it ran out of memory. Raise `memory`.";
+  const hasHealthcheck = args.healthcheck !== undefined || args.imageHealthcheck;
+  const keepsCapabilities =
+    Array.isArray(args.dropCapabilities) && args.dropCapabilities.length === 0;
+  if (State.OOMKilled) return "the container ran out of memory. Raise `memory`.";
   if (/\b(pid|process) 1\b/i.test(output) && args.init !== false)
     return "the image must be process 1. Set `init: false`.";
   if (/no.new.privileges/i.test(printed))
-    return "it may not gain privileges. Set `securityOpts: []`.";
-  if (/not permitted|permission denied/i.test(printed) && !keepsAll) {
-    return "it lacks kernel capabilities. List them in `capabilities`, or set `dropCapabilities: []`.";
+    return "the container may not gain privileges. Set `securityOpts: []`.";
+  if (/not permitted|permission denied/i.test(printed) && !keepsCapabilities) {
+    return (
+      "the container lacks kernel capabilities. " +
+      "List them in `capabilities`, or set `dropCapabilities: []`."
+    );
   }
   if (exited) {
     const ended = State.ExitCode === 0 && State.Status !== "running";
     return ended
-      ? "its command exits. Set `job: true`, or `stayUpSec: 0` if it need not stay up."
+      ? "the container's command exits. " +
+          "Set `job: true`, or `stayUpSec: 0` if it need not stay up."
       : undefined;
   }
   if (
     /executable file not found|sh: no such file/.test(probe?.Output ?? "") &&
     !args.imageHealthcheck
   ) {
-    return 'the image lacks the probe\'s program. Without a shell, use `healthcheck: { tests: ["CMD", …] }`.';
+    return (
+      "the image lacks the probe's program. " +
+      'Without a shell, use `healthcheck: { tests: ["CMD", …] }`.'
+    );
   }
   if (probe) return undefined;
-  return ownCheck
-    ? "no probe has ended yet. Raise `healthTimeoutSec`."
+  return hasHealthcheck
+    ? "no health probe has finished yet. Raise `healthTimeoutSec`."
     : "`healthTimeoutSec` is shorter than `stayUpSec`.";
 }

@@ -21,21 +21,31 @@ import {
 } from "./takeOver.ts";
 import { type KeptVolumes, withVolumes } from "./volumes.ts";
 
-/** Inputs for new containers only, and one that the engine fills in. */
+/**
+ * Inputs whose changes Pulumi always ignores. The engine fills in `memorySwap`, and the other
+ * inputs apply only when a container is created.
+ */
 const NEVER_COMPARED = ["mounts", "stopTimeout", "wait", "waitTimeout", "memorySwap"];
 
 export interface DeclaredContainer {
   readonly container: docker.Container;
   readonly unlabelled: ChangeDetection["unlabelled"];
-  /** True if an earlier release has made the existing container and found it ready. */
+  /**
+   * True if an earlier dockernet release created the existing container and found the container
+   * ready.
+   */
   readonly isUpgrade: boolean;
-  /** True if this update takes a foreign container over, and leaves it as it is. */
+  /**
+   * True if this update takes over a container that no `Container` component created, and leaves
+   * that container unchanged.
+   */
   readonly isTakenOver: boolean;
 }
 
 /**
- * The container itself. Its volumes and digests are added after the program's transformations,
- * which may change inputs or ignore them.
+ * Declares the component's `docker.Container`. The anonymous volumes and the digests label are
+ * added after the program's transformations have run, because a transformation may change or ignore
+ * inputs.
  */
 export async function declareContainer(
   context: ContainerContext,
@@ -49,17 +59,19 @@ export async function declareContainer(
     !(await recordedStep(context, "ready"));
   if (!takeOver) await warnIfLacksKill(context);
   const refusal = veto(`${urns[0]}`, volumes.problem ?? (await creationProblem(context, takeOver)));
-  // The engine cannot remove a reservation. Older states lack this property, and the provider's
-  // default would count as a change.
+  // The engine cannot remove a memory reservation in place, so a change to the reservation replaces
+  // the container. Apply that rule only if a reservation is or was set: older states lack the
+  // property, and the provider's default would count as a change.
   const reservesMemory = inputs.memoryReservation !== undefined || Boolean(old?.memoryReservation);
   const options = pulumi.mergeOptions(containerOptions(component, opts), {
     dependsOn: volumes.record,
     replaceOnChanges: [...MISREAD, ...(reservesMemory ? ["memoryReservation"] : [])],
-    // Without a preview, an early replacement then fails on the container's name, before anything
-    // is deleted.
+    // The first update of a take-over must not delete the container. If the preview was skipped, a
+    // replacement in that update fails on the duplicate container name before anything is deleted.
     ...(takeOver === "record" && { deleteBeforeReplace: false }),
-    // Pulumi passes on neither the alias of a plain container, nor any alias once a failed update
-    // has put this component in the state.
+    // Give the container an explicit alias. Pulumi does not pass a component's alias for a plain
+    // `docker.Container` on to the children, and passes on no alias once a failed update has
+    // recorded the component in the state.
     ...(old && opts?.aliases && { aliases: [old.urn] }),
     ...(inputs.attach && { additionalSecretOutputs: ["containerLogs"] }),
   });
@@ -77,8 +89,8 @@ export async function declareContainer(
     return leftAsItIs(arriving, given);
   };
   const complete: pulumi.ResourceTransformation = ({ props, opts }) => {
-    // Mocks have no container to compare with, and a test expects the labels that its program has
-    // given.
+    // Under Pulumi's test mocks, add no digests label: there is no existing container to compare
+    // with, and a user's test expects exactly the labels that the program set.
     if (!connection())
       return { props, opts: pulumi.mergeOptions(opts, { ignoreChanges: [...MISREAD] }) };
     const given = props as docker.ContainerArgs;
@@ -93,7 +105,8 @@ export async function declareContainer(
     const envs = changes.then((found) => found.envs ?? given.envs);
     return {
       props: { ...props, labels, envs, mounts: withVolumes(given, volumes) },
-      // Release 42bc41b has stored another trigger. Pulumi takes no trigger for no change.
+      // Release 42bc41b stored a different `replacementTrigger`. Send no trigger during the
+      // upgrade, because Pulumi treats a missing trigger as unchanged.
       opts: {
         ...opts,
         ...refusal,
@@ -112,7 +125,10 @@ export async function declareContainer(
   return { container, unlabelled, isUpgrade, isTakenOver };
 }
 
-/** Why Pulumi must not create or replace the container in this update. */
+/**
+ * Returns the reason why Pulumi must not create or replace the container in this update, or
+ * undefined if doing so is safe.
+ */
 async function creationProblem(
   context: ContainerContext,
   takeOver: TakeOver,

@@ -6,14 +6,16 @@ import { recordedChild } from "../lib/pulumi/recorded.ts";
 import { transformedLast, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import type { ContainerContext } from "./context.ts";
 
-// The steps before and after a container's own. Each is named after the component, with a suffix.
+// Declares the helper steps of a `Container`: child resources that run before or after the
+// `docker.Container`. Each step is named after the component, with a suffix such as `-ready`.
 
 export const recordedStep = ({ urns }: Pick<ContainerContext, "urns">, suffix: string) =>
   recordedChild<pulumi.Unwrap<local.CommandArgs>>(urns, "command:local:Command", `-${suffix}`);
 
 /**
- * Declares a step. Transformations may change its options, but not its inputs: programs use them to
- * add inputs to the container.
+ * Declares a helper step of a `Container`. The program's transformations may change the step's
+ * options, but changes to the step's inputs are undone, because programs use transformations to add
+ * inputs that are meant for the container.
  */
 export function step<Args extends object, Made>(
   { component, name, opts }: ContainerContext,
@@ -42,15 +44,19 @@ export function step<Args extends object, Made>(
   return transformedLast(component, restore, () => new Kind(`${name}-${suffix}`, args, options));
 }
 
-/** For an input that says how to reach the engine. */
+/**
+ * Marks `value` as secret if the engine's connection settings are secret. Use this for inputs that
+ * reveal how to reach the engine.
+ */
 const asSecretAsEngine = <T>({ engine }: ContainerContext, value: T): pulumi.Input<T> =>
   engine?.shell.isSecret ? (pulumi.secret(value) as pulumi.Input<T>) : value;
 
 const FUNCTIONS = bareScript(new URL("repair.sh", import.meta.url));
 
 /**
- * Runs commands, if there are any, as a step, and waits for it. Most containers never need one, so
- * it is declared with its first use. It then stays, or the next update would not be unchanged.
+ * Runs docker commands as a repair step, and waits for the step. Most containers never need a
+ * repair, so the step is first declared when there are commands to run. From then on the step is
+ * always declared, or the next update would show the step's deletion as a change.
  */
 export async function repair(
   context: ContainerContext,
@@ -65,14 +71,15 @@ export async function repair(
   const inputs = {
     interpreter: asSecretAsEngine(context, [...interpreter]),
     environment: asSecretAsEngine(context, environment),
-    // The number makes an update of a repair that has been made before.
+    // The counter at the end changes the command, so Pulumi runs the step again even if the same
+    // repair has run before.
     create: `sh -s ${suffix} ${Number(last?.create?.split(" ").at(-1) ?? 0) + 1}`,
     stdin: [FUNCTIONS, ...commands].join("\n"),
     logging: "stderr" as const,
   };
-  const made =
+  const repairStep =
     commands.length > 0
       ? step(context, suffix, local.Command, inputs, { dependsOn })
       : step(context, suffix, local.Command, {}, { ignoreChanges: Object.keys(inputs) });
-  await valueIfKnown(made.urn);
+  await valueIfKnown(repairStep.urn);
 }

@@ -16,24 +16,31 @@ import {
 import { anonymous, isCovered, type Mounts, mounted, mountsOf, normal } from "./mounts.ts";
 import { recordedStep } from "./steps.ts";
 
-// A foreign container is one that no `Container` has created: a plain `docker.Container`, or an
-// imported container. The provider removes a container as the state says, which for a foreign
-// container is: kill it, and perhaps delete its anonymous volumes. So a take-over needs two
-// updates. The first only corrects the state and records the volumes. The second replaces the
-// container.
+// Takes over a foreign container, which is a container that no `Container` component created: a
+// plain `docker.Container`, or an imported container. The provider removes a container with the
+// settings in the Pulumi state. For a foreign container, those settings kill the container and may
+// delete its anonymous volumes. So a take-over needs two updates. The first update only corrects
+// the state and records the volumes. The second update replaces the container.
 
 const GUIDE = "docs/guides/existing-containers.md";
 
 /**
- * What the step `ready` keeps for a foreign container in place of digests. No arguments match it,
- * so the next update replaces the container.
+ * The placeholder that the step `ready` stores instead of input digests for a container that was
+ * just taken over. No real digests match the placeholder, so the next update replaces the
+ * container.
  */
 const FOREIGN_DIGESTS = "origin=foreign";
 
-/** The inputs that say how the provider removes a container. The provider changes them in place. */
+/**
+ * The inputs that control how the provider removes a container. The provider updates these inputs
+ * without replacing the container.
+ */
 const REMOVAL_INPUTS = ["removeVolumes", "destroyGraceSeconds"];
 
-/** The update of a take-over that is due; undefined unless the component's container is foreign. */
+/**
+ * The phase of a container take-over that is due: `record` in the first update, and `replace` in
+ * the second update. Undefined if the container needs no take-over.
+ */
 export type TakeOver = "record" | "replace" | undefined;
 
 export async function takeOverOf(context: ContainerContext): Promise<TakeOver> {
@@ -41,13 +48,15 @@ export async function takeOverOf(context: ContainerContext): Promise<TakeOver> {
   if (!old || labelledDigests(old) !== undefined) return undefined;
   const ready = await recordedStep(context, "ready");
   if (ready?.environment?.DIGESTS === FOREIGN_DIGESTS) {
-    // An update that has excluded the container has left its state as it was.
+    // If the first update excluded the container (`--exclude`), the state still has the old removal
+    // settings, and the `record` phase must run again.
     const isCorrected =
       typeof old.destroyGraceSeconds === "number" && !(old.removeVolumes && !inputs.removeVolumes);
     return isCorrected ? "replace" : "record";
   }
-  // Pulumi renames the children of a component as soon as it has seen the component's alias, so the
-  // container's URN may not tell.
+  // Check the component's former URNs too. Pulumi renames a component's children as soon as it sees
+  // the component's alias, so the container's own URN may no longer show that another component
+  // type created the container.
   const wasOtherComponent = !ready && urns.some((urn) => !COMPONENT_TYPES.includes(typeIn(urn)));
   return isPlain(old) || isImported(old) || wasOtherComponent ? "record" : undefined;
 }
@@ -56,16 +65,16 @@ const isPlain = ({ urn }: RecordedContainer): boolean =>
   !COMPONENT_TYPES.includes(typeIn(parentUrn(urn)));
 
 /**
- * The provider gives every container that it creates a value for `removeVolumes`. An import reads
- * none.
+ * Returns true if a container was imported into the Pulumi state. The provider records
+ * `removeVolumes` for every container that it creates, but an import records no value.
  */
 const isImported = ({ removeVolumes }: RecordedContainer): boolean =>
   typeof removeVolumes !== "boolean";
 
 /**
- * The foreign container that this update takes over, as far as the state knows it; undefined if
- * there is none. `opts` are the options of the component's `docker.Container`, to which a
- * transformation may have added `import` or an alias.
+ * Returns what the Pulumi state records about the foreign container that this update takes over, or
+ * undefined if the update takes over no container. `opts` are the options of the component's
+ * `docker.Container`, to which a transformation may have added `import` or an alias.
  */
 export async function arrivingContainer(
   context: ContainerContext,
@@ -82,17 +91,17 @@ export async function arrivingContainer(
 }
 
 /**
- * How the first update of a take-over leaves the container as it is. `given` are the inputs that
- * the program wants.
+ * Returns the digests and `ignoreChanges` list with which the first update of a take-over leaves
+ * the container unchanged. `given` are the inputs that the program wants.
  */
 export function leftAsItIs(
   arriving: Partial<RecordedContainer>,
   given: docker.ContainerArgs,
 ): ChangeDetection {
-  // An import reads no variables, and the provider replaces a container without a list of them,
-  // unless it gets an empty list.
+  // An import records no environment variables. The provider replaces a container whose state has
+  // no `envs` list, unless the new `envs` input is an empty list.
   const envs = arriving.envs ? undefined : [];
-  const changing = [...REMOVAL_INPUTS, ...(envs ? ["envs"] : [])];
+  const changing = envs ? [...REMOVAL_INPUTS, "envs"] : REMOVAL_INPUTS;
   const ignoreChanges = Object.keys(given).filter((key) => !changing.includes(key));
   const digests = pulumi.output(FOREIGN_DIGESTS);
   return { digests, unlabelled: digests, ignoreChanges, envs };
@@ -100,30 +109,35 @@ export function leftAsItIs(
 
 export const announceTakeOver = ({ component }: ContainerContext): Promise<void> =>
   pulumi.log.warn(
-    `this update takes the existing container over, and leaves it as it is. The next up replaces the container to apply the arguments (${GUIDE})`,
+    "this update takes the existing container over, and leaves it as it is. " +
+      `The next up replaces the container to apply the arguments (${GUIDE})`,
     component,
   );
 
 /**
- * The first update of a take-over must not replace the container. Only the replacement of a
- * dependency leads to that.
+ * Fails the preview if the first update of a take-over would replace the container, whose data the
+ * state does not protect yet. In that update, only the replacement of a dependency can cause the
+ * container's replacement.
  */
 export async function refuseEarlyReplacement(
   { engine, old }: ContainerContext,
   container: docker.Container,
 ): Promise<void> {
-  // A preview with a refresh creates a container that is gone, which loses nothing.
+  // Allow a container that no longer exists: a preview with a refresh shows the container being
+  // created again, which loses no data.
   const isGone = engine && old && (await survey(engine, old.id)) === undefined;
   if (isGone) return;
   await refuseInPreviewIfReplaced(
     container,
-    `this update would replace the container ${old?.name} before the state protects its data. Keep the container's network, image and ` +
+    `this update would replace the container ${old?.name} before the state protects its ` +
+      "data. Keep the container's network, image and " +
       `provider as they are until pulumi up has taken the container over (${GUIDE})`,
   );
 }
 
 /**
- * Why the replacement of a foreign container would lack data: the state does not know the mounts of
+ * Returns an error message if a foreign container has a writable mount that its replacement would
+ * lack. The mounts are read from the engine, because the Pulumi state does not record the mounts of
  * an imported container.
  */
 export async function forgottenMount({
@@ -150,13 +164,17 @@ export async function forgottenMount({
     source: Name ?? (Source || undefined),
     target: Destination,
   });
-  return `the container ${old.name} has a writable mount that its replacement would lack. Add ${mount} to the argument mounts`;
+  return (
+    `the container ${old.name} has a writable mount that its replacement would lack. ` +
+    `Add ${mount} to the argument mounts`
+  );
 }
 
 /**
- * Why the component must not create a container: a plain container of this stack is probably meant.
- * The creation would fail on the name, or Pulumi would then delete the plain container with its
- * volumes. An alias in `transforms`, which the component cannot see, ends here too.
+ * Returns an error message if the stack has a plain `docker.Container` that this component was
+ * probably meant to take over. Without an alias, creating the new container would fail on the
+ * duplicate name, or Pulumi would delete the plain container with its volumes. An alias that is set
+ * in `transforms` also gets this error, because the component cannot see such an alias.
  */
 export async function plainPredecessor(context: ContainerContext): Promise<string | undefined> {
   const { engine, old, inputs, name } = context;
@@ -173,8 +191,11 @@ export async function plainPredecessor(context: ContainerContext): Promise<strin
     const hasVolumes = anonymous(mountsOf(found), plain).length > 0;
     if (!found || !(hasContainerName || hasVolumes)) continue;
     return (
-      `this stack has the plain container ${plain.name}. To take it over with its volumes, give this component the option ` +
-      `aliases: [${JSON.stringify(plain.urn)}]. For a separate container, choose another resource name and containerName (${GUIDE})`
+      `this stack has the plain container ${plain.name}. ` +
+      "To take it over with its volumes, give this component the option " +
+      `aliases: [${JSON.stringify(plain.urn)}]. ` +
+      "For a separate container, " +
+      `choose another resource name and containerName (${GUIDE})`
     );
   }
   return undefined;

@@ -12,22 +12,28 @@ import { declared, isCovered, type Mounts, mounted, normal, type Volume } from "
 import { recordedStep, step } from "./steps.ts";
 import { takeOverOf } from "./takeOver.ts";
 
-// The engine would give each new container new anonymous volumes. So they get their names here, and
-// are in the state before a container mounts them. That record outlives every container.
+// Keeps a container's anonymous volumes across replacements. The engine would give each new
+// container new, empty anonymous volumes. So this module generates the volume names, and records
+// the names in the Pulumi state before a container mounts the volumes. The record survives every
+// replacement of the container.
 
 export interface KeptVolumes {
-  /** Unknown in a preview that cannot tell their names. */
+  /**
+   * All recorded anonymous volumes of the component. The value is unknown in a preview that cannot
+   * determine the volume names yet.
+   */
   readonly all: pulumi.Input<readonly Volume[]>;
-  /** Those that the existing container has. */
+  /** The anonymous volumes that the existing container has. */
   readonly found?: readonly Volume[];
   readonly record?: pulumi.Resource;
-  /** Why a new container would lack its data. */
+  /** An error message if a newly created container could start without its data. */
   readonly problem?: string;
 }
 
 /**
- * The step `image`: the provider would pull the image only while it creates the container, too late
- * to see its volumes.
+ * Declares the step `image`, which pulls the container's image early. The provider would pull the
+ * image only while creating the container, which is too late to read the volumes that the image
+ * declares.
  */
 export async function pullImage(context: ContainerContext): Promise<void> {
   const { image, removeVolumes } = context.inputs;
@@ -43,8 +49,8 @@ export async function pullImage(context: ContainerContext): Promise<void> {
 }
 
 /**
- * The step `volumes`, which only writes the record. The engine creates a volume when it is first
- * mounted.
+ * Declares the step `volumes`, which only records the names of the container's anonymous volumes in
+ * the Pulumi state. The engine creates each volume when the volume is first mounted.
  */
 export async function keepVolumes(context: ContainerContext): Promise<KeptVolumes> {
   const { inputs } = context;
@@ -54,8 +60,8 @@ export async function keepVolumes(context: ContainerContext): Promise<KeptVolume
     valueIfKnown(inputs.image),
     valueIfKnown({ volumes: inputs.volumes, tmpfs: inputs.tmpfs }),
   ]);
-  // If a transformation has brought in a foreign container, the record was written before the
-  // container's volumes were known.
+  // During a take-over, do not trust the recorded volumes. If a transformation imported or aliased
+  // the foreign container, the record was written before that container's volumes were known.
   const isForeign = (await takeOverOf(context)) !== undefined;
   const existing = await adopted(context, last !== undefined && !isForeign, wanted);
   const found = isForeign ? asDeclared(existing, wanted) : existing;
@@ -79,19 +85,19 @@ export async function keepVolumes(context: ContainerContext): Promise<KeptVolume
   }));
   const isSettled =
     wanted && added.length === 0 && (paths || (last !== undefined && image === context.old?.image));
-  const foreseen = pulumi.output(
+  const allIfKnown = pulumi.output(
     isSettled || !pulumi.runtime.isDryRun() ? all : (unknown as Volume[]),
   );
   if (wanted) await warnOfUnmounted(context, all, wanted);
   const record = step(context, "volumes", local.Command, {
-    environment: { VOLUMES: pulumi.jsonStringify(foreseen) },
+    environment: { VOLUMES: pulumi.jsonStringify(allIfKnown) },
   });
-  return { all: foreseen, found, problem, record };
+  return { all: allIfKnown, found, problem, record };
 }
 
 /**
- * An import does not tell the image's volumes from the others. A volume at a path that the program
- * mounts is the program's.
+ * Marks each volume at a path that the program mounts as declared by the program, not by the image.
+ * An imported container does not show which of its anonymous volumes came from the image.
  */
 function asDeclared(volumes: readonly Volume[], wanted: Mounts = {}): Volume[] {
   return volumes.map((volume) =>
@@ -99,7 +105,10 @@ function asDeclared(volumes: readonly Volume[], wanted: Mounts = {}): Volume[] {
   );
 }
 
-/** A preview may come before the image, or before its host is started. */
+/**
+ * Returns the paths of the volumes that an image declares. A failure is a problem only in an
+ * update, because a preview may run before the image exists or before the engine's host is started.
+ */
 async function imageVolumes(
   { engine, name }: ContainerContext,
   image: string | undefined,
@@ -108,7 +117,7 @@ async function imageVolumes(
   try {
     const found = await engine.image(image);
     if (!found)
-      throw new Error("the engine does not have it. Run pulumi up --refresh, without --target");
+      throw new Error("the image is not on the engine. Run pulumi up --refresh, without --target");
     return { paths: Object.keys(found.Volumes ?? {}).map(normal) };
   } catch (error) {
     return pulumi.runtime.isDryRun()
@@ -126,8 +135,12 @@ async function warnOfUnmounted(
     ...(volumes ?? []).flatMap(({ volumeName }) => volumeName || []),
     ...mounted(all, { volumes, tmpfs }).map(({ source }) => source),
   ];
-  for (const source of old ? sources(old).filter((each) => !sources(wanted).includes(each)) : []) {
-    const advice = `It stays on the engine: mount it again, or remove it with docker volume rm ${word(source)}`;
+  if (!old) return;
+  const unmounted = sources(old).filter((each) => !sources(wanted).includes(each));
+  for (const source of unmounted) {
+    const advice =
+      "The volume stays on the engine: mount it again, " +
+      `or remove it with docker volume rm ${word(source)}`;
     await pulumi.log.warn(
       `the new container does not mount the volume ${source}. ${advice}`,
       component,
@@ -136,16 +149,17 @@ async function warnOfUnmounted(
 }
 
 /**
- * The input `mounts`, with the kept volumes that nothing else covers. The volumes of another
- * container may cover any new one.
+ * Returns the container's `mounts` input, extended by the recorded anonymous volumes whose paths no
+ * other mount uses. If the container mounts the volumes of another container (`fromContainer`), no
+ * new anonymous volume is added, because those volumes may use any path.
  */
 export const withVolumes = (
   { volumes, tmpfs, mounts }: docker.ContainerArgs,
   { all, found = [] }: KeptVolumes,
 ): docker.ContainerArgs["mounts"] =>
   pulumi.output({ volumes, tmpfs, mounts, all }).apply(({ all, ...wanted }) => {
-    const borrows = wanted.volumes?.some(({ fromContainer }) => fromContainer);
-    const kept = mounted(borrows ? found : all, wanted);
+    const usesVolumesFrom = wanted.volumes?.some(({ fromContainer }) => fromContainer);
+    const kept = mounted(usesVolumesFrom ? found : all, wanted);
     return listed([
       ...(wanted.mounts ?? []),
       ...kept.map(({ source, target }) => ({ type: "volume", source, target })),

@@ -9,12 +9,16 @@ import { LINES, startReport } from "./report.ts";
 
 const STAY_UP_SEC = 3;
 const READY_SEC = 60;
-/** All containers are inspected at the same moments, so that they share a command. */
+/**
+ * The interval of the readiness poll. Polls are aligned to the clock, so that all waiting
+ * containers share one `docker inspect` command.
+ */
 const POLL_MS = 500;
 
 const NO_IMAGE_CHECK = "the image has no health check: omit imageHealthcheck";
 const NO_COMPOSE_CHECK =
-  "another service waits for this service's health, but neither the service nor its image has a health check. " +
+  "another service waits for this service's health, " +
+  "but neither the service nor its image has a health check. " +
   "Add healthcheck to the service, or use the condition service_started";
 
 const hasCompleted = ({ State }: InspectedContainer): boolean =>
@@ -36,8 +40,9 @@ export async function timeLimitSec({
 }
 
 /**
- * Whether a container that has not been ready yet shows a failure. If the engine does not answer,
- * the wait reports that.
+ * Returns true if a container that never became ready is now stopped, crash-looping or failing its
+ * health check. Returns false if the engine does not respond, because `startProblem` reports that
+ * error.
  */
 export async function needsRestart(
   { engine }: ContainerContext,
@@ -47,18 +52,20 @@ export async function needsRestart(
   const found = args.job ? undefined : await engine?.inspect(id).catch(() => undefined);
   if (!found) return false;
   const { Status, Health, StartedAt } = found.State;
-  // One that keeps crashing also runs for moments, and a preview and its update must agree.
+  // A crash-looping container is briefly "running", so count a recent restart as a failure.
+  // Otherwise a preview and the following update could disagree.
   const hasJustCrashed =
     found.RestartCount > 0 && Date.now() - Date.parse(StartedAt) < 1000 * READY_SEC;
-  return (
-    Status !== "running" ||
-    (Health?.Status !== "healthy" && (hasJustCrashed || Boolean(Health?.Log?.at(-1)?.ExitCode)))
-  );
+  if (Status !== "running") return true;
+  if (Health?.Status === "healthy") return false;
+  const hasFailedProbe = Boolean(Health?.Log?.at(-1)?.ExitCode);
+  return hasJustCrashed || hasFailedProbe;
 }
 
 /**
- * Waits for a container that has just been started, and says why it is not ready. One that is
- * restarted may still succeed.
+ * Waits for a newly started container to become ready. Returns an error message if the container
+ * does not become ready, otherwise undefined. The wait continues while the engine restarts a
+ * crashed container, because a later start may succeed.
  */
 export async function startProblem(
   { engine, component }: ContainerContext,
@@ -68,7 +75,7 @@ export async function startProblem(
   if (!engine || !isAwaited(args) || pulumi.runtime.isDryRun()) return undefined;
   const end = Date.now() + 1000 * (await timeLimitSec(args));
   const report = async (found: InspectedContainer) => {
-    // Some log drivers keep nothing.
+    // Reading the logs can fail, because some logging drivers store no logs.
     const output = await engine.logs(id, LINES).catch(() => undefined);
     return startReport({
       found,
@@ -77,8 +84,10 @@ export async function startProblem(
       exited: found.State.Status !== "running" || found.RestartCount > 0,
     });
   };
-  let [since, restarts] = [Date.now(), 0];
-  // With the Automation API the process outlives a failed update.
+  let runningSince = Date.now();
+  let restartCount = 0;
+  // Stop polling when the update ends. With Pulumi's Automation API, this process keeps running
+  // after a failed update.
   while (connection()?.isOpen()) {
     await setTimeout(POLL_MS - (Date.now() % POLL_MS));
     const now = Date.now();
@@ -89,7 +98,7 @@ export async function startProblem(
     }
     if (!found) return "the container is gone; pulumi up --refresh creates it again";
     const { Status, Health } = found.State;
-    if (Status !== "running" || found.RestartCount !== restarts) since = Date.now();
+    if (Status !== "running" || found.RestartCount !== restartCount) runningSince = Date.now();
     const needsHealth = args.likeCompose
       ? args.likeCompose.requiresCheck || Health !== undefined
       : hasCheck(args);
@@ -97,21 +106,23 @@ export async function startProblem(
       return args.likeCompose ? NO_COMPOSE_CHECK : NO_IMAGE_CHECK;
     const passes = needsHealth
       ? Health?.Status === "healthy"
-      : now - since >= 1000 * (args.stayUpSec ?? STAY_UP_SEC);
+      : now - runningSince >= 1000 * (args.stayUpSec ?? STAY_UP_SEC);
     if (Status === "running" && passes) return undefined;
     if (args.likeCompose && !args.likeCompose.requiresCheck && hasCompleted(found))
       return undefined;
-    // Compose has no time limit: the engine ends the state `starting` after the retries of the
-    // check, which may be the image's.
+    // Like Compose, apply no time limit while a Compose service's health is `starting`. The engine
+    // ends that state after the health check's retries, and the number of retries may come from the
+    // image.
     const isPending = args.likeCompose && Health?.Status === "starting" && found.RestartCount === 0;
     if ((now >= end && !isPending) || ["exited", "dead"].includes(Status)) return report(found);
-    // Until the update ends, Pulumi shows only the first line of a message.
-    if (restarts === 0 && found.RestartCount > 0)
+    // Warn at the container's first restart. Join the report into one line, because Pulumi shows
+    // only the first line of a message until the update ends.
+    if (restartCount === 0 && found.RestartCount > 0)
       await pulumi.log.warn(
         `still waiting: ${(await report(found)).replaceAll("\n", " | ")}`,
         component,
       );
-    restarts = found.RestartCount;
+    restartCount = found.RestartCount;
   }
-  return "the update has ended";
+  return "the update ended before the container was ready";
 }

@@ -14,14 +14,15 @@ const FREE = new URL("free.sh", import.meta.url);
 
 export interface DataVolumeArgs {
   readonly volumeName: pulumi.Input<string>;
-  /** The container that mounts it. */
+  /** The name of the container that mounts the volume. */
   readonly containerName: pulumi.Input<string>;
   readonly labels: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined;
 }
 
 /**
- * The volume of a component. The engine would reuse an existing volume, which a destroy would then
- * delete, so a script refuses that first. `opts` are the component's.
+ * Declares the data volume of a component. The engine would silently reuse an existing volume of
+ * the same name, and a destroy would then delete that volume, so a script first refuses a volume of
+ * another owner. `opts` are the component's resource options.
  */
 export function dataVolume(
   parent: pulumi.ComponentResource,
@@ -47,14 +48,14 @@ export function dataVolume(
   return new docker.Volume(
     name,
     { name: volumeName, labels: labels.apply(labelList) },
-    // With other labels it would be a new one, without the data.
+    // Ignore label changes, because new labels would replace the volume and lose its data.
     childOptions(opts, { parent, dependsOn, deleteBeforeReplace: true, ignoreChanges: ["labels"] }),
   );
 }
 
 /**
- * The script's check, in the shell that reaches the engine of a component's provider. It does
- * nothing if that host is gone.
+ * Returns a command that runs the `check` function of free.sh in the shell that reaches the
+ * component's engine. The command does nothing if the engine's host is gone.
  */
 function checkOnEngineOf(
   component: pulumi.Resource,

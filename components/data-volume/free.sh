@@ -1,6 +1,11 @@
 # shellcheck shell=sh
-# Refuses the name of a new volume if the engine has one of another owner. Changes nothing.
-# Variables: NAME; OWNER (project/stack); CONTAINER, which mounts it.
+# Fails if the engine already has a volume with the wanted name that belongs to another owner. The
+# script changes nothing.
+#
+# Variables:
+#   NAME       the name of the new volume
+#   OWNER      the owner mark of this environment, as project/stack
+#   CONTAINER  the name of the container that mounts the volume
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/engineObjects.sh
@@ -10,14 +15,16 @@ SUBJECT="volume ${NAME:?}"
 
 check() {
   [ "$VERB" = up ] || return 0
-  # The provider needs no docker command, so a program may run without one.
+  # The Docker provider works without the docker command, so skip the ownership check if that
+  # command is not installed.
   if ! command -v docker >/dev/null; then
     echo "$SUBJECT: not checked for another owner, because the program docker is missing"
     return
   fi
   engine_has volume "$NAME" '{{index .Labels "dockernet.project"}}/{{index .Labels "dockernet.stack"}}' || return 0
   mark=$found
-  # Volumes of earlier releases have no mark.
+  # Volumes of earlier releases have no owner mark. Accept an unmarked volume if CONTAINER mounts
+  # it.
   if [ "$mark" = / ]; then
     engine_says ps --all --filter "volume=$NAME" --format '{{.Names}}'
     if printf '%s\n' "$found" | grep -Fqx "${CONTAINER:?}"; then return; fi
