@@ -106,7 +106,7 @@ function* filesAt(folder: string, path: string): Generator<[string, Stats]> {
   // end with whitespace.
   if (/\p{Cc}|^\s|\s$/u.test(path))
     throw new Error(
-      `${shown(path)} has a control character or a leading or trailing space. ` + "Rename the file",
+      `${shown(path)} has a control character or a leading or trailing space. Rename the file`,
     );
   const stats = statSync(join(folder, path), { throwIfNoEntry: false });
   if (!stats) return;
