@@ -17,9 +17,11 @@ export const backupCommand = (): Command =>
   new Command("backup")
     .summary("copy the etcd cluster of an environment into a file")
     .description(
-      "Copies both keyspaces of the etcd cluster, v2 and v3, from one member into one file. Without a quorum it may lack the last writes. The copy is written " +
-        "once a scratch member has started from it and holds the same keys. The file has no password and is readable by " +
-        "its owner only. Exit codes: 0 the backup is good, 2 no backup was written.",
+      "Copies both keyspaces of the etcd cluster, v2 and v3, from one member into " +
+        "one file. Without a quorum, the backup may lack the latest writes. The file " +
+        "is written only after a scratch member has started from the copy and holds " +
+        "the same keys. The file has no password and is readable by its owner only. " +
+        "Exit codes: 0 the backup is good, 2 no backup was written.",
     )
     .argument("<environment>", "stack of this project")
     .argument("[file]", "file to write (default: .dockernet/backups/ENVIRONMENT/etcd-TIME.tar)")
@@ -38,7 +40,9 @@ async function backup(
 ): Promise<void> {
   await requireEngine(environment);
   if (given !== undefined && keep !== undefined) {
-    throw new LabError("--keep is for the backups of the default folder: leave out the file");
+    throw new LabError(
+      "--keep only applies to backups in the default folder; leave out the file argument",
+    );
   }
   const file = given === undefined ? undefined : resolve(given);
   if (file) refuseExisting(file);
@@ -51,7 +55,7 @@ async function backup(
       file,
     },
   );
-  // A possibly stale backup must not displace a complete one.
+  // A backup taken without a quorum may be stale, so keep the older backups, which may be complete.
   const removed = keep === undefined || !hadQuorum ? [] : prune(backupsFolder(environment), keep);
   if (json) {
     const { keys, data: _data, snapshot: _snapshot, ...about } = taken;

@@ -23,7 +23,7 @@ export const captureCommand = (): Command =>
       "[object]",
       "host, container, namespace, network, port or etcd member, named as for lab explain",
     )
-    .argument("[other]", "the other end")
+    .argument("[other]", "second object, to follow the packets between the two")
     .action(captureNamed);
 
 async function captureNamed(

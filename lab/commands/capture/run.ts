@@ -32,13 +32,15 @@ export interface Options {
   readonly json?: true;
 }
 
-/** The command without its arguments. */
+/** Builds the `capture` command with its options. The caller adds the arguments and the action. */
 export const withOptions = (): Command =>
   new Command("capture")
     .summary("show the packets of an object, or at every hop between two")
     .description(
-      "Captures with tcpdump on the hosts, until Ctrl-C or a limit. With two objects it lists each packet between them at every " +
-        "hop. Objects of this host need root. Exit codes: 0 success, 1 --ping or --run caused no packet, 2 it could not capture.",
+      "Captures with tcpdump on the hosts, until Ctrl-C or a limit. With two " +
+        "objects, lists each packet between them at every hop. Capturing on this " +
+        "host needs root. Exit codes: 0 success, 1 --ping or --run caused no " +
+        "packet, 2 the capture could not be run.",
     )
     .option(
       "--filter <expression>",
@@ -47,7 +49,7 @@ export const withOptions = (): Command =>
     .option("--count <packets>", "stop after this many packets", wholeNumber(1, 1e9))
     .option("--seconds <seconds>", "stop after this time", wholeNumber(1, 86_400))
     .addOption(new Option("--ping", "send one ping to the other end, then stop").conflicts("run"))
-    .option("--run <command>", "run a shell command here, then stop")
+    .option("--run <command>", "run a shell command on this host, then stop")
     .option("--pcap <file>", "also write a pcapng file, for Wireshark and lab graph")
     .option("--json", "print a line of JSON for each packet");
 
@@ -139,8 +141,8 @@ function tapsFor(
 }
 
 /**
- * Sends one ping. A container or namespace first forgets the neighbours that it has learned, so
- * that ARP shows.
+ * Returns a function that sends one ping along the traced path. If the sender is a container or a
+ * namespace, the function first flushes the sender's ARP cache, so that the capture shows ARP.
  */
 function pinger(traced: Traced | undefined): () => Promise<void> {
   const target = traced?.path.hops[0]?.flow.destination;
@@ -155,15 +157,16 @@ function pinger(traced: Traced | undefined): () => Promise<void> {
   } = from.netns;
   return async () => {
     if (kind !== "host") await session.runOrUndefined([...enter, "ip", "neigh", "flush", "all"]);
-    const said = await session.outcome([...enter, ...pingCommand(target, PATIENCE_SEC)]);
-    const answer = pingAnswer(said);
-    if (answer === undefined) throw new LabError(`no ping was sent: ${said.text}`);
+    const outcome = await session.outcome([...enter, ...pingCommand(target, PATIENCE_SEC)]);
+    const answer = pingAnswer(outcome);
+    if (answer === undefined) throw new LabError(`no ping was sent: ${outcome.text}`);
     if (answer === "silence") console.error(`No reply from ${target} in ${PATIENCE_SEC} s`);
   };
 }
 
 /**
- * Its output goes to standard error, apart from the packets. The signal ends it with its children.
+ * Runs a shell command until the command exits or the signal aborts, which also kills the child
+ * processes. The command writes to standard error, so standard output has only the packets.
  */
 async function runUntil(command: string, signal: AbortSignal): Promise<void> {
   const child = spawn("sh", ["-c", command], { stdio: ["ignore", 2, 2], detached: true });

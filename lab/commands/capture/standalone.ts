@@ -6,11 +6,11 @@ import { type Inventory, localInventory } from "../../network/inventory.ts";
 import { findNamed } from "../../network/trace/named.ts";
 import { type Options, run, withOptions } from "./run.ts";
 
-/** The command of the npm package, which knows no environments. */
+/** Builds the `capture` command of the npm package, which works without an environment. */
 export const standaloneCapture = (): Command =>
   withOptions()
     .argument("<object>", "a container, a Compose service, a network namespace or `host`")
-    .argument("[other]", "the other end")
+    .argument("[other]", "second object, to follow the packets between the two")
     .action(captureStandalone);
 
 export async function captureStandalone(

@@ -17,38 +17,41 @@ export const explainCommand = (): Command =>
   new Command("explain")
     .summary("follow real packets, and name what is wrong and how to fix it")
     .description(
-      "Shows what an object is and what is wrong with it. With two objects it asks the kernel for the path, sends probes, and finds " +
-        "where they are lost. `lab explain FROM TO[:PORT]` does that for any container of this host, without an environment. " +
-        "Exit codes: 0 no fault found, 1 a fault was found, 2 the object could not be inspected.",
+      "Shows what an object is and which faults it has. With two objects, asks the " +
+        "kernel for the path between them, sends probes, and finds where the probes " +
+        "are lost. `lab explain FROM TO[:PORT]` does the same for any container of " +
+        "this host, without an environment. Exit codes: 0 no fault found, 1 a fault " +
+        "was found, 2 the object could not be inspected.",
     )
     .argument("<environment>", `stack of this project; or FROM: ${FROM}`)
     .argument(
       "<object>",
-      "[KIND:]NAME[@HOST]: an IPv4 address, the id or row of a check, or the name of a host, container, network, " +
-        `namespace, port (80, 127.0.0.1:80), etcd member or interface; or TO: ${TO}`,
+      "[KIND:]NAME[@HOST]: an IPv4 address, the id or row of a check, or the name " +
+        "of a host, container, network, namespace, port (80, 127.0.0.1:80), etcd " +
+        `member or interface; or TO: ${TO}`,
     )
     .argument("[other]", "destination of packets from the first object, with an optional :PORT")
     .option(
       "--port <port>",
-      "TCP port of the destination (default: the one that it serves in its lab)",
+      "TCP port of the destination (default: the port that the destination serves in its lab)",
       wholeNumber(1, 65_535),
     )
     .option("--json", "print JSON, with faults and fixes as a list")
     .action(
       async (first: string, object: string, other: string | undefined, { port, json }: Options) => {
-        print(await answer(first, object, other, port), json);
+        print(await explainArguments(first, object, other, port), json);
       },
     );
 
-async function answer(
+async function explainArguments(
   first: string,
   object: string,
   other: string | undefined,
   port: number | undefined,
 ): Promise<Explanation> {
   const mayBeSender = other === undefined && !environments().includes(first);
-  const told = mayBeSender ? await explainStandalone(first, object, port) : undefined;
-  if (told) return told;
+  const standalone = mayBeSender ? await explainStandalone(first, object, port) : undefined;
+  if (standalone) return standalone;
   const outputs = await readOutputs(first).catch((error) => {
     if (mayBeSender && error instanceof LabError)
       throw new LabError(`there is no container or namespace ${first}, and ${error.message}`);

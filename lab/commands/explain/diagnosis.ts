@@ -13,36 +13,33 @@ export async function explainDiagnosis(
   to: string,
   { paths, rows, faults, loss, untested: doubts }: Diagnosis,
 ): Promise<Explanation> {
-  const hops = paths.flatMap((path, index) => [
-    ...(index > 0
-      ? [
-          [
-            "docker-proxy",
-            `accepts the connection, and opens one to ${path.flow.destination}:${path.flow.port}`,
-          ],
-        ]
-      : []),
-    ...hopRows(path),
-  ]);
-  const beyond =
+  const hops: string[][] = [];
+  for (const [index, path] of paths.entries()) {
+    if (index > 0) {
+      const { destination, port } = path.flow;
+      hops.push([
+        "docker-proxy",
+        `accepts the connection, and opens one to ${destination}:${port}`,
+      ]);
+    }
+    hops.push(...hopRows(path));
+  }
+  const beyondProbe =
     paths[0]?.flow.protocol === "icmp"
       ? "any port (ask with :PORT)"
       : "what the server answers (TLS, login, HTTP)";
   const untested =
-    faults.length === 0 ? [...doubts, beyond, "loss that is rare or comes later"] : undefined;
-  const all = [
-    ...rows,
-    ...faultRows(faults),
-    ...(untested ? [["not tested", untested.join("; ")]] : []),
-    ...(await unseenRows(inventory)),
-  ];
+    faults.length === 0 ? [...doubts, beyondProbe, "loss that is rare or comes later"] : undefined;
+  const allRows = [...rows, ...faultRows(faults)];
+  if (untested) allRows.push(["not tested", untested.join("; ")]);
+  allRows.push(...(await unseenRows(inventory)));
   const lost = loss && {
     last: loss.last && labelOf(loss.last),
     next: loss.next && labelOf(loss.next),
     reply: loss.isReply,
   };
   return {
-    ...explanation(faults, `from ${from} to ${to}`, picture(hops), labelled(all)),
+    ...explanation(faults, `from ${from} to ${to}`, picture(hops), labelled(allRows)),
     lost,
     untested,
   };
@@ -52,8 +49,8 @@ export const hopRows = ({ hops }: Path): string[][] =>
   hops.map((hop) => [labelOf(hop), describeHop(hop)]);
 
 /**
- * A row that lists what a non-root user cannot inspect of the environment on this host; none for
- * root.
+ * Returns a "not probed" row that lists the parts of the workstation that only root can inspect.
+ * Returns no row if the user is root, or if the environment has nothing on the workstation.
  */
 export async function unseenRows({
   here,

@@ -19,7 +19,7 @@ import { findPort } from "./kinds/port.ts";
 import { explainPath } from "./path.ts";
 import { parseTarget } from "./target.ts";
 
-/** Kinds of objects that can be explained, in order of priority. */
+/** The kinds of object that `lab explain` knows. If a name is ambiguous, the earlier kind wins. */
 const KINDS: Readonly<Record<string, Finder>> = {
   address: findAddress,
   check: findCheck,
@@ -32,7 +32,7 @@ const KINDS: Readonly<Record<string, Finder>> = {
   interface: findInterface,
 };
 
-/** Says what an object is and what is wrong with it; probes of an address go to this TCP port. */
+/** Describes the named object and its faults. Probes of an address go to the TCP port `port`. */
 export async function explain(
   environment: string,
   outputs: Outputs,
@@ -52,20 +52,21 @@ export async function explainWay(
   port?: number,
 ): Promise<Explanation> {
   const context = contextOf(environment, outputs);
-  // An address with a port, and `port:80`, name a published port.
-  const [, name = to, named] = /^(?!port:|[\d.]+:)(.+):(\d+)$/.exec(to) ?? [];
-  const wanted = named === undefined ? port : parseTarget(`port:${named}`).port;
+  // Split a destination NAME:PORT into its parts. `127.0.0.1:80` and `port:80` are not split,
+  // because each is the name of a published port.
+  const [, name = to, portSuffix] = /^(?!port:|[\d.]+:)(.+):(\d+)$/.exec(to) ?? [];
+  const targetPort = portSuffix === undefined ? port : parseTarget(`port:${portSuffix}`).port;
   return explainPath(
     context,
     (await findNode(context, from)).id,
     (await findNode(context, name)).id,
-    wanted,
+    targetPort,
   );
 }
 
 /**
- * Finds the object of `[KIND:]NAME[@HOST]`. Kinds are tried in the order of their list, and this
- * host before the others. Throws if there is no object of that name.
+ * Finds the object that `[KIND:]NAME[@HOST]` names. Tries the kinds in the order of `KINDS`, and
+ * the workstation before the other hosts. Throws if no object has that name.
  */
 async function findObject(context: EnvironmentContext, text: string): Promise<FoundObject> {
   const [, kind = "", rest = ""] = /^(?:([a-z]+)[: ])?(.*)$/.exec(text) ?? [];
@@ -91,11 +92,14 @@ async function findObject(context: EnvironmentContext, text: string): Promise<Fo
   );
 }
 
-/** The first container of a service of the lab `app`. */
+/** Returns the name of the first container of a Compose service in the `app` lab. */
 const containerOfService = ({ outputs }: EnvironmentContext, service: string): string | undefined =>
   outputs.topology.nodes.find(({ facts }) => facts.service === service)?.name;
 
-/** The same for an object that packets can come from or go to, in the state or not. */
+/**
+ * Finds the named source or destination of packets, and returns it as a topology node. The object
+ * need not be recorded in the Pulumi state. Throws if the object cannot send or receive packets.
+ */
 export async function findNode(context: EnvironmentContext, text: string): Promise<TopologyNode> {
   const { id, name } = await findObject(context, text);
   const node = context.outputs.topology.nodes.find((each) => each.id === id);
@@ -103,13 +107,17 @@ export async function findNode(context: EnvironmentContext, text: string): Promi
   const kind = NODE_KINDS.find((each) => id?.startsWith(`${each}:`));
   if (id !== undefined && kind) return { id, kind, name, in: hostId(hostOf(id)), facts: {} };
   throw new LabError(
-    `${name} cannot be a source or destination; name a host, container, namespace, network, published port or etcd member`,
+    `${name} cannot be a source or destination; name a host, container, ` +
+      "namespace, network, published port or etcd member",
   );
 }
 
-const SHOWN = 5;
+const MAX_SUGGESTIONS = 5;
 
-/** Names like this one, without the environment's prefix. */
+/**
+ * Suggests known names that are similar to a mistyped name, without the environment's prefix. If no
+ * name is similar, suggests `lab inspect`.
+ */
 function hint(context: EnvironmentContext, name: string): string {
   const { topology, checks } = context.outputs;
   const known = [
@@ -120,16 +128,16 @@ function hint(context: EnvironmentContext, name: string): string {
   const short = [...known, ...context.hosts.map((host) => host.name)].map((each) =>
     each.startsWith(prefix) ? each.slice(prefix.length) : each,
   );
-  const near = [...new Set(short)]
-    .map((each) => ({
-      each,
-      far: each.includes(name) || name.includes(each) ? 0 : distance(each, name),
+  const similar = [...new Set(short)]
+    .map((candidate) => ({
+      candidate,
+      edits: candidate.includes(name) || name.includes(candidate) ? 0 : distance(candidate, name),
     }))
-    .filter(({ far }) => far <= Math.ceil(name.length / 3))
-    .sort((a, b) => a.far - b.far)
-    .slice(0, SHOWN)
-    .map(({ each }) => each);
-  return near.length > 0
-    ? `similar names: ${near.join(", ")}`
+    .filter(({ edits }) => edits <= Math.ceil(name.length / 3))
+    .sort((a, b) => a.edits - b.edits)
+    .slice(0, MAX_SUGGESTIONS)
+    .map(({ candidate }) => candidate);
+  return similar.length > 0
+    ? `similar names: ${similar.join(", ")}`
     : `npx lab inspect ${context.environment} lists all objects`;
 }

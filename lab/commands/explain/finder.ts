@@ -10,19 +10,19 @@ import { objectFaults } from "../../verify/findings/object.ts";
 import { labelled } from "../terminal/table.ts";
 import { type Explanation, explanation, faultRows } from "./format.ts";
 
-/** An object that the user named. */
+/** The container, network, host or other object that a `lab explain` argument refers to. */
 export interface FoundObject {
   readonly name: string;
   /**
-   * Id of its node in the topology.
-   * @default - it is not a node, so no path leads to it
+   * The id of the object's node in the environment's topology.
+   * @default - the object is not a topology node, so it cannot be a packet's source or destination
    */
   readonly id?: string | undefined;
-  /** Says what it is and what is wrong with it; probes of an address go to this TCP port. */
+  /** Describes the object and its faults. Probes of an address go to the TCP port `port`. */
   readonly explain: (port?: number) => Promise<Explanation>;
 }
 
-/** Finds the object of a kind by its name on one of the hosts. */
+/** Searches the given hosts for an object of one kind, such as a container, by name. */
 export type Finder = (
   context: EnvironmentContext,
   hosts: readonly EnvironmentHost[],
@@ -30,8 +30,9 @@ export type Finder = (
 ) => Promise<FoundObject | undefined>;
 
 /**
- * Searches each host for the object's possible names, then the state, which also covers unreachable
- * hosts.
+ * Builds a {@link Finder} that searches each host for the name, with and without the environment's
+ * prefix. The finder falls back to the Pulumi state, so it also finds objects that are missing or
+ * on an unreachable host.
  */
 export const onHosts =
   (
@@ -58,15 +59,15 @@ export const onHosts =
     return node && { name, id: node.id, explain: () => explainMissing(context, node) };
   };
 
-/** Explains an object that is in the state but was not found on any host. */
+/** Explains an object that is recorded in the Pulumi state but was not found on any host. */
 async function explainMissing(
   context: EnvironmentContext,
   { id, kind, name, lab }: TopologyNode,
 ): Promise<Explanation> {
   const faults = await objectFaults(context, { kind, name, on: hostOf(id) });
-  const there = faults.some(({ level }) => level === "skipped")
+  const status = faults.some(({ level }) => level === "skipped")
     ? "cannot be inspected"
     : "is missing";
-  const head = `${name} is a ${kind}${lab ? ` of the lab ${lab}` : ""}, and ${there}`;
+  const head = `${name} is a ${kind}${lab ? ` of the lab ${lab}` : ""}, and ${status}`;
   return explanation(faults, head, labelled(faultRows(faults)));
 }

@@ -9,9 +9,15 @@ export interface Explanation {
    * inspected.
    */
   readonly code: 0 | 1 | 2;
-  /** What an answer without a fault does not prove. */
+  /**
+   * Possible problems that the probes did not cover, and that may exist although no fault was
+   * found.
+   */
   readonly untested?: readonly string[] | undefined;
-  /** The last interface that saw a failing probe, and the first that did not. */
+  /**
+   * Where a probe was lost: `last` is the last interface that saw the packet, and `next` is the
+   * first interface that did not. `reply` is true if the reply was lost, false if the request was.
+   */
   readonly lost?:
     | {
         readonly last: string | undefined;
@@ -27,8 +33,13 @@ export const explanation = (
 ): Explanation => ({
   text: sections(...parts),
   faults,
-  code: faults.some(({ level }) => level === "skipped") ? 2 : faults.length > 0 ? 1 : 0,
+  code: exitCodeOf(faults),
 });
+
+function exitCodeOf(faults: readonly Finding[]): Explanation["code"] {
+  if (faults.some(({ level }) => level === "skipped")) return 2;
+  return faults.length > 0 ? 1 : 0;
+}
 
 export const together = (all: readonly Explanation[]): Explanation => ({
   text: sections(...all.map(({ text }) => text)),
@@ -36,7 +47,7 @@ export const together = (all: readonly Explanation[]): Explanation => ({
   code: all.reduce<Explanation["code"]>((worst, { code }) => (code > worst ? code : worst), 0),
 });
 
-/** Formats it as JSON: the faults with their fixes, and the text for people. */
+/** Formats an explanation as JSON, with the faults, their fixes and the human-readable text. */
 export const explanationJson = ({ text, faults, code, lost, untested }: Explanation): string =>
   JSON.stringify(
     {
@@ -56,33 +67,35 @@ export const explanationJson = ({ text, faults, code, lost, untested }: Explanat
     2,
   );
 
-/** Prints it, and sets the exit code. */
-export function print(told: Explanation, isJson = false): void {
-  console.log(isJson ? explanationJson(told) : told.text);
-  process.exitCode = told.code;
+/** Prints an explanation as text or JSON, and sets the exit code of the process. */
+export function print(result: Explanation, isJson = false): void {
+  console.log(isJson ? explanationJson(result) : result.text);
+  process.exitCode = result.code;
 }
 
-/** Faults as rows, each with its fix below it; `label` is the label of the fault rows. */
-export const faultRows = (
+/** Formats faults as label-value rows. Each fault gets a row labelled `label`, then its fix. */
+export function faultRows(
   faults: readonly Finding[],
   label: "fault" | "cause" = "fault",
-): string[][] =>
-  faults.length === 0
-    ? [[label, "none found"]]
-    : faults.flatMap(({ what, caution, fix, connectTo }) => [
-        [label, what],
-        ...(caution === undefined ? [] : [["caution", caution]]),
-        ...(fix === undefined ? [] : [["fix", fix]]),
-        ...(connectTo === undefined ? [] : [["then", `connect to ${connectTo}`]]),
-      ]);
+): string[][] {
+  if (faults.length === 0) return [[label, "none found"]];
+  const rows: string[][] = [];
+  for (const { what, caution, fix, connectTo } of faults) {
+    rows.push([label, what]);
+    if (caution !== undefined) rows.push(["caution", caution]);
+    if (fix !== undefined) rows.push(["fix", fix]);
+    if (connectTo !== undefined) rows.push(["then", `connect to ${connectTo}`]);
+  }
+  return rows;
+}
 
-/** Formats a path from top to bottom, each hop with its description. */
+/** Draws a packet's path as text from top to bottom, with one line for each hop. */
 export const picture = (hops: readonly (readonly string[])[]): string =>
   table(hops.map(([name = "", what = ""]) => [`  ${name}`, what]))
     .split("\n")
     .flatMap((line, index) => (index === 0 ? [line] : ["    |", line]))
     .join("\n");
 
-/** Joins sections with an empty line between them; leaves out empty ones. */
+/** Joins sections of text with a blank line between them, and skips empty sections. */
 export const sections = (...all: readonly string[]): string =>
   all.filter((each) => each !== "").join("\n\n");

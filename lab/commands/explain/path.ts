@@ -14,8 +14,8 @@ import type { Explanation } from "./format.ts";
 import { servedPort } from "./probe.ts";
 
 /**
- * Follows packets between two objects of an environment, by their ids. Without a port, it probes
- * the one that the second serves.
+ * Follows packets between two objects of an environment, given by their topology node ids. Without
+ * `port`, probes the port that the destination serves.
  */
 export async function explainPath(
   context: EnvironmentContext,
@@ -25,7 +25,7 @@ export async function explainPath(
 ): Promise<Explanation> {
   const graph = environmentNamespaceGraph(context);
   const nodeOf = (id: string) => context.outputs.topology.nodes.find((node) => node.id === id);
-  const judged = [start, end].map((id) => {
+  const faultsOfEnds = [start, end].map((id) => {
     const keeper = nodeOf(id)?.facts.keeper;
     return objectFaults(context, {
       ...parseNodeId(id),
@@ -44,7 +44,7 @@ export async function explainPath(
       faults: (await Promise.all(found.paths.map((path) => bypassingRules(graph, path)))).flat(),
     });
   };
-  const declared = Promise.all(judged).then((all) => all.flat());
+  const declared = Promise.all(faultsOfEnds).then((all) => all.flat());
   const [own, found] = await Promise.all([
     declared,
     probe().catch(async (error) => {

@@ -3,7 +3,10 @@ import { endAt } from "../../network/trace/ends.ts";
 import type { EnvironmentContext } from "../../verify/findings/context.ts";
 import { environmentNamespaceGraph } from "../../verify/findings/inventory.ts";
 
-/** Probes an address from this host; `owner` is the id of the object that has it. */
+/**
+ * Probes an IP address from the workstation. `owner` is the topology node id of the object that has
+ * the address.
+ */
 export function fromHere(
   context: EnvironmentContext,
   address: string,
@@ -18,10 +21,11 @@ export function fromHere(
   return probe().catch(notProbed);
 }
 
-/** The port that an object serves according to the state. */
-export const servedPort = (
+/** Returns the port on which a topology node listens, as recorded in the Pulumi state. */
+export function servedPort(
   { outputs }: EnvironmentContext,
   id: string | undefined,
-): number | undefined =>
-  Number.parseInt(outputs.topology.nodes.find((node) => node.id === id)?.facts.listens ?? "", 10) ||
-  undefined;
+): number | undefined {
+  const node = outputs.topology.nodes.find((each) => each.id === id);
+  return Number.parseInt(node?.facts.listens ?? "", 10) || undefined;
+}

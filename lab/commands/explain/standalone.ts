@@ -23,27 +23,30 @@ import { type Explanation, print } from "./format.ts";
 import { parseTarget, type RequestedTarget, targetInWords } from "./target.ts";
 
 export const FROM =
-  "a container, a Compose service, a network namespace, `host`, or the IPv4 address of a client on another machine";
+  "a container, a Compose service, a network namespace, `host`, or the IPv4 " +
+  "address of a client on another machine";
 export const TO = "NAME[:PORT[/udp]] or a URL; NAME is a name, an address or `host`";
 
-/** The command of the npm package, which knows no environments. */
+/** Builds the `explain` command of the npm package, which works without an environment. */
 export const standaloneExplain = (): Command =>
   new Command("explain")
     .summary("name why a container cannot connect, and how to fix it")
     .description(
-      "Follows real packets, and finds where they are lost. Exit codes: 0 no fault found, 1 a fault was found, 2 it could not tell.",
+      "Follows real packets, and finds where they are lost. Exit codes: 0 no fault " +
+        "found, 1 a fault was found, 2 the path could not be inspected.",
     )
     .argument("<from>", FROM)
     .argument("<to>", TO)
     .option("--json", "print JSON, with faults and fixes as a list")
     .action(async (from: string, to: string, { json }: { readonly json?: true }) => {
-      const told = await explainStandalone(from, to);
-      if (!told) throw new LabError(`there is no container or namespace ${from}`);
-      print(told, json);
+      const result = await explainStandalone(from, to);
+      if (!result) throw new LabError(`there is no container or namespace ${from}`);
+      print(result, json);
     });
 
 /**
- * Follows packets from any sender, without an environment. Undefined if there is no such sender.
+ * Follows packets from `sender` to `target`, without an environment. Returns undefined if `sender`
+ * is not a container, a namespace, the host or an IPv4 address.
  */
 export async function explainStandalone(
   sender: string,
@@ -60,12 +63,13 @@ export async function explainStandalone(
         notProbed,
       );
 
-  // With its full paths, because sudo has its own PATH.
+  // The suggested sudo command has the full paths of node and of this program, because sudo
+  // replaces PATH.
   const sudo = needsRoot(inventory.here.session)
     ? sh`sudo ${process.argv.slice(0, 2)} explain ${sender} ${targetInWords(wanted)}`
     : undefined;
-  const isOpen = found.faults.length === 0 && found.unsent !== undefined;
-  const rest = isOpen
+  const isInconclusive = found.faults.length === 0 && found.unsent !== undefined;
+  const rest = isInconclusive
     ? {
         faults: [
           skipped(
@@ -80,7 +84,10 @@ export async function explainStandalone(
   return explainDiagnosis(inventory, name, targetInWords(wanted), merged(found, rest));
 }
 
-/** By probes where they can be sent, and else by the settings. */
+/**
+ * Diagnoses a connection by sending probes. If the probes cannot be sent or trusted, looks for the
+ * cause in the Docker configuration instead.
+ */
 async function diagnose(
   inventory: Inventory,
   from: NamedEndpoint,
@@ -94,15 +101,17 @@ async function diagnose(
       ? configuredFaults(inventory, from, wanted.name, wanted)
       : [];
   if (container && !container.running) {
-    const [faults, stopped] = [await configured(), stoppedFault(container)];
+    const faults = await configured();
+    const stopped = stoppedFault(container);
     if (faults.length > 0) return merged({ rows: [["not probed", stopped.what]], faults });
     return merged({
-      rows: [["settings", "they show no cause; the target may not have been ready yet"]],
+      rows: [["settings", "no cause found; the target may not have been ready yet"]],
       faults: [stopped],
     });
   }
 
-  // A container that restarts in a loop may end during a probe.
+  // Probes are unreliable without root, and from a crash-looping container, which may exit during a
+  // probe.
   const isReliable = !needsRoot(inventory.here.session) && !container?.details.restarts;
   if (isReliable) return probe(inventory, from, wanted);
   const probed = await probe(inventory, from, wanted).catch(notProbed);
@@ -116,7 +125,8 @@ async function probe(
   { id }: NamedEndpoint,
   { name, ...service }: RequestedTarget,
 ): Promise<Diagnosis> {
-  const [graph, seen] = [namespaceGraphOf(inventory), observe(inventory.here.session)];
+  const graph = namespaceGraphOf(inventory);
+  const seen = observe(inventory.here.session);
   const [from, namespaces, containers] = await Promise.all([
     endAt(graph, id),
     seen.namespaces(),

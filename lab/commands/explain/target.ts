@@ -24,7 +24,10 @@ const PORTS = new Map(
   }),
 );
 
-/** Also with a prefix or a driver, as in `jdbc:mysql://` and `postgresql+psycopg://`. */
+/**
+ * Captures the scheme and the `host:port` part of a URL. The scheme may have a prefix or a driver,
+ * as in `jdbc:mysql://` and `postgresql+psycopg://`.
+ */
 const IN_URL = /^(?:jdbc:)?([a-z][a-z\d]*)(?:\+\w+)?:\/\/(?:[^/]*@)?([^/?#;]*)/i;
 const NAME_AND_PORT =
   /^(?:((?:\w[\w-]{0,62}\.)*\w[\w-]{0,62}\.?)|\[([\da-f:]+)\])(?::(\d{1,5})(?:\/(tcp|udp))?)?$/i;
@@ -33,18 +36,22 @@ export interface RequestedTarget extends TargetService {
   readonly name: string;
 }
 
-/** Reads `NAME[:PORT[/udp]]` or a URL. `given` is the port of an option. */
+/**
+ * Parses a destination written as `NAME[:PORT[/udp]]` or as a URL. `given` is the value of
+ * `--port`, which applies if the text has no port.
+ */
 export function parseTarget(text: string, given?: number): RequestedTarget {
   const [, written, rest = isIPv6(text) ? `[${text}]` : text] = IN_URL.exec(text) ?? [];
   const scheme = written?.toLowerCase();
-  const [, plain, six = "", digits, protocol = scheme] = NAME_AND_PORT.exec(rest) ?? [];
-  const name = isIPv6(six) ? bracketed(six).slice(1, -1) : plain;
+  const [, plain, ipv6 = "", digits, protocol = scheme] = NAME_AND_PORT.exec(rest) ?? [];
+  const name = isIPv6(ipv6) ? bracketed(ipv6).slice(1, -1) : plain;
   const port = digits === undefined ? (given ?? PORTS.get(scheme ?? "")) : Number(digits);
   if (name === undefined || name.length > 253 || port === 0 || (port ?? 1) > 65_535) {
-    // A URL that cannot be read may have a password anywhere.
+    // Don't echo text that contains "@" in the error: a malformed URL may have a password anywhere.
     const got = text.includes("@") ? "" : `; got ${JSON.stringify(text)}`;
     throw new LabError(
-      `expected a name or an address with an optional port, such as db:5432 or dns:53/udp, or a URL${got}`,
+      "expected a name or an address with an optional port, such as db:5432 or " +
+        `dns:53/udp, or a URL${got}`,
     );
   }
   if (scheme && port === undefined)
@@ -57,8 +64,9 @@ export function parseTarget(text: string, given?: number): RequestedTarget {
   };
 }
 
-/** Without the password and the path of a URL. */
+/** Formats a destination for display. The password and the path of a URL are left out. */
 export function targetInWords({ name, port, protocol, scheme }: RequestedTarget): string {
-  const address = `${isIPv6(name) ? bracketed(name) : name}${port === undefined ? "" : `:${port}`}`;
+  const host = isIPv6(name) ? bracketed(name) : name;
+  const address = port === undefined ? host : `${host}:${port}`;
   return scheme ? `${scheme}://${address}` : `${address}${protocol ? "/udp" : ""}`;
 }

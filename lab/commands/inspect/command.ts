@@ -9,9 +9,10 @@ export const inspectCommand = (): Command =>
   new Command("inspect")
     .summary("show hosts, engines, networks and containers of an environment")
     .description(
-      "Shows hosts, engines, etcd members, networks, containers, network namespaces, volumes and the tables of an overlay; " +
-        "also what is missing, and what the state does not have. " +
-        "Exit codes: 0 everything matches the state, 1 something differs, 2 a host could not be inspected.",
+      "Shows hosts, engines, etcd members, networks, containers, network " +
+        "namespaces, volumes and the tables of an overlay. Marks objects that are " +
+        "missing or are not recorded in the Pulumi state. Exit codes: 0 everything " +
+        "matches the state, 1 something differs, 2 a host could not be inspected.",
     )
     .argument("<environment>", "stack of this project")
     .option("--json", "print JSON")

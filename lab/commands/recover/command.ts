@@ -20,13 +20,15 @@ export const recoverCommand = (): Command =>
   new Command("recover")
     .summary("repair an environment after an interrupted run, lost state or manual changes")
     .description(
-      "Shows the faults of an environment and a repair plan, carries it out once confirmed, and runs every check. " +
-        "Objects that it does not own are never changed; each is listed with the command that removes it. " +
-        "Exit codes: 0 every check passes, 1 a check fails or repairs are pending, 2 the environment could not be inspected.",
+      "Shows the faults of an environment and a repair plan, carries out the plan " +
+        "once confirmed, and runs every check. Objects that the environment does " +
+        "not own are never changed; each is listed with the command that removes " +
+        "it. Exit codes: 0 every check passes, 1 a check fails or repairs are " +
+        "pending, 2 the environment could not be inspected.",
     )
     .argument("<environment>", "stack of this project")
     .option("--yes", "carry out the plan without asking")
-    .option("--move", "recreate it on the current engine if it was on another one")
+    .option("--move", "recreate the environment on the current engine if it is on another engine")
     .option(
       "--new-nodes",
       "if all else fails, recreate the practice nodes without the data on them, after a backup of etcd",
@@ -73,7 +75,9 @@ function planText(environment: string, { steps, first, foreign, checks }: Repair
 }
 
 function listed(bullet: string, { what, caution, fix }: Finding): string {
-  const lines = [what, ...(caution ? [`Caution: ${caution}`] : []), `Fix: ${fix}`];
+  const lines = [what];
+  if (caution) lines.push(`Caution: ${caution}`);
+  lines.push(`Fix: ${fix}`);
   return bullet + lines.join(`\n${" ".repeat(bullet.length)}`);
 }
 
@@ -98,6 +102,7 @@ const foreignText = (foreign: readonly Finding[]): string[] =>
   foreign.length === 0
     ? []
     : [
-        "Not created by this project, so kept. If it causes the failures, remove it and run recover again:",
+        "Not created by this project, so kept. If these objects cause the failures, " +
+          "remove them and run recover again:",
         ...foreign.map(({ what, fix }) => `- ${what}\n  Fix: ${fix}`),
       ];

@@ -13,36 +13,37 @@ import type { Outputs } from "../../verify/declared/outputs.ts";
 import { foreigners } from "../../verify/findings/foreign.ts";
 import { verifyInSight } from "../terminal/progress.ts";
 
-/** Time between two rounds of the checks that fail, in ms. */
-const AGAIN_MS = 10_000;
+/** The pause before failed checks are run again, in milliseconds. */
+const RETRY_PAUSE_MS = 10_000;
 /**
- * How long checks may fail before their lab is recreated, in ms; across hosts, until tasks run
- * again.
+ * How long checks may keep failing before `lab recover` recreates their lab, in milliseconds. A
+ * multi-host lab gets longer, because swarm tasks need time to start again.
  */
 const PATIENCE_MS = { here: 10_000, acrossHosts: 90_000 };
 
 /**
- * The lab etcd has nothing that could be recreated without its data, and a user's containers may
- * have data outside of volumes.
+ * The labs that `lab recover` never recreates. Recreating anything in the `etcd` lab would lose
+ * etcd's data, and the user's containers in the `app` lab may have data outside of volumes.
  */
 const NEVER_RECREATED = ["etcd", "app"];
 
-/** What a round of checks found. */
+/** The results of one run of the checks, with the stack outputs that declared the checks. */
 interface Round {
   readonly outputs: Outputs;
   readonly results: readonly CheckResult[];
 }
 
-/** The result of a repair. */
+/** The condition of an environment after `lab recover` has carried out its repair plan. */
 export interface RecoveryResult {
   readonly results: readonly CheckResult[];
-  /** Objects of other owners that may cause the checks that still fail. */
+  /** Objects that the environment does not own and that may be why some checks still fail. */
   readonly foreign: readonly Finding[];
 }
 
 /**
- * Runs the steps of a plan, prints each, and runs all checks at the end. With `newNodes`, practice
- * nodes may lose their data.
+ * Runs and prints the steps of a repair plan, then runs all checks. While checks still fail,
+ * recreates more and more of the failing labs. With `newNodes`, the last resort is to recreate the
+ * practice nodes, which deletes their data.
  */
 export async function recover(
   environment: string,
@@ -54,20 +55,25 @@ export async function recover(
     console.log(`\n${index + 1}. ${fix}`);
     await repair();
   }
-  let last = await prove(environment);
+  let last = await runChecks(environment);
   const end = async () => ({
     results: last.results,
     foreign: await foreigners(environment, last.outputs, last.results),
   });
   const number = steps.length > 0 ? `${steps.length}. ` : "";
-  /** Does nothing once all checks pass. */
-  const mend = async ({ what, fix, repair }: Pick<Finding, "what" | "fix" | "repair">) => {
+  /** Runs one more repair and repeats the checks, unless all checks already pass. */
+  const repairIfFailing = async ({
+    what,
+    fix,
+    repair,
+  }: Pick<Finding, "what" | "fix" | "repair">) => {
     if (hasPassed(last)) return;
     console.log(`\n${number}${what}: ${fix}`);
     await repair?.();
-    last = await prove(environment);
+    last = await runChecks(environment);
   };
-  // Some faults show only now that the hosts run.
+  // Look for damage again, because some faults can be detected only after the update has started
+  // the hosts.
   const later = hasPassed(last) ? [] : await damageSteps(environment, last.outputs);
   const repairs = later.filter(({ repair }) => repair);
   for (const { what, fix, repair } of repairs) {
@@ -76,12 +82,14 @@ export async function recover(
   }
   if (repairs.length > 0 || (steps.length === 0 && !hasPassed(last))) {
     await update(environment);
-    last = await prove(environment);
+    last = await runChecks(environment);
   }
-  if (!hasPassed(last)) last = await settled(last);
+  if (!hasPassed(last)) last = await waitForChecks(last);
   if (hasPassed(last)) return end();
 
-  /** What keeps a lab from being recreated. */
+  /**
+   * For each cluster lab, the finding that forbids recreating the lab, if there is such a finding.
+   */
   const holds: Readonly<Record<string, Finding | undefined>> = {
     swarm: lossSteps(environment, await findSwarm(environment, last.outputs)).find(isHeld),
     overlay: await lostQuorum(environment, last.outputs),
@@ -94,46 +102,49 @@ export async function recover(
   for (const extent of ["containers", "everything"] as const) {
     const repair = () => rebuild(environment, labs, extent);
     if (labs.length > 0)
-      await mend({ what, fix: `recreates ${extent} of ${labs.join(", ")}`, repair });
+      await repairIfFailing({ what, fix: `recreates ${extent} of ${labs.join(", ")}`, repair });
   }
   if (holds.swarm || !isAcrossHosts(failedIn(last)) || !(await hasNodes(environment))) return end();
   if (newNodes) {
     const repair = () => renewNodes(environment, last.outputs);
-    await mend({ what, fix: "recreates the practice nodes, with everything on them", repair });
+    await repairIfFailing({
+      what,
+      fix: "recreates the practice nodes, with everything on them",
+      repair,
+    });
   } else {
     const fix = `npx lab recover ${environment} --new-nodes`;
     console.log(
-      `\nThe practice nodes are kept, with the data on them. If it is not needed: ${fix}`,
+      `\nThe practice nodes are kept, with the data on them. If that data is not needed: ${fix}`,
     );
   }
   return end();
 }
 
 /**
- * Runs the checks that failed again until all pass, or some have failed for long: a host that
- * answers late on a busy machine, or a swarm that still places its tasks, is no reason to recreate
- * it.
+ * Retries the failed checks until all pass or the time limit expires. A slow host, or a swarm that
+ * is still scheduling tasks, recovers by itself and should not be recreated.
  */
-async function settled(round: Round): Promise<Round> {
+async function waitForChecks(round: Round): Promise<Round> {
   const failed = failedIn(round);
-  const patienceMs =
-    (isAcrossHosts(failed) ? PATIENCE_MS.acrossHosts : PATIENCE_MS.here) *
-    slowest(round.outputs.hosts);
+  const basePatienceMs = isAcrossHosts(failed) ? PATIENCE_MS.acrossHosts : PATIENCE_MS.here;
+  const patienceMs = basePatienceMs * slowest(round.outputs.hosts);
   const ids = failed.map(({ check }) => check.id).join(", ");
   console.log(
-    `\nwaiting up to ${Math.round(patienceMs / 1_000)} s for ${failed.length} checks that still fail (${ids})`,
+    `\nwaiting up to ${Math.round(patienceMs / 1_000)} s for ${failed.length} ` +
+      `checks that still fail (${ids})`,
   );
   const end = Date.now() + patienceMs;
   let last = round;
   do {
-    await setTimeout(AGAIN_MS);
-    last = await proveAgain(last);
+    await setTimeout(RETRY_PAUSE_MS);
+    last = await rerunFailedChecks(last);
   } while (!hasPassed(last) && Date.now() < end);
   return last;
 }
 
-/** Runs the checks that failed once more. */
-async function proveAgain({ outputs, results }: Round): Promise<Round> {
+/** Runs the failed checks once more, and merges the new results with the earlier results. */
+async function rerunFailedChecks({ outputs, results }: Round): Promise<Round> {
   const again = await verifyInSight({
     ...outputs,
     checks: failedIn({ results }).map(({ check }) => check),
@@ -148,7 +159,7 @@ const failedIn = ({ results }: { readonly results: readonly CheckResult[] }): Ch
 const hasPassed = (round: { readonly results: readonly CheckResult[] }): boolean =>
   failedIn(round).length === 0;
 
-async function prove(environment: string): Promise<Round> {
+async function runChecks(environment: string): Promise<Round> {
   const outputs = await readOutputs(environment).catch((error: Error) => {
     throw new LabError(
       `${error.message}\nfix the errors of pulumi up above, then run npx lab recover ${environment}`,

@@ -32,7 +32,9 @@ import { recover } from "../recover/run.ts";
 import { agreed } from "../terminal/confirm.ts";
 import { resultTable, tally } from "../terminal/results.ts";
 
-/** The lab whose engines keep their networks in etcd. */
+/**
+ * The lab whose Docker engines store their networks in etcd, so a restore of etcd affects the lab.
+ */
 const ETCD_LAB = "overlay";
 
 interface Options {
@@ -46,9 +48,11 @@ export const restoreCommand = (): Command =>
   new Command("restore")
     .summary("bring the etcd cluster of an environment back from a backup")
     .description(
-      "Shows what is left of the etcd cluster and what a restore would do, carries it out once confirmed, and runs every " +
-        "check. All members start again from the backup, as a new cluster; their old data is set aside. " +
-        "Exit codes: 0 every check passes, 1 a check fails or nothing was restored yet, 2 the backup cannot be restored.",
+      "Shows what is left of the etcd cluster and a restore plan, carries out the " +
+        "plan once confirmed, and runs every check. All members start again from " +
+        "the backup, as a new cluster; their old data is set aside. Exit codes: 0 " +
+        "every check passes, 1 a check fails or nothing was restored yet, 2 the " +
+        "backup cannot be restored.",
     )
     .argument("<environment>", "stack of this project")
     .argument("[file]", "backup to restore (default: the newest in .dockernet/backups/ENVIRONMENT)")
@@ -95,17 +99,16 @@ async function run(
   if (options.dryRun || options.json || !(options.yes || (await agreed()))) return 1;
   console.log("");
   const usesStore = hasStore(outputs);
-  const living = usesStore ? targets.find((_, index) => members[index]?.healthy) : undefined;
-  const isSame =
+  const healthyMember = usesStore ? targets.find((_, index) => members[index]?.healthy) : undefined;
+  const backupHasCurrentNetworks =
     !isOther(backup, members) && hasNetworks(backup, (await readExport(environment)).resources);
-  await restore(targets, backup, living ?? (isSame ? "backup" : "none"), (line) =>
-    console.log(`restore: ${line}`),
-  );
-  if (living || isSame) await releaseEndpoints(outputs);
+  const networkSource = healthyMember ?? (backupHasCurrentNetworks ? "backup" : "none");
+  await restore(targets, backup, networkSource, (line) => console.log(`restore: ${line}`));
+  if (healthyMember || backupHasCurrentNetworks) await releaseEndpoints(outputs);
   else if (usesStore) await rebuild(environment, [ETCD_LAB], "everything");
-  const first = await verify(await readOutputs(environment));
-  const results = first.every(({ passed }) => passed)
-    ? first
+  const firstResults = await verify(await readOutputs(environment));
+  const results = firstResults.every(({ passed }) => passed)
+    ? firstResults
     : (await recover(environment, [])).results;
   const failed = results.filter(({ passed }) => !passed);
   if (failed.length > 0) console.log(`\n${resultTable(failed)}`);

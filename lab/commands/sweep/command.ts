@@ -14,10 +14,12 @@ export const sweepCommand = (): Command =>
   new Command("sweep")
     .summary("list orphaned resources; --yes removes them")
     .description(
-      "Lists resources that carry the labels or marks of an environment and are orphaned, on this host and on its " +
-        "hosts: containers, virtual machines, networks, volumes, namespaces, veth pairs, etcd members, cluster stores, swarm nodes and key files. Images are " +
-        "kept as a cache. Changes nothing without --yes. Exit codes: 0 no orphan is left, 1 orphans are left, 2 a host " +
-        "could not be inspected.",
+      "Lists orphaned resources that carry an environment's labels or owner marks, " +
+        "on this host and on the environment's hosts: containers, virtual machines, " +
+        "networks, volumes, namespaces, veth pairs, etcd members, cluster stores, " +
+        "swarm nodes and key files. Images are kept as a cache. Changes nothing " +
+        "without --yes. Exit codes: 0 no orphan is left, 1 orphans are left, 2 a " +
+        "host could not be inspected.",
     )
     .argument(
       "[environment]",
@@ -41,15 +43,14 @@ async function sweep(environment: string | undefined, { all, yes, json }: Option
       (removal) => !json && console.log(removalLine(removal)),
     );
   } else if (!json && found.leftovers.length > 0) {
-    const words = [
-      "npx lab sweep",
-      ...(all ? ["--all"] : []),
-      ...(environment ? [environment] : []),
-      "--yes",
-    ];
+    const words = ["npx lab sweep"];
+    if (all) words.push("--all");
+    if (environment) words.push(environment);
+    words.push("--yes");
     console.log(`\nNothing removed. To remove: ${words.join(" ")}`);
   }
   if (json) console.log(surveyJson(found, removals));
   const done = removals.filter(({ outcome }) => outcome === "removed" || outcome === "gone").length;
-  process.exitCode = found.unseen.length > 0 ? 2 : done < found.leftovers.length ? 1 : 0;
+  if (found.unseen.length > 0) process.exitCode = 2;
+  else process.exitCode = done < found.leftovers.length ? 1 : 0;
 }

@@ -5,7 +5,7 @@ import { table } from "../terminal/table.ts";
 
 const hostName = ({ host }: Leftover): string => host ?? "this host";
 
-/** Formats the orphans for people. */
+/** Formats the orphaned resources that `lab sweep` found as a table, followed by any warnings. */
 export function surveyTables({ leftovers, alone, warnings, unseen }: OrphanSurvey): string {
   const rows = leftovers.map((each) => [
     each.kind,
@@ -27,11 +27,14 @@ export function surveyTables({ leftovers, alone, warnings, unseen }: OrphanSurve
   ].join("\n");
 }
 
-/** Formats the removal of an orphan as one line. */
+/** Formats the outcome of removing one orphaned resource as a line of text. */
 export const removalLine = ({ leftover, outcome, reason }: Removal): string =>
   `${outcome.padEnd(7)}  ${leftover.kind} ${leftover.name} on ${hostName(leftover)}${reason && `: ${reason}`}`;
 
-/** Formats everything as JSON; after removals, each orphan has its outcome. */
+/**
+ * Formats the result of `lab sweep` as JSON. With `--yes`, each orphaned resource also has the
+ * outcome of its removal.
+ */
 export const surveyJson = (
   { leftovers, alone, warnings, unseen }: OrphanSurvey,
   removals: readonly Removal[],
@@ -41,7 +44,7 @@ export const surveyJson = (
       leftovers: leftovers.map((leftover) => {
         const { kind, name, id, environment, ours, unneeded, stays } = leftover;
         const removal = removals.find((each) => each.leftover === leftover);
-        const became = removal && {
+        const removalFields = removal && {
           outcome: removal.outcome,
           ...(removal.reason && { reason: removal.reason }),
         };
@@ -54,7 +57,7 @@ export const surveyJson = (
           ours,
           unneeded,
           stays,
-          ...became,
+          ...removalFields,
         };
       }),
       alone,

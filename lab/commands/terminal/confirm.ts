@@ -1,9 +1,9 @@
 import { createInterface } from "node:readline/promises";
 
-/** Whether someone can see a question and answer it. */
+/** True if standard input and output are both a terminal, so that a user can answer a prompt. */
 export const isAtTerminal = (): boolean => Boolean(process.stdin.isTTY && process.stdout.isTTY);
 
-/** Asks for confirmation on a terminal; without a terminal, the answer is no. */
+/** Asks the user "Proceed?" and returns true for yes. Returns false if there is no terminal. */
 export async function agreed(): Promise<boolean> {
   if (!isAtTerminal()) {
     console.log("Nothing changed: not a terminal; pass --yes to confirm");
@@ -13,7 +13,7 @@ export async function agreed(): Promise<boolean> {
   try {
     return /^y(es)?$/i.test(await terminal.question("\nProceed? [y/N] "));
   } catch (error) {
-    // Ctrl-C and Ctrl-D.
+    // Ctrl-C or Ctrl-D at the prompt raises an AbortError, which counts as "no".
     if ((error as Error).name === "AbortError") return false;
     throw error;
   } finally {

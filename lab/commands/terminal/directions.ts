@@ -4,16 +4,20 @@ import { table } from "./table.ts";
 
 const PATIENCE_SEC = 3;
 
-/** The URLs of an environment, and its notes on how to connect. */
+/**
+ * Formats an environment's service URLs and its notes on how to connect. Marks each URL that the
+ * workstation fails to connect to.
+ */
 export async function directions({
   urls,
   notes = [],
   hosts,
 }: Pick<Outputs, "urls" | "notes" | "hosts">): Promise<string> {
-  // Behind a jump host, the same address may belong to a stranger.
+  // Don't probe hosts behind a jump host: from the workstation, the same address may lead to an
+  // unrelated machine.
   const direct = Object.values(hosts).flatMap(({ address, jump }) => (jump ? [] : address));
-  // The checks of a lab run on its host, so they pass although a firewall keeps this one out. It
-  // should keep it away from etcd.
+  // Checks run on the remote host, so they miss a firewall that blocks the workstation. Probe each
+  // URL from the workstation, except etcd's URLs, which a firewall should block.
   const rows = Object.entries(urls).map(async ([service, url]) => {
     const { hostname, port } = new URL(url);
     const isTried = direct.includes(hostname) && !service.startsWith("etcd-");

@@ -5,7 +5,9 @@ import { table } from "./table.ts";
 
 type Rows = readonly (readonly string[])[];
 
-/** The tables, each with its header and what a host adds to it. */
+/**
+ * The tables of `lab inspect`. Each entry has a header and a function that returns one host's rows.
+ */
 const TABLES: Readonly<
   Record<string, readonly [header: string, rows: (found: InspectedHost) => Rows]>
 > = {
@@ -114,7 +116,7 @@ const TABLES: Readonly<
         ];
       }),
   ],
-  // With shortened ids, as `docker network ls` has them.
+  // Ids inside the etcd keys are shortened to 12 characters, to match `docker network ls`.
   keys: [
     "KEY IN ETCD, WHAT IT IS",
     ({ keys }) =>
@@ -136,7 +138,10 @@ const mark = ({ unexpected }: InspectedHost, kind: string, name: string): string
 export const containerTable = (found: readonly InspectedHost[]): string =>
   tables(found, ["containers"]);
 
-/** All tables that have rows. Every host has the same keys. */
+/**
+ * Formats every `lab inspect` table that has rows. All hosts report the same etcd keys, so the keys
+ * of only one host are shown.
+ */
 export function inspectTables(found: readonly InspectedHost[]): string {
   const first = found.find(({ keys }) => keys.length > 0);
   return tables(
@@ -145,11 +150,12 @@ export function inspectTables(found: readonly InspectedHost[]): string {
   );
 }
 
-const tables = (found: readonly InspectedHost[], names: readonly string[]): string =>
-  names
-    .flatMap((name) => {
-      const [header = "", rowsOf = () => []] = TABLES[name] ?? [];
-      const rows = found.flatMap(rowsOf);
-      return rows.length > 0 ? [table([header.split(", "), ...rows])] : [];
-    })
-    .join("\n\n");
+function tables(found: readonly InspectedHost[], names: readonly string[]): string {
+  const formatted: string[] = [];
+  for (const name of names) {
+    const [header = "", rowsOf = () => []] = TABLES[name] ?? [];
+    const rows = found.flatMap(rowsOf);
+    if (rows.length > 0) formatted.push(table([header.split(", "), ...rows]));
+  }
+  return formatted.join("\n\n");
+}

@@ -1,11 +1,16 @@
-/** Keys that the first release had under another name. Programs may read either. */
+/**
+ * Maps each renamed JSON key to its name in the first release. Users' scripts may read either name.
+ */
 const FORMER_KEYS = { title: "says", actual: "found", host: "machine", fix: "mend" } as const;
 
-/** Maps whose keys are data. */
+/**
+ * JSON fields whose own keys are data, such as label names, and must never get a former key name.
+ */
 const DATA = ["labels", "options", "addresses"];
 
 /**
- * A command's output as JSON, in which each of the `renamed` keys has its former name beside it.
+ * Formats a command's output as JSON. For backward compatibility, the value of each key in
+ * `renamed` is repeated under the key's former name.
  */
 export const jsonOf = (
   output: unknown,

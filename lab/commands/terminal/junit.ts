@@ -16,7 +16,8 @@ export function resultJunit(environment: string, results: readonly CheckResult[]
     ...attributes({ name: environment, ...totals(results) }),
     testsuite: labs.map(suite),
   };
-  // By default the value "true" is left out, as in HTML.
+  // By default, XMLBuilder writes an attribute whose value is "true" without the value, as in HTML.
+  // That is invalid XML, so turn `suppressBooleanAttributes` off.
   const builder = new XMLBuilder({
     ignoreAttributes: false,
     suppressBooleanAttributes: false,

@@ -3,7 +3,7 @@ import type { Packet, PacketEndpoint } from "../../network/capture/decode.ts";
 import type { Journey } from "../../network/capture/journeys.ts";
 import { table } from "./table.ts";
 
-/** A journey as `lab capture --json` prints it. */
+/** One captured packet with every hop that saw the packet, as `lab capture --json` prints it. */
 export interface PacketReport {
   readonly number: number;
   readonly protocol: Packet["protocol"];
@@ -14,19 +14,21 @@ export interface PacketReport {
 export interface ReportedHop {
   readonly at: string;
   readonly node: string;
-  /** Seconds since the epoch, by the clock of its host. */
+  /** When the hop saw the packet, in seconds since the epoch, by the clock of the hop's host. */
   readonly time: number;
   readonly source: string;
   readonly destination: string;
-  /** Whether an address differs from that at the previous hop. */
+  /**
+   * True if the packet's source or destination changed since the previous hop, which indicates NAT.
+   */
   readonly nat: boolean;
   readonly tunnel: Packet["tunnel"];
 }
 
-const written = ({ address, port }: PacketEndpoint): string =>
+const endpointText = ({ address, port }: PacketEndpoint): string =>
   port === undefined ? address : `${address}:${port}`;
 const endsOf = ({ source, destination }: Packet): string =>
-  `${written(source)} ${written(destination)}`;
+  `${endpointText(source)} ${endpointText(destination)}`;
 
 export function reportOf({ number, sightings }: Journey): PacketReport {
   const { protocol = "other", summary = "" } = sightings[0]?.packet ?? {};
@@ -34,8 +36,8 @@ export function reportOf({ number, sightings }: Journey): PacketReport {
     at: place.name,
     node: place.node,
     time: frame.time / 1e6,
-    source: written(packet.source),
-    destination: written(packet.destination),
+    source: endpointText(packet.source),
+    destination: endpointText(packet.destination),
     nat: endsOf(packet) !== endsOf(sightings[index - 1]?.packet ?? packet),
     tunnel: packet.tunnel,
   }));

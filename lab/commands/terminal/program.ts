@@ -1,16 +1,21 @@
 import { Command } from "commander";
 import { main } from "../../../toolchain/main.ts";
 
-/** Exit code of a command that could not run; 1 means that it ran and found a fault. */
+/**
+ * The exit code of a command that could not run. Exit code 1 means that a command found a fault.
+ */
 const COULD_NOT_RUN = 2;
 
 /**
- * Makers of commands, by verb. They load on demand: loading all of them takes several times as
- * long.
+ * Maps each subcommand's name to a function that imports the subcommand. Subcommands load on
+ * demand, because importing all of them makes startup several times slower.
  */
 export type Commands = Readonly<Record<string, () => Promise<() => Command>>>;
 
-/** `beforeVerb` runs before each verb, with the verb's arguments. */
+/**
+ * Parses the command line and runs the chosen subcommand. `beforeVerb` is called first, with the
+ * subcommand's arguments.
+ */
 export const runProgram = (
   name: string,
   description: string,

@@ -11,7 +11,7 @@ import {
 
 const INTERVAL_MS = 200;
 
-/** An observer that shows the progress of checks on a terminal; `stop` clears the line. */
+/** An observer that shows the progress of checks on a terminal. `stop` clears the progress line. */
 interface Progress extends Observer {
   readonly stop: () => void;
 }
@@ -24,7 +24,9 @@ export function verifyInSight(
   return verify(environment, { timeoutSec, observer: progress }).finally(progress?.stop);
 }
 
-/** Shows progress on standard error; undefined if that is not a terminal. */
+/**
+ * Starts a progress line on standard error. Returns undefined if standard error is not a terminal.
+ */
 function showProgress(total: number): Progress | undefined {
   if (!process.stderr.isTTY) return undefined;
   const draw = createLogUpdate(process.stderr);
@@ -39,12 +41,14 @@ function showProgress(total: number): Progress | undefined {
 }
 
 /**
- * Counts checks. `line` returns how many are done, how many have failed, and which has been running
- * longest.
+ * Returns an observer that counts checks. The observer's `line` reports how many checks are done,
+ * how many have failed, and which check has been running longest.
  */
 export function countProgress(total: number): Observer & { readonly line: () => string } {
-  let [done, failed] = [0, 0];
-  // In the order in which they started.
+  let done = 0;
+  let failed = 0;
+  // Maps each running check to its start time. A Map keeps insertion order, so the first entry is
+  // the check that has been running longest.
   const running = new Map<Check, number>();
   return {
     begins: (check) => running.set(check, performance.now()),

@@ -13,11 +13,11 @@ export const resultTable = (results: readonly CheckResult[]): string =>
     ]),
   ]);
 
-/** A line for each lab, and a table of the failed checks. */
+/** Formats one line of check totals for each lab, followed by a table of the failed checks. */
 export function labSummary(results: readonly CheckResult[]): string {
   const labs = [...new Set(results.map(({ check }) => check.lab))];
-  const of = (lab: string) => results.filter(({ check }) => check.lab === lab);
-  const lines = table(labs.map((lab) => [lab, tally(of(lab)).replace(/, 0 failed$/, "")]));
+  const resultsOf = (lab: string) => results.filter(({ check }) => check.lab === lab);
+  const lines = table(labs.map((lab) => [lab, tally(resultsOf(lab)).replace(/, 0 failed$/, "")]));
   const failed = results.filter(({ passed }) => !passed);
   return failed.length === 0 ? lines : `${lines}\n\n${resultTable(failed)}`;
 }
@@ -42,13 +42,13 @@ export const tally = (results: readonly CheckResult[]): string => {
   return `${results.length - failed} passed, ${failed} failed`;
 };
 
-/** Returns the tally and, after failures, the commands to run next. */
+/** Formats the numbers of passed and failed checks and, if any failed, the commands to run next. */
 export function conclusion(environment: string, results: readonly CheckResult[]): string {
   const failed = results.filter(({ passed }) => !passed);
   if (failed.length === 0) return tally(results);
   const hints = failed.map(({ check }) => `hint: npx lab explain ${environment} ${check.id}`);
-  // `recover` closes no leak: that needs a change of the application, or the removal of somebody's
-  // link.
+  // A leak is a connection that works but should be blocked. Don't suggest `lab recover` for leaks:
+  // the user must change the application, or disconnect a container that someone attached by hand.
   const isLeak = ({ check }: CheckResult) => check.kind === "reach" && check.expect === "blocked";
   const repair = failed.every(isLeak) ? "" : `; to repair: npx lab recover ${environment}`;
   return [...hints, "", `${tally(results)}${repair}`].join("\n");

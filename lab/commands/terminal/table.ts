@@ -1,8 +1,8 @@
 import { printable } from "../../../toolchain/printable.ts";
 
 /**
- * Formats rows as columns, each as wide as its widest cell. Further lines of a cell stay in its
- * column.
+ * Formats rows as a text table in which each column is as wide as its widest cell. All lines of a
+ * multi-line cell stay in the cell's column.
  */
 export function table(rows: readonly (readonly string[])[]): string {
   const cells = rows.map((row) => row.map((cell) => printable(cell).split("\n")));
@@ -26,14 +26,14 @@ export function table(rows: readonly (readonly string[])[]): string {
 const WIDE =
   /[\p{sc=Han}\p{sc=Hangul}\p{sc=Hiragana}\p{sc=Katakana}\p{Emoji_Presentation}\u3000-\u303e\uff01-\uff60]/u;
 
-/** Number of columns that a text takes on a terminal. */
+/** Returns the width of a text in terminal columns. CJK characters and emoji take two columns. */
 const widthOf = (text: string): number =>
   [...text.replace(/[\p{M}\p{Cf}]/gu, "")].reduce(
     (sum, letter) => sum + (WIDE.test(letter) ? 2 : 1),
     0,
   );
 
-/** Formats rows of a label and its value: `Fix:  docker start web`. */
+/** Formats label-value rows as aligned lines, such as `Fix:  docker start web`. */
 export const labelled = (rows: readonly (readonly string[])[]): string =>
   table(
     rows.map(([label = "", ...values]) => [

@@ -18,8 +18,12 @@ export function resultTap(results: readonly CheckResult[]): string {
   return ["TAP version 14", `1..${results.length}`, ...lines].join("\n");
 }
 
-/** Escapes text: a number sign would start a directive. */
+/**
+ * Escapes a test description for TAP, in which an unescaped `#` starts a directive such as SKIP.
+ */
 const escaped = (text: string): string => text.replace(/[\\#]/g, "\\$&").replace(/\s+/g, " ");
 
-/** Every JSON text is YAML (YAML 1.2, section 1.3). */
+/**
+ * Formats a value as YAML by writing JSON, since all JSON is valid YAML (YAML 1.2, section 1.3).
+ */
 const yaml = (value: string | number): string => JSON.stringify(value);

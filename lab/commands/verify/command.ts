@@ -14,8 +14,8 @@ import { watch } from "./watch.ts";
 
 const PAUSE_SEC = 5;
 /**
- * Minimum of `--timeout`: checks that expect no answer wait for it, and would always fail with
- * less.
+ * The smallest allowed `--timeout`. A check that expects a connection to be blocked waits several
+ * seconds for a reply, so a shorter timeout would always fail that check.
  */
 const LEAST_TIMEOUT_SEC = 5;
 const MOST_SEC = 3_600;
@@ -70,12 +70,12 @@ export const verifyCommand = (): Command =>
     .action(async (environment: string, { json, ...given }: Options) => {
       const options = json ? { ...given, format: "json" as const } : given;
       await requireEngine(environment);
-      if (options.matrix) return proveMatrix(environment, options);
-      if (options.watch !== undefined) return keepProving(environment, options);
-      await proveOnce(environment, options);
+      if (options.matrix) return verifyMatrix(environment, options);
+      if (options.watch !== undefined) return verifyRepeatedly(environment, options);
+      await verifyOnce(environment, options);
     });
 
-async function proveOnce(environment: string, { format, only, timeout }: Options): Promise<void> {
+async function verifyOnce(environment: string, { format, only, timeout }: Options): Promise<void> {
   const { checks, hosts } = await readOutputs(environment);
   const selected = select(checks, only);
   const results = await verifyInSight({ checks: selected, hosts }, timeout);
@@ -83,7 +83,7 @@ async function proveOnce(environment: string, { format, only, timeout }: Options
   process.exitCode = codeOf(results.every(({ passed }) => passed));
 }
 
-async function proveMatrix(
+async function verifyMatrix(
   environment: string,
   { format, only, watch: again }: Options,
 ): Promise<void> {
@@ -97,7 +97,7 @@ async function proveMatrix(
   process.exitCode = codeOf(pairs.every(isAsExpected));
 }
 
-async function keepProving(
+async function verifyRepeatedly(
   environment: string,
   { format, only, watch: again, timeout }: Options,
 ): Promise<void> {
@@ -116,7 +116,7 @@ async function keepProving(
       timeoutSec: timeout,
     },
   );
-  // Exits now: otherwise the process would wait for what the aborted round has begun.
+  // Exit immediately. Otherwise Node would wait for the checks that were still running at Ctrl-C.
   process.exit(last === undefined ? 2 : codeOf(last.every(({ passed }) => passed)));
 }
 

@@ -16,27 +16,29 @@ import { adjacencyOf } from "../../verify/topology/adjacency.ts";
 import { pathBetween } from "../../verify/topology/paths.ts";
 import { table } from "../terminal/table.ts";
 
-/** The expected and actual reachability of one path. */
+/** One cell of the reachability matrix: whether `from` should reach `to`, and whether it does. */
 export interface Pair {
   readonly from: string;
   readonly to: string;
   readonly expected: boolean;
-  /** Whether a ping was answered; undefined where none was sent. */
+  /** True if the destination replied to a ping. Undefined if reachability was not tested. */
   readonly actual: boolean | undefined;
-  /** Why there is no path, or why no ping was sent. */
+  /**
+   * The reason why the topology has no path from source to destination, or why no ping was sent.
+   */
   readonly why?: string;
 }
 
 const HERE = hostId(undefined);
 const AT_ONCE = 6;
 const PATIENCE_SEC = 2;
-/** Pings all addresses at once, and prints those that answer. */
+/** A shell script that pings all its arguments in parallel and prints the addresses that reply. */
 const PING_ALL = `command -v ping >/dev/null || exit 127
 for address; do (ping -c 1 -W ${PATIENCE_SEC} "$address" >/dev/null 2>&1 && echo "$address") & done; wait`;
 
 /**
- * Who reaches whom: every two network stacks of an environment, or of some of its labs, in both
- * directions.
+ * Tests with ping which hosts, containers and namespaces of an environment reach each other, for
+ * every pair and in both directions. If `labs` is not empty, only the named labs are tested.
  */
 export async function reachMatrix(
   { topology, hosts }: Outputs,
@@ -55,7 +57,10 @@ export async function reachMatrix(
   return rows.flat();
 }
 
-/** The nodes with a network stack of their own; hosts belong to every lab. */
+/**
+ * Returns the topology nodes that have their own network stack, limited to `labs` if any are given.
+ * Hosts belong to no lab and are always included.
+ */
 function stacksOf(topology: Topology, labs: readonly string[]): TopologyNode[] {
   const known = [...new Set(topology.nodes.flatMap(({ lab }) => lab ?? []))];
   const unknown = labs.filter((lab) => !known.includes(lab));
@@ -82,7 +87,8 @@ async function isCompletedTask(all: HostSessions, node: TopologyNode): Promise<b
 }
 
 /**
- * The target's address on a network that both containers are on now, whatever the topology says.
+ * Returns the destination container's address on a network that both containers are attached to.
+ * Inspects the live containers, so it also finds a network that the topology does not declare.
  */
 async function sharedAddress(
   all: HostSessions,
@@ -96,7 +102,8 @@ async function sharedAddress(
   );
   if (hostOf(from.id) === hostOf(to.id) || shared.length === 0)
     return target.addresses[shared[0] ?? ""];
-  // Bridges of the same name on two hosts are two networks.
+  // The containers are on different hosts, where bridge networks of the same name are unrelated.
+  // Only an overlay network can connect the containers.
   const networks = await ifSeen(all(hostOf(to.id)).networks());
   return target.addresses[shared.find((name) => networks?.get(name)?.driver === "overlay") ?? ""];
 }
@@ -114,7 +121,8 @@ async function rowOf(
         const path = pathBetween(topology, from.id, to.id);
         const leak = path.blocked === undefined ? undefined : await sharedAddress(all, from, to);
         if (leak !== undefined) return { to, path, isTried: true, address: leak };
-        // A packet that goes astray would probe an unrelated host.
+        // Skip the ping if the packet would be routed to an unrelated machine that has the same
+        // address.
         const isTried = path.blocked === undefined || !path.astray;
         return {
           to,
@@ -125,25 +133,29 @@ async function rowOf(
       }),
   );
   const addresses = ways.flatMap(({ address }) => address ?? []);
-  const { answers, why: mute } = await ask(all, from, addresses);
+  const { answers, why: pingProblem } = await pingAddresses(all, from, addresses);
   return ways.map(({ to, path, isTried, address }): Pair => {
     const expected = path.blocked === undefined;
     const pair = { from: from.id, to: to.id, expected };
     if (!isTried || answers === undefined)
-      return { ...pair, actual: undefined, why: path.blocked ?? mute ?? "" };
-    // A stopped container has no address and counts as unreachable.
-    const found = address === undefined ? (expected ? false : undefined) : answers.has(address);
-    const why =
-      path.blocked ?? mute ?? (address === undefined ? `${to.name} has no address` : undefined);
-    return { ...pair, actual: found, ...(why !== undefined && { why }) };
+      return { ...pair, actual: undefined, why: path.blocked ?? pingProblem ?? "" };
+    if (address === undefined) {
+      // A stopped container has no address. If the container should be reachable, that is a
+      // failure.
+      const why = path.blocked ?? pingProblem ?? `${to.name} has no address`;
+      return { ...pair, actual: expected ? false : undefined, why };
+    }
+    const why = path.blocked ?? pingProblem;
+    return { ...pair, actual: answers.has(address), ...(why !== undefined && { why }) };
   });
 }
 
 /**
- * The addresses that answer. Empty, with a reason, if nothing can be sent; undefined if the source
- * has no shell.
+ * Pings the addresses from a source, and returns the addresses that reply as `answers`. If the
+ * probe fails, for example because the source is stopped, `answers` is empty. If the source has no
+ * shell or no ping command, `answers` is undefined. In both cases, `why` gives the reason.
  */
-async function ask(
+async function pingAddresses(
   all: HostSessions,
   from: TopologyNode,
   addresses: readonly string[],
@@ -168,8 +180,8 @@ async function ask(
 }
 
 /**
- * A user's image may have neither a shell nor ping, so on a host over SSH the host's programs send
- * the packets.
+ * Runs the ping command in the source's network namespace. The image of a user's service may have
+ * neither a shell nor ping, so on a remote host the host's own programs enter the namespace.
  */
 async function pingFrom(
   all: HostSessions,
@@ -186,18 +198,11 @@ async function pingFrom(
 export const isAsExpected = ({ expected, actual }: Pair): boolean =>
   actual === undefined || actual === expected;
 
-const mark = ({ expected, actual }: Pair): string =>
-  actual === undefined
-    ? expected
-      ? "?"
-      : "."
-    : actual
-      ? expected
-        ? "+"
-        : "!"
-      : expected
-        ? "X"
-        : "-";
+function mark({ expected, actual }: Pair): string {
+  if (actual === undefined) return expected ? "?" : ".";
+  if (actual) return expected ? "+" : "!";
+  return expected ? "X" : "-";
+}
 
 const LEGEND = [
   ["+", "reaches it, as expected"],
@@ -208,7 +213,9 @@ const LEGEND = [
   ["!", "should not reach it, and does"],
 ] as const;
 
-/** The pairs as a table, a row for each source and a column for each target, with a legend. */
+/**
+ * Formats the reachability matrix with a row per source, a column per destination, and a legend.
+ */
 export function matrixTable(pairs: readonly Pair[]): string {
   const ids = [...new Set(pairs.flatMap(({ from, to }) => [from, to]))];
   const marks = new Map(pairs.map((pair) => [`${pair.from} ${pair.to}`, mark(pair)]));
@@ -227,12 +234,19 @@ export function matrixTable(pairs: readonly Pair[]): string {
     const reason = why && (actual ? `, although ${why}` : `: ${why}`);
     return `WRONG ${nameOf(from)} ${actual ? "reaches" : "does not reach"} ${nameOf(to)}${reason}`;
   });
-  const tally = `${pairs.length} pairs, ${pairs.filter(({ actual }) => actual !== undefined).length} tried, ${wrong.length} wrong`;
-  return [grid, "", table(used), ...(lines.length > 0 ? ["", ...lines] : []), "", tally].join("\n");
+  const triedCount = pairs.filter(({ actual }) => actual !== undefined).length;
+  const tally = `${pairs.length} pairs, ${triedCount} tried, ${wrong.length} wrong`;
+  const parts = [grid, table(used)];
+  if (lines.length > 0) parts.push(lines.join("\n"));
+  parts.push(tally);
+  return parts.join("\n\n");
 }
 
-/** Display name: `NAME`, or `NAME@HOST` on a remote host. */
+/**
+ * Returns the display name of a topology node: `NAME`, or `NAME@HOST` for a node on a remote host.
+ */
 function nameOf(id: string): string {
   const { name, on } = parseNodeId(id);
-  return id === HERE ? "this host" : [name, ...(on === undefined ? [] : [on])].join("@");
+  if (id === HERE) return "this host";
+  return on === undefined ? name : `${name}@${on}`;
 }

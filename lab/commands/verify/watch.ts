@@ -10,7 +10,7 @@ import {
 import { tally } from "../terminal/results.ts";
 import { table } from "../terminal/table.ts";
 
-const REMEMBERED = 8;
+const SHOWN_CHANGES = 8;
 
 interface Change {
   readonly at: string;
@@ -20,13 +20,16 @@ interface Change {
 export interface WatchOptions extends VerifyOptions {
   readonly pauseSec: number;
   readonly signal: AbortSignal;
-  /** Output: redrawn in place on a terminal, else a line per change. */
+  /**
+   * The stream for the results. A terminal is redrawn in place; any other stream gets one line for
+   * each change.
+   */
   readonly out: NodeJS.WriteStream;
 }
 
 /**
  * Runs the checks repeatedly until the signal aborts. Returns the results of the last complete
- * round; undefined if there was none.
+ * round, or undefined if no round completed.
  */
 export async function watch(
   name: string,
@@ -36,24 +39,24 @@ export async function watch(
   const draw = out.isTTY ? createLogUpdate(out) : undefined;
   const known = new Map<string, boolean>();
   const changes: Change[] = [];
-  let [last, trouble]: [CheckResult[] | undefined, string] = [undefined, ""];
+  let last: CheckResult[] | undefined;
+  let trouble = "";
   for (let round = 1; !signal.aborted; round += 1) {
     const found = await untilAborted(verify(environment, { timeoutSec }).catch(asTrouble), signal);
     if (found === undefined) break;
     const at = new Date().toTimeString().slice(0, 8);
-    const fresh =
-      typeof found === "string"
-        ? found === trouble
-          ? []
-          : [found]
-        : changesOf(known, found, round === 1);
-    trouble = typeof found === "string" ? found : "";
-    if (typeof found !== "string") {
+    let fresh: string[];
+    if (typeof found === "string") {
+      fresh = found === trouble ? [] : [found];
+      trouble = found;
+    } else {
+      fresh = changesOf(known, found, round === 1);
+      trouble = "";
       if (last === undefined) fresh.unshift(`${found.length} checks: ${tally(found)}`);
       last = found;
     }
     changes.push(...fresh.map((line) => ({ at, line })));
-    if (draw) draw(printable(picture(name, round, at, last ?? [], trouble, changes)));
+    if (draw) draw(printable(screenText(name, round, at, last ?? [], trouble, changes)));
     else for (const line of fresh) out.write(`${at}  ${printable(line)}\n`);
     await untilAborted(new Promise((resolve) => setTimeout(resolve, pauseSec * 1_000)), signal);
   }
@@ -66,7 +69,7 @@ const asTrouble = (error: unknown): string => {
   throw error;
 };
 
-/** Waits for work to finish; returns undefined as soon as the signal aborts. */
+/** Waits for a promise and returns its value, or returns undefined as soon as the signal aborts. */
 function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
   if (signal.aborted) return Promise.resolve(undefined);
   return Promise.race([
@@ -77,7 +80,10 @@ function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T | und
   ]);
 }
 
-/** A line for each check whose result has changed; in the first round, for each failed check. */
+/**
+ * Returns a line for each check whose result differs from `known`, and updates `known`. In the
+ * first round, returns a line for each failed check.
+ */
 function changesOf(
   known: Map<string, boolean>,
   results: readonly CheckResult[],
@@ -93,7 +99,7 @@ function changesOf(
   );
 }
 
-function picture(
+function screenText(
   name: string,
   round: number,
   at: string,
@@ -104,10 +110,9 @@ function picture(
   const failed = results
     .filter(({ passed }) => !passed)
     .map(({ check, actual }) => [check.id, check.title, actual]);
-  return [
-    `${name}, round ${round} at ${at}: ${trouble || tally(results)}; Ctrl-C to stop`,
-    ...(failed.length > 0 ? ["", table([["FAILED", "CHECK", "ACTUAL"], ...failed])] : []),
-    "",
-    ...changes.slice(-REMEMBERED).map(({ at: time, line }) => `${time}  ${line}`),
-  ].join("\n");
+  const lines = [`${name}, round ${round} at ${at}: ${trouble || tally(results)}; Ctrl-C to stop`];
+  if (failed.length > 0) lines.push("", table([["FAILED", "CHECK", "ACTUAL"], ...failed]));
+  lines.push("");
+  for (const change of changes.slice(-SHOWN_CHANGES)) lines.push(`${change.at}  ${change.line}`);
+  return lines.join("\n");
 }

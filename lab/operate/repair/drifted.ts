@@ -16,15 +16,18 @@ import {
 import { memberSessions } from "./members.ts";
 import { byUpdate } from "./step.ts";
 
-/** Names what the update will repair. It does so also if a host does not tell it now. */
+/**
+ * Returns plan steps that describe the drift that `pulumi up` will repair. The steps are only
+ * informative: the update also repairs drift on a host that could not be inspected.
+ */
 export async function driftSteps(
   environment: string,
   outputs: Outputs,
   failed: readonly CheckResult[],
 ): Promise<Finding[]> {
   const context = contextOf(environment, outputs);
-  const said = (...kinds: string[]) =>
-    failed.flatMap(({ check, actual }) => (kinds.includes(check.kind) ? actual : []));
+  const resultsOfKinds = (...kinds: string[]) =>
+    failed.filter(({ check }) => kinds.includes(check.kind)).map(({ actual }) => actual);
   const [stopped, detached, left, imageless] = await Promise.all([
     stoppedMembers(context),
     detachedContainers(context),
@@ -35,32 +38,32 @@ export async function driftSteps(
     ...byUpdate("member-stopped", "members of etcd that do not run", stopped),
     ...byUpdate("container-detached", "containers that are no longer on their networks", detached),
     ...byUpdate("node-left", "nodes that have left the swarm", left),
-    ...byUpdate("swarm-nodes", "nodes of the swarm", said("swarmNodes")),
+    ...byUpdate("swarm-nodes", "nodes of the swarm", resultsOfKinds("swarmNodes")),
     ...byUpdate("image-missing", "services whose image is missing on a node", imageless),
     ...byUpdate(
       "swarm-parts",
       "networks and services of the swarm",
-      said("swarmNetwork", "swarmService"),
+      resultsOfKinds("swarmNetwork", "swarmService"),
     ),
   ];
 }
 
 async function stoppedMembers({ environment, outputs }: EnvironmentContext): Promise<string[]> {
-  const looks = memberSessions(environment, outputs).map(async ({ name, client, session }) => {
+  const perMember = memberSessions(environment, outputs).map(async ({ name, client, session }) => {
     const room = (await etcdStopped(session)) && (await etcdRoom(session, name, [client]));
     return room && roomProblems(room).length === 0 ? name : [];
   });
-  return (await Promise.all(looks)).flat();
+  return (await Promise.all(perMember)).flat();
 }
 
 async function detachedContainers(context: EnvironmentContext): Promise<string[]> {
   const containers = context.outputs.topology.nodes.filter(({ kind }) => kind === "container");
-  const looks = containers.map(async ({ id, name }) => {
+  const perContainer = containers.map(async ({ id, name }) => {
     const host = environmentHost(context, hostOf(id));
     const networks = await ifSeen(lostNetworks(context, host, name));
     return networks?.length ? `${name} on ${host.name} (${networks.join(", ")})` : [];
   });
-  return (await Promise.all(looks)).flat();
+  return (await Promise.all(perContainer)).flat();
 }
 
 async function nodesThatLeft(context: EnvironmentContext): Promise<string[]> {
@@ -69,22 +72,23 @@ async function nodesThatLeft(context: EnvironmentContext): Promise<string[]> {
       check.kind === "swarmNodes" ? Object.keys(check.expect) : [],
     ),
   );
-  const looks = [...names].map(async (name) =>
-    (await swarmMembership(environmentHost(context, name).session)).kind === "left" ? name : [],
-  );
-  return (await Promise.all(looks)).flat();
+  const perNode = [...names].map(async (name) => {
+    const membership = await swarmMembership(environmentHost(context, name).session);
+    return membership.kind === "left" ? name : [];
+  });
+  return (await Promise.all(perNode)).flat();
 }
 
 async function servicesWithoutImage(
   context: EnvironmentContext,
   failed: readonly CheckResult[],
 ): Promise<string[]> {
-  const looks = failed.map(async ({ check }) => {
+  const perCheck = failed.map(async ({ check }) => {
     if (check.kind !== "swarmService") return [];
     const tasks = await ifSeen(
       swarmTasks(environmentHost(context, check.on).session, check.service),
     );
     return tasks?.some(({ problem }) => NO_IMAGE.test(problem)) ? check.service : [];
   });
-  return (await Promise.all(looks)).flat();
+  return (await Promise.all(perCheck)).flat();
 }

@@ -1,12 +1,15 @@
 # shellcheck shell=sh
-# Endpoints on networks of the cluster store that a crash of this host has left there, or a stop
-# without a quorum of etcd: `endpoint with name … already exists in network …` keeps a container of
-# that name from starting. Verbs:
-#   stale     prints a line `endpoint NAME` for each; changes nothing
-#   release   removes them, and prints what was left to remove; waits first for an engine that is
-#             starting again, and starts it
-#             once more if it attaches no container otherwise
-# Variable: SLOWNESS, the factor of time limits, 1 by default.
+# Finds and removes stale network endpoints in the cluster store (etcd). An endpoint is left behind
+# if the host crashes, or if a container stops while etcd has no quorum. A container of the same
+# name then fails to start with `endpoint with name … already exists in network …`.
+#
+# Verbs:
+#   stale      Prints `endpoint NAME` for each stale endpoint, and changes nothing.
+#   release    Waits for a pending engine restart, removes the stale endpoints, and prints any that
+#              remain. Also restarts the engine if it can no longer attach containers.
+#
+# Variables:
+#   SLOWNESS   The factor by which time limits are multiplied (default: 1).
 # shellcheck source=components/cluster-store-engine/endpoints.sh
 . ../../../components/cluster-store-engine/endpoints.sh
 # shellcheck source=components/cluster-store-engine/unrestored.sh
@@ -17,7 +20,8 @@ stale() {
   stale_endpoints "" | sed 's/^[^ ]*/endpoint/'
 }
 
-# The unit of the store restarts the engine after a crash (ExecStartPost).
+# idle: waits until systemd has no pending job for docker.service. After a crash, the cluster
+# store's systemd unit restarts the engine (ExecStartPost), and that restart may still be running.
 idle() {
   tries=0
   while [ -n "$(systemctl show -p Job --value docker.service 2>/dev/null)" ] && [ $tries -lt $((90 * ${SLOWNESS:-1})) ]; do

@@ -8,25 +8,31 @@ import { hasStore, type Outputs } from "../../verify/declared/outputs.ts";
 import { stepFor } from "./step.ts";
 
 const SCRIPT = new URL("endpoints.sh", import.meta.url);
-/** Time limits of both verbs on a host of usual speed. */
-const LOOK_MS = 60_000;
+/**
+ * The time limits of `stale` and `release` in endpoints.sh, before scaling by a host's slowness.
+ */
+const STALE_MS = 60_000;
 const RELEASE_MS = 180_000;
 
 /**
- * Releases what a crash of a host has left in the cluster store, so that containers cannot start.
+ * Returns a step that removes stale network endpoints from the cluster store. A host crash leaves
+ * such endpoints behind, and a stale endpoint keeps a container of the same name from starting.
  */
 export async function endpointSteps(outputs: Outputs): Promise<Finding[]> {
-  // Unreachable hosts are skipped: the checks report them.
+  // Ignore a host that is unreachable, because the failed checks already report that host.
   const found = await Promise.all(
-    withStore(outputs).map((host) => endpointsOn(host, "stale", LOOK_MS).catch(() => [])),
+    withStore(outputs).map((host) => endpointsOn(host, "stale", STALE_MS).catch(() => [])),
   );
   const stale = found.flat();
   return stepFor(stale, {
     id: "endpoint-stale",
-    what: `a crash, or a stop without a quorum of etcd, has left endpoints in the cluster store, so containers cannot reuse their names: ${stale.join(", ")}`,
+    what:
+      "a crash, or a stop without a quorum of etcd, has left endpoints in the " +
+      `cluster store, so containers cannot reuse their names: ${stale.join(", ")}`,
     fix:
-      "docker network disconnect --force removes the endpoints, and an engine that cannot attach containers after the crash " +
-      "is restarted; the containers keep their networks",
+      "docker network disconnect --force removes the endpoints, and an engine that " +
+      "cannot attach containers after the crash is restarted; the containers keep " +
+      "their networks",
     repair: () => release(withStore(outputs).filter((_, index) => found[index]?.length)),
   });
 }
@@ -46,7 +52,9 @@ async function release(hosts: readonly StoreHost[]): Promise<void> {
   );
 }
 
-/** Runs a verb of endpoints.sh; returns the endpoints that it prints. */
+/**
+ * Runs `stale` or `release` from endpoints.sh on a host, and returns the stale endpoints it prints.
+ */
 async function endpointsOn(
   [name, access]: StoreHost,
   call: FactScript["call"],

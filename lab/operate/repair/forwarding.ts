@@ -5,13 +5,17 @@ import { hostSessions } from "../../hosts/sshSessions.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { step } from "./step.ts";
 
-/** The engine turns forwarding on when it starts, and does not notice that it is off again. */
+/**
+ * Returns a step for each host that has bridge networks but has IPv4 forwarding turned off. Docker
+ * enables forwarding only when the engine starts, and does not notice if forwarding is disabled
+ * later.
+ */
 export async function forwardingSteps({ hosts, topology }: Outputs): Promise<Finding[]> {
   const sessions = hostSessions(hosts);
   const routers = new Set(
     topology.nodes.filter(({ facts }) => facts.driver === "bridge").map(({ id }) => hostOf(id)),
   );
-  const found = [...routers].map(async (on) => {
+  const perHost = [...routers].map(async (on) => {
     const session = sessions(on);
     if ((await session.readOrUndefined(["cat", "/proc/sys/net/ipv4/ip_forward"])) !== "0")
       return [];
@@ -23,5 +27,5 @@ export async function forwardingSteps({ hosts, topology }: Outputs): Promise<Fin
     };
     return [step(needsRoot(session) ? found : { ...found, repair: () => session.run(command) })];
   });
-  return (await Promise.all(found)).flat();
+  return (await Promise.all(perHost)).flat();
 }

@@ -12,12 +12,17 @@ import { refuseUnknown, removeUnknown } from "./leftovers.ts";
 import { age } from "./locks.ts";
 import { step, stepFor } from "./step.ts";
 
-/** Ends processes that a killed run has left running, and removes its locks. */
+/**
+ * Returns steps that clean up after a killed Pulumi run: the steps terminate the orphaned processes
+ * and remove the stale stack locks.
+ */
 export const deadRunSteps = (orphans: readonly Process[], locks: readonly Lock[]): Finding[] => [
   ...stepFor(orphans, {
     id: "run-orphans",
-    what: `orphaned processes of an interrupted run: ${orphans.map(({ pid, program }) => `${program} (process ${pid})`).join(", ")}`,
-    fix: "terminates them",
+    what:
+      "orphaned processes of an interrupted run: " +
+      orphans.map(({ pid, program }) => `${program} (process ${pid})`).join(", "),
+    fix: "terminates these processes",
     repair: async () => {
       const left = await end(orphans);
       if (left.length === 0) return;
@@ -41,8 +46,9 @@ export const deadRunSteps = (orphans: readonly Process[], locks: readonly Lock[]
 ];
 
 /**
- * Whether a run has ended before the last step of a container, which may work all the same.
- * Containers of earlier releases have no such step, and no digests.
+ * True if an update was interrupted before it recorded a container or the container's final
+ * `-ready` step. Such a container may still pass its checks. Containers from earlier releases have
+ * no `-ready` step, and are recognised by their missing digests label.
  */
 export const hasUnfinishedContainer = (resources: readonly Resource[]): boolean =>
   resources
@@ -53,48 +59,57 @@ export const hasUnfinishedContainer = (resources: readonly Resource[]): boolean 
           (each) => each.parent === component.urn && nameOf(each) === nameOf(component) + suffix,
         );
       const container = child("");
-      return (
-        !container ||
-        (!child("-ready") &&
-          JSON.stringify(container.outputs?.labels ?? []).includes(DIGESTS_LABEL))
-      );
+      if (!container) return true;
+      if (child("-ready")) return false;
+      return JSON.stringify(container.outputs?.labels ?? []).includes(DIGESTS_LABEL);
     });
 
 export const lostStep = (environment: string, backend: string, { copy, why }: LostState): Finding =>
   step({
     id: "state-lost",
-    what: `${why}; the newest good copy is from ${copy.time.toISOString()}, with ${copy.resources} resources`,
-    fix: `restores ${copy.file} and keeps the current file beside it`,
+    what:
+      `${why}; the newest good copy is from ${copy.time.toISOString()}, ` +
+      `with ${copy.resources} resources`,
+    fix: `restores ${copy.file}; the current state file is renamed and kept`,
     repair: async () => restore(backend, environment, copy),
   });
 
-/** `why` says on which engine the environment is, `record` is the URN of what recorded that. */
+/**
+ * Returns the step that moves an environment to the current Docker engine. `why` is the message
+ * that names the old engine, and `record` is the URN of the resource that recorded the old engine.
+ */
 export const moveStep = (environment: string, why: string, record: string): Finding =>
   step({
     id: "other-engine",
     what: why,
     fix:
-      "npx pulumi refresh forgets what is not on this engine, and npx pulumi up creates it here; the other engine " +
-      "keeps its objects, volumes and their data included",
+      "npx pulumi refresh drops the objects that this engine lacks from the state, " +
+      "and npx pulumi up creates them on this engine; the other engine keeps its " +
+      "objects, volumes and their data included",
     repair: async () => {
       await refuseUnknown(environment);
-      // The engine of a practice node that is not here does not answer; the `up` below recreates
-      // the node.
+      // Ignore a failed refresh. The practice nodes do not exist on the new engine yet, so their
+      // own engines cannot respond. The following `pulumi up` recreates the nodes.
       await pulumiAnywhere(environment, ["refresh", "--clear-pending-creates"]);
       await pulumiAnywhere(environment, ["up", "--replace", record]);
     },
   });
 
-/** `what` says why the state may be out of date. */
+/**
+ * Returns a step that refreshes the Pulumi state and removes unrecorded containers and networks.
+ * `what` tells the user why the state may be out of date.
+ */
 export const refreshStep = (environment: string, what: string): Finding =>
   step({
     id: "state-behind",
     what,
     fix:
-      "npx pulumi refresh --clear-pending-creates reads the actual state, then containers and networks of this " +
-      "environment that the state does not know are removed; volumes are kept",
+      "npx pulumi refresh --clear-pending-creates reads the actual state, then " +
+      "containers and networks of this environment that the state does not know " +
+      "are removed; volumes are kept",
     repair: async () => {
-      // A missing host makes the refresh fail; the next `up` recreates it.
+      // Ignore the exit code: the refresh fails if a host is missing, and the next `pulumi up`
+      // recreates that host.
       await pulumi(environment, ["refresh", "--clear-pending-creates"]);
       await removeUnknown(environment);
     },

@@ -16,31 +16,36 @@ import { hostsIn, type Resource } from "../state/stackExport.ts";
 import { stepFor } from "./step.ts";
 
 /**
- * Whether an orphan conflicts with a new object of the same name. A volume does not: it is reused,
- * with its data.
+ * True if an orphaned object would keep Pulumi from creating an object of the same name. An
+ * orphaned volume does not conflict, because Docker reuses the volume with its data.
  */
-const isInTheWay = ({ kind }: Leftover): boolean => kind === "container" || kind === "network";
+const causesNameConflict = ({ kind }: Leftover): boolean =>
+  kind === "container" || kind === "network";
 
 /**
- * Refuses an engine that has containers or networks of the environment that its state does not
- * know, such as those that a move to another engine left there.
+ * Throws if the local engine has containers or networks of the environment that are not recorded in
+ * the Pulumi state. An earlier move to another engine leaves such objects behind.
  */
 export async function refuseUnknown(environment: string): Promise<void> {
   const found = (await findLeftovers(environment)).filter(
-    (each) => each.host === undefined && isInTheWay(each),
+    (each) => each.host === undefined && causesNameConflict(each),
   );
   if (found.length === 0) return;
   throw new LabError(
-    `${found.length} containers and networks of ${environment} on this engine are not in its state: ` +
+    `${found.length} containers and networks of ${environment} on this engine ` +
+      "are not in its state: " +
       `npx lab sweep ${environment} lists them, and removes them with --yes`,
   );
 }
 
 /**
- * Removes an environment's orphans, by default containers and networks. Throws a LabError if some
- * cannot be removed.
+ * Removes the environment's orphaned objects that `picks` selects, by default the containers and
+ * networks. Throws a LabError if an object cannot be removed.
  */
-export async function removeUnknown(environment: string, picks = isInTheWay): Promise<void> {
+export async function removeUnknown(
+  environment: string,
+  picks = causesNameConflict,
+): Promise<void> {
   const leftovers = await findLeftovers(environment);
   const removals = await removeLeftovers(
     leftovers.filter(picks),
@@ -56,8 +61,9 @@ export async function removeUnknown(environment: string, picks = isInTheWay): Pr
 }
 
 /**
- * Removes the containers and networks that a provider made before it died. Its operation then
- * counts as failed, not as pending, and every later `up` fails on their names.
+ * Returns a step that removes containers and networks that a provider created just before it
+ * crashed. Pulumi treats such a creation as failed rather than pending and never records the
+ * object, so every later `pulumi up` fails with a name conflict.
  */
 export async function unrecordedSteps(
   environment: string,
@@ -65,7 +71,8 @@ export async function unrecordedSteps(
   topology: Topology | undefined,
 ): Promise<Finding[]> {
   const recorded = new Set(resources.flatMap(idsOf));
-  // A first `up` that fails may leave no topology.
+  // If the first `pulumi up` failed, the state may have no topology. Then assume that the program
+  // declares every name.
   const isWanted = (name: string) => topology?.nodes.some((node) => node.name === name) ?? true;
   const own = Object.fromEntries(
     hostsOfSettings(environment).map((host) => [host.name, accessToOwn(host)]),
@@ -80,28 +87,30 @@ export async function unrecordedSteps(
           (each) =>
             environmentOf(each) === environment && !recorded.has(each.id) && isWanted(each.name),
         )
-        // Clusters have repairs of their own.
+        // Skip the overlay and swarm labs on remote hosts, because other repair steps handle those
+        // labs.
         .filter(({ labels }) => host === undefined || !isClusterLab(labels[LAB_LABEL] ?? ""))
         .map(({ name }) => ({ name, host }))
     );
   };
   const usesLocalEngine = Object.keys(own).length === 0 || engineRecord(resources) !== undefined;
-  const looks = [
+  const perEngine = [
     ...(usesLocalEngine ? [unrecordedOn(undefined)] : []),
-    // A host that does not answer fails the update that follows.
+    // Skip a host that does not respond. The update later in the plan fails on that host and
+    // reports it.
     ...Object.keys(hosts).map((host) => ifSeen(unrecordedOn(host))),
   ];
-  const found = (await Promise.all(looks)).flatMap((each) => each ?? []);
+  const found = (await Promise.all(perEngine)).flatMap((each) => each ?? []);
   const names = found.map(({ name, host }) => (host === undefined ? name : `${name} on ${host}`));
   return stepFor(names, {
     id: "unrecorded",
-    what: `made for this environment, but not in its state: ${names.join(", ")}`,
-    fix: "removes them, so that Pulumi can create them; volumes are kept",
+    what: `created for this environment, but not in its state: ${names.join(", ")}`,
+    fix: "removes these objects, so that Pulumi can create them; volumes are kept",
     repair: () =>
       removeUnknown(
         environment,
         (each) =>
-          isInTheWay(each) &&
+          causesNameConflict(each) &&
           found.some(({ name, host }) => name === each.name && host === each.host),
       ),
   });

@@ -4,7 +4,8 @@ import { isRun, type Process } from "../../hosts/processes.ts";
 import { holder, type Lock } from "../state/locks.ts";
 
 /**
- * Throws if a run may still be using the stack: a live one on this host, or any on another host.
+ * Throws if a Pulumi run may still hold a lock on the stack. A lock counts as held if its process
+ * is still running, if the lock was taken on another machine, or if processes cannot be listed.
  */
 export function refuseLive(
   stack: string,
@@ -16,13 +17,15 @@ export function refuseLive(
     const { owner, file, since } = lock;
     if (owner && owner.host !== hostname()) {
       throw new LabError(
-        `environment ${stack} was locked ${age(since)} ago by process ${owner.pid} of ${owner.user} on the host ` +
-          `${owner.host}; check on that host whether it still runs (ps ${owner.pid}), and if it does not, remove ${file}`,
+        `environment ${stack} was locked ${age(since)} ago by process ${owner.pid} ` +
+          `of ${owner.user} on the host ${owner.host}; check on that host whether ` +
+          `it still runs (ps ${owner.pid}), and if it does not, remove ${file}`,
       );
     }
     if (!all) {
       throw new LabError(
-        `environment ${stack} was locked ${age(since)} ago; check with ps whether pulumi still runs, and if it does not, remove ${file}`,
+        `environment ${stack} was locked ${age(since)} ago; check with ps whether ` +
+          `pulumi still runs, and if it does not, remove ${file}`,
       );
     }
     const run = owner
@@ -30,8 +33,10 @@ export function refuseLive(
       : all.find((each) => isRun(each) && usesBackend(each, backendUrl));
     if (run) {
       throw new LabError(
-        `environment ${stack} is being worked on by process ${run.pid} (${run.command.join(" ").slice(0, 120)}), ` +
-          `which started ${age(new Date(run.started))} ago; wait for it, or stop it with kill -INT ${run.pid}`,
+        `environment ${stack} is being worked on by process ${run.pid} ` +
+          `(${run.command.join(" ").slice(0, 120)}), ` +
+          `which started ${age(new Date(run.started))} ago; ` +
+          `wait for it, or stop it with kill -INT ${run.pid}`,
       );
     }
   }
@@ -40,7 +45,7 @@ export function refuseLive(
 const usesBackend = ({ environment }: Process, backendUrl: string): boolean =>
   environment.PULUMI_BACKEND_URL === backendUrl;
 
-/** The time since then in its largest unit: seconds, minutes or hours. */
+/** Formats the time elapsed since `then` in seconds, minutes or hours, such as `45 s` or `3 h`. */
 export function age(then: Date, now = Date.now()): string {
   const seconds = Math.max(0, Math.round((now - then.getTime()) / 1000));
   if (seconds < 120) return `${seconds} s`;

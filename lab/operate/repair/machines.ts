@@ -7,30 +7,35 @@ import { type Resource, readExport } from "../state/stackExport.ts";
 import { removeUnknown } from "./leftovers.ts";
 import { byUpdate, stepFor } from "./step.ts";
 
-/** Whether a machine can start only with an empty disk. */
+/** True if a virtual machine is damaged or gone, so it must be recreated with an empty disk. */
 const isLost = ({ state }: HostMachine): boolean => state === "damaged" || state === "gone";
 
-/** The resource that is the machine of a host: everything on it depends on that. */
+/**
+ * Returns the URN of the resource that creates a host's virtual machine. Every resource on the host
+ * depends on that resource.
+ */
 export const machineOf = (host: string, resources: readonly Resource[]): string | undefined =>
   resources.find(({ urn }) => urn.includes("PracticeVm$command:") && urn.endsWith(`::${host}`))
     ?.urn;
 
-/** The steps for virtual machines that do not run. */
+/** Returns the repair steps for virtual machines that are stopped, damaged or gone. */
 export function machineSteps(environment: string, machines: readonly HostMachine[]): Finding[] {
   const lost = machines.filter(isLost);
   const stopped = machines.filter((each) => !isLost(each)).map(machineTitle);
   const renewal = stepFor(lost, {
     id: "machine-lost",
     what: lost.map(machineTitle).join("; "),
-    fix: "takes them and what was on them out of the state, then npx pulumi up creates them with empty disks",
+    fix:
+      "removes these machines and their resources from the state, then " +
+      "npx pulumi up creates them with empty disks",
     repair: () => forgetMachines(environment, new Set(lost.map(({ host }) => host))),
   });
   return [...byUpdate("machine-stopped", "virtual machines", stopped), ...renewal];
 }
 
 /**
- * Removes virtual machines, and takes what was on them out of the state: Pulumi would ask an engine
- * that is off to delete it.
+ * Removes virtual machines, and deletes their resources directly from the Pulumi state. A normal
+ * delete would fail, because Pulumi would have to contact the engine on a machine that is off.
  */
 export async function forgetMachines(
   environment: string,
@@ -38,7 +43,7 @@ export async function forgetMachines(
 ): Promise<void> {
   const { topology } = await readOutputs(environment);
   const names = new Set(
-    [...machineNames(topology)].flatMap(([host, name]) => (hosts.has(host) ? [name] : [])),
+    [...machineNames(topology)].filter(([host]) => hosts.has(host)).map(([, name]) => name),
   );
   const { resources } = await readExport(environment);
   await forget(

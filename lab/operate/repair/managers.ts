@@ -15,14 +15,15 @@ import { stepOn } from "./step.ts";
 import { type FoundSwarm, lanAddress, type NodeState } from "./swarmNodes.ts";
 
 const NODE = new URL("../../../components/swarm-cluster/node.sh", import.meta.url);
-/** Time limit of a verb of that script on a host of usual speed. */
+/** The time limit of one call to the swarm's node.sh, before scaling by the host's slowness. */
 const NODE_MS = 240_000;
-/** Time for a node to become a manager. */
+/** How long to wait for a promoted swarm node to start working as a manager. */
 const ROLE_MS = 60_000;
 
 /**
- * The steps after which Pulumi can give each node of a swarm its place again, and {@link isHeld} if
- * it must not be recreated.
+ * Returns the steps that repair a swarm after nodes or managers were lost, so that `pulumi up` can
+ * rejoin every node. If recreating the swarm could destroy its only data, the result also has a
+ * finding that forbids recreating the swarm (see {@link isHeld}).
  */
 export function lossSteps(environment: string, swarm: FoundSwarm | undefined): Finding[] {
   if (!swarm) return [];
@@ -30,38 +31,44 @@ export function lossSteps(environment: string, swarm: FoundSwarm | undefined): F
   const first = managers.find((name) => !gone.includes(name));
   if (first === undefined) return withoutManagers(environment, swarm);
   const all = [...states.keys()];
-  const are = (names: readonly string[], ...wanted: NodeState[]) =>
+  const inState = (names: readonly string[], ...wanted: NodeState[]) =>
     names.filter((name) => wanted.includes(states.get(name) ?? "silent"));
-  const lost = are(managers, "left", "removed");
-  const [survivor = "", ...others] = are(managers, "there");
-  const goesAlone =
+  const lost = inState(managers, "left", "removed");
+  const [survivor = "", ...others] = inState(managers, "there");
+  const needsNewCluster =
     !hasQuorum && lost.length > failureTolerance(managers.length) && survivor !== "";
-  // Data without a majority may be the last copy.
-  const excluded = hasQuorum ? are(all, "excluded") : [];
+  // Force excluded nodes to leave only while the swarm has a quorum. Without a quorum, an excluded
+  // node may have the last copy of the swarm's data.
+  const excluded = hasQuorum ? inState(all, "excluded") : [];
   const rejoins = survivor !== "" && [...lost, ...excluded].includes(first);
   const holders =
-    hasQuorum || goesAlone
-      ? are(managers, "apart")
-      : are(managers, "there", "apart", "excluded", "silent");
+    hasQuorum || needsNewCluster
+      ? inState(managers, "apart")
+      : inState(managers, "there", "apart", "excluded", "silent");
   return [
-    ...stepOn(goesAlone ? [survivor] : [], {
+    ...stepOn(needsNewCluster ? [survivor] : [], {
       id: "majority-lost",
-      what: `no quorum of managers: ${lost.join(", ")} lost their data, so a majority cannot be restored`,
+      what:
+        `no quorum of managers: ${lost.join(", ")} lost their data, so a majority ` +
+        "cannot be restored",
       fix:
-        `copies the managers' data on ${survivor}, then docker swarm init --force-new-cluster there makes it the only manager; ` +
-        "services and networks are kept, and the others join again",
-      repair: () => goOnAlone(environment, survivor, others),
+        `copies the managers' data on ${survivor}, then ` +
+        "docker swarm init --force-new-cluster makes that node the only manager; " +
+        "services and networks are kept, and the other nodes join again",
+      repair: () => forceNewCluster(environment, survivor, others),
     }),
     ...stepOn(rejoins && off.includes(first) ? [first] : [], {
       id: "node-stopped",
       what: `the practice node ${first} is gone`,
-      fix: "npx pulumi up --target creates it again",
+      fix: "npx pulumi up --target recreates the node",
       repair: () => recreate(environment, first),
     }),
     ...stepOn(excluded, {
       id: "node-excluded",
       what: `engines whose swarm node is damaged or unknown to the managers: ${excluded.join(", ")}`,
-      fix: "docker swarm leave --force there, since the others have a quorum and keep everything",
+      fix:
+        "docker swarm leave --force on these nodes; the managers have a quorum, so " +
+        "no swarm data is lost",
       repair: () => leave(environment, excluded),
     }),
     ...stepOn(rejoins ? [first] : [], {
@@ -76,10 +83,12 @@ export function lossSteps(environment: string, swarm: FoundSwarm | undefined): F
       fix: "docker node promote on another manager",
       repair: () => promote(environment, first),
     }),
-    ...stepOn(survivor === "" && holders.length === 0 ? are([first], "left") : [], {
+    ...stepOn(survivor === "" && holders.length === 0 ? inState([first], "left") : [], {
       id: "swarm-lost",
       what: "all managers have left the swarm, and its data is gone",
-      fix: "npx pulumi up --replace creates a new swarm, with the lab's networks and services; volumes are kept",
+      fix:
+        "npx pulumi up --replace creates a new swarm, with the lab's networks and " +
+        "services; volumes are kept",
       repair: async () =>
         replace(
           environment,
@@ -91,22 +100,25 @@ export function lossSteps(environment: string, swarm: FoundSwarm | undefined): F
 }
 
 /**
- * The hosts of all managers are gone. A node that was promoted by hand may still have the swarm's
- * data.
+ * Returns the steps for a swarm whose manager hosts are all marked as gone. The swarm is recreated
+ * only if every remaining node is a worker, because a node that was promoted by hand may still have
+ * the swarm's data.
  */
 function withoutManagers(
   environment: string,
   { managers, states, workers }: FoundSwarm,
 ): Finding[] {
-  const members = [...states].flatMap(([name, state]) =>
-    state === "left" || state === "removed" ? [] : name,
-  );
+  const members = [...states]
+    .filter(([, state]) => state !== "left" && state !== "removed")
+    .map(([name]) => name);
   const holders = members.filter((name) => !workers.includes(name));
   if (holders.length > 0) return heldBy(environment, holders);
   return stepOn(members, {
     id: "managers-gone",
     what: `the swarm's data is gone with its managers: ${managers.join(", ")}`,
-    fix: `docker swarm leave --force on ${members.join(", ")}, so that the update creates a new swarm there; volumes are kept`,
+    fix:
+      `docker swarm leave --force on ${members.join(", ")}, so that the update ` +
+      "creates a new swarm there; volumes are kept",
     repair: () => leave(environment, members),
   });
 }
@@ -116,14 +128,17 @@ const heldBy = (environment: string, holders: readonly string[]): Finding[] =>
     id: "swarm-held",
     what: `the swarm is not recreated, because its data may be on ${holders.join(", ")} only`,
     fix:
-      "start the managers there (docker info says what is wrong), or if nothing is needed, " +
+      "start the managers on these hosts (docker info says what is wrong), or if " +
+      "the data is not needed, " +
       `docker swarm leave --force on each, then npx lab recover ${environment}`,
   });
 
-/** The finding that keeps a swarm from being recreated, but allows other repairs. */
+/**
+ * True for the finding that forbids recreating the swarm. That finding allows all other repairs.
+ */
 export const isHeld = ({ id }: Finding): boolean => id === "swarm-held";
 
-async function goOnAlone(
+async function forceNewCluster(
   environment: string,
   survivor: string,
   others: readonly string[],
@@ -131,7 +146,8 @@ async function goOnAlone(
   const outputs = await readOutputs(environment);
   const copy = (await onNode(outputs, survivor, "go_alone")).get("copy");
   console.log(`${survivor} is the only manager of the swarm; the old data is in ${copy} there`);
-  // They know only the old managers.
+  // The other managers still belong to the old Raft cluster, so they must leave before they can
+  // rejoin.
   await leave(environment, others);
 }
 
@@ -148,7 +164,9 @@ async function recreate(environment: string, name: string): Promise<void> {
   );
 }
 
-/** Runs a command on the first of the other managers on which it succeeds. */
+/**
+ * Tries a command on each swarm manager except `first`, and returns the first successful output.
+ */
 async function onOtherManager(
   environment: string,
   outputs: Outputs,
@@ -164,11 +182,15 @@ async function onOtherManager(
     if (printed !== undefined) return { manager, printed };
   }
   throw new LabError(
-    `no other manager answers for ${first}; start them, then npx lab recover ${environment}`,
+    `no other manager responds to repair ${first}; start the managers, then ` +
+      `npx lab recover ${environment}`,
   );
 }
 
-/** The token, with which it joins as a manager, is never in an argument. */
+/**
+ * Joins the first manager to the swarm again through another manager. The join token is a secret,
+ * so it is passed inside the script and never as a command-line argument.
+ */
 async function rejoin(environment: string, first: string): Promise<void> {
   const outputs = await readOutputs(environment);
   const token = ["docker", "swarm", "join-token", "--quiet", "manager"];
@@ -188,13 +210,13 @@ async function promote(environment: string, first: string): Promise<void> {
   await session.run(["sh", "-c", "until docker node ls --quiet; do sleep 0.5; done"], ROLE_MS);
 }
 
-/** The script that makes a host a node of the swarm, in a state. */
+/** Finds the resources in a Pulumi state whose script joins the named host to the swarm. */
 const nodeScriptsOf = (name: string, resources: readonly Resource[]): Resource[] =>
   resources.filter(
     (each) => each.urn.includes("SwarmCluster$command:") && scriptNameOf(each) === `swarm-${name}`,
   );
 
-/** Runs a verb of the script of a swarm's node. */
+/** Runs one function of the swarm's node.sh on the named host, and returns the facts it prints. */
 async function onNode(
   outputs: Outputs,
   name: string,

@@ -8,7 +8,7 @@ import { replace } from "../state/pulumi.ts";
 import { type Resource, readExport, scriptNameOf } from "../state/stackExport.ts";
 import { stepOn } from "./step.ts";
 
-/** The members of an environment's etcd cluster, each with a new session on its host. */
+/** Returns the members of an environment's etcd cluster, each with a new session on its host. */
 export function memberSessions(environment: string, outputs: Outputs) {
   const context = contextOf(environment, outputs);
   return membersOf(context).map((each) => ({
@@ -18,34 +18,38 @@ export function memberSessions(environment: string, outputs: Outputs) {
 }
 
 /**
- * Replaces members whose data is damaged, while the others have a quorum. Each joins its cluster
- * again with an empty folder. That deletes its data, so etcd's own complaint about it must be
- * there: a member that only does not answer is left alone.
+ * Returns a step that replaces etcd members whose data is damaged, provided that the other members
+ * have a quorum. A replaced member loses its data and rejoins the cluster empty. A member therefore
+ * counts as damaged only if etcd itself reports bad data, not if the member just fails to respond.
  */
 export async function damagedMemberSteps(
   environment: string,
   members: ReturnType<typeof memberSessions>,
 ): Promise<Finding[]> {
-  const looks = members.map(async ({ name, client, session }) => {
+  const perMember = members.map(async ({ name, client, session }) => {
     if (await etcdHealthy(session)) return "healthy";
     const room = await etcdRoom(session, name, [client]);
-    // A full disk causes complaints, too.
+    // A full disk also makes etcd report errors, so replace a member only if damage is its sole
+    // problem.
     const ids = room && !room.gone ? roomProblems(room).map(({ id }) => id) : [];
     return ids.join() === "etcd-replace" ? "damaged" : "other";
   });
-  const states = await Promise.all(looks);
-  const damaged = members.flatMap(({ name }, index) => (states[index] === "damaged" ? [name] : []));
+  const states = await Promise.all(perMember);
+  const damaged = members.filter((_, index) => states[index] === "damaged").map(({ name }) => name);
   return stepOn(states.includes("healthy") ? damaged : [], {
     id: "member-lost",
-    what: `etcd does not start with its data on ${damaged.join(", ")}, and the cluster has a quorum without that data`,
-    fix: "deletes that data; the other members send theirs",
+    what:
+      `etcd does not start with its data on ${damaged.join(", ")}, and the ` +
+      "cluster has a quorum without that data",
+    fix: "deletes the damaged data; the other members then send a fresh copy",
     repair: async () => replace(environment, await scriptsOf(environment, damaged)),
   });
 }
 
 /**
- * Without a quorum an engine removes a container of an overlay network, but creates none: a person
- * must bring the quorum back first.
+ * Returns a finding if etcd has no quorum, which the user must restore before anything is
+ * recreated. Without a quorum, an engine can remove a container on an overlay network but cannot
+ * create the replacement.
  */
 export async function lostQuorum(
   environment: string,
@@ -55,7 +59,9 @@ export async function lostQuorum(
     memberSessions(environment, outputs).map(({ session }) => etcdHealthy(session)),
   );
   if (healthy.length === 0 || healthy.includes(true)) return undefined;
-  const fix = `npx lab explain ${environment} 9.3 says why; after a loss of data, npx lab recover ${environment} --from MEMBER, or npx lab restore ${environment}`;
+  const fix =
+    `npx lab explain ${environment} 9.3 says why; after a loss of data, ` +
+    `npx lab recover ${environment} --from MEMBER, or npx lab restore ${environment}`;
   return problem("etcd-quorum", "etcd has no quorum, so nothing that uses it is recreated", fix);
 }
 
@@ -64,7 +70,7 @@ async function scriptsOf(environment: string, names: readonly string[]): Promise
   return names.flatMap((name) => memberScript(name, resources) ?? []);
 }
 
-/** The script of a member of the lab's cluster in a state. */
+/** Returns the URN of the script resource that installs the named etcd member. */
 export const memberScript = (name: string, resources: readonly Resource[]): string | undefined =>
   resources.find(
     (each) => each.urn.includes("EtcdMember$command:") && scriptNameOf(each) === `etcd-${name}`,

@@ -2,12 +2,12 @@ import { LAB_TYPE } from "../../../stacks/labs/index.ts";
 import { nameOf, type Resource } from "../state/stackExport.ts";
 
 /**
- * The resources of labs: everything below their components, and shared resources, such as practice
- * nodes, that no other lab needs.
+ * Returns the resources that belong to the given labs: all descendants of the labs' components,
+ * plus shared resources, such as practice nodes, that no other lab depends on.
  */
 export function ownedBy(labs: readonly string[], resources: readonly Resource[]): Resource[] {
   const known = new Map(resources.map((each) => [each.urn, each]));
-  /** The component below the stack that a resource belongs to, or it itself. */
+  /** Returns the resource's ancestor directly below the stack, which may be the resource itself. */
   const topOf = (resource: Resource): Resource => {
     const parent = known.get(resource.parent ?? "");
     return parent?.parent === undefined ? resource : topOf(parent);
@@ -17,23 +17,24 @@ export function ownedBy(labs: readonly string[], resources: readonly Resource[])
     const roots = resources.filter((each) => isLab(topOf(each)) && picks(nameOf(topOf(each))));
     return new Set(closure(roots, known).map(topOf));
   };
-  const theirs = neededBy((lab) => labs.includes(lab));
-  const others = neededBy((lab) => !labs.includes(lab));
-  // A lab on a host depends on the overlay there, which still is a lab of its own.
+  const neededBySelected = neededBy((lab) => labs.includes(lab));
+  const neededByOthers = neededBy((lab) => !labs.includes(lab));
+  // One lab can depend on another, such as the overlay lab on the same host. A lab is therefore
+  // owned only if `labs` names it, never because another lab depends on it.
   const isOwned = (top: Resource) =>
-    isLab(top) ? labs.includes(nameOf(top)) : theirs.has(top) && !others.has(top);
+    isLab(top) ? labs.includes(nameOf(top)) : neededBySelected.has(top) && !neededByOthers.has(top);
   return resources.filter((each) => isOwned(topOf(each)));
 }
 
-/** Resources and their dependencies, direct and indirect. */
+/** Returns the `roots` resources with all their direct and indirect dependencies and providers. */
 function closure(roots: readonly Resource[], known: ReadonlyMap<string, Resource>): Resource[] {
   const found = new Set(roots);
-  // A set also iterates over elements that are added during the loop.
+  // Iterating over a Set also visits elements added during the loop, so no separate queue is
+  // needed.
   for (const { dependencies = [], provider } of found) {
-    for (const urn of [
-      ...dependencies,
-      ...(provider === undefined ? [] : [provider.replace(/::[^:]*$/, "")]),
-    ]) {
+    const urns = [...dependencies];
+    if (provider !== undefined) urns.push(provider.replace(/::[^:]*$/, ""));
+    for (const urn of urns) {
       const each = known.get(urn);
       if (each) found.add(each);
     }

@@ -51,28 +51,32 @@ import { step } from "./step.ts";
 import { quorumForUser, survivorSteps } from "./survivor.ts";
 import { findSwarm } from "./swarmNodes.ts";
 
-/** What is wrong with an environment. */
+/** The faults that `lab recover` found in an environment, and the steps that repair the faults. */
 export interface RepairPlan {
-  /** The repairs, cheapest first; none if nothing is wrong, or a person must begin. */
+  /**
+   * The repair steps, cheapest first. Empty if nothing is wrong, or if manual fixes must come
+   * first.
+   */
   readonly steps: readonly Finding[];
-  /** What a person must do first. */
+  /** The problems that the user must fix by hand before `lab recover` can repair anything. */
   readonly first: readonly Finding[];
   readonly foreign: readonly Finding[];
-  /** Number of checks. */
+  /** The number of checks that were run to build the plan. */
   readonly checks: number;
 }
 
 export interface PlanOptions {
-  /** Whether it may move to the current engine. */
+  /** True if the environment may be recreated on the current Docker engine (`--move`). */
   readonly moves?: boolean | undefined;
-  /** The member from which its etcd cluster is to continue. */
+  /** The etcd member from whose data the cluster restarts after losing its quorum (`--from`). */
   readonly from?: string | undefined;
   readonly afterDrill?: boolean;
 }
 
 /**
- * Inspects an environment; changes nothing. Throws a LabError if it cannot be recovered, is not up,
- * or is on another engine and does not move (`moves`).
+ * Inspects an environment and returns a repair plan, without changing anything. Throws a LabError
+ * if the environment cannot be recovered, is not up, or is on another engine while `moves` is not
+ * set.
  */
 export async function planFor(
   environment: string,
@@ -90,7 +94,8 @@ export async function planFor(
   const move = await stepToThisEngine(environment, state, moves);
   if (move) return planWithoutChecks(environment, [...deadRun, move, ...halfDone]);
 
-  // Any other repair would be aimed at the drill's symptoms.
+  // A drill is a fault injected on purpose for practice. Undo a running drill first, because any
+  // other repair would only treat the drill's symptoms.
   const undoDrill = afterDrill ? undefined : stepToEndDrill(environment);
   if (undoDrill) return { ...EMPTY_PLAN, steps: [undoDrill] };
 
@@ -100,7 +105,8 @@ export async function planFor(
   }
 
   const outputs = outputsIn(environment, state.resources);
-  // Without the topology, nothing says which unrecorded objects are in the way. So none is removed.
+  // Outputs in an unknown format give no topology, so there is no way to tell which unrecorded
+  // objects conflict with declared objects. Remove nothing in that case.
   if (outputs === "unknown-format")
     return planWithoutChecks(environment, [...deadRun, ...halfDone]);
   if (outputs === "none") {
@@ -118,13 +124,18 @@ type State = Awaited<ReturnType<typeof readExport>>;
 
 const EMPTY_PLAN: RepairPlan = { steps: [], first: [], foreign: [], checks: 0 };
 
-/** The plan for an environment whose checks can run only after these steps. */
+/**
+ * Returns a plan of the given steps plus an update, for an environment whose checks cannot run yet.
+ */
 const planWithoutChecks = (environment: string, steps: readonly Finding[]): RepairPlan => ({
   ...EMPTY_PLAN,
   steps: [...steps, ...updateSteps(environment, UNKNOWN)],
 });
 
-/** Ends what a killed run has left. Throws if a run is still alive. */
+/**
+ * Returns steps that remove the processes and locks of a killed Pulumi run. Throws if a run may
+ * still be using the stack.
+ */
 function stepsAfterDeadRun(environment: string, url: string): Finding[] {
   const backend = backendFolder(url);
   const processes = visibleProcesses();
@@ -133,18 +144,20 @@ function stepsAfterDeadRun(environment: string, url: string): Finding[] {
   return deadRunSteps(orphans(processes ?? [], { checkout: PROJECT, backendUrl: url }), locks);
 }
 
-/** Undefined unless the state file is lost or damaged. */
+/**
+ * Returns steps that restore a lost or damaged state file, or undefined if no restore is needed.
+ */
 async function stepsForLostState(environment: string, url: string): Promise<Finding[] | undefined> {
   const backend = backendFolder(url);
   const lost = backend && (await lostState(backend, environment));
   if (!lost) return undefined;
   return [
     lostStep(environment, backend, lost),
-    refreshStep(environment, "changes since that copy are not in it"),
+    refreshStep(environment, "the restored state lacks any changes made after the copy"),
   ];
 }
 
-/** Throws if the state is missing, empty or unreadable. */
+/** Reads an environment's Pulumi state. Throws if the state is missing, empty or unreadable. */
 async function readState(environment: string): Promise<State> {
   const state = await readExport(environment).catch(async (error) => {
     if (NO_STACK.test(errorTail(error, 3))) throw await noState(environment);
@@ -162,8 +175,8 @@ function stepsForPendingOperations(environment: string, { pending }: State): Fin
 }
 
 /**
- * Undefined if the environment is on this engine. Throws if the environment is elsewhere and may
- * not move.
+ * Returns the step that moves the environment to the current engine, or undefined if no move is
+ * needed. Throws if the environment is on another engine and `mayMove` is false.
  */
 async function stepToThisEngine(
   environment: string,
@@ -184,14 +197,14 @@ function stepToEndDrill(environment: string): Finding | undefined {
   return step({
     id: "drill",
     what: `the drill ${drill} is running`,
-    fix: "undoes it, then looks for other faults",
+    fix: "undoes the drill, then looks for other faults",
     repair: () => endDrill(environment),
   });
 }
 
 /**
- * Removes objects that a run has made and not recorded. With pending operations, the refresh
- * decides about them.
+ * Returns steps that remove objects that Pulumi created but did not record in the state. Returns no
+ * steps if the state has pending operations, because the refresh step then handles such objects.
  */
 async function stepsForUnrecorded(
   environment: string,
@@ -202,7 +215,7 @@ async function stepsForUnrecorded(
   return unrecordedSteps(environment, state.resources, outputs?.topology);
 }
 
-/** Runs the checks, and plans the repairs that their failures call for. */
+/** Runs the environment's checks, and builds a repair plan from the failures. */
 async function planFromChecks(
   environment: string,
   state: State,
@@ -213,7 +226,8 @@ async function planFromChecks(
   }: { readonly deadRun: readonly Finding[]; readonly halfDone: readonly Finding[] },
 ): Promise<RepairPlan> {
   const machines = await faultyMachines(environment, outputs);
-  // Checks on a host that is off would only wait for it.
+  // Skip the checks if a virtual machine is off, because checks on that machine would only time
+  // out.
   const isAnyOff = machines.some((machine) => machine.state !== "unsupervised");
   const results = isAnyOff ? [] : await verify(outputs);
   const failed = results.filter(({ passed }) => !passed);
@@ -234,13 +248,14 @@ async function planFromChecks(
   ];
 
   const first = damage.filter(({ repair }) => !repair);
-  const isWell = repairs.length === 0 && results.length > 0 && !needsUpdate;
-  const found = results.length === 0 ? UNKNOWN : failedIn(results, failed);
+  const isHealthy = repairs.length === 0 && results.length > 0 && !needsUpdate;
+  const summary = results.length === 0 ? UNKNOWN : describeFailures(results, failed);
+  const steps =
+    isHealthy || first.length > 0
+      ? []
+      : [...repairs, ...updateSteps(environment, summary, findings.find(isHeld))];
   return {
-    steps:
-      isWell || first.length > 0
-        ? []
-        : [...repairs, ...updateSteps(environment, found, findings.find(isHeld))],
+    steps,
     first,
     foreign: await foreigners(environment, outputs, results),
     checks: results.length,
@@ -248,15 +263,17 @@ async function planFromChecks(
 }
 
 /**
- * `npm start` refuses an environment that another state has created, so it is suggested only if
- * there is no such state.
+ * Returns the error for an environment that has no Pulumi state. The error suggests `npm start`,
+ * unless a different state has created the environment's objects, which `npm start` would refuse.
  */
 async function noState(environment: string): Promise<LabError> {
   const other = await secondState(environment);
   return other ? refused(other) : notUp(environment);
 }
 
-/** Repairs that `pulumi up` cannot make, or must not without consent. */
+/**
+ * Returns the repairs that `pulumi up` cannot make, or must not make without the user's consent.
+ */
 export const damageSteps = async (environment: string, outputs: Outputs): Promise<Finding[]> => [
   ...(await damagedMemberSteps(environment, memberSessions(environment, outputs))),
   ...(await forwardingSteps(outputs)),
@@ -278,42 +295,51 @@ async function faultyMachines(environment: string, { topology }: Outputs): Promi
 const UNKNOWN = "checks cannot run yet";
 
 /**
- * The last steps of every plan. The last one only says what recover.ts does, since the one before
- * shows which labs still fail.
+ * Returns the last two steps of every plan: run an update, then recreate the labs that still fail.
+ * The second step has no `repair` function, because the failing labs are known only after the
+ * update. lab/commands/recover/run.ts carries out that step.
  */
-const updateSteps = (environment: string, what: string, held?: Finding): Finding[] => [
-  step({
-    id: "checks",
-    what,
-    fix: "npx pulumi up --refresh repairs what was stopped, removed or changed, and lab verify runs all checks",
-    repair: () => update(environment),
-  }),
-  step({
-    id: held?.id ?? "unseen-changes",
-    what: "changes inside of containers and networks, if checks still fail",
-    fix:
-      "npx pulumi up --replace recreates the containers of their labs, then all of these labs; " +
-      (held
-        ? `${held.what}: ${held.fix}`
-        : "volumes, practice nodes, etcd, the swarm and the lab app are kept with their data"),
-  }),
-];
+function updateSteps(environment: string, what: string, held?: Finding): Finding[] {
+  const whatIsKept = held
+    ? `${held.what}: ${held.fix}`
+    : "volumes, practice nodes, etcd, the swarm and the lab app are kept with their data";
+  return [
+    step({
+      id: "checks",
+      what,
+      fix:
+        "npx pulumi up --refresh repairs what was stopped, removed or changed, and " +
+        "lab verify runs all checks",
+      repair: () => update(environment),
+    }),
+    step({
+      id: held?.id ?? "unseen-changes",
+      what: "changes inside of containers and networks, if checks still fail",
+      fix:
+        "npx pulumi up --replace recreates the containers of the failing labs, then " +
+        `if necessary the whole labs; ${whatIsKept}`,
+    }),
+  ];
+}
 
-/** A host that starts slowly is ready at the second try. */
+/**
+ * Runs `pulumi up --refresh`, and retries once on failure, since a slow host may be ready by then.
+ */
 export async function update(environment: string): Promise<void> {
   if ((await up(environment)) !== 0) await up(environment);
 }
 
-const failedIn = (results: readonly CheckResult[], failed: readonly CheckResult[]): string =>
-  failed.length === 0
-    ? `all ${results.length} checks pass, but a run was interrupted`
-    : `${failed.length} of ${results.length} checks fail, in ${labsOf(failed).join(", ")}: ` +
-      failed.map(({ check, actual }) => `${check.id} (${actual})`).join(", ");
+function describeFailures(results: readonly CheckResult[], failed: readonly CheckResult[]): string {
+  if (failed.length === 0) return `all ${results.length} checks pass, but a run was interrupted`;
+  const labs = labsOf(failed).join(", ");
+  const details = failed.map(({ check, actual }) => `${check.id} (${actual})`).join(", ");
+  return `${failed.length} of ${results.length} checks fail, in ${labs}: ${details}`;
+}
 
 export const labsOf = (results: readonly CheckResult[]): string[] => [
   ...new Set(results.map(({ check }) => check.lab)),
 ];
 
-/** Whether a lab across hosts has failed checks. */
+/** True if any of the failed checks belongs to a multi-host lab, such as overlay or swarm. */
 export const isAcrossHosts = (failed: readonly CheckResult[]): boolean =>
   labsOf(failed).some(isClusterLab);

@@ -9,16 +9,18 @@ import { forgetMachines } from "./machines.ts";
 import { ownedBy } from "./owned.ts";
 
 /**
- * What is never recreated with a lab: images, which are not changed by hand, and what holds data.
+ * Match the resources that are kept when a lab is recreated: images, which nobody changes by hand,
+ * and resources that hold data, such as volumes, practice nodes and clusters.
  */
 const KEPT_TYPES = /^(pulumi:|docker:index\/(remoteImage|volume))/;
 const KEPT_PARTS = /(PracticeNodes|DockerEngine|HostImage|EtcdCluster|SwarmCluster)\$/;
-/** Records of the engine and of the addresses, which all labs share. */
+/** Matches the resources that record the engine's identity and reserved addresses for all labs. */
 const RECORDS = /(AddressReservation|EngineIdentity)\$/;
 
 /**
- * Whether a resource is recreated with its lab. The script that keeps an image on a host is not:
- * when it is replaced it removes the image, which Pulumi has sent again before.
+ * True if a resource is replaced when its lab is recreated. The remote script of an ImageCopy is
+ * excluded: Pulumi would send the image again first, and deleting the old script would then remove
+ * that image from the host.
  */
 export const isRemade = ({ urn, type, custom }: Resource): boolean =>
   custom === true &&
@@ -27,40 +29,47 @@ export const isRemade = ({ urn, type, custom }: Resource): boolean =>
   !RECORDS.test(urn) &&
   !urn.includes("ImageCopy$command:remote:");
 
-/** The resources of labs to recreate. */
-const remade = (labs: readonly string[], resources: readonly Resource[]): Resource[] =>
+/** Returns the resources to replace in order to recreate the given labs. */
+const resourcesToRecreate = (labs: readonly string[], resources: readonly Resource[]): Resource[] =>
   ownedBy(labs, resources).filter(isRemade);
 
-/** Containers, with which their connections are made anew; or everything that can be recreated. */
+/**
+ * How much of a lab to recreate: only the containers with their network connections, or every
+ * resource that holds no data.
+ */
 export type RebuildScope = "containers" | "everything";
 
-/** Recreates resources of labs, except what holds data, in one update; returns its exit code. */
+/**
+ * Recreates the given labs in one `pulumi up`, but keeps the resources that hold data. Returns
+ * Pulumi's exit code.
+ */
 export async function rebuild(
   environment: string,
   labs: readonly string[],
   extent: RebuildScope,
 ): Promise<number> {
-  const all = remade(labs, (await readExport(environment)).resources);
+  const all = resourcesToRecreate(labs, (await readExport(environment)).resources);
   const containers = all.filter(({ type }) => type === "docker:index/container:Container");
   return replace(environment, urnsOf(extent === "containers" ? containers : all));
 }
 
-/** Whether an environment has practice nodes. */
+/** True if the environment's Pulumi state has practice nodes, as containers or virtual machines. */
 export const hasNodes = async (environment: string): Promise<boolean> =>
   (await readExport(environment)).resources.some(({ urn }) =>
     /PracticeNodes\$dockernet:index:Practice/.test(urn),
   );
 
 /**
- * Recreates the practice nodes of an environment with empty disks, after a backup of its etcd.
- * Without that it removes nothing.
+ * Backs up the environment's etcd cluster, if there is one, then recreates the practice nodes with
+ * empty disks. If the backup fails, throws before anything is removed.
  */
 export async function renewNodes(environment: string, outputs: Outputs): Promise<void> {
   if (outputs.topology.nodes.some(({ kind }) => kind === "member")) {
     await saveBackup(environment, outputs, (line) => console.log(`backup: ${line}`)).catch(
       (error: Error) => {
         throw new LabError(
-          `${error.message}\nnothing was removed; if no data is needed: npx pulumi destroy, then npm start`,
+          `${error.message}\nnothing was removed; if no data is needed: ` +
+            "npx pulumi destroy, then npm start",
         );
       },
     );
@@ -71,8 +80,8 @@ export async function renewNodes(environment: string, outputs: Outputs): Promise
 }
 
 /**
- * Removes nodes and their volumes, and deletes everything on them from the state. Pulumi would ask
- * the engine on a node to delete its containers, and that engine may not answer.
+ * Removes the practice nodes and their volumes, and deletes every resource on the nodes directly
+ * from the Pulumi state. A normal delete would need each node's engine, which may not respond.
  */
 async function removeNodes(environment: string): Promise<void> {
   const { resources } = await readExport(environment);

@@ -15,12 +15,15 @@ import { environmentOf } from "../../verify/declared/ours.ts";
 import { isWhollyOnHosts, type Outputs } from "../../verify/declared/outputs.ts";
 import { step } from "./step.ts";
 
-/** How long an engine may take to stop its containers and to start again. */
+/**
+ * The time limit for `systemctl restart docker`, which includes stopping the engine's containers.
+ */
 const RESTART_MS = 180_000;
 
 /**
- * Restarts engines that have lost the firewall rules of their networks, or have stray threads. A
- * restart that stops containers of other owners is left to a person.
+ * Returns steps that restart each engine that has lost its firewall rules or may have broken
+ * overlay gossip. If a restart would stop containers that the environment does not own, the restart
+ * is left to the user.
  */
 export async function restartSteps(
   environment: string,
@@ -29,15 +32,15 @@ export async function restartSteps(
   const all = hostSessions(hosts);
   const names = Object.keys(hosts);
   const engines = await enginesOf(names.map((name) => ({ name, session: all(name) })));
-  const hindered = gossipProblems(engines);
+  const gossipProblemsByHost = gossipProblems(engines);
   const local = isWhollyOnHosts({ hosts, topology }) ? [] : [undefined];
-  const looks = [...local, ...names].map(async (on): Promise<Finding[]> => {
+  const perEngine = [...local, ...names].map(async (on): Promise<Finding[]> => {
     const session = all(on);
     const settings = on === undefined ? await engineSettingsOf(session) : engines.get(on);
     const firewall = await firewallOf(session);
     if (!settings) return [];
     const lost = firewall ? lostByEngine(firewall, settings) : [];
-    const [gossipProblem] = (on !== undefined && hindered.get(on)) || [];
+    const gossipProblem = on === undefined ? undefined : gossipProblemsByHost.get(on)?.[0];
     if (lost.length === 0 && gossipProblem === undefined) return [];
     const running = [...(await session.containers()).values()].filter((each) => each.running);
     const isOurs =
@@ -48,19 +51,23 @@ export async function restartSteps(
     const id = lost.length > 0 ? "engine-rules" : "engine-gossip";
     const what =
       lost.length > 0
-        ? `the engine of ${on ?? "this host"} has lost firewall rules, which it writes when it starts: ${lostInWords(lost)}`
+        ? `the engine of ${on ?? "this host"} has lost firewall rules, which it ` +
+          `writes when it starts: ${lostInWords(lost)}`
         : (gossipProblem ?? "");
     if (settings.isUnit && (isOurs || isLive(settings))) {
       const repair = async () =>
         void (await session.run(["systemctl", "restart", "docker"], RESTART_MS));
-      return [step({ id, what, fix: `restarts it: ${fix}`, caution, repair })];
+      return [step({ id, what, fix: `restarts the engine: ${fix}`, caution, repair })];
     }
-    // A stray thread may have done no harm, which is no reason to stop containers of other owners.
+    // Ask the user for a restart only if firewall rules are lost. A suspected gossip problem may be
+    // harmless, so it does not justify stopping other people's containers.
     return lost.length > 0 ? [step({ id, what, fix: String(fix), caution })] : [];
   });
-  return (await Promise.all(looks)).flat();
+  return (await Promise.all(perEngine)).flat();
 }
 
-/** Whether a host is a container of the environment's: everything on it is. */
+/**
+ * True if the host is a practice node, in which case the environment owns everything on the host.
+ */
 const isPracticeNode = (nodes: readonly TopologyNode[], on: string): boolean =>
   nodes.some(({ id, in: within }) => id === hostId(on) && within !== undefined);

@@ -1,22 +1,28 @@
 import type { Finding } from "../../hosts/finding.ts";
 
-/** A step of a plan: a problem whose `fix` says what its `repair` does. */
+/**
+ * Builds a step of a repair plan. A step is a finding whose `repair` function performs the repair,
+ * and whose `fix` text describes the repair to the user.
+ */
 export const step = (problem: Omit<Finding, "level"> & { readonly fix: string }): Finding => ({
   ...problem,
   level: "problem",
 });
 
-/** The step that repairs all that was found; none if that is nothing. */
+/** Returns one repair step that covers all items in `found`, or no step if `found` is empty. */
 export const stepFor = (
   found: readonly unknown[],
   problem: Parameters<typeof step>[0],
 ): Finding[] => (found.length === 0 ? [] : [step(problem)]);
 
-/** The same for hosts or objects, by their names. */
+/** Returns one repair step for the named hosts or objects, or no step if `names` is empty. */
 export const stepOn = (names: readonly string[], problem: Parameters<typeof step>[0]): Finding[] =>
   stepFor(names, { ...problem, on: names.join(", ") });
 
-/** A step without a repair of its own, because every plan ends with an update. */
+/**
+ * Returns a step that only lists problems and has no `repair` function, because the `pulumi up` at
+ * the end of every plan repairs the problems. Returns no step if `found` is empty.
+ */
 export const byUpdate = (id: string, what: string, found: readonly string[]): Finding[] =>
   stepFor(found, {
     id,

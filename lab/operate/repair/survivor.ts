@@ -20,8 +20,8 @@ const askMembers = (environment: string, outputs: Outputs) =>
   );
 
 /**
- * A loss of the quorum that no update repairs: too many members have no data, or are on hosts of
- * the user's that do not answer.
+ * Returns a finding if etcd has lost its quorum in a way that `pulumi up` cannot repair: too many
+ * members have no data, or run on the user's own hosts and are unreachable over SSH.
  */
 export async function quorumForUser(
   environment: string,
@@ -37,8 +37,8 @@ export async function quorumForUser(
 }
 
 /**
- * Continues the etcd cluster from one member, after a backup. Throws a LabError if that is not
- * needed, or the member has no data.
+ * Returns steps that back up the etcd member `survivor` and restart the cluster from that member's
+ * data. Throws a LabError if the cluster still has a quorum, or if the member has no data.
  */
 export async function survivorSteps(
   environment: string,
@@ -53,7 +53,7 @@ export async function survivorSteps(
     );
   const kept = having(memberStates, "data");
   if (!kept.includes(survivor)) {
-    const choice = kept.length > 0 ? `one of ${kept.join(", ")}` : "and none answers";
+    const choice = kept.length > 0 ? `one of ${kept.join(", ")}` : "but no such member responds";
     throw new LabError(
       `--from: expected a member that has its data, ${choice}; got ${JSON.stringify(survivor)}`,
     );

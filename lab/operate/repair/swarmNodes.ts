@@ -21,37 +21,41 @@ import {
 import { goneHosts } from "../state/logins.ts";
 
 /**
- * What is left of a node of a swarm: its engine is in the swarm (`there`), in none (`left`), or
- * manages another one (`apart`), has the data of a node that cannot take part or that the managers
- * do not list (`excluded`), or its host does not answer, for now (`silent`) or since it was removed
- * with its data (`removed`).
+ * The condition in which a swarm node was found:
+ * - `there`: the node's engine is a member of the swarm.
+ * - `left`: the engine is not in any swarm.
+ * - `apart`: the engine manages a different swarm.
+ * - `excluded`: the engine has swarm data, but cannot take part or is not listed by the managers.
+ * - `silent`: the host does not respond, but may come back.
+ * - `removed`: the host was removed together with its data.
  */
 export type NodeState = "there" | "left" | "apart" | "excluded" | "silent" | "removed";
 
-/** The nodes of a swarm as they were found. */
+/** The observed condition of an environment's swarm and of each node in the swarm. */
 export interface FoundSwarm {
-  /** Begins with the one that lets the others in. */
+  /**
+   * The names of the swarm's managers. The other nodes join the swarm through the first manager.
+   */
   readonly managers: readonly string[];
   readonly states: ReadonlyMap<string, NodeState>;
   readonly hasQuorum: boolean;
-  /** Practice nodes whose containers do not run. */
+  /** The names of the practice nodes whose containers are stopped or missing. */
   readonly off: readonly string[];
-  /** Managers of the settings that the swarm has as workers. */
+  /** The nodes that should be managers according to the settings, but are workers in the swarm. */
   readonly demoted: readonly string[];
-  /** Hosts with `gone: true`. They count as `removed`, and never come back. */
+  /** The hosts marked `gone: true` in the settings. Such a host counts as `removed` for good. */
   readonly gone: readonly string[];
-  /** Nodes that say themselves that they are workers. */
+  /** The nodes whose own engine reports that the node is a worker. */
   readonly workers: readonly string[];
 }
 
 /**
- * How long a leader may answer without the others, on a host of usual speed, and the time between
- * two probes.
+ * How long a swarm leader may keep responding after losing its quorum, on a host of normal speed.
  */
 const LEADER_MS = 30_000;
-const LOOK_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 
-/** Undefined if the environment has no swarm. */
+/** Inspects every node of the environment's swarm. Returns undefined if there is no swarm. */
 export async function findSwarm(
   environment: string,
   outputs: Outputs,
@@ -62,24 +66,24 @@ export async function findSwarm(
   const gone = goneHosts(environment);
   const names = [...new Set([...Object.keys(check.expect), ...gone])];
   const remaining = managersOf(check).filter((name) => !gone.includes(name));
-  const ask = () =>
+  const listNodes = () =>
     nodesOfAny((name) => environmentHost(context, name).session, remaining).catch(() => undefined);
-  const nodes = await ask();
-  const lookAt = async (name: string): Promise<FoundNode> =>
-    gone.includes(name) ? { state: "removed" } : foundOn(context, name, nodes);
+  const nodes = await listNodes();
+  const inspect = async (name: string): Promise<FoundNode> =>
+    gone.includes(name) ? { state: "removed" } : inspectNode(context, name, nodes);
   const found = new Map(
-    await Promise.all(names.map(async (name) => [name, await lookAt(name)] as const)),
+    await Promise.all(names.map(async (name) => [name, await inspect(name)] as const)),
   );
   const states = new Map([...found].map(([name, { state }]) => [name, state]));
-  // An update records the roles that it wants even if it fails, so only the nodes still know that a
-  // gone host is a manager.
+  // Even a failed update writes the desired roles to the stack outputs, so the outputs may no
+  // longer list a gone host as a manager. The swarm nodes still do, so use their list in that case.
   const known = knownManagers(outputs, found);
   const managers = known.some((name) => gone.includes(name)) ? known : managersOf(check);
-  const running = await here(context);
+  const running = await localContainers(context);
   const off = running ? names.filter((name) => isOff(context, name, running)) : [];
   const hasQuorum =
     nodes !== undefined &&
-    !(losesQuorum(nodes, found) && (await isLeaderless(ask, slowest(outputs.hosts))));
+    !(losesQuorum(nodes, found) && (await isLeaderless(listNodes, slowest(outputs.hosts))));
   const demoted = managers.filter((name) =>
     nodes?.some(({ id, role }) => id === found.get(name)?.nodeId && role === "worker"),
   );
@@ -87,13 +91,13 @@ export async function findSwarm(
   return { managers, states, hasQuorum, off, demoted, gone, workers };
 }
 
-/** The address at which other hosts reach a host. */
+/** Returns the IP address at which the environment's other hosts reach the named host. */
 export const lanAddress = ({ topology }: Outputs, name: string): string =>
   topology.nodes.find(({ id }) => id === hostId(name))?.facts.address ?? "";
 
 /**
- * The managers that any node knows of: hosts by their names and in their order, then other machines
- * by their addresses.
+ * Returns the swarm managers that any node reports. The environment's hosts come first, by name and
+ * in their usual order. Managers outside the environment follow, by IP address.
  */
 function knownManagers(outputs: Outputs, found: ReadonlyMap<string, FoundNode>): string[] {
   const addresses = [...new Set([...found.values()].flatMap(({ managers = [] }) => managers))];
@@ -104,19 +108,19 @@ function knownManagers(outputs: Outputs, found: ReadonlyMap<string, FoundNode>):
   ];
 }
 
-/** What was found on the host of a node. */
+/** The result of inspecting the host of one swarm node. */
 export interface FoundNode {
   readonly state: NodeState;
-  /** The engine's node id; undefined if it is not in a swarm. */
+  /** The engine's swarm node id. Undefined if the engine is not in a swarm. */
   readonly nodeId?: string | undefined;
   readonly isWorker?: boolean;
   readonly managers?: SwarmSelf["managers"];
 }
 
 /**
- * Whether so many of the listed managers are lost with their data that there is no majority,
- * although one still answers: the leader notices after some seconds, and until then it would let
- * nodes join that it could not let in.
+ * True if so many of the listed managers have lost their data that no majority remains, even though
+ * a manager still responds. The leader takes some seconds to notice a lost quorum, and until then
+ * the leader would accept joins that cannot complete.
  */
 export function losesQuorum(
   nodes: readonly Pick<SwarmNode, "id" | "name" | "role">[],
@@ -130,19 +134,23 @@ export function losesQuorum(
   return lost.length > failureTolerance(listed.length);
 }
 
-/** Waits until no manager answers any more; false if one goes on answering. */
-async function isLeaderless(ask: () => Promise<unknown>, slowness: number): Promise<boolean> {
+/**
+ * Polls the swarm's managers. Returns true as soon as no manager responds, or false if a manager
+ * still responds at the time limit.
+ */
+async function isLeaderless(listNodes: () => Promise<unknown>, slowness: number): Promise<boolean> {
   const end = Date.now() + LEADER_MS * slowness;
   do {
-    if ((await ask()) === undefined) return true;
-    await setTimeout(LOOK_MS);
+    if ((await listNodes()) === undefined) return true;
+    await setTimeout(POLL_INTERVAL_MS);
   } while (Date.now() < end);
   return false;
 }
 
-const here = ({ here }: EnvironmentContext) => here.session.containers().catch(() => undefined);
+const localContainers = ({ here }: EnvironmentContext) =>
+  here.session.containers().catch(() => undefined);
 
-/** The container of a practice node. */
+/** Returns the name of the container that runs a practice node, or undefined for any other host. */
 function containerOf({ outputs }: EnvironmentContext, name: string): string | undefined {
   const within = outputs.topology.nodes.find(({ id }) => id === hostId(name))?.in;
   return within === undefined ? undefined : parseNodeId(within).name;
@@ -157,7 +165,7 @@ function isOff(
   return container !== undefined && !all.get(container)?.running;
 }
 
-async function foundOn(
+async function inspectNode(
   context: EnvironmentContext,
   name: string,
   nodes: readonly Pick<SwarmNode, "id">[] | undefined,
@@ -175,7 +183,9 @@ async function foundOn(
   return { state: answers ? "apart" : "excluded", nodeId };
 }
 
-/** Whether a practice node was removed with its volume, on which the data of its engine was. */
+/**
+ * True if the host is a practice node whose volume, which held the engine's data, no longer exists.
+ */
 async function isRemoved(context: EnvironmentContext, name: string): Promise<boolean> {
   if (containerOf(context, name) === undefined) return false;
   const volumes = await context.here.session.runOrUndefined(["docker", "volume", "ls", "--quiet"]);

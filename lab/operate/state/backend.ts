@@ -4,7 +4,7 @@ import { PROJECT } from "../../../toolchain/environment.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { sh } from "../../hosts/shell.ts";
 
-/** Time limit of a question to a backend. */
+/** The time limit of a `pulumi` command that only queries the state backend. */
 export const BACKEND_TIMEOUT_MS = 60_000;
 
 /**
@@ -23,7 +23,7 @@ export async function backendUrl(env: NodeJS.ProcessEnv = {}): Promise<string> {
   return (JSON.parse(whoami) as { url: string }).url;
 }
 
-/** True if a result of {@link backendUrl} is Pulumi Cloud, hosted by Pulumi or by the user. */
+/** True if a URL from {@link backendUrl} refers to Pulumi Cloud, whether managed or self-hosted. */
 export const isCloud = (url: string): boolean => url === "" || /^https?:/.test(url);
 
 const Stacks = z.array(z.object({ name: z.string() }));
@@ -48,8 +48,11 @@ export async function otherOrganizations(
     .map((name) => name.slice(0, name.indexOf("/")));
 }
 
-/** Says how to use the stack of one of {@link otherOrganizations}. */
+/**
+ * Returns advice on how to switch to the stack of an organization from {@link otherOrganizations}.
+ */
 export function organizationFix(organizations: readonly string[]): string {
   const commands = organizations.map((name) => sh`npx pulumi org set-default ${name}`);
-  return `another organization has a stack of this name; to use that stack, run ${commands.join(" or ")}`;
+  const choices = commands.join(" or ");
+  return `another organization has a stack of this name; to use that stack, run ${choices}`;
 }

@@ -8,12 +8,13 @@ import { type Finding, problem } from "../../hosts/finding.ts";
 import { identityOf } from "../../verify/declared/ours.ts";
 import { SECRET } from "./settingsFile.ts";
 
-/** Valid settings, or the error that a preview would print. */
+/** Either the validated settings, or a finding with the error that `pulumi preview` would print. */
 type Checked = { config: Config } | { wrong: Finding };
 
-/** Validates the settings, and fills in their defaults. */
+/** Validates an environment's settings, and fills in the defaults. */
 export function checkSettings(environment: string, raw: Readonly<Record<string, string>>): Checked {
-  // A program's stack name leaves out the organization and project that a backend puts before it.
+  // Inside a Pulumi program, the stack name has no `organization/project/` prefix, so strip the
+  // prefix.
   const stack = environment.split("/").at(-1) ?? environment;
   const settings = withPreset(stack, withoutSecretUrls(raw));
   return refusalAsFinding(() =>
@@ -21,7 +22,7 @@ export function checkSettings(environment: string, raw: Readonly<Record<string, 
   );
 }
 
-/** Checks that the running environment can be changed to these settings. */
+/** Checks that an environment with the given Pulumi state can be updated to the new settings. */
 export const checkAgainstState = (config: Config, state: readonly ExistingResource[]): Checked =>
   refusalAsFinding(() => fitToState(config, state));
 
@@ -35,8 +36,8 @@ function refusalAsFinding(validate: () => Config): Checked {
 }
 
 /**
- * Puts a valid URL in the place of each secret one. Only the program can decrypt and validate
- * those, and only it downloads.
+ * Replaces each secret URL in the settings with a valid placeholder URL, so that validation passes.
+ * Only the Pulumi program decrypts, validates and downloads secret URLs.
  */
 const withoutSecretUrls = (raw: Readonly<Record<string, string>>): Record<string, string> =>
   Object.fromEntries(
@@ -46,6 +47,6 @@ const withoutSecretUrls = (raw: Readonly<Record<string, string>>): Record<string
     ]),
   );
 
-/** A problem of the settings, in one or more sentences. */
+/** Builds a finding for invalid settings, whose fix points to the settings guide. */
 export const wrong = (what: string): Finding =>
   problem("settings", what, "the settings are explained in docs/guides/environments.md");

@@ -1,6 +1,7 @@
-// A user with a login has two backends: the login's and the checkout's. A stack is in the login's
-// backend, unless only the checkout has a stack of that name. PULUMI_BACKEND_URL overrides this,
-// and is always set if there is no login.
+// A user who is logged in to Pulumi has two state backends: the backend of the login, and the file
+// backend inside this checkout. Commands use the login's backend, unless only the checkout has a
+// stack of the given name. PULUMI_BACKEND_URL overrides the choice, and is always set if the user
+// is not logged in.
 import { errorTail, run, TimeoutError } from "../../../components/lib/util/run.ts";
 import { enter, PROJECT } from "../../../toolchain/environment.ts";
 import {
@@ -23,11 +24,13 @@ const CHECKOUT_VARIABLE = sh`PULUMI_BACKEND_URL=${CHECKOUT_URL}`;
 export async function useBackendOf(environment: string): Promise<void> {
   if (process.env.PULUMI_BACKEND_URL || !(await isInCheckout(environment, PROJECT))) return;
   process.env.PULUMI_BACKEND_URL = CHECKOUT_URL;
-  // Adds the checkout's passphrase.
+  // Set up the process environment again, to add the passphrase of the checkout's backend.
   await enter();
 }
 
-/** Returns the stacks in the checkout's backend, of the project that Pulumi finds from `cwd`. */
+/**
+ * Lists the stacks in the checkout's backend that belong to the Pulumi project found from `cwd`.
+ */
 export function checkoutStacks(cwd: string): string[] {
   const project = projectIn(cwd);
   if (project === undefined) return [];
@@ -36,33 +39,36 @@ export function checkoutStacks(cwd: string): string[] {
 }
 
 /**
- * True if a logged-in user's stack is in the checkout's backend. Throws if that depends on a login
- * that fails.
+ * True if a logged-in user's stack is in the checkout's backend rather than in the login's backend.
+ * Throws if the answer depends on the login's backend and that backend cannot be queried.
  */
 export async function isInCheckout(stack: string, cwd: string): Promise<boolean> {
-  // A file backend's only organization is "organization". A name with another one is on Pulumi
-  // Cloud.
+  // A file backend has only one organization, named "organization". A stack name with any other
+  // organization refers to Pulumi Cloud, and matches no stack in the checkout.
   const name = stack.replace(/^organization\/([^/]+\/)?/, "");
   if (!checkoutStacks(cwd).includes(name)) return false;
   if (!(await loginHasStack(name, cwd))) {
     console.error(
-      `note: the state of ${name} is in ${CHECKOUT_BACKEND}, not in the backend of your Pulumi login`,
+      `note: the state of ${name} is in ${CHECKOUT_BACKEND}, not in the backend ` +
+        "of your Pulumi login",
     );
     return true;
   }
   if (isOtherProject(cwd) || lookAtState(CHECKOUT_BACKEND, name).kind === "missing") return false;
-  // The user may have logged in to the checkout's own folder.
+  // If `pulumi login` points at the checkout's own folder, the two backends are the same.
   if (backendFolder(await backendUrl()) === CHECKOUT_BACKEND) return true;
+  const removeStack = sh`npx pulumi stack rm ${name} --force --preserve-config`;
   console.error(
-    `warning: using the stack ${name} of your Pulumi login, but this checkout also has a state of ${name}. ` +
-      `If the checkout's state is outdated, remove it: ${CHECKOUT_VARIABLE} ${sh`npx pulumi stack rm ${name} --force --preserve-config`}`,
+    `warning: using the stack ${name} of your Pulumi login, but this checkout ` +
+      `also has a state of ${name}. If the checkout's state is outdated, ` +
+      `remove it: ${CHECKOUT_VARIABLE} ${removeStack}`,
   );
   return false;
 }
 
 /**
- * True if a command without a stack's name is for the checkout. Pulumi keeps one selected stack for
- * each backend.
+ * True if a `pulumi` command that names no stack should use the checkout's backend. Pulumi keeps
+ * one selected stack for each backend, and a selection in the login's backend has priority.
  */
 export async function isSelectedInCheckout(cwd: string): Promise<boolean> {
   const selected = await findStack(undefined, cwd, { PULUMI_BACKEND_URL: CHECKOUT_URL });
@@ -74,8 +80,8 @@ export async function isSelectedInCheckout(cwd: string): Promise<boolean> {
 }
 
 /**
- * The login's selected stack has priority, so it would hide a stack that the user now selects in
- * the checkout.
+ * Clears the selected stack in the backend of the user's Pulumi login. That selection has priority,
+ * so it would hide the stack that the user is about to select in the checkout's backend.
  */
 export async function unselectInLogin(cwd: string): Promise<void> {
   await run("pulumi", ["stack", "unselect", "--non-interactive"], { cwd });
@@ -85,7 +91,8 @@ async function loginHasStack(name: string, cwd: string): Promise<boolean> {
   try {
     return (await findStack(name, cwd)) !== undefined;
   } catch (error) {
-    // The CLI also fails on a damaged state, which lab recover must be able to reach.
+    // Pulumi also fails if the stack's state file is damaged. Count such a stack as existing, so
+    // that `lab recover` can repair the state.
     const folder =
       error instanceof TimeoutError
         ? undefined
@@ -96,8 +103,8 @@ async function loginHasStack(name: string, cwd: string): Promise<boolean> {
 }
 
 /**
- * Returns the name of this stack, or of the selected stack; undefined if the backend has no such
- * stack.
+ * Looks up the named stack, or the selected stack if `name` is undefined, and returns the stack's
+ * name. Returns undefined if the backend has no such stack.
  */
 async function findStack(
   name: string | undefined,
@@ -114,6 +121,8 @@ async function findStack(
 
 const loginFailed = (name: string, error: unknown): LabError =>
   new LabError(
-    `cannot tell whether your Pulumi login has the stack ${name}, which is also in this checkout:\n${errorTail(error, 3)}\n` +
-      `Log in again (npx pulumi login), or use the checkout's stack: export ${CHECKOUT_VARIABLE}`,
+    `cannot tell whether your Pulumi login has the stack ${name}, which is also ` +
+      `in this checkout:\n${errorTail(error, 3)}\n` +
+      "Log in again (npx pulumi login), or use the checkout's stack: " +
+      `export ${CHECKOUT_VARIABLE}`,
   );

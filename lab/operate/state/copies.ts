@@ -11,27 +11,29 @@ import {
   stateFile,
 } from "../../../toolchain/fileBackend.ts";
 
-/** Condition of a stack's state in a file backend. */
+/** Whether a stack's state file in a Pulumi file backend is good, missing or damaged. */
 export type StateFileCondition =
   | { readonly kind: "good" }
   | { readonly kind: "missing" }
   | { readonly kind: "damaged"; readonly reason: string };
 
 /**
- * A state that has made nothing counts as missing: it may have been begun after a loss. Throws if
- * the system does not let it be read.
+ * Inspects a stack's state file. A state without any created resources counts as missing, because
+ * the stack may have been initialised again after the real state was lost. Throws on an I/O error,
+ * such as a denied permission.
  */
 export function lookAtState(backend: string, stack: string): StateFileCondition {
   const file = stateFile(backend, stack);
-  if (!isThere(file)) {
-    // With PULUMI_DIY_BACKEND_COMPRESSION the state is in a file that only Pulumi reads.
-    return [".gz", ".zst"].some((end) => isThere(file + end))
+  if (!fileExists(file)) {
+    // With PULUMI_DIY_BACKEND_COMPRESSION, the state file is compressed. Only Pulumi reads
+    // compressed states, so assume that a compressed state is good.
+    return [".gz", ".zst"].some((end) => fileExists(file + end))
       ? { kind: "good" }
       : { kind: "missing" };
   }
   try {
     const attributes = attributesOf(file);
-    if (isThere(attributes) && readFileSync(attributes, "utf8").trim() === "") {
+    if (fileExists(attributes) && readFileSync(attributes, "utf8").trim() === "") {
       return {
         kind: "damaged",
         reason: `a run was killed while it wrote ${attributes}, which is empty`,
@@ -44,26 +46,28 @@ export function lookAtState(backend: string, stack: string): StateFileCondition 
 }
 
 /**
- * Pulumi cannot read a state with an empty attributes file, but tolerates a missing one
- * (gocloud.dev, fileblob).
+ * Returns the path of the attributes file next to a state file. Pulumi cannot read the state if the
+ * attributes file is empty, but tolerates a missing attributes file (gocloud.dev, fileblob).
  */
 const attributesOf = (file: string): string => `${file}.attrs`;
 
-const isThere = (file: string): boolean => statSync(file, { throwIfNoEntry: false }) !== undefined;
+const fileExists = (file: string): boolean =>
+  statSync(file, { throwIfNoEntry: false }) !== undefined;
 
 /**
- * Returns the good copies of a stack's state, newest first: this project's, and those that Pulumi
- * leaves in a file backend, which are the state after each run, before the last change and before a
- * removal.
+ * Returns the undamaged copies of a stack's state, newest first. Searches dockernet's own copies
+ * and the copies that Pulumi writes to a file backend: after each run, before the last change, and
+ * before a stack is removed.
  */
 export function goodCopies(backend: string, stack: string): Checkpoint[] {
   const own = copiesFolder(backend);
   const inPulumi = (...path: string[]) => join(backend, ".pulumi", ...path);
-  const places: readonly (readonly [folder: string, ends: string])[] = [
-    ...(own ? [[join(own, stack), ".json"] as const] : []),
+  const places: (readonly [folder: string, ends: string])[] = [];
+  if (own) places.push([join(own, stack), ".json"]);
+  places.push(
     [inPulumi("history", PROJECT_NAME, stack), ".checkpoint.json"],
     [inPulumi("backups", PROJECT_NAME, stack), ".json"],
-  ];
+  );
   const files = places.flatMap(([folder, ends]) =>
     filesIn(folder)
       .filter((name) => name.endsWith(ends))
@@ -71,7 +75,7 @@ export function goodCopies(backend: string, stack: string): Checkpoint[] {
   );
   const state = stateFile(backend, stack);
   return [state, ...files, `${state}.bak`]
-    .filter(isThere)
+    .filter(fileExists)
     .flatMap(readGood)
     .sort((a, b) => b.time.getTime() - a.time.getTime());
 }
@@ -79,7 +83,8 @@ export function goodCopies(backend: string, stack: string): Checkpoint[] {
 function readGood(file: string): Checkpoint[] {
   try {
     const checkpoint = readCheckpoint(file);
-    // The project's copies are named after the time of the state, not of the copy.
+    // The file name of a copy made by dockernet records when the state was written. Prefer that
+    // time to the time at which the copy was made.
     const named = /(\d{4}-\d\d-\d\dT[\d:.]+Z)\.json$/.exec(file)?.[1];
     return [named ? { ...checkpoint, time: new Date(named) } : checkpoint];
   } catch (error) {
@@ -89,7 +94,7 @@ function readGood(file: string): Checkpoint[] {
 }
 
 /**
- * Returns the ids of the resources in a checkpoint, without those of Pulumi's own, such as
+ * Returns the ids of the resources in a state file, except Pulumi's built-in resources such as
  * providers.
  */
 export function idsIn({ file }: Checkpoint): Set<string> {
@@ -103,7 +108,7 @@ export function idsIn({ file }: Checkpoint): Set<string> {
   );
 }
 
-/** Replaces a stack's state by a copy; keeps the previous file next to it. */
+/** Replaces a stack's state file with a copy. The previous file is renamed to `*.damaged-TIME`. */
 export function restore(backend: string, stack: string, { file }: Checkpoint): void {
   const state = stateFile(backend, stack);
   const content = readFileSync(file);

@@ -3,14 +3,17 @@ import { errorTail, run } from "../../../components/lib/util/run.ts";
 import { parsed } from "../../hosts/readJson.ts";
 import { nameOf, recordedResources } from "./stackExport.ts";
 
-/** The resources that hold data: a pattern for the URN, and what users call it. */
+/**
+ * The kinds of resource that hold data. Each entry has a URN pattern, and a function that describes
+ * the data to the user.
+ */
 const HOLDERS: readonly (readonly [urn: RegExp, label: (name: string) => string])[] = [
   [
     /:PracticeNode\$docker:index\/volume:Volume::/,
     (name) => `everything on the practice node ${name}`,
   ],
   [/:PracticeVm\$.*:Command::docker-node\d+$/, (name) => `everything on the practice node ${name}`],
-  // The volumes of a Compose project are never deleted.
+  // Exclude the volumes of a Compose project, because Pulumi never deletes those volumes.
   [/(?<!:ComposeProject\$)docker:index\/volume:Volume::/, (name) => `the volume ${name}`],
   [/:EtcdMember\$.*:Command::etcd-([^@]+)@\1$/, (name) => `etcd's data on ${name.split("@")[1]}`],
   [
@@ -19,7 +22,7 @@ const HOLDERS: readonly (readonly [urn: RegExp, label: (name: string) => string]
   ],
 ];
 
-/** The data that a resource holds, in words; undefined if it holds none. */
+/** Describes the data that a resource holds. Returns undefined if the resource holds no data. */
 const dataIn = (urn: string): string | undefined =>
   HOLDERS.find(([pattern]) => pattern.test(urn))?.[1](nameOf({ urn }));
 
@@ -29,15 +32,17 @@ const Preview = z.object({
   diagnostics: z.array(z.object({ message: z.string(), severity: z.string() })).default([]),
 });
 
-/** The data that these steps of a preview delete. */
+/**
+ * Returns a description of each piece of data that the steps of a `pulumi preview` would delete.
+ */
 export function deletedBy(steps: readonly z.infer<typeof Step>[]): string[] {
   const deleting = steps.filter(({ op }) => ["delete", "replace", "delete-replaced"].includes(op));
   return [...new Set(deleting.flatMap(({ urn }) => dataIn(urn) ?? []))].sort();
 }
 
 /**
- * Previews an update, and says what data it would delete, or why that is unknown. Undefined if it
- * deletes none.
+ * Previews an update, and returns a warning that lists the data the update would delete, or reports
+ * that the preview failed. Returns undefined if the update deletes no data.
  */
 export async function dataLossWarning(environment: string): Promise<string | undefined> {
   const resources = await recordedResources({ stack: environment });
@@ -54,11 +59,15 @@ export async function dataLossWarning(environment: string): Promise<string | und
     const deleted = deletedBy(Preview.parse(JSON.parse(printed)).steps);
     return deleted.length === 0 ? undefined : ["This update deletes:", ...deleted].join("\n  ");
   } catch (error) {
-    return `The preview failed, so it is unknown whether this update deletes data:\n${reasonOf(error)}`;
+    const reason = reasonOf(error);
+    return `The preview failed, so it is unknown whether this update deletes data:\n${reason}`;
   }
 }
 
-/** With `--json`, the errors of the program and of providers are in the JSON. */
+/**
+ * Extracts the error message of a failed preview. With `--json`, Pulumi writes the errors of the
+ * program and the providers into the JSON on standard output.
+ */
 function reasonOf(error: unknown): string {
   const { diagnostics = [] } =
     Preview.safeParse(parsed((error as { stdout?: string }).stdout)).data ?? {};

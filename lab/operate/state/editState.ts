@@ -5,8 +5,8 @@ import { LabError } from "../../hosts/errors.ts";
 import { NO_STACK } from "./stackExport.ts";
 
 /**
- * Rewrites the resources in a stack's state; `edit` sees their secrets. `failure` begins the
- * message of an error.
+ * Rewrites the resources in a stack's state by exporting and importing the state. `edit` receives
+ * the resources with decrypted secrets. If Pulumi fails, the error message starts with `failure`.
  */
 export async function editState<R>(
   stack: string,
@@ -24,7 +24,8 @@ export async function editState<R>(
   const before: readonly R[] = exported.deployment?.resources ?? [];
   const resources = edit(before);
   if (isDeepStrictEqual(resources, before)) return;
-  // An import would forget them.
+  // Leave a state with pending operations unchanged, because `pulumi stack import` would discard
+  // the pending operations.
   if (exported.deployment.pending_operations?.length) return;
   keepCopies();
   await pulumi(

@@ -18,26 +18,33 @@ import { isMade, type Resource, recordedResources, type StackOptions } from "./s
 
 const SCRIPT = new URL("../../../components/engine-identity/identity.sh", import.meta.url);
 
-/** What the script refuses, by its exit code. */
+/** Maps each exit code of identity.sh to the id of the finding that the exit code stands for. */
 const REFUSALS = { 1: "other-engine", 3: "no-engine", 4: "failing-engine" } as const;
 
 /**
- * Whether a finding says that what is on this engine is not the environment's, or not by its name.
+ * True if a finding reports a wrong or failing engine, a renamed stack, or a second Pulumi state
+ * for the same environment. False for an engine that does not respond.
  */
 export const isMisplaced = ({ id }: Finding): boolean =>
   id !== "no-engine" && [...Object.values(REFUSALS), "renamed", "other-state"].includes(id);
 
-/** What is checked: before an `up` also whether the stack was renamed. */
+/**
+ * How much to verify. `same_engine` only compares the engine with the Pulumi state. `check`, used
+ * before an update, also detects a renamed stack or a second state.
+ */
 export type IdentityCheck = "check" | "same_engine";
 
 /**
- * Returns the resource that records the engine of an environment (see EngineIdentity); none if
- * nothing is on an engine.
+ * Returns the resource that records which Docker engine an environment was created on (see
+ * EngineIdentity). Returns undefined if the environment has nothing on the workstation's engine.
  */
 export const engineRecord = (resources: readonly Resource[]): Resource | undefined =>
   resources.find(({ urn }) => urn.includes("EngineIdentity$command:"));
 
-/** Compares an environment's state with this host's engine; undefined if nothing is wrong. */
+/**
+ * Compares the workstation's engine with the engine recorded in the environment's Pulumi state.
+ * Returns a finding for a mismatch, or undefined if nothing is wrong.
+ */
 export async function engineProblem(
   environment: string,
   resources: readonly Resource[],
@@ -63,10 +70,11 @@ export async function engineProblem(
         throw new LabError(
           `the engine could not be compared with the state: ${errorTail(error, 3)}`,
         );
-      const said = errorTail(error).split("\n");
-      // Before them are warnings of the docker command.
-      const [what = "", fix] = said.slice(
-        said.findLastIndex((line) => line.startsWith("environment ")),
+      const lines = errorTail(error).split("\n");
+      // The script's message starts with "environment ". Skip the earlier lines, which are warnings
+      // from the docker command.
+      const [what = "", fix] = lines.slice(
+        lines.findLastIndex((line) => line.startsWith("environment ")),
       );
       return problem(id, what, fix);
     },
@@ -74,14 +82,15 @@ export async function engineProblem(
 }
 
 /**
- * Refuses to begin a state while another one has made objects of the environment: everything would
- * exist twice. Undefined if there are none.
+ * Returns a finding if the environment's containers or networks exist although the current Pulumi
+ * state is empty. Another state must have created those objects, so an update would create
+ * everything twice. Returns undefined if no such objects exist.
  */
 export async function secondState(
   environment: string,
   env: NodeJS.ProcessEnv = {},
 ): Promise<Finding | undefined> {
-  // Nothing can be created on a host that does not answer.
+  // Ignore unreachable hosts: an update cannot create duplicates on a host that does not respond.
   const { ids } = await labelledObjects(environment);
   if (ids.length === 0) return undefined;
   const what = stateProblem(environment, { kind: "missing" }, ids.length);
@@ -89,8 +98,8 @@ export async function secondState(
 }
 
 /**
- * Like {@link secondState}, but undefined if the environment needs this host's engine and the
- * engine does not answer.
+ * Works like {@link secondState}, but returns undefined instead of throwing if the environment
+ * needs the workstation's engine and that engine does not respond.
  */
 export async function secondStateIfVisible(
   environment: string,
@@ -110,7 +119,8 @@ async function otherStateFix(
   const inCheckout = checkoutFix(folder, environment, ids);
   if (inCheckout !== undefined) return inCheckout;
   const otherBackend = "use the backend that has its state (npx pulumi login, or logout)";
-  // Only a file backend has copies that lab recover can restore.
+  // Suggest `lab recover` only for a file backend, because no other backend has state copies to
+  // restore.
   if (folder !== undefined)
     return `${otherBackend}, or restore a lost state: ${sh`npx lab recover ${environment}`}`;
   if (!isCloud(url))
@@ -118,27 +128,32 @@ async function otherStateFix(
   const organizations = await otherOrganizations(environment, env);
   if (organizations.length > 0) return organizationFix(organizations);
   return (
-    "if the stack is in a colleague's personal account, have it transferred to your organization, then run " +
-    `npx pulumi org set-default ORGANIZATION. Otherwise ${otherBackend}`
+    "if the stack is in a colleague's personal account, have it transferred to " +
+    "your organization, then run npx pulumi org set-default ORGANIZATION. " +
+    `Otherwise ${otherBackend}`
   );
 }
 
 export const refused = ({ what, fix }: Finding): LabError =>
   new LabError(fix === undefined ? what : `${what}: ${fix}`);
 
-/** Refuses to look at an environment that is on another engine, or on one that fails requests. */
+/**
+ * Throws if the environment was created on another Docker engine, or if the engine fails requests.
+ */
 export async function requireEngine(environment: string): Promise<void> {
   const found = await engineProblem(environment, await recordedResources({ stack: environment }));
   if (found && isMisplaced(found)) throw refused(found);
 }
 
-/** Commands that run the program. */
+/** The `pulumi` subcommands that run the program and apply changes. */
 const UPDATES = ["up", "update", "watch"];
 const DESTROYS = ["destroy", "down", "dn"];
 
 /**
- * Refuses a `pulumi` command that would change objects of another engine or another state, or
- * replace those of a renamed stack. A destroy after a rename removes what the state knows.
+ * Runs before a `pulumi` command. Throws if the command would change objects that belong to another
+ * engine or another state, or would replace the objects of a renamed stack. Destroying a renamed
+ * stack is allowed, since that removes only recorded objects. Also undoes a running drill before an
+ * update or a destroy.
  */
 export async function prepareFor(command: string, options: StackOptions): Promise<void> {
   const resources = await recordedResources(options);
@@ -147,7 +162,7 @@ export async function prepareFor(command: string, options: StackOptions): Promis
     options.stack?.split("/").at(-1) ??
     resources[0]?.urn.replace(/^urn:pulumi:|::.*/g, "") ??
     (await runOrUndefined("pulumi", selected));
-  // Without a stack Pulumi asks for one.
+  // If no stack is named or selected, Pulumi prompts for a stack, so there is nothing to check yet.
   if (environment === undefined) return;
   const updates = UPDATES.includes(command);
   const found = await engineProblem(environment, resources, updates ? "check" : "same_engine");

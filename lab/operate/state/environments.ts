@@ -11,13 +11,13 @@ const FOLDER = join(PROJECT, "stacks");
 export const settingsOf = (environment: string): string =>
   join(FOLDER, `Pulumi.${environment}.yaml`);
 
-/** Returns the environments with a preset or a settings file. */
+/** Returns the names of all environments that have a built-in preset or a settings file. */
 export const environments = (): string[] => {
   const files = readdirSync(FOLDER).flatMap((file) => /^Pulumi\.(.+)\.yaml$/.exec(file)?.[1] ?? []);
   return [...new Set([...Object.keys(PRESETS), ...files])].sort();
 };
 
-/** Refuses an environment without settings. */
+/** Throws if the environment has neither a built-in preset nor a settings file in stacks/. */
 export function requireSettings(environment: string): void {
   if (environments().includes(environment)) return;
   throw new LabError(
@@ -25,7 +25,10 @@ export function requireSettings(environment: string): void {
   );
 }
 
-/** Returns the name of the project that Pulumi finds from a folder; undefined if there is none. */
+/**
+ * Returns the name of the Pulumi project in a folder or its nearest parent that has a project file.
+ * Returns undefined if there is no project.
+ */
 export function projectIn(folder = "."): string | undefined {
   const file = ["Pulumi.yaml", "Pulumi.yml", "Pulumi.json"]
     .map((name) => resolve(folder, name))
@@ -35,8 +38,8 @@ export function projectIn(folder = "."): string | undefined {
 }
 
 /**
- * Whether Pulumi finds another project from a folder, whose stacks are not environments whatever
- * their names.
+ * True if the folder belongs to a Pulumi project other than dockernet. The stacks of another
+ * project are not environments, even if they have an environment's name.
  */
 export const isOtherProject = (folder = "."): boolean =>
   (projectIn(folder) ?? PROJECT_NAME) !== PROJECT_NAME;

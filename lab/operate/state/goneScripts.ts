@@ -2,9 +2,10 @@ import { editState } from "./editState.ts";
 import { nameOf, type Resource } from "./stackExport.ts";
 
 /**
- * Lets Pulumi drop the scripts of hosts that are gone without logging in there. The program can do
- * that only for scripts that it still declares: not in a destroy, nor for those that another host
- * takes over, such as the services of a swarm.
+ * Sets `retainOnDelete` in the Pulumi state on the scripts of hosts marked `gone: true`, so that
+ * Pulumi drops the scripts without an SSH login. The program can set that option only on scripts
+ * that it still declares, which excludes a destroy, and scripts that move to another host, such as
+ * swarm services.
  */
 export async function retainGoneScripts(
   stack: string,

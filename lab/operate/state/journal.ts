@@ -10,13 +10,16 @@ import type { HostSession } from "../../hosts/session.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";
 import { hostsIn, recordedResources } from "./stackExport.ts";
 
-/** A running drill. It has the whole script that undoes it, so any later release can. */
+/**
+ * The record of a running drill, which is a fault injected for practice. The record contains the
+ * whole undo script, so any later release can undo the drill.
+ */
 const Journal = z.object({
   drill: z.string(),
   symptom: z.string(),
-  /** Id of the node where the symptom shows. */
+  /** The id of the topology node at which the drill's symptom shows. */
   node: z.string(),
-  /** How many hints were given. */
+  /** The number of hints that the user has been shown for the drill so far. */
   hints: z.int(),
   on: z.string().optional(),
   undo: z.string(),
@@ -43,7 +46,10 @@ export const updateJournal = (
   file = fileOf(environment),
 ): void => writeDurably(file, Buffer.from(JSON.stringify(journal)));
 
-/** Of two drills that start at once, one is refused. */
+/**
+ * Creates the journal file of a new drill. The file is created atomically with a hard link, so if
+ * two drills start at the same time, the second drill is refused.
+ */
 export function beginJournal(environment: string, journal: Journal): void {
   const file = fileOf(environment);
   const draft = `${file}.new-${process.pid}`;
@@ -67,11 +73,17 @@ export function refuseRunning(environment: string): void {
     );
 }
 
-/** Runs a script of a drill. The lock makes an undo wait for a change whose command was killed. */
+/**
+ * Runs a drill's script on a host while holding a lock. If `lab drill` is killed while a script is
+ * still injecting the fault, the lock makes the undo script wait until that script has finished.
+ */
 export const runLocked = (session: HostSession, script: string): Promise<string> =>
   session.run(["flock", "/run", "sh", "-eus"], SCRIPT_MS, `(\n${script}\n) </dev/null >/dev/null`);
 
-/** Undoes the running drill, and returns its name. If that fails, the journal stays. */
+/**
+ * Undoes the running drill, and returns the drill's name. If the undo fails, the journal file is
+ * kept so that the user can retry.
+ */
 export async function undoDrill(environment: string): Promise<string | undefined> {
   const journal = readJournal(environment);
   if (!journal) return undefined;
@@ -79,7 +91,8 @@ export async function undoDrill(environment: string): Promise<string | undefined
   const hosts = on === undefined ? {} : hostsIn(await recordedResources({ stack: environment }));
   const failed = (why: string) =>
     new LabError(
-      `the drill ${drill} could not be undone on ${on ?? "this host"}: ${why}; try again, or give it up by removing ${fileOf(environment)}`,
+      `the drill ${drill} could not be undone on ${on ?? "this host"}: ${why}; ` +
+        `try again, or abandon the drill by removing ${fileOf(environment)}`,
     );
   if (on !== undefined && !(on in hosts)) throw failed("the state has no such host");
   await runLocked(hostSessions(hosts)(on), undo).catch((error) => {
@@ -90,8 +103,8 @@ export async function undoDrill(environment: string): Promise<string | undefined
 }
 
 /**
- * Undoes a drill before an update or a destroy. A failure does not stop these: they may be what
- * brings its host back.
+ * Undoes a running drill before an update or a destroy. A failed undo is only a warning, because
+ * the drill's host may be down, and the update may be the way to bring the host back.
  */
 export const endDrill = (environment: string): Promise<void> =>
   undoDrill(environment).then(

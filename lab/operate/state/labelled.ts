@@ -19,14 +19,16 @@ const TIMEOUT_MS = 30_000;
 
 interface Labelled {
   readonly ids: readonly string[];
-  /** Hosts that may have more, with the reason. */
+  /**
+   * The hosts that could not be inspected and may have more labelled objects, each with the reason.
+   */
   readonly unseen: readonly string[];
 }
 
 /**
- * Returns the ids of the containers and networks with an environment's labels, on this host's
- * engine and on the user's hosts. Excludes volumes, which never conflict: a new one of the same
- * name is the old one with its data.
+ * Returns the ids of the containers and networks that carry an environment's labels, on the
+ * workstation's engine and on the user's hosts. Volumes are left out because they never conflict:
+ * Docker reuses an existing volume of the same name, with its data.
  */
 export async function labelledObjects(environment: string): Promise<Labelled> {
   const filters = labelFilters(stackLabels(identityOf(environment)));
@@ -36,7 +38,7 @@ export async function labelledObjects(environment: string): Promise<Labelled> {
   const names = Object.keys(hosts);
   const places =
     needsNoEngineHere(environment) && !(await engineAnswers()) ? names : [undefined, ...names];
-  const looks = places.flatMap((host) =>
+  const listings = places.flatMap((host) =>
     LISTS.map((list) =>
       sessions(host)
         .run([...list, "--quiet", "--no-trunc", ...filters], TIMEOUT_MS)
@@ -47,18 +49,22 @@ export async function labelledObjects(environment: string): Promise<Labelled> {
             return "";
           }
           throw new LabError(
-            `the Docker engine did not list the objects of environment ${environment}: ${errorTail(error, 1)}`,
+            `the Docker engine did not list the objects of environment ${environment}: ` +
+              errorTail(error, 1),
           );
         }),
     ),
   );
-  const ids = (await Promise.all(looks)).flatMap((listed) =>
+  const ids = (await Promise.all(listings)).flatMap((listed) =>
     listed.split("\n").filter((id) => id !== ""),
   );
   return { ids, unseen: [...unseen, ...silent.values()] };
 }
 
-/** Whether the settings are valid, and put all containers on the user's hosts. */
+/**
+ * True if the environment's settings are valid and place every container on the user's remote
+ * hosts, so that the workstation needs no Docker engine.
+ */
 export function needsNoEngineHere(environment: string): boolean {
   if (Object.keys(hostsOf(environment).hosts).length === 0) return false;
   const checked = checkSettings(environment, readSettingsFile(environment)?.values ?? {});

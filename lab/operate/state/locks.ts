@@ -4,7 +4,7 @@ import * as z from "zod";
 import { contentProblem, filesIn, locksFolder } from "../../../toolchain/fileBackend.ts";
 import { isRun, type Process } from "../../hosts/processes.ts";
 
-/** Content of a Pulumi lock (pkg/backend/diy/lock.go). */
+/** The content of a Pulumi lock file (see pkg/backend/diy/lock.go in Pulumi's source). */
 const Content = z.object({
   pid: z.int(),
   username: z.string(),
@@ -14,18 +14,21 @@ const Content = z.object({
 
 export interface Lock {
   readonly file: string;
-  /** When it was taken. */
+  /** The time at which the lock was taken. */
   readonly since: Date;
-  /** Holder of the lock; undefined if the lock cannot be read. */
+  /** The process that took the lock. Undefined if the lock file cannot be parsed. */
   readonly owner?: { readonly pid: number; readonly user: string; readonly host: string };
 }
 
-/** Tolerance for a lock that seems older than its run: the kernel's start times are coarse. */
+/**
+ * How much later than its lock a process may appear to have started, because the kernel reports
+ * process start times imprecisely.
+ */
 const SLACK_MS = 2000;
 
 /**
- * Reads the locks of a stack in a file backend, which no command lists; the locks of a service
- * expire by themselves.
+ * Reads a stack's lock files from a file backend, since no `pulumi` command lists locks. Pulumi
+ * Cloud needs no equivalent, because its locks expire by themselves.
  */
 export function readLocks(backend: string, stack: string): Lock[] {
   const folder = locksFolder(backend, stack);
@@ -51,7 +54,10 @@ function readLock(file: string): Lock | undefined {
   }
 }
 
-/** Returns the run that holds a lock of this host: it started before the lock and still runs. */
+/**
+ * Returns the running Pulumi process that holds a local lock. The process must have started before
+ * the lock was taken, which rules out a reused process id.
+ */
 export const holder = ({ owner, since }: Lock, all: readonly Process[]): Process | undefined =>
   all.find(
     (each) => each.pid === owner?.pid && isRun(each) && each.started <= since.getTime() + SLACK_MS,

@@ -6,7 +6,10 @@ import { readSettingsFile } from "./settingsFile.ts";
 
 type Hosts = Readonly<Record<string, HostAccess>>;
 
-/** Settings with a problem are left out, because the program reports it. */
+/**
+ * Returns the result of `read`, or an empty list if the settings are invalid. The Pulumi program
+ * reports invalid settings later.
+ */
 function ifValid<T>(read: () => T[]): T[] {
   try {
     return read();
@@ -18,49 +21,50 @@ function ifValid<T>(read: () => T[]): T[] {
 const listedHosts = (environment: string) =>
   ifValid(() => parseHosts(readSettingsFile(environment)?.values.hosts));
 
-/** The user's hosts in the settings, without those that are gone. */
+/** Returns the user's own hosts from the settings, except the hosts marked `gone: true`. */
 export const hostsOfSettings = (environment: string): OwnHost[] =>
-  listedHosts(environment).flatMap((settings) =>
-    settings.gone ? [] : ifValid(() => [ownHost(settings)]),
-  );
+  listedHosts(environment)
+    .filter(({ gone }) => !gone)
+    .flatMap((settings) => ifValid(() => [ownHost(settings)]));
 
 export const goneHosts = (environment: string): string[] =>
-  listedHosts(environment).flatMap(({ name, gone }) => (gone ? name : []));
+  listedHosts(environment)
+    .filter(({ gone }) => gone)
+    .map(({ name }) => name);
 
 /**
- * The hosts of the last `up`, with the logins that the settings have now. A changed address may be
+ * Returns the hosts recorded by the previous update, with the SSH logins from the current settings.
+ * A host whose address has changed keeps its recorded login, because the new address may belong to
  * a different machine.
  */
 export function withLogins(environment: string, recorded: Hosts): Hosts {
   if (Object.keys(recorded).length === 0) return recorded;
-  const current = hostsOfSettings(environment).flatMap((host) => {
+  const current: [name: string, access: HostAccess][] = [];
+  for (const host of hostsOfSettings(environment)) {
     const last = recorded[host.name];
-    if (last?.address !== host.ssh.address) return [];
-    return [
-      [
-        host.name,
-        { ...accessToOwn(host), ...(last.identity !== undefined && { identity: last.identity }) },
-      ],
-    ];
-  });
+    if (last?.address !== host.ssh.address) continue;
+    const identity = last.identity !== undefined && { identity: last.identity };
+    current.push([host.name, { ...accessToOwn(host), ...identity }]);
+  }
   return { ...recorded, ...Object.fromEntries(current) };
 }
 
 /**
- * Refuses what Pulumi does at the addresses in its state, such as a refresh, while hosts with the
- * same key have others.
+ * Throws if a host has the same SSH host key as in the Pulumi state but a new address in the
+ * settings. Commands such as `pulumi refresh` would connect to the outdated address in the state.
  */
 export function refuseMoved(environment: string, recorded: Hosts): void {
-  const moved = hostsOfSettings(environment).flatMap(({ name, hostKey, ssh: { address } }) => {
+  const moved: string[] = [];
+  for (const { name, hostKey, ssh } of hostsOfSettings(environment)) {
     const last = recorded[name];
-    const isSame = last?.hostKey.split(" ")[1] === hostKey.split(" ")[1];
-    return last && isSame && last.address !== address
-      ? `${name} from ${last.address} to ${address}`
-      : [];
-  });
+    const hasSameKey = last?.hostKey.split(" ")[1] === hostKey.split(" ")[1];
+    if (last && hasSameKey && last.address !== ssh.address)
+      moved.push(`${name} from ${last.address} to ${ssh.address}`);
+  }
   if (moved.length > 0) {
     throw new LabError(
-      `the state has old addresses: ${moved.join(", ")}. First run: npx pulumi up -s ${environment}`,
+      `the state has old addresses: ${moved.join(", ")}. ` +
+        `First run: npx pulumi up -s ${environment}`,
     );
   }
 }

@@ -9,7 +9,10 @@ import { sh } from "../../hosts/shell.ts";
 import { goodCopies, idsIn, lookAtState, type StateFileCondition } from "./copies.ts";
 import { labelledObjects } from "./labelled.ts";
 
-/** A lost state: why, and the copy that replaces it. */
+/**
+ * A missing or damaged Pulumi state: `why` describes the problem, and `copy` is the copy to
+ * restore.
+ */
 export interface LostState {
   readonly copy: Checkpoint;
   readonly why: string;
@@ -20,7 +23,7 @@ export const notUp = (environment: string): LabError =>
     `environment ${environment} is not up, so there is nothing to recover: npm start -- ${environment}`,
   );
 
-/** Refuses an environment whose state in a file backend is damaged. */
+/** Throws if the environment's state file in a Pulumi file backend is damaged. */
 export function refuseDamaged(
   environment: string,
   backendUrl = process.env.PULUMI_BACKEND_URL ?? "",
@@ -29,13 +32,14 @@ export function refuseDamaged(
   const state = backend === undefined ? undefined : lookAtState(backend, environment);
   if (state?.kind !== "damaged") return;
   throw new LabError(
-    `${stateProblem(environment, state, 0)}; to bring it back: npx lab recover ${environment}`,
+    `${stateProblem(environment, state, 0)}; to restore the state: npx lab recover ${environment}`,
   );
 }
 
 /**
- * Returns the copy that replaces a lost state; undefined if the state is good, or nothing needs
- * one.
+ * Finds the copy to restore for a missing or damaged Pulumi state. Returns undefined if the state
+ * is good, or if the state is missing and none of the environment's objects exist. Throws if no
+ * copy fits.
  */
 export async function lostState(
   backend: string,
@@ -43,53 +47,64 @@ export async function lostState(
 ): Promise<LostState | undefined> {
   const state = lookAtState(backend, environment);
   if (state.kind === "good") return undefined;
-  const { ids: there, unseen } = await labelledObjects(environment);
+  const { ids: existingIds, unseen } = await labelledObjects(environment);
   const copies = goodCopies(backend, environment);
-  if (unseen.length > 0 && copies.length > 0 && !copies.some((copy) => knows(copy, there))) {
+  if (
+    unseen.length > 0 &&
+    copies.length > 0 &&
+    !copies.some((copy) => recordsAny(copy, existingIds))
+  ) {
     throw new LabError(
-      `cannot tell which copy replaces the ${state.kind} state of environment ${environment} (${unseen.join("; ")}): ` +
+      `cannot tell which copy replaces the ${state.kind} state of environment ` +
+        `${environment} (${unseen.join("; ")}): ` +
         "fix that first; set gone: true only for a host that no longer exists",
     );
   }
-  if (state.kind === "missing" && there.length === 0) return undefined;
-  const why = stateProblem(environment, state, there.length);
-  const copy = copyFor(state, copies, there);
-  const inCheckout = copy ? undefined : checkoutFix(backend, environment, there);
+  if (state.kind === "missing" && existingIds.length === 0) return undefined;
+  const why = stateProblem(environment, state, existingIds.length);
+  const copy = copyFor(state, copies, existingIds);
+  const inCheckout = copy ? undefined : checkoutFix(backend, environment, existingIds);
   if (inCheckout !== undefined) throw new LabError(`${why}: ${inCheckout}`);
   const otherwise =
-    `if another checkout or backend has its state, work there; otherwise remove its objects with ` +
+    "if another checkout or backend has its state, work there; otherwise remove " +
+    "its objects with " +
     `npx lab sweep ${environment} --yes, then npm start -- ${environment}`;
   if (!copy) throw new LabError(`${why}, and there is no good copy of it: ${otherwise}`);
-  if (copy.resources > 0 && there.length > 0 && !knows(copy, there)) {
+  if (copy.resources > 0 && existingIds.length > 0 && !recordsAny(copy, existingIds)) {
     const time = copy.time.toISOString();
     throw new LabError(
-      `${why}, and the newest good copy of it, from ${time}, has none of the existing objects: ${otherwise}`,
+      `${why}, and the newest good copy of it, from ${time}, has none of the ` +
+        `existing objects: ${otherwise}`,
     );
   }
   return { copy, why };
 }
 
 /**
- * Returns the copy that replaces a state: the newest with resources. Exception: if the first run
- * ever, or the first after a destroy, has damaged the state, the empty copy from before that run,
- * which created everything that exists.
+ * Chooses the state copy to restore, normally the newest copy that has resources. The exception is
+ * a state that was damaged during the first update ever, or the first update after a destroy. That
+ * update created all existing objects, so the empty copy from before the update is chosen.
  */
 export function copyFor(
   state: StateFileCondition,
   copies: readonly Checkpoint[],
-  there: readonly string[],
+  existingIds: readonly string[],
 ): Checkpoint | undefined {
   const [newest] = copies;
   const full = copies.find(({ resources }) => resources > 0);
-  if (state.kind === "damaged" && newest?.resources === 0 && !(full && knows(full, there)))
+  if (
+    state.kind === "damaged" &&
+    newest?.resources === 0 &&
+    !(full && recordsAny(full, existingIds))
+  )
     return newest;
   return full;
 }
 
 /**
- * Says how to reach an environment's state if this checkout has the state, or a copy with some of
- * these objects, while another backend is in use. `backend` is the folder of the backend in use, if
- * it is a file backend.
+ * Returns advice on switching to the checkout's backend, if another backend is in use but the
+ * checkout has the environment's state, or a state copy that records any of `objectIds`. `backend`
+ * is the folder of the backend in use, or undefined if that backend is not a file backend.
  */
 export function checkoutFix(
   backend: string | undefined,
@@ -101,14 +116,15 @@ export function checkoutFix(
   if (lookAtState(CHECKOUT_BACKEND, environment).kind !== "missing") {
     return `its state is in this checkout; to use that state, run export ${variable}`;
   }
-  if (!goodCopies(CHECKOUT_BACKEND, environment).some((copy) => knows(copy, objectIds)))
+  if (!goodCopies(CHECKOUT_BACKEND, environment).some((copy) => recordsAny(copy, objectIds)))
     return undefined;
-  return `this checkout has a copy of its state; to restore the copy, run ${variable} ${sh`npx lab recover ${environment}`}`;
+  const recover = sh`npx lab recover ${environment}`;
+  return `this checkout has a copy of its state; to restore the copy, run ${variable} ${recover}`;
 }
 
-function knows(copy: Checkpoint, there: readonly string[]): boolean {
+function recordsAny(copy: Checkpoint, objectIds: readonly string[]): boolean {
   const known = idsIn(copy);
-  return there.some((id) => known.has(id));
+  return objectIds.some((id) => known.has(id));
 }
 
 export const stateProblem = (
@@ -118,4 +134,5 @@ export const stateProblem = (
 ): string =>
   state.kind === "damaged"
     ? `the state of environment ${environment} is damaged: ${state.reason}`
-    : `environment ${environment} has no state here, but ${objects} containers and networks carry its labels`;
+    : `environment ${environment} has no state here, but ${objects} containers ` +
+      "and networks carry its labels";

@@ -11,8 +11,8 @@ import { refuseDamaged } from "./lost.ts";
 import { exportOf, fileResources, NO_STACK, parseExport, type Resource } from "./stackExport.ts";
 
 /**
- * Reads the outputs of an environment's last `pulumi up` from its state, with the logins of its
- * settings.
+ * Reads the stack outputs of an environment's previous update from the Pulumi state. The hosts in
+ * the result have the SSH logins from the current settings.
  */
 export async function readOutputs(
   environment: string,
@@ -23,15 +23,16 @@ export async function readOutputs(
   if (outputs === "none") throw notUp(environment);
   if (outputs === "unknown-format") {
     throw new LabError(
-      `environment ${environment} was made by another release; npm start -- ${environment} updates it and keeps its data`,
+      `environment ${environment} was made by another release; ` +
+        `npm start -- ${environment} updates it and keeps its data`,
     );
   }
   return outputs;
 }
 
 /**
- * The outputs in a state that has been read already, or the reason why the state has no usable
- * outputs.
+ * Extracts the stack outputs from the resources of a Pulumi state. Returns "none" if the state has
+ * no outputs, and "unknown-format" if this release cannot parse the outputs.
  */
 export function outputsIn(
   environment: string,
@@ -61,9 +62,9 @@ async function exportedResources(
   const args = [...exportOf(environment), "--non-interactive"];
   const text = await run("pulumi", args, { cwd: PROJECT, env }).catch(async (error) => {
     refuseDamaged(environment, env.PULUMI_BACKEND_URL);
-    const said = errorTail(error, 3);
-    if (!NO_STACK.test(said))
-      throw new LabError(`the state of environment ${environment} could not be read:\n${said}`);
+    const reason = errorTail(error, 3);
+    if (!NO_STACK.test(reason))
+      throw new LabError(`the state of environment ${environment} could not be read:\n${reason}`);
     const other = await secondState(environment, env);
     if (other) throw refused(other);
     requireSettings(environment);

@@ -2,15 +2,16 @@ import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { parseHosts } from "../../../stacks/settings/config.ts";
 import { accessToOwn, ownHost } from "../../../stacks/settings/hosts.ts";
 
-/** The user's own hosts in the settings of an environment. */
+/** The remote hosts that the user lists in an environment's `hosts` setting. */
 export interface OwnHosts {
   readonly hosts: Readonly<Record<string, HostAccess>>;
-  /** Hosts whose SSH login cannot work, with the reason. */
+  /** The hosts whose SSH login settings are unusable, each as `NAME: reason`. */
   readonly unseen: readonly string[];
 }
 
 /**
- * Reads the setting `hosts`, and leaves out hosts marked as gone. Throws if the setting is wrong.
+ * Parses the `hosts` setting, and skips hosts marked `gone: true`. Throws if the setting is
+ * invalid.
  */
 export function ownHosts(setting: string | undefined): OwnHosts {
   const hosts: Record<string, HostAccess> = {};

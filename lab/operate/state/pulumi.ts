@@ -12,8 +12,8 @@ import { readSettingsFile, refuseBrokenSettings } from "./settingsFile.ts";
 import { isOnEngineOf, NO_STACK, readExport, recordedResources, urnsOf } from "./stackExport.ts";
 
 /**
- * Runs a `pulumi` command that changes an environment, on this terminal; returns its exit code.
- * Refuses to run on an engine other than the environment's.
+ * Runs a `pulumi` command that changes an environment, shows the command's output, and returns the
+ * exit code. Throws if the environment was created on a different Docker engine.
  */
 export async function pulumi(
   environment: string,
@@ -33,12 +33,16 @@ export async function pulumi(
 }
 
 /**
- * An update without a refresh only prepares hosts for one with it, so a container that is gone must
- * not fail it.
+ * A URN pattern for the steps that fail an update if a container is missing. The `lab` command
+ * excludes these steps from an update without a refresh, because such an update only prepares the
+ * hosts for a later update with a refresh.
  */
 export const MISSING_STEPS = "**:Container$command:local:Command::*-missing";
 
-/** Whether there is a stack, readable or not: the next command reports an unreadable state. */
+/**
+ * True if the environment's stack exists. Also true if the state is unreadable, which the next
+ * `pulumi` command reports.
+ */
 export async function hasStack(environment: string): Promise<boolean> {
   const output = run("pulumi", ["stack", "output", "--stack", environment, "--non-interactive"]);
   return output.then(
@@ -57,9 +61,10 @@ export async function makeStack(environment: string): Promise<void> {
 }
 
 /**
- * Two stacks must not manage the same hosts, even if the team's stack has no objects on them yet.
- * An environment without hosts of its own belongs to one workstation, so each colleague may have a
- * stack of that name.
+ * Throws if the environment uses remote hosts and another Pulumi Cloud organization already has a
+ * stack of the same name. Two stacks must not manage the same hosts, even if the team's stack has
+ * created nothing yet. An environment without remote hosts is local to one workstation, so each
+ * colleague may have a stack of that name.
  */
 async function refuseSecondTeamStack(environment: string): Promise<void> {
   const namesOwner = environment.includes("/");
@@ -74,14 +79,16 @@ async function refuseSecondTeamStack(environment: string): Promise<void> {
 }
 
 /**
- * Runs an update that also replaces these resources, unless there are none; returns its exit code.
+ * Runs `pulumi up --replace` for the given URNs, and returns the exit code. Does nothing and
+ * returns 0 if `urns` is empty.
  */
 export const replace = async (environment: string, urns: readonly string[]): Promise<number> =>
   urns.length === 0 ? 0 : pulumi(environment, ["up", ...urns.flatMap((urn) => ["--replace", urn])]);
 
 /**
- * Same as {@link pulumi}, on any engine. A terminal shows resources in place. Elsewhere each would
- * be up to four lines, so only those are printed that have changed.
+ * Runs a `pulumi` command like {@link pulumi}, but without checking which engine is in use. If the
+ * output is not a terminal, Pulumi prints up to four lines for each resource, so only the lines of
+ * changed resources are shown.
  */
 export function pulumiAnywhere(
   environment: string,
@@ -96,15 +103,16 @@ export function pulumiAnywhere(
 }
 
 /**
- * A line for a resource that is the same, or whose change or refresh has only begun:
- * `~  TYPE NAME refreshing (0s)`.
+ * Matches a line of Pulumi's output for a resource that is unchanged, or whose change or refresh
+ * has only started, such as `~  TYPE NAME refreshing (0s)`.
  */
 const UNCHANGED =
   /^.{4}\w+:[\w/]+:\w+ \S+ +(\w+ing( original| replacement)?( \([\d.]+m?s\).*)?|refresh \([\d.]+m?s\))? *$/;
 
 /**
- * The Docker provider connects to its engine before it does anything, so no program can delete what
- * was on a host that is gone.
+ * Deletes the Docker resources of hosts marked `gone: true` directly from the Pulumi state. An
+ * update cannot delete these resources, because the Docker provider always connects to the host's
+ * engine first.
  */
 export async function forgetGoneEngines(
   stack: string,
@@ -117,18 +125,22 @@ export async function forgetGoneEngines(
   const lost = resources.filter((resource) => gone.some((host) => isOnEngineOf(host, resource)));
   if (lost.length === 0) return;
   const what = `the Docker resources on ${gone.join(" and ")} (gone: true)`;
-  // Pulumi asks only later, and a "no" would not undo this.
+  // Require --yes. Pulumi's confirmation prompt comes after this edit of the state, so answering
+  // "no" would not undo the edit.
   if (!isConfirmed)
     throw new LabError(`${what} must first be removed from the state; add --yes to confirm that`);
   await forget(stack, urnsOf(lost));
   console.error(`Removed ${what} from the state.`);
 }
 
-/** Deletes resources and their dependents from the state, without looking at the actual objects. */
+/**
+ * Deletes resources and their dependents from the Pulumi state, without touching the real objects.
+ */
 export async function forget(environment: string, urns: readonly string[]): Promise<void> {
   keepCopies();
   for (const urn of urns) {
-    // It may have been deleted with a previous one, and Pulumi rejects unknown resources.
+    // The resource may already have been deleted as a dependent of an earlier URN, and
+    // `pulumi state delete` fails on an unknown URN.
     const { resources } = await readExport(environment);
     if (!resources.some((each) => each.urn === urn)) continue;
     await run("pulumi", [

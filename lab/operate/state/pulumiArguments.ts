@@ -1,28 +1,31 @@
 import { parseArgs } from "node:util";
 
-/** What the checks before a `pulumi` command need to know about its arguments and variables. */
+/**
+ * The arguments and environment variables of a `pulumi` command that dockernet inspects before
+ * running the command.
+ */
 export interface PulumiArguments {
   /**
-   * The command, its subcommand and their operands. May include the values of options that are not
-   * known here.
+   * The command, its subcommand and their operands. May also include the value of an option that
+   * this parser does not know.
    */
   readonly positionals: readonly string[];
-  /** From `--stack`, or else from PULUMI_STACK. */
+  /** The stack name from `--stack`, or else from the PULUMI_STACK variable. */
   readonly stack: string | undefined;
   readonly cwd: string | undefined;
-  /** True with `--refresh`. */
+  /** True if the command has the `--refresh` flag. */
   readonly refreshes: boolean;
-  /** True if Pulumi will not ask before it changes something. */
+  /** True if Pulumi will not ask for confirmation, due to `--yes` or PULUMI_SKIP_CONFIRMATIONS. */
   readonly isConfirmed: boolean;
-  /** True if the command is limited to some resources. */
+  /** True if the command is limited to some resources, for example by `--target` or `--exclude`. */
   readonly isPartial: boolean;
 }
 
 export const words = (text: string): ReadonlySet<string> => new Set(text.split(" "));
 
 /**
- * Global options and those of `stack init` that take a value, which must not pass for a command or
- * a stack's name.
+ * Pulumi's global options and `stack init` options that take a value. The parser must know these
+ * options, or it would mistake the value for a command or a stack name.
  */
 const WITH_VALUE = words(
   "color tracing tracing-header otel-traces profiling memprofilerate secrets-provider copy-config-from teams",

@@ -6,9 +6,10 @@ import { editState } from "./editState.ts";
 import { hostsOfSettings } from "./logins.ts";
 import { nameOf, SIGNATURE } from "./stackExport.ts";
 
-// A refresh and a destroy do not run the program, so they log in as the state says. Virtual
-// machines of Lima and Vagrant have another port or key after each restart, and Pulumi has no
-// command that changes a resource's inputs without running it.
+// `pulumi refresh` and `pulumi destroy` do not run the program, so they use the SSH logins recorded
+// in the state. Those logins go stale, because Lima and Vagrant VMs get a new port or key at each
+// restart. Pulumi has no command that changes a resource's inputs without running the program, so
+// this module edits the state directly.
 
 type Values = Record<string, unknown>;
 
@@ -20,12 +21,12 @@ interface Recorded {
 }
 
 /**
- * Which logins a command uses. Scripts keep theirs for a refresh, so that the next update runs them
- * again: the host may be new.
+ * The command for which the recorded SSH logins are updated. For a refresh, scripts keep their old
+ * logins, so that the next update sees a change and reruns the scripts on what may be a new host.
  */
 export type LoginPurpose = "refresh" | "destroy";
 
-/** Writes the logins of the settings into the state of a stack, where they differ. */
+/** Copies the SSH logins from the settings into a stack's Pulumi state, where the two differ. */
 export async function adoptLogins(stack: string, use: LoginPurpose): Promise<void> {
   const hosts = hostsOfSettings(stack.split("/").at(-1) ?? stack);
   if (hosts.length === 0) return;
@@ -42,16 +43,15 @@ export const withLoginsOf = (
   use: LoginPurpose,
 ): Recorded[] =>
   resources.map((resource) => {
-    const [name, { type, inputs, outputs }] = [nameOf(resource), resource];
+    const name = nameOf(resource);
+    const { type, inputs, outputs } = resource;
     const isScript = type === "command:remote:Command" && use === "destroy";
     const host = hosts.find((each) =>
       isScript ? name.endsWith(`@${each.name}`) : name === each.name,
     );
     if (!host || !(isScript || type === "pulumi:providers:docker")) return resource;
-    const change = (values: Values) => ({
-      ...values,
-      ...(isScript ? scriptLogin : engineLogin)(host, values),
-    });
+    const loginOf = isScript ? scriptLogin : engineLogin;
+    const change = (values: Values) => ({ ...values, ...loginOf(host, values) });
     return {
       ...resource,
       ...(inputs && { inputs: change(inputs) }),
@@ -59,7 +59,7 @@ export const withLoginsOf = (
     };
   });
 
-/** The inputs of RemoteEngine's provider. */
+/** Returns the inputs that give a RemoteEngine's Docker provider the host's current SSH login. */
 function engineLogin(own: OwnHost, { host }: Values): Values {
   const { address, user, port } = own.ssh;
   if (typeof host !== "string" || !host.includes(`@${address}:`)) return {};
@@ -69,7 +69,7 @@ function engineLogin(own: OwnHost, { host }: Values): Values {
   };
 }
 
-/** The inputs of a HostScript's command. */
+/** Returns the inputs that give a HostScript's remote command the host's current SSH login. */
 function scriptLogin({ ssh, hostKey, privateKey, jump, sudo }: OwnHost, values: Values): Values {
   const recorded = revealed(values.connection) as Values | undefined;
   if (recorded?.host !== ssh.address || typeof values.delete !== "string") return {};
@@ -97,10 +97,13 @@ function scriptLogin({ ssh, hostKey, privateKey, jump, sudo }: OwnHost, values: 
   };
 }
 
-/** The signature's value in a secret. */
+/** The value of the {@link SIGNATURE} key that marks an object in a Pulumi state as a secret. */
 const SECRET = "1b47061264138c4ac30d75fd1eb44270";
 
-/** A value of an export with `--show-secrets`, without the wrappers of its secrets. */
+/**
+ * Replaces each secret wrapper in a value from `pulumi stack export --show-secrets` by its
+ * plaintext.
+ */
 const revealed = (value: unknown): unknown =>
   value === undefined
     ? undefined

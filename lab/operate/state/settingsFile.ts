@@ -17,26 +17,30 @@ import { settingsOf } from "./environments.ts";
 
 /** Top-level keys that Pulumi reads in a settings file (ProjectStack in pulumi's sdk/go). */
 const TOP_KEYS = ["config", "environment", "secretsprovider", "encryptedkey", "encryptionsalt"];
-/** Namespaces other than this project's: settings of Pulumi and of the providers. */
+/**
+ * The other namespaces that a setting may have: Pulumi's own, and the namespaces of the providers.
+ */
 const NAMESPACES = ["pulumi", "docker", "command"];
 
-/** Largest settings file that is parsed within a second. */
+/** The size limit of a settings file, in KiB. A larger file could take over a second to parse. */
 const MOST_KIB = 128;
 
-/**
- * A parsed settings file: values as Pulumi passes them, with lists and maps in JSON, and what is
- * wrong with the file.
- */
+/** A parsed settings file (stacks/Pulumi.NAME.yaml), with its values and any problems found. */
 export interface SettingsFile {
-  /** Secrets are replaced by {@link SECRET}. */
+  /**
+   * The settings as Pulumi passes them to the program, with lists and maps as JSON. Each secret is
+   * replaced by {@link SECRET}.
+   */
   readonly values: Readonly<Record<string, string>>;
-  /** What Pulumi derives the key of encrypted values from, with the passphrase. */
+  /**
+   * The file's `encryptionsalt`, from which Pulumi and the passphrase derive the key for secrets.
+   */
   readonly salt?: string;
-  /** Each with file and line; if there are none, Pulumi can read the file. */
+  /** The errors in the file, each with file name and line. If empty, Pulumi can read the file. */
   readonly problems: readonly string[];
 }
 
-/** Reads the settings file of an environment; undefined if there is none. */
+/** Reads the settings file of an environment. Returns undefined if the file does not exist. */
 export function readSettingsFile(environment: string): SettingsFile | undefined {
   const path = settingsOf(environment);
   const name = `stacks/Pulumi.${environment}.yaml`;
@@ -44,7 +48,8 @@ export function readSettingsFile(environment: string): SettingsFile | undefined 
     if (!lstatSync(path, { throwIfNoEntry: false })) return undefined;
     if (!statSync(path, { throwIfNoEntry: false })) {
       return refused(
-        `${name} is a link to ${readlinkSync(path)}, which does not exist; restore that file, or remove the link`,
+        `${name} is a link to ${readlinkSync(path)}, which does not exist; ` +
+          "restore that file, or remove the link",
       );
     }
     return parseSettingsFile(name, readUserFile(path, MOST_KIB));
@@ -55,18 +60,20 @@ export function readSettingsFile(environment: string): SettingsFile | undefined 
 
 const refused = (...problems: readonly string[]): SettingsFile => ({ values: {}, problems });
 
-/** Refuses a settings file that Pulumi cannot read, with an error that names the line. */
+/**
+ * Throws if Pulumi could not read the environment's settings file. The error names the faulty line.
+ */
 export function refuseBrokenSettings(environment: string): void {
   const { problems = [] } = readSettingsFile(environment) ?? {};
   if (problems.length > 0) throw new LabError(problems.join("\n"));
 }
 
-/** Parses a settings file. Without settings, or with comments only, all defaults apply. */
+/** Parses a settings file. A file that is empty or has only comments is valid, and sets nothing. */
 export function parseSettingsFile(name: string, bytes: Uint8Array): SettingsFile {
   const text = decode(bytes);
-  const strange = UNREADABLE.exec(text);
-  if (strange) {
-    const line = text.slice(0, strange.index).split("\n").length;
+  const badCharacter = UNREADABLE.exec(text);
+  if (badCharacter) {
+    const line = text.slice(0, badCharacter.index).split("\n").length;
     return refused(`${name}:${line}: a character that Pulumi cannot read; save the file as UTF-8`);
   }
   const lines = new LineCounter();
@@ -76,7 +83,8 @@ export function parseSettingsFile(name: string, bytes: Uint8Array): SettingsFile
     uniqueKeys: false,
     merge: true,
   });
-  // Something unterminated is reported in the last line, not after it.
+  // The YAML parser reports an unclosed quote or bracket after the end of the text. Report such an
+  // error on the last line instead.
   const last = Math.max(0, text.trimEnd().length - 1);
   const place = (offset: number) => `${name}:${lines.linePos(Math.min(offset, last)).line}`;
   const at = (node: unknown) => place((node as { range?: [number] } | null)?.range?.[0] ?? 0);
@@ -88,11 +96,11 @@ export function parseSettingsFile(name: string, bytes: Uint8Array): SettingsFile
   visit(document, {
     Map: (_, map, path) => {
       problems.push(
-        ...twice(map, at),
+        ...duplicateKeyProblems(map, at),
         ...map.items.filter(isNameless).map(({ key }) => `${at(key ?? map)}: expected a name`),
       );
       if (map.items.map(({ key }) => nameOf(key)).join() !== "secure") return;
-      const keys = path.flatMap((each) => (isPair(each) ? [nameOf(each.key)] : []));
+      const keys = path.filter(isPair).map((pair) => nameOf(pair.key));
       if (!mayBeSecret(keys)) problems.push(`${at(map)}: ${keys.slice(1).join(".")} ${NO_SECRET}`);
     },
     Scalar: (_, scalar) => {
@@ -128,10 +136,16 @@ export function parseSettingsFile(name: string, bytes: Uint8Array): SettingsFile
   }
 }
 
-/** Characters that Pulumi's YAML library refuses; U+FFFD stands for what cannot be decoded. */
+/**
+ * Matches a character that Pulumi's YAML library rejects, including U+FFFD, which the decoder
+ * substitutes for invalid bytes.
+ */
 const UNREADABLE = /[^\t\n\x20-\x7e\x85\xa0-\ud7ff\ue000-\ufffc\u{10000}-\u{10ffff}]/u;
 
-/** Decodes a file as that library does: UTF-8, or UTF-16 with a byte-order mark. */
+/**
+ * Decodes a file as Pulumi's YAML library does: as UTF-16 if it has that byte-order mark, and
+ * otherwise as UTF-8.
+ */
 function decode(bytes: Uint8Array): string {
   const mark = Buffer.from(bytes.subarray(0, 2)).toString("hex");
   const encoding = { fffe: "utf-16le", feff: "utf-16be" }[mark] ?? "utf-8";
@@ -139,20 +153,20 @@ function decode(bytes: Uint8Array): string {
 }
 
 /**
- * Unquoted values that Pulumi turns into others: points in time, and numbers that YAML 1.2 no
- * longer has.
+ * Matches unquoted YAML values that Pulumi silently converts: timestamps, and number formats such
+ * as `010` or `1_000` that YAML 1.2 has dropped.
  */
 const CHANGED =
   /^(\d{4}-\d\d?-\d\d?([Tt ][\d:.]+(Z|[-+][\d:]+)?)?|[-+]?(0b[01]+|0[\d_]+|\d[\d_]*_[\d_.]*|\.(inf|nan)))$/i;
 
 /**
- * Returns the name of a setting of this project; a key without a namespace is one for Pulumi.
- * Undefined for other keys.
+ * Strips the project's namespace from a config key, and returns the setting's name. Pulumi treats a
+ * key without a namespace as the project's. Returns undefined for a key in another namespace.
  */
 export const settingName = (key: string): string | undefined =>
   key.includes(":") ? new RegExp(`^${PROJECT_NAME}:(?:config:)?(.*)$`).exec(key)?.[1] : key;
 
-/** Stands for a secret, which only Pulumi can decrypt. */
+/** The placeholder for the value of a secret setting, which only Pulumi can decrypt. */
 export const SECRET = "[secret]";
 
 function valuesOf(config: Readonly<Record<string, unknown>>): Record<string, string> {
@@ -160,20 +174,20 @@ function valuesOf(config: Readonly<Record<string, unknown>>): Record<string, str
     typeof value === "string"
       ? value
       : JSON.stringify(value, (_, each) => (isSecret(each) ? SECRET : each));
-  return Object.fromEntries(
-    Object.entries(config).flatMap(([key, value]) => {
-      const name = settingName(key);
-      return name === undefined ? [] : [[name, text(value ?? "")]];
-    }),
-  );
+  const values: [name: string, value: string][] = [];
+  for (const [key, value] of Object.entries(config)) {
+    const name = settingName(key);
+    if (name !== undefined) values.push([name, text(value ?? "")]);
+  }
+  return Object.fromEntries(values);
 }
 
 const isSecret = (value: unknown): boolean =>
   typeof value === "object" && value !== null && Object.keys(value).join() === "secure";
 
 /**
- * Whether Pulumi may have encrypted what is at these keys: settings that reach outputs cannot be
- * secret.
+ * True if the setting at this path of YAML keys may be a secret. Most settings may not, because
+ * their values end up in the stack outputs.
  */
 const mayBeSecret = ([, key = "", ...rest]: readonly string[]): boolean => {
   const name = settingName(key);
@@ -181,25 +195,29 @@ const mayBeSecret = ([, key = "", ...rest]: readonly string[]): boolean => {
   return name === undefined || isVariable || ["archive.url", "engine.url"].includes(rest.join("."));
 };
 const NO_SECRET =
-  "cannot be a secret, only the url of an archive or a variable in swarm.environment can; set it without --secret";
+  "cannot be a secret, only the url of an archive or a variable in " +
+  "swarm.environment can; set it without --secret";
 
 const isNameless = ({ key }: Pair): boolean => !isScalar(key) || isEmpty(key);
 const nameOf = (key: unknown): string => String(isScalar(key) ? key.value : key);
 const isEmpty = (node: unknown): boolean => isScalar(node) && node.value === null;
 
 /**
- * Returns the problems of duplicate keys in a map, also with and without this project's namespace.
+ * Returns a problem for each duplicate key in a YAML map. `name` and `dockernet:name` count as the
+ * same key.
  */
-function twice(map: YAMLMap, at: (node: unknown) => string): string[] {
-  const first = new Map<string, Pair["key"]>();
-  return map.items.flatMap(({ key }) => {
+function duplicateKeyProblems(map: YAMLMap, at: (node: unknown) => string): string[] {
+  const seen = new Map<string, Pair["key"]>();
+  const problems: string[] = [];
+  for (const { key } of map.items) {
     const name = settingName(nameOf(key)) ?? nameOf(key);
-    const before = first.get(name);
-    first.set(name, key);
-    return before === undefined
-      ? []
-      : [`${at(key)}: ${doubleProblem(nameOf(key), at(before).replace(/.*:/, ""))}`];
-  });
+    const earlierKey = seen.get(name);
+    seen.set(name, key);
+    if (earlierKey === undefined) continue;
+    const earlierLine = at(earlierKey).replace(/.*:/, "");
+    problems.push(`${at(key)}: ${doubleProblem(nameOf(key), earlierLine)}`);
+  }
+  return problems;
 }
 
 const doubleProblem = (key: string, line: string) =>
@@ -209,10 +227,14 @@ const namespaceProblem = (key: string) =>
   `${key}: no such setting; this project's settings begin with ${PROJECT_NAME}:`;
 
 const changedProblem = (value: string) =>
-  `Pulumi reads ${value} as another value; put it in quotes, or write a decimal number without leading zeros`;
+  `Pulumi reads ${value} as another value; put it in quotes, or write a decimal ` +
+  "number without leading zeros";
 
-const mapProblem = (expected: string, node: unknown) =>
-  `expected ${expected}, got ${isSeq(node) ? "a list" : JSON.stringify(isScalar(node) ? node.value : node)}`;
+function mapProblem(expected: string, node: unknown): string {
+  if (isSeq(node)) return `expected ${expected}, got a list`;
+  const value = isScalar(node) ? node.value : node;
+  return `expected ${expected}, got ${JSON.stringify(value)}`;
+}
 
 function syntaxProblem(code: string, message: string): string {
   if (code === "TAB_AS_INDENT") return "a tab; YAML is indented by spaces";

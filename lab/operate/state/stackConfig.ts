@@ -4,8 +4,7 @@ import { settingName } from "./settingsFile.ts";
 const Values = z.record(z.string(), z.object({ value: z.string().optional() }));
 
 /**
- * Returns the arguments of the `pulumi` command that prints the settings of a stack; secrets stay
- * encrypted.
+ * Returns the `pulumi` arguments that print a stack's settings as JSON, without decrypting secrets.
  */
 export const configOf = (environment: string): string[] => [
   "config",
@@ -15,8 +14,8 @@ export const configOf = (environment: string): string[] => [
 ];
 
 /**
- * Reads all settings, strings by their whole name, from the JSON that this command printed; a
- * secret has no value there.
+ * Parses the output of `pulumi config --json` into a map from each full key to its value. Secrets
+ * have no value in that output, and are left out.
  */
 export const valuesIn = (printed: unknown): Record<string, string> =>
   Object.fromEntries(
@@ -26,8 +25,8 @@ export const valuesIn = (printed: unknown): Record<string, string> =>
   );
 
 /**
- * Reads this project's settings from that JSON, by the name without the project's; those with a
- * secret are left out.
+ * Parses the output of `pulumi config --json`, and returns dockernet's settings by name, without
+ * the project's namespace. Settings that contain a secret are left out.
  */
 export const parseStackConfig = (printed: unknown): Record<string, string> =>
   Object.fromEntries(

@@ -13,14 +13,14 @@ const Resource = z.object({
   id: z.string().optional(),
   custom: z.boolean().optional(),
   parent: z.string().optional(),
-  /** Its URN, followed by its id. */
+  /** A reference to the resource's provider, in the form `URN::ID`. */
   provider: z.string().optional(),
   dependencies: z.array(z.string()).optional(),
   retainOnDelete: z.boolean().optional(),
   outputs: z.record(z.string(), z.unknown()).optional(),
 });
 
-/** A resource in a state, with the fields used here. */
+/** A resource in a Pulumi state, reduced to the fields that the `lab` command reads. */
 export type Resource = z.infer<typeof Resource>;
 
 const Exported = z.object({
@@ -40,34 +40,40 @@ const Exported = z.object({
     .nullish(),
 });
 
-/** Whether a resource is an object of a provider, and not one of Pulumi's own. */
+/**
+ * True if a provider has created the resource. False for components and Pulumi's built-in
+ * resources.
+ */
 export const isMade = ({ id, type }: Pick<Resource, "id" | "type">): boolean =>
   id !== undefined && !type.startsWith("pulumi:");
 
 export const urnsOf = (resources: readonly Pick<Resource, "urn">[]): string[] =>
   resources.map(({ urn }) => urn);
 
-/** The name of a resource. */
+/** Returns a resource's name, which is the last part of its URN. */
 export const nameOf = ({ urn }: Pick<Resource, "urn">): string => urn.split("::").at(-1) ?? "";
 
-/** The name of a script's resource without its `@host` suffix. */
+/** Returns the name of a script's resource without the `@host` suffix. */
 export const scriptNameOf = (resource: Pick<Resource, "urn">): string =>
   nameOf(resource).split("@")[0] ?? "";
 
-/** Content of a state. */
+/** The parts of an exported Pulumi state that the `lab` command reads. */
 export interface Deployment {
   readonly resources: readonly Resource[];
-  /** Operations that a killed run had begun, such as `creating web`. */
+  /** The operations that a killed Pulumi run started but never finished, such as `creating web`. */
   readonly pending: readonly string[];
-  /** How its secrets are encrypted, such as `passphrase`; undefined before the first `up`. */
+  /**
+   * How the state's secrets are encrypted, such as `passphrase`. Undefined before the first update.
+   */
   readonly secretsProvider: string | undefined;
-  /** Value to check the passphrase of the secrets; undefined if they have another provider. */
+  /**
+   * The state's salt, against which a passphrase can be verified. Undefined if the state's secrets
+   * are not encrypted with a passphrase.
+   */
   readonly encryptionSalt?: string | undefined;
 }
 
-/**
- * Returns the arguments of the `pulumi` command that prints a state; its secrets stay encrypted.
- */
+/** Returns the `pulumi` arguments that print a stack's state, without decrypting secrets. */
 export const exportOf = (environment: string): string[] => [
   "stack",
   "export",
@@ -76,8 +82,8 @@ export const exportOf = (environment: string): string[] => [
 ];
 
 /**
- * Reads the JSON that this command printed; undefined for a stack without a deployment. Throws a
- * ZodError if it is no export.
+ * Parses the output of `pulumi stack export`. Returns undefined if the stack has no deployment, and
+ * throws a ZodError if the JSON is not a stack export.
  */
 export function parseExport(printed: unknown): Deployment | undefined {
   const { deployment } = Exported.parse(printed);
@@ -91,7 +97,7 @@ export function parseExport(printed: unknown): Deployment | undefined {
   };
 }
 
-/** Reads the state of a stack in the backend of this process. */
+/** Reads a stack's state with `pulumi stack export`, from the backend that this process uses. */
 export async function readExport(environment: string): Promise<Deployment> {
   const text = await run("pulumi", [...exportOf(environment), "--non-interactive"]);
   return (
@@ -99,25 +105,32 @@ export async function readExport(environment: string): Promise<Deployment> {
   );
 }
 
-/** The stack of a `pulumi` command; without a name, the selected one. */
+/**
+ * Identifies the stack that a `pulumi` command acts on. If `stack` is undefined, Pulumi uses the
+ * currently selected stack.
+ */
 export interface StackOptions {
   readonly stack: string | undefined;
   readonly cwd?: string | undefined;
 }
 
-/** The options of a `pulumi` command that select the stack. */
-const selecting = ({ stack, cwd }: StackOptions): string[] =>
-  Object.entries({ stack, cwd }).flatMap(([name, value]) =>
-    value === undefined ? [] : [`--${name}`, value],
-  );
+/** Returns the `--stack` and `--cwd` arguments that point a `pulumi` command at a stack. */
+function stackArguments({ stack, cwd }: StackOptions): string[] {
+  const args: string[] = [];
+  if (stack !== undefined) args.push("--stack", stack);
+  if (cwd !== undefined) args.push("--cwd", cwd);
+  return args;
+}
 
 /**
- * Pulumi's error for a stack that was never created, or was removed; or for a command that names
- * none.
+ * Matches Pulumi's error for a stack that does not exist, or for a command that names no stack
+ * while no stack is selected.
  */
 export const NO_STACK = /no stack (named|selected)/;
 
-/** Returns the resources in a stack's state; none if there is no such stack. */
+/**
+ * Returns the resources in a stack's Pulumi state, or an empty list if the stack does not exist.
+ */
 export async function recordedResources({
   stack,
   cwd,
@@ -127,20 +140,22 @@ export async function recordedResources({
   const text = await run("pulumi", [
     "stack",
     "export",
-    ...selecting({ stack, cwd }),
+    ...stackArguments({ stack, cwd }),
     "--non-interactive",
   ]).catch((error) => {
-    const said = errorTail(error, 3);
-    if (NO_STACK.test(said)) return "{}";
+    const reason = errorTail(error, 3);
+    if (NO_STACK.test(reason)) return "{}";
     if (stack !== undefined) refuseDamaged(stack);
-    throw new LabError(`the state of ${stack ?? "the selected stack"} could not be read:\n${said}`);
+    throw new LabError(
+      `the state of ${stack ?? "the selected stack"} could not be read:\n${reason}`,
+    );
   });
   return parseExport(JSON.parse(text))?.resources ?? [];
 }
 
 /**
- * Reads the resources of a state in a file backend without starting the CLI; undefined if only the
- * CLI can read it.
+ * Reads a stack's resources straight from the state file, which avoids starting the Pulumi CLI.
+ * Returns undefined if the backend is not a file backend or the file cannot be parsed.
  */
 export function fileResources(
   stack: string,
@@ -152,24 +167,27 @@ export function fileResources(
     const { checkpoint } = JSON.parse(readFileSync(stateFile(backend, stack), "utf8"));
     return parseExport({ deployment: checkpoint?.latest })?.resources ?? [];
   } catch {
-    return undefined; // compressed, damaged, or not there
+    // The state file is compressed, damaged or missing, so the caller must use the Pulumi CLI.
+    return undefined;
   }
 }
 
 /**
- * Marks each value of a state that JSON cannot represent, such as a secret (pulumi,
- * sdk/go/common/resource/sig).
+ * The object key with which a Pulumi state marks a value that plain JSON cannot represent, such as
+ * a secret (see sdk/go/common/resource/sig in Pulumi's source).
  */
 export const SIGNATURE = "4dabf18193072939515e22adb298388d";
 
-/** Returns the hosts of the last `up`, by name; none if the environment is not up. */
+/**
+ * Returns the hosts recorded by the previous update, by name. Empty if the environment is not up.
+ */
 export function hostsIn(resources: readonly Resource[]): Readonly<Record<string, HostAccess>> {
   return z.record(z.string(), HostAccess).safeParse(lastOutputs(resources)?.hosts).data ?? {};
 }
 
 /**
- * The host whose engine has a Docker resource: its provider has the host's name. Undefined for the
- * local engine.
+ * Returns the remote host on whose engine a Docker resource exists, by reading the name of the
+ * resource's provider. Returns undefined for a resource on the local engine.
  */
 export const engineHostOf = ({ provider = "" }: Resource): string | undefined =>
   /RemoteEngine\$pulumi:providers:docker::(.+?)::/.exec(provider)?.[1];

@@ -7,10 +7,13 @@ import { hostsIn, isOnEngineOf, type Resource, recordedResources, urnsOf } from 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /**
- * `pulumi up --refresh`; returns the exit code. The refresh finds what the Docker provider has made
- * and is stopped or gone. It comes before the program, and fails for a host that is off, has moved
- * or has lost its engine. So those hosts are left out, and get an update first. (`--run-program`
- * would refresh each resource at its turn, but the CLI panics if one has an alias.)
+ * Runs `pulumi up --refresh`, and returns the exit code.
+ *
+ * The refresh detects Docker objects that are stopped or gone. But the refresh runs before the
+ * program, so it fails on a host that is off, has a new address or has lost its engine. If there
+ * are such hosts, this function first refreshes everything else, then runs a plain update to
+ * repair the hosts. (`--run-program` would refresh each resource in dependency order, but the CLI
+ * panics if a resource has an alias.)
  */
 export async function up(environment: string): Promise<number> {
   const unreached = await onUnreachedEngines(environment);
@@ -25,19 +28,21 @@ export async function up(environment: string): Promise<number> {
 }
 
 /**
- * A new engine lacks the networks in the state, so this update may fail on a container. It has done
- * its part once all engines answer.
+ * Runs an update without a refresh, to bring unreachable engines back. A reinstalled engine lacks
+ * the networks recorded in the state, so the update may fail on a container. The update still
+ * counts as successful if all engines respond afterwards.
  */
 async function updateHosts(environment: string): Promise<number> {
   let isInterrupted = false;
-  const note = (signal: NodeJS.Signals): void => {
+  const onSignal = (signal: NodeJS.Signals): void => {
     isInterrupted = true;
-    // Before Pulumi runs, nothing else handles it.
+    // Until Pulumi has started, this listener is the signal's only handler, so it must exit the
+    // process.
     if (process.listenerCount(signal) === 1) process.exit(INTERRUPTED);
   };
-  for (const signal of SIGNALS) process.on(signal, note);
+  for (const signal of SIGNALS) process.on(signal, onSignal);
   const code = await pulumi(environment, ["up"]).finally(() => {
-    for (const signal of SIGNALS) process.off(signal, note);
+    for (const signal of SIGNALS) process.off(signal, onSignal);
   });
   if (code === 0 || isInterrupted || (await onUnreachedEngines(environment)).length > 0)
     return code;
@@ -45,7 +50,9 @@ async function updateHosts(environment: string): Promise<number> {
   return 0;
 }
 
-/** The resources on engines that do not answer at the address that the state has. */
+/**
+ * Returns the Docker resources whose remote engine does not respond at the address in the state.
+ */
 async function onUnreachedEngines(environment: string): Promise<Resource[]> {
   const resources = await recordedResources({ stack: environment });
   const hosts = withLogins(environment, hostsIn(resources));
@@ -54,10 +61,9 @@ async function onUnreachedEngines(environment: string): Promise<Resource[]> {
   const names = Object.keys(hosts).filter((name) => !gone.includes(name));
   const found = names.map(async (name) => {
     const own = resources.filter((resource) => isOnEngineOf(name, resource));
-    return own.length > 0 &&
-      (await sessions(name).runOrUndefined(["docker", "ps", "--quiet"])) === undefined
-      ? own
-      : [];
+    if (own.length === 0) return [];
+    const output = await sessions(name).runOrUndefined(["docker", "ps", "--quiet"]);
+    return output === undefined ? own : [];
   });
   return (await Promise.all(found)).flat();
 }

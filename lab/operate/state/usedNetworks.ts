@@ -9,13 +9,15 @@ import { undeclaredOn } from "../../verify/findings/undeclared.ts";
 import { readOutputs } from "./outputs.ts";
 
 /**
- * Refuses a destroy while somebody else's container is on a network of the environment. The engine
- * would refuse to remove that network, and Pulumi would stop with most of the environment deleted.
- * A host that does not answer is left to the destroy, which reports that host.
+ * Throws before a destroy if a container that the environment does not own is attached to one of
+ * the environment's networks. Docker would refuse to remove that network, and Pulumi would stop
+ * with most of the environment deleted. Unreachable hosts are skipped, because the destroy reports
+ * them.
  */
 export async function refuseUsedNetworks(environment: string): Promise<void> {
   const outputs = await readOutputs(environment).catch((error) => {
-    // An environment that is not up, or whose outputs are from an older release.
+    // There is nothing to check if the environment is not up, or its outputs are from an older
+    // release.
     if (error instanceof LabError) return undefined;
     throw error;
   });
@@ -30,13 +32,17 @@ export async function refuseUsedNetworks(environment: string): Promise<void> {
   if (lines.length === 0) return;
   throw new LabError(
     [
-      `nothing was deleted: a network of ${environment} cannot be removed while it has a container that is not part of ${environment}.`,
+      `nothing was deleted: a network of ${environment} cannot be removed while ` +
+        `it has a container that is not part of ${environment}.`,
       ...lines,
     ].join("\n"),
   );
 }
 
-/** A practice node is deleted with all that is inside. */
+/**
+ * True if the host is a practice node. A destroy deletes a practice node with everything inside, so
+ * a foreign container on the node cannot block the destroy.
+ */
 function isPracticeNode({ topology }: Outputs, { on }: ObservedHost): boolean {
   const node = topology.nodes.find(({ id }) => id === hostId(on));
   return node?.in !== undefined || node?.facts.machine !== undefined;

@@ -22,7 +22,10 @@ export const findAddress: Finder = async (context, _, name) => {
 interface Owner {
   readonly what: string;
   readonly id?: string;
-  /** What may have a route to it if this host has none. */
+  /**
+   * If set, the workstation has no route to the address, and only this host or namespace may have a
+   * route.
+   */
   readonly only?: string | undefined;
 }
 
@@ -34,12 +37,12 @@ async function explainAddress(
 ): Promise<Explanation> {
   const { here } = context;
   const head = `${address} is ${addressClass(address)}`;
-  const whose = ["owner", owner?.what ?? "none in this environment"];
+  const ownerRow = ["owner", owner?.what ?? "none in this environment"];
   if (owner?.only !== undefined)
     return explanation(
       [],
       head,
-      labelled([whose, ["route", `none from this host, and ${owner.only} may have one`]]),
+      labelled([ownerRow, ["route", `none from this host, and ${owner.only} may have one`]]),
     );
   const found = await ifSeen(
     routeTo(here.session, address).then((route) => route ?? "none from this host"),
@@ -54,7 +57,7 @@ async function explainAddress(
   return explanation(
     faults,
     head,
-    labelled([whose, route, ...rows, ...faultRows(faults), ...(await unseenRows(context))]),
+    labelled([ownerRow, route, ...rows, ...faultRows(faults), ...(await unseenRows(context))]),
   );
 }
 
@@ -71,12 +74,12 @@ async function ownerOf(
   const outside = topology.links.find(
     ({ kind, facts }) => kind === "veth" && facts.toAddress?.startsWith(`${address}/`),
   );
-  const far = topology.nodes.find(({ id }) => id === outside?.to);
-  if (far)
+  const outsideHost = topology.nodes.find(({ id }) => id === outside?.to);
+  if (outsideHost)
     return {
-      what: `${far.name}, an outside host, behind ${outside?.facts.fromInterface}`,
-      id: far.id,
-      only: hostOf(far.id),
+      what: `${outsideHost.name}, an outside host, behind ${outside?.facts.fromInterface}`,
+      id: outsideHost.id,
+      only: hostOf(outsideHost.id),
     };
   return unseen.length > 0
     ? { what: `unknown: ${unseen.join(", ")} could not be asked` }
@@ -94,14 +97,14 @@ async function ownerOn(
     const what = `the container ${name} on ${host}, on the network ${network}`;
     return { what, id: nodeId("container", name, on), only: on };
   }
-  const having = (all: readonly Interface[]) => all.find((each) => hasAddress(each, address));
-  const own = having(await interfaces());
-  if (own) {
-    const only = own.kind === undefined ? undefined : on;
-    return { what: `${host}, on its interface ${own.name}`, id: hostId(on), only };
+  const withAddress = (all: readonly Interface[]) => all.find((each) => hasAddress(each, address));
+  const hostInterface = withAddress(await interfaces());
+  if (hostInterface) {
+    const only = hostInterface.kind === undefined ? undefined : on;
+    return { what: `${host}, on its interface ${hostInterface.name}`, id: hostId(on), only };
   }
   for (const name of needsRoot(session) ? [] : await namespaces()) {
-    const found = having((await inside(name)).filter((each) => each.name !== "lo"));
+    const found = withAddress((await inside(name)).filter((each) => each.name !== "lo"));
     const what = `the network namespace ${name} on ${host}, on its interface ${found?.name}`;
     if (found) return { what, id: nodeId("namespace", name, on), only: name };
   }

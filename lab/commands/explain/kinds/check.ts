@@ -10,7 +10,9 @@ import { unseenRows } from "../diagnosis.ts";
 import type { Finder } from "../finder.ts";
 import { type Explanation, explanation, faultRows, together } from "../format.ts";
 
-/** The check with this id, or those of this row. */
+/**
+ * Finds the check whose id is `name`, or else all checks whose row number, such as 8.3, is `name`.
+ */
 export const findCheck: Finder = async (context, _, name) => {
   const { checks } = context.outputs;
   const exact = checks.filter(({ id }) => id === name);
@@ -18,14 +20,15 @@ export const findCheck: Finder = async (context, _, name) => {
   return found.length === 0 ? undefined : { name, explain: () => explainChecks(context, found) };
 };
 
-/** With several checks, the passed ones are abbreviated. */
+/** Runs and explains each check. If there are several checks, omits the method of passed checks. */
 async function explainChecks(
   context: EnvironmentContext,
   checks: readonly Check[],
 ): Promise<Explanation> {
-  const told: Explanation[] = [];
-  for (const check of checks) told.push(await explainCheck(context, check, checks.length > 1));
-  return together(told);
+  const explanations: Explanation[] = [];
+  for (const check of checks)
+    explanations.push(await explainCheck(context, check, checks.length > 1));
+  return together(explanations);
 }
 
 async function explainCheck(
@@ -43,7 +46,8 @@ async function explainCheck(
   const { how, mayBe } = kindOf(check);
   if (passed) {
     const rows = short ? [] : [["method", how]];
-    // The check's own packet may be too small to meet the fault.
+    // Report the faults that the probes found even though the check passed: the check's packets may
+    // be too small to trigger a fault such as a wrong MTU.
     const more = found.faults.length > 0 ? [...found.rows, ...faultRows(found.faults)] : [];
     return explanation(
       found.faults,
@@ -52,16 +56,16 @@ async function explainCheck(
     );
   }
   const causes = await causesOf(context, check, probed);
+  const noCause = found.paths.length > 0 ? "not the network, since probes arrive" : "unknown";
+  const causeRows = causes.length > 0 ? faultRows(causes, "cause") : [["cause", noCause]];
   const rows = [
     ["method", how],
     ["result", `FAILED: ${actual}`],
     ["possible causes", mayBe],
     ...found.rows,
-    ...(causes.length > 0
-      ? faultRows(causes, "cause")
-      : [["cause", found.paths.length > 0 ? "not the network, since probes arrive" : "unknown"]]),
+    ...causeRows,
     ...(await unseenRows(context)),
   ];
-  const told = explanation(causes, head, labelled(rows));
-  return { ...told, code: told.code > 0 ? told.code : 1 };
+  const result = explanation(causes, head, labelled(rows));
+  return { ...result, code: result.code > 0 ? result.code : 1 };
 }

@@ -25,11 +25,12 @@ export const findContainer = onHosts("container", async (context, host, names) =
   const found = names.map((each) => containers.get(each)).find(Boolean);
   if (!found) return undefined;
   const name = nameInTopology(found);
-  // If the container holds an outside host, paths lead to the namespace inside it.
-  const kept = context.outputs.topology.nodes.find(
+  // Some containers only hold a network namespace that simulates an outside host. For such a
+  // container, trace packets to that namespace.
+  const heldNamespace = context.outputs.topology.nodes.find(
     (each) => each.kind === "namespace" && each.name === name,
   );
-  const id = kept?.id ?? nodeId("container", name, host.on);
+  const id = heldNamespace?.id ?? nodeId("container", name, host.on);
   return { name, id, explain: (port) => explainContainer(context, host, found, port) };
 });
 
@@ -40,26 +41,30 @@ async function explainContainer(
   port: number | undefined,
 ): Promise<Explanation> {
   const { addresses, published, running, labels } = container;
-  const [service, lab] = [nameInTopology(container), labels[LAB_LABEL]];
+  const service = nameInTopology(container);
+  const lab = labels[LAB_LABEL];
   const id = nodeId("container", service, host.on);
-  const [own, networks] = await Promise.all([
+  const [ownFaults, networks] = await Promise.all([
     containerFaults(context, host, service),
     ifSeen(observe(host.session).networks()),
   ]);
-  // A host has a route only to the containers on its own bridges.
+  // The workstation has routes only to containers on local bridge networks, so probe only an
+  // address on a local bridge network.
   const [, address] =
     Object.entries(addresses).find(
       ([name]) => host === context.here && networks?.get(name)?.driver === "bridge",
     ) ?? [];
   const [known, seen] = await Promise.all([
-    withTrafficFaults(context, id, own),
+    withTrafficFaults(context, id, ownFaults),
     address ? fromHere(context, address, port ?? servedPort(context, id), id) : merged(),
   ]);
   const faults = withObserved(known, seen.faults);
   const task = service === container.name ? "" : `, a task of the service ${service},`;
-  const head = `${container.name} is a container${task} on ${host.name}${lab ? `, of the lab ${lab}` : ""}, ${running ? "running" : "stopped"}`;
+  const ofLab = lab ? `, of the lab ${lab}` : "";
+  const status = running ? "running" : "stopped";
+  const head = `${container.name} is a container${task} on ${host.name}${ofLab}, ${status}`;
   if (!running) return explanation(faults, head, labelled(faultRows(faults)));
-  const paths = ((await ifSeen(waysOut(context, host, container))) ?? []).map(hopRows);
+  const paths = ((await ifSeen(outboundPaths(context, host, container))) ?? []).map(hopRows);
   const facts = [
     ...Object.entries(addresses).map(([network, address]) => [
       "address",
@@ -80,38 +85,40 @@ async function explainContainer(
 
 function withoutAddress(host: EnvironmentHost, network: string): string {
   if (network === "none")
-    return "none: it has a loopback and nothing else, so no traffic gets in or out";
+    return "none: the container has only a loopback interface, so no traffic gets in or out";
   if (network === "host")
-    return `none of its own: it has the network of ${host.name} itself, with all its interfaces`;
+    return `none: the container has the network of ${host.name} itself, with all its interfaces`;
   return `none on the network ${network}`;
 }
 
 async function nameServer({ session }: EnvironmentHost, container: Container) {
   const { name, addresses, details, labels } = container;
   const { aliases, links } = details;
-  const own = [...Object.values(aliases).flat(), labels[SERVICE_LABEL] ?? name];
+  const ownNames = [...Object.values(aliases).flat(), labels[SERVICE_LABEL] ?? name];
   const resolv = await ifSeen(etcFile(session, "resolv.conf", container));
   if (!resolv) return "its /etc/resolv.conf could not be read";
   const linked = [...links].map(
     ([alias, target]) => `${alias} (${target}, by its link in /etc/hosts)`,
   );
   const [network = "none"] = Object.keys(addresses);
-  return [
-    readResolvConf(resolv.text).servers.includes(EMBEDDED_DNS)
-      ? `asks Docker's name server at 127.0.0.11, which knows it as ${[...new Set([name, ...own])].join(", ")}`
-      : `does not use Docker's name server: the network ${network} has none`,
-    ...(linked.length > 0 ? [`knows ${linked.join(", ")}`] : []),
-  ].join("; ");
+  const knownAs = [...new Set([name, ...ownNames])].join(", ");
+  const resolver = readResolvConf(resolv.text).servers.includes(EMBEDDED_DNS)
+    ? `asks Docker's name server at 127.0.0.11, which knows it as ${knownAs}`
+    : `does not use Docker's name server: the network ${network} has none`;
+  return linked.length > 0 ? `${resolver}; knows ${linked.join(", ")}` : resolver;
 }
 
-/** Stands for the internet (RFC 5737). Nothing is sent to it. */
-const FAR_AWAY = "203.0.113.1";
+/**
+ * A documentation address (RFC 5737) that stands for the internet in route lookups. No packet is
+ * sent to this address.
+ */
+const INTERNET_ADDRESS = "203.0.113.1";
 
 /**
- * The paths of a container's packets: to the internet, and on each other network to its gateway or
- * to a container of another host.
+ * Traces a container's outgoing paths. One path leads to the internet. On each other network of the
+ * container, a path leads to the gateway or, on an overlay, to a container on another host.
  */
-async function waysOut(
+async function outboundPaths(
   context: EnvironmentContext,
   host: EnvironmentHost,
   container: Container,
@@ -119,11 +126,11 @@ async function waysOut(
   const graph = environmentNamespaceGraph(context);
   const netns = await graph.ofContainer(host, container);
   const to = (address: string) => ifSeen(trace(graph, netns, flowTo(address)));
-  const outward = await to(FAR_AWAY);
-  const own = (await graph.hostNamespaces(host)).networks.filter(
+  const outward = await to(INTERNET_ADDRESS);
+  const attached = (await graph.hostNamespaces(host)).networks.filter(
     ({ name }) => container.addresses[name],
   );
-  const others = own.map(async (network) => {
+  const others = attached.map(async (network) => {
     if (outward?.hops[0]?.flow.source === container.addresses[network.name]) return undefined;
     const peer =
       network.driver === "overlay"

@@ -34,7 +34,7 @@ async function explainHost(
     return explanation([], `${head}, and has no part of the environment`);
   const faults = await hostFaults(host);
   if (faults.length > 0) return explanation(faults, head, labelled(faultRows(faults)));
-  const wrong = await withTrafficFaults(context, hostId(on), [
+  const otherFaults = await withTrafficFaults(context, hostId(on), [
     ...((await host.machine?.()) ?? []),
     ...(await memberFaults(context, host)),
   ]);
@@ -54,11 +54,8 @@ async function explainHost(
   const isOwn = ({ labels }: { readonly labels: Readonly<Record<string, string>> }) =>
     labels["dockernet.stack"] === environment;
   const own = [...containers.values()].filter(isOwn);
-  const bridges = new Map(
-    [...networks.values()].flatMap((each) =>
-      each.driver === "bridge" ? [[each.bridge, each] as const] : [],
-    ),
-  );
+  const bridgeNetworks = [...networks.values()].filter(({ driver }) => driver === "bridge");
+  const bridges = new Map(bridgeNetworks.map((each) => [each.bridge, each]));
   const shown = interfaces.filter((each) => {
     const network = bridges.get(each.name);
     return (
@@ -69,30 +66,26 @@ async function explainHost(
   const ofNetwork = (bridge: string) =>
     bridges.has(bridge) ? ` of the network ${bridges.get(bridge)?.name}` : "";
   const machine = machineNames(outputs.topology).get(on ?? "");
-  return explanation(
-    wrong,
-    head,
-    labelled([
-      ...(machine === undefined
-        ? []
-        : [["machine", `the virtual machine ${machine}, which QEMU runs on this host`]]),
-      [
-        "engine",
-        `Docker ${engine ?? "(version unknown)"}, with ${containers.size} containers, ${own.length} of this environment`,
-      ],
-      role === undefined
-        ? ["store", (store?.url ?? "no answer") || "none: its networks are local"]
-        : ["swarm", `${role}: the managers store multi-host networks`],
-      ...(member ? [["etcd", `member ${member.name}, ${member.role}`]] : []),
-      ...shown.map((each) => ["interface", `${inWords(each)}${ofNetwork(each.name)}`]),
-      [
-        "not shown",
-        `${interfaces.length - shown.length} veth interfaces and bridges of unrelated networks`,
-      ],
-      ...routes
-        .filter((route) => shown.some((each) => `${route} `.includes(` dev ${each.name} `)))
-        .map((route) => ["route", route.trim()]),
-      ...faultRows(wrong),
-    ]),
-  );
+  const rows: string[][] = [];
+  if (machine !== undefined)
+    rows.push(["machine", `the virtual machine ${machine}, which QEMU runs on this host`]);
+  rows.push([
+    "engine",
+    `Docker ${engine ?? "(version unknown)"}, with ${containers.size} containers, ` +
+      `${own.length} of this environment`,
+  ]);
+  if (role === undefined) {
+    rows.push(["store", (store?.url ?? "no answer") || "none: its networks are local"]);
+  } else {
+    rows.push(["swarm", `${role}: the managers store multi-host networks`]);
+  }
+  if (member) rows.push(["etcd", `member ${member.name}, ${member.role}`]);
+  for (const each of shown) rows.push(["interface", `${inWords(each)}${ofNetwork(each.name)}`]);
+  const hiddenCount = interfaces.length - shown.length;
+  rows.push(["not shown", `${hiddenCount} veth interfaces and bridges of unrelated networks`]);
+  for (const route of routes) {
+    const usesShownInterface = shown.some((each) => `${route} `.includes(` dev ${each.name} `));
+    if (usesShownInterface) rows.push(["route", route.trim()]);
+  }
+  return explanation(otherFaults, head, labelled([...rows, ...faultRows(otherFaults)]));
 }

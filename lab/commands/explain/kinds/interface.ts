@@ -8,22 +8,25 @@ import { explanation, sections } from "../format.ts";
 
 export const findInterface: Finder = async (context, _, name) => {
   const all = await allInterfaces(context);
-  const told = () => explanation([], explainInterfaces(name, all));
-  return all.some(({ found }) => found.name === name)
-    ? { name, explain: async () => told() }
-    : undefined;
+  if (!all.some(({ found }) => found.name === name)) return undefined;
+  return { name, explain: async () => explanation([], explainInterfaces(name, all)) };
 };
 
-interface Placed {
+interface LocatedInterface {
   readonly where: string;
   readonly found: Interface;
 }
 
-/** The interfaces that can be seen on all hosts, including those in containers and namespaces. */
-const allInterfaces = async ({ hosts }: EnvironmentContext): Promise<Placed[]> =>
-  (await Promise.all(hosts.map((host) => ifSeen(placedOn(host))))).flatMap((found) => found ?? []);
+/**
+ * Lists the network interfaces of all hosts, including the interfaces inside containers and
+ * namespaces. Skips a host that cannot be inspected.
+ */
+async function allInterfaces({ hosts }: EnvironmentContext): Promise<LocatedInterface[]> {
+  const byHost = await Promise.all(hosts.map((host) => ifSeen(interfacesOn(host))));
+  return byHost.flatMap((found) => found ?? []);
+}
 
-async function placedOn({ session, name }: EnvironmentHost): Promise<Placed[]> {
+async function interfacesOn({ session, name }: EnvironmentHost): Promise<LocatedInterface[]> {
   const { containers, interfaces, inside, namespaces } = observe(session);
   const running = [...(await containers()).values()].filter(
     (each) => each.running && each.details.networkMode !== "host",
@@ -46,8 +49,8 @@ async function placedOn({ session, name }: EnvironmentHost): Promise<Placed[]> {
   return all.flat();
 }
 
-function explainInterfaces(name: string, all: readonly Placed[]): string {
-  const told = all
+function explainInterfaces(name: string, all: readonly LocatedInterface[]): string {
+  const descriptions = all
     .filter(({ found }) => found.name === name)
     .map(({ where, found }) => {
       const other = otherEnd(all, found);
@@ -57,35 +60,32 @@ function explainInterfaces(name: string, all: readonly Placed[]): string {
         other &&
         other.where !== where &&
         where.startsWith("this");
-      return sections(
-        `${name} is an interface of ${where}`,
-        labelled([
-          ["is", `${inWords(found)}, number ${found.index}`],
-          ...(found.peer === undefined ? [] : [["veth pair", cableInWords(found.peer, other)]]),
-          ...(isLoose
-            ? [["bridge", "not a port of any bridge, so its frames reach only this host"]]
-            : []),
-          ...all
-            .filter((each) => each.found.master === name && each.where === where)
-            .map((each) => ["port", inWords(each.found)]),
-        ]),
-      );
+      const rows = [["is", `${inWords(found)}, number ${found.index}`]];
+      if (found.peer !== undefined) rows.push(["veth pair", describePeer(found.peer, other)]);
+      if (isLoose)
+        rows.push(["bridge", "not a port of any bridge, so its frames reach only this host"]);
+      const ports = all.filter((each) => each.found.master === name && each.where === where);
+      for (const port of ports) rows.push(["port", inWords(port.found)]);
+      return sections(`${name} is an interface of ${where}`, labelled(rows));
     });
-  return told.join("\n\n");
+  return descriptions.join("\n\n");
 }
 
-const cableInWords = (peer: number, other: Placed | undefined): string =>
+const describePeer = (peer: number, other: LocatedInterface | undefined): string =>
   other
     ? `the other end is ${inWords(other.found)}, of ${other.where}`
     : `the other end is number ${peer}, elsewhere`;
 
 /**
- * Interface numbers are unique only within a namespace, so both ends of a veth pair must refer to
- * each other.
+ * Finds the other end of a veth pair. An interface index is unique only within a namespace, so a
+ * candidate matches only if each end names the other end as its peer.
  */
-const otherEnd = (all: readonly Placed[], { index, peer, kind }: Interface): Placed | undefined =>
-  kind !== "veth"
-    ? undefined
-    : all.find(
-        ({ found }) => found.index === peer && found.peer === index && found.kind === "veth",
-      );
+function otherEnd(
+  all: readonly LocatedInterface[],
+  { index, peer, kind }: Interface,
+): LocatedInterface | undefined {
+  if (kind !== "veth") return undefined;
+  return all.find(
+    ({ found }) => found.index === peer && found.peer === index && found.kind === "veth",
+  );
+}

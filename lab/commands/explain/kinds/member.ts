@@ -31,24 +31,22 @@ async function explainMember(context: EnvironmentContext, name: string): Promise
     Promise.all(members.map(({ client }) => etcdVersion(session, client))),
   ]);
   const answering = answers.filter((answer) => answer !== undefined).length;
-  const validity = certificates
-    ? judgeCertificates(certificates)[0]?.what
-    : "they could not be read";
+  const validity = certificates ? judgeCertificates(certificates)[0]?.what : "could not be read";
   const faults = await memberFaults(context, host);
   return explanation(
     faults,
     `${name} is a member of an etcd cluster, on ${host.name}`,
     labelled([
-      ["role", self ? `${self.role}, etcd ${version}` : "it does not answer"],
+      ["role", self ? `${self.role}, etcd ${version}` : "unknown: the member does not answer"],
       ["clients", `${own?.client}, the engines' cluster store`],
       ["peers", `${own?.peer}, for the other members`],
       [
         "knows",
         known?.map((each) => `${each.name} (${each.clientURLs.join(", ")})`).join(", ") ??
-          "it does not answer",
+          "unknown: the member does not answer",
       ],
       ["quorum", `${healthy ? "yes" : "no"}: ${arithmetic(members.length, answering)}`],
-      ["keys", keys ? `${keys.length} below /docker` : "they could not be read"],
+      ["keys", keys ? `${keys.length} below /docker` : "could not be read"],
       ["certificates", validity ?? "none: without TLS"],
       ...faultRows(faults),
     ]),

@@ -13,15 +13,14 @@ import { onHosts } from "../finder.ts";
 import { type Explanation, explanation, faultRows } from "../format.ts";
 
 export const findNamespace = onHosts("namespace", async (context, host, names) => {
-  const there = await observe(host.session).namespaces();
-  const name = names.find((each) => there.includes(each));
-  return name === undefined
-    ? undefined
-    : {
-        name,
-        id: nodeId("namespace", name, host.on),
-        explain: () => explainNamespace(context, host, name),
-      };
+  const existing = await observe(host.session).namespaces();
+  const name = names.find((each) => existing.includes(each));
+  if (name === undefined) return undefined;
+  return {
+    name,
+    id: nodeId("namespace", name, host.on),
+    explain: () => explainNamespace(context, host, name),
+  };
 });
 
 async function explainNamespace(
@@ -32,7 +31,8 @@ async function explainNamespace(
   const { name: on, session } = host;
   const inside = netnsExec(namespace);
   const interfaces = await observe(session).inside(namespace);
-  // A namespace that exists has at least lo.
+  // Every network namespace has a loopback interface, so no interfaces means that the namespace is
+  // gone.
   const isGone = interfaces.length === 0;
   const routes = isGone ? [] : await ifSeen(routesOf(session, inside));
   const far = isGone ? new Map<string, string>() : await farNamespaces(session, inside);
@@ -42,9 +42,9 @@ async function explainNamespace(
     const other =
       ends.find((end) => end.interface === each.name)?.other.interface ??
       `interface number ${each.peer}`;
-    const cable =
+    const peerText =
       where === undefined ? "" : `, whose other end is ${other} in the namespace ${where}`;
-    return ["interface", `${stateInWords(each)}${cable}`];
+    return ["interface", `${stateInWords(each)}${peerText}`];
   });
   const faults = await withTrafficFaults(
     context,

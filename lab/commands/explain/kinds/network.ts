@@ -9,7 +9,7 @@ import { labelled } from "../../terminal/table.ts";
 import { onHosts } from "../finder.ts";
 import { type Explanation, explanation, faultRows } from "../format.ts";
 
-/** By its name, or by that of its bridge. */
+/** Finds a Docker network by the network's name, or by the name of its Linux bridge interface. */
 export const findNetwork = onHosts("network", async (context, host, names) => {
   const networks = await observe(host.session).networks();
   const found =

@@ -20,8 +20,8 @@ import type { Finder } from "../finder.ts";
 import { type Explanation, explanation, faultRows } from "../format.ts";
 
 /**
- * A port, also as `ADDRESS:PORT`: of the first host on which the environment uses it, else of the
- * first host.
+ * Finds a port given as `PORT` or `ADDRESS:PORT`. Picks the first host on which the environment
+ * uses the port, or simply the first host if the environment does not use the port.
  */
 export const findPort: Finder = async (context, hosts, name) => {
   const [, digits] = /^(?:(?:\d+\.){3}\d+:)?(\d{1,5})$/.exec(name) ?? [];
@@ -31,7 +31,8 @@ export const findPort: Finder = async (context, hosts, name) => {
     context.outputs.topology.nodes.find(
       ({ id, kind, facts }) => kind === "port" && facts.port === digits && hostOf(id) === on,
     );
-  const host = hosts.find((each) => nodeOn(each) ?? sharing(context, each, port)[0]) ?? hosts[0];
+  const host =
+    hosts.find((each) => nodeOn(each) ?? hostNetworkListeners(context, each, port)[0]) ?? hosts[0];
   if (!host) return undefined;
   const id = nodeOn(host)?.id;
   return { name, id, explain: () => explainPort(context, host, port, id) };
@@ -53,50 +54,45 @@ async function explainPort(
   ]);
   const [first] = containers;
   const meant = meantAt(context, host, port);
-  const shared = sharing(context, host, port);
+  const shared = hostNetworkListeners(context, host, port);
   const dnat = firewall ? publishing(firewall, String(port)) : [];
   const at =
     first?.address === undefined || first.address === "0.0.0.0" ? "127.0.0.1" : first.address;
-  const rows = [
-    ...containers.map(({ address, container, inside }) => [
-      "leads to",
-      `${inside} of the container ${container.name}, from ${address}:${port}`,
-    ]),
-    ...(containers.length === 0 ? [["leads to", "no container"]] : []),
-    ...meant.map(({ outside, container, inside }) => [
-      "expected",
-      `${outside} leads to ${inside} of ${container}`,
-    ]),
-    ...shared.map(({ name }) => [
-      "expected",
-      `${name} listens here itself, since it has the host's network`,
-    ]),
-    ["listens", programs ? programs.join(", ") || "no process" : "unknown: ss failed"],
-    ...dnat.map(({ text }) => ["rule", text]),
-    ...(firewall || first === undefined ? [] : [["rule", "only root can list firewall rules"]]),
-    [
-      "TCP probe",
-      `${at}:${port} is ${await probeTcpFrom(() => host.session, fromHost(host.on), at, port)}`,
-    ],
-  ];
-  const silent = `no process listens on port ${port}, which the lab publishes for ${meant[0]?.container}`;
+  const rows = containers.map(({ address, container, inside }) => [
+    "leads to",
+    `${inside} of the container ${container.name}, from ${address}:${port}`,
+  ]);
+  if (containers.length === 0) rows.push(["leads to", "no container"]);
+  for (const { outside, container, inside } of meant)
+    rows.push(["expected", `${outside} leads to ${inside} of ${container}`]);
+  for (const { name } of shared)
+    rows.push(["expected", `${name} listens on this port directly, as it uses the host's network`]);
+  rows.push(["listens", programs ? programs.join(", ") || "no process" : "unknown: ss failed"]);
+  for (const { text } of dnat) rows.push(["rule", text]);
+  if (!firewall && first !== undefined) rows.push(["rule", "only root can list firewall rules"]);
+  const portState = await probeTcpFrom(() => host.session, fromHost(host.on), at, port);
+  rows.push(["TCP probe", `${at}:${port} is ${portState}`]);
+  const noListener = `no process listens on port ${port}, which the lab publishes for ${meant[0]?.container}`;
   const missing =
     meant.length > 0 && programs?.length === 0
-      ? [problem("port-listener", silent, upAgain(context))]
+      ? [problem("port-listener", noListener, upAgain(context))]
       : [];
   const faults = await withTrafficFaults(context, id, [
     ...missing,
     ...(await portFaults(context, host, port)),
   ]);
+  const status = first
+    ? `is published for ${first.container.name}`
+    : "is not published for any container";
   return explanation(
     faults,
-    `port ${port} of ${host.name} ${first ? `is published for ${first.container.name}` : "is not published for any container"}`,
+    `port ${port} of ${host.name} ${status}`,
     labelled([...rows, ...faultRows(faults)]),
   );
 }
 
-/** The containers that have the host's network, and listen on this port. */
-const sharing = (
+/** Returns the containers that use the host's network (`--network host`) and listen on `port`. */
+const hostNetworkListeners = (
   { outputs: { topology } }: EnvironmentContext,
   { on }: EnvironmentHost,
   port: number,
