@@ -11,37 +11,44 @@ import { describeStep, lookForDrift, reportWhenRegistered } from "./step.ts";
 export type { Host, HostScriptArgs, JumpHost, PinnedConnection, SshHost };
 
 /**
- * Runs a shell script on a host, as one resource: `up` when it is created or changed, `down` when
- * it is deleted. List in `dependsOn` the resources that `up` needs in addition to the sources of
- * the variables, and those that must exist until `down` has run.
+ * Runs a shell script on a host as one Pulumi resource. The script's function `up` runs when the
+ * resource is created or changed, and its function `down` runs when the resource is deleted. The
+ * script already depends on the resources that its variables come from. Use `dependsOn` for any
+ * other resource that `up` needs, or that must exist until `down` has run.
  *
- * If the script defines `holds`, every preview and update calls it. It only reads, and ends with
- * `drifted REASON` if what `up` has made is no longer as it should be: the preview then shows an
- * update with that reason, and `up` runs again. If it fails or its host does not answer, nothing
- * changes, with a warning. Probing a remote host needs OpenSSH 8.5 or newer locally. The setting
+ * If the script defines the function `holds`, every preview and update calls `holds` as a drift
+ * probe. The probe must only read, and must end with `drifted REASON` if the object that `up`
+ * created is no longer as it should be. The preview then shows an update with that reason, and `up`
+ * runs again. If the probe fails or the host does not respond, Pulumi prints a warning and changes
+ * nothing. Probing a remote host needs OpenSSH 8.5 or newer on the workstation. The setting
  * `dockernet:probes: false` turns all probes off.
  *
  * @example
  * ```ts
  * import { HostScript } from "dockernet";
  *
- * // It defines the functions check, up, holds and down, which read the variable NAME.
+ * // forward.sh defines the functions check, up, holds and down, which read the variable NAME.
  * const script = new URL("forward.sh", import.meta.url);
  * new HostScript("forward", { script, variables: { NAME: "net.ipv4.ip_forward" }, identity: ["NAME"] });
  * ```
  */
 export class HostScript {
-  /** Output of `up`, without output of the host's login shell. Known once `up` has succeeded. */
+  /**
+   * The output of the script's `up`, without any text that the host's login shell printed. Known
+   * once `up` has succeeded.
+   */
   readonly stdout: pulumi.Output<string>;
-  /** The resource, for the `dependsOn` of others. */
+  /** The Pulumi resource that runs the script. Other resources can list it in `dependsOn`. */
   readonly command: local.Command | remote.Command;
   /**
-   * Known once `up` has succeeded; in a preview, unless the script is created or replaced.
+   * An output that becomes known once the script's `up` has succeeded. In a preview, the output is
+   * known unless the script would be created or replaced.
    * @internal
    */
   readonly done: pulumi.Output<unknown>;
   /**
-   * Changes with each repair: as a variable, it makes another script run after this one.
+   * The script's repair count, which changes with each repair. Pass the count as a variable to
+   * another script to rerun that script whenever this script is repaired.
    * @internal
    */
   readonly repairs: Promise<number>;

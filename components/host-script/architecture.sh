@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Prints this host's architecture by its name in Go and Debian.
+# architecture: prints this host's CPU architecture as Go and Debian name it, such as amd64.
 architecture() {
   case $(uname -m) in
   x86_64) echo amd64 ;;

@@ -1,10 +1,16 @@
 # shellcheck shell=sh
-# Downloads an archive with a pinned checksum. A script includes this file after prelude.sh and
-# architecture.sh, and defines archive_url. Variables: URL; SHA256_AMD64 and SHA256_ARM64, each may
-# be empty. The URL may have a password: it is never an argument of a program, and messages use
-# shown_url.
+# Downloads an archive and verifies it against a pinned checksum. A script must include this file
+# after prelude.sh and architecture.sh, and must define the function archive_url.
+#
+# The URL may contain a password. For that reason the URL is never passed to a program as an
+# argument, and messages print the masked URL from shown_url.
+#
+# Variables:
+#   URL           the URL of the archive
+#   SHA256_AMD64  the checksum of the amd64 archive; may be empty
+#   SHA256_ARM64  the checksum of the arm64 archive; may be empty
 
-# Only root writes to this folder.
+# Downloads go to /var/cache because only root can write there.
 DOWNLOADS=/var/cache
 
 checksum() {
@@ -16,33 +22,36 @@ checksum() {
 
 check_checksum() { [ -n "$(checksum)" ] || refuse "there is no SHA-256 of an archive for this host's architecture ($(uname -m))"; }
 
-# What unpack_archive needs, for need_programs (packages.sh).
+# archive_programs: prints the programs that unpack_archive needs, as PROGRAM:PACKAGE pairs for
+# need_programs in packages.sh.
 archive_programs() {
   echo curl:curl tar:tar
   case ${URL:?} in https:*) ! command -v apt-get >/dev/null || echo update-ca-certificates:ca-certificates ;; esac
 }
 
-# The URL without user, password and query. A password may have any character that should have been
-# percent-encoded.
+# shown_url: prints the archive's URL with the user, password and query masked. The masking also
+# handles a password with special characters that should have been percent-encoded.
 shown_url() { archive_url | sed 's|://.*[?#].*@.*|://***|; s|://.*@|://***@|; s|[?#].*|?***|'; }
 
-# fetch_archive FILE: continues a partial file. Without --globoff, curl prints a URL that has a
-# bracket.
+# fetch_archive FILE: downloads the archive to FILE, resuming a partial download. Without --globoff,
+# curl would print a URL that contains a bracket, including any password.
 fetch_archive() {
   archive_url | sed 's/[\\"]/\\&/g; s/.*/url = "&"/' |
     curl -fsSL --globoff --connect-timeout 15 --speed-limit 1000 --speed-time 30 -C - -o "$1" --config -
 }
 
-# download_error CODE OUTPUT: why curl failed.
+# download_error CODE OUTPUT: prints why curl failed, given curl's exit code and output.
 download_error() {
   case ${URL#*://} in
-  # curl may have taken a part of the password for the host, and named it.
+  # With this URL, curl may mistake part of the password for the host name and print that part in
+  # its error. So curl's error is not shown.
   *[/?#@]*@*) echo "curl ended with exit code $1; percent-encode any /, ?, # or @ in the user and password" ;;
   *) echo "$2" | grep -m 1 '^curl: (' || echo "curl ended with exit code $1" ;;
   esac
 }
 
-# download FILE: an interrupted download stays, and the next run continues it.
+# download FILE: downloads the archive in up to five attempts. A partial file is kept, so that the
+# next run can resume the download.
 download() {
   for attempt in 1 2 3 4 5; do
     [ "$attempt" -eq 1 ] || sleep 2
@@ -60,7 +69,8 @@ download() {
 
 sha256_of() { sha256sum <"$1" | cut -d ' ' -f 1; }
 
-# unpack_archive NAME FOLDER: makes the folder anew, with the files in the archive's top folder.
+# unpack_archive NAME FOLDER: downloads and verifies the archive, then recreates FOLDER with the
+# contents of the archive's top-level folder.
 unpack_archive() {
   sum=$(checksum)
   download_folder=$DOWNLOADS/dockernet-download-$1

@@ -9,75 +9,80 @@ export interface HostScriptArgs {
    */
   readonly host?: Host;
   /**
-   * URL of a .sh file that defines `check`, `up` and `down`, and optionally `holds` to detect drift
-   * (see verbs.sh). It may include others with `. ./FILE`.
+   * URL of a .sh file that defines the functions `check`, `up` and `down`, and optionally `holds`
+   * to detect drift (see verbs.sh). The file may include other files with `. ./FILE`.
    */
   readonly script: URL;
   /**
-   * Variables of the script. They are part of its text, so a secret variable makes the whole text
-   * secret in the state. Its value is masked in the reason of a drift.
+   * Shell variables to set for the script. The variables become part of the script's text, so one
+   * secret variable makes the whole text secret in the Pulumi state. Drift messages mask the values
+   * of secret variables.
    * @default - none
    */
   readonly variables?: Readonly<Record<string, pulumi.Input<string>>>;
   /**
-   * Names of the variables that identify the thing. If one of them or the host's address changes,
-   * the old thing is taken down before the new one is created. A change of any other variable, or
-   * of the script, runs `up` again.
+   * Names of the variables that identify the object that the script creates. If one of these
+   * variables or the host's address changes, `down` removes the old object before `up` creates the
+   * new object. A change of any other variable, or of the script, only runs `up` again.
    * @default - none
    */
   readonly identity?: readonly string[];
   /**
-   * Names of the variables that decide what `up` prints, in addition to `identity`. While they keep
-   * their values, the preview of an update uses the recorded output, so it does not show dependent
-   * resources as replaced.
+   * Names of the variables that determine what `up` prints, in addition to the variables in
+   * `identity`. As long as these variables keep their values, the preview of an update reuses the
+   * output recorded in the Pulumi state, and so does not show dependent resources as replaced.
    * @default - the output of an update is unknown in a preview
    */
   readonly determinedBy?: readonly string[];
   /**
-   * Time limit of one verb, in seconds; a creation that exceeds it is undone.
+   * Time limit for one run of `up` or `down`, in seconds. If the first `up` exceeds the limit,
+   * `down` undoes its work.
    * @default 300
    */
   readonly timeoutSec?: number;
   /**
-   * Whether the script's output is secret: it is encrypted in the state, not shown while the script
-   * runs, and masked in the reason of a drift. The error of a failed script still shows it.
+   * True if the script's output is secret. Secret output is encrypted in the Pulumi state, hidden
+   * while the script runs, and masked in drift messages. The error of a failed script still shows
+   * the output.
    * @default false
    */
   readonly secretOutput?: boolean;
   /**
-   * Whether `up` gets its previous output in the variable PULUMI_COMMAND_STDOUT, for a script on
-   * this host. Most SSH servers reject such a variable.
+   * True to pass the output of the previous `up` to the next `up`, in the variable
+   * PULUMI_COMMAND_STDOUT. Use this only for a script on the workstation, because most SSH servers
+   * refuse to set the variable.
    * @default false
    */
   readonly previousOutput?: boolean;
   /**
-   * Extended regular expression (`grep -E`) that every output line of `up` must match. An `up` with
-   * other output, or none, fails.
+   * Extended regular expression (`grep -E`) that every output line of `up` must match. `up` fails
+   * if it prints a line that does not match, or prints nothing.
    * @default - any output
    */
   readonly expected?: string;
   /**
-   * Whether it generates a value, such as a key, and so never reruns when its text changes. In the
-   * preview of an update its output would be unknown, and everything that the value identifies
-   * would be shown as replaced.
+   * True if the script generates a value, such as a key, and must not run again when the script's
+   * text changes. Otherwise the value would be unknown in the preview of the update, and every
+   * resource that the value identifies would be shown as replaced.
    * @internal
    */
   readonly once?: boolean;
   /**
-   * The host that a local script connects to by itself. Its `name`, `gone` and `slowness` apply to
-   * the script's probe.
+   * For a script that runs on the workstation and opens an SSH connection itself: the host that the
+   * script connects to. That host's `name`, `gone` and `slowness` apply to the script's drift
+   * probe.
    * @internal
    */
   readonly reaches?: SshHost;
   /**
-   * Whether what it makes has existed before, so that every run is a repair (`repairing` in
-   * verbs.sh). This alone causes no update.
+   * True if the object that the script creates has existed before, so that every run counts as a
+   * repair (see `repairing` in verbs.sh). Changing only this argument does not cause an update.
    * @internal
    */
   readonly hasExisted?: pulumi.Input<boolean>;
   /**
-   * Whether a replacement creates the new thing first, and takes the old one down at the end of the
-   * update.
+   * True if a replacement should create the new object first, and remove the old object at the end
+   * of the update.
    * @internal
    */
   readonly overlaps?: boolean;

@@ -12,11 +12,13 @@ import type { Step } from "./step.ts";
 const UNDO_SEC = 30;
 
 /**
- * The same on every machine, because several may share a state. The provider appends the command.
+ * The interpreter of local scripts; the command provider appends the command to run. The
+ * interpreter is stored in the Pulumi state, which several workstations may share, so it must be
+ * identical on all of them.
  */
 const LOCAL_INTERPRETER = ["/bin/sh", "-c", `${LOCAL_PREAMBLE}eval "$1"`, "sh"];
 
-/** Inputs of a command on another host. */
+/** The names of the inputs of a `remote.Command`. */
 const INPUTS = [
   "addPreviousOutputInEnv",
   "connection",
@@ -32,8 +34,8 @@ const INPUTS = [
 export type Command = local.Command | remote.Command;
 
 /**
- * Declares the resource that runs a script. `repairs` is part of its update command, so a higher
- * number causes an update.
+ * Declares the Pulumi command resource that runs a script. The repair count `repairs` is part of
+ * the resource's update command, so raising the count causes an update.
  */
 export function declareCommand(
   step: Step,
@@ -50,7 +52,8 @@ export function declareCommand(
 
 function inputsOf({ args, host, stdin, hasExisted }: Step, repairs: Promise<number>) {
   const { timeoutSec = 300 } = args;
-  // sudo comes first: timeout could not kill root's processes as another user.
+  // sudo must wrap timeout, because timeout could not kill root's processes if it ran as the login
+  // user.
   const root = host.kind === "ssh" && host.sudo ? "sudo -n " : "";
   const run = (verb: string) => `${root}timeout -k ${UNDO_SEC} ${timeoutSec} sh -s -- ${verb}`;
   return {
@@ -64,7 +67,7 @@ function inputsOf({ args, host, stdin, hasExisted }: Step, repairs: Promise<numb
   };
 }
 
-/** The values whose change replaces the command. */
+/** Returns the command resource's triggers: the values whose change replaces the resource. */
 async function triggersOf({ args, host, lastRun }: Step): Promise<unknown[]> {
   const { identity = [], variables = {} } = args;
   const identifying = [...hostIdentity(host), ...identity.map((key) => variables[key] ?? "")];
@@ -78,7 +81,8 @@ function optionsOf(
 ): pulumi.CustomResourceOptions {
   return {
     deleteBeforeReplace: !args.overlaps,
-    // A replacement uses the new value all the same.
+    // A change of `hasExisted` alters the `create` command but must not cause an update. A
+    // replacement still uses the new `create` command, despite `ignoreChanges`.
     ...(args.hasExisted !== undefined && { ignoreChanges: ["create"] }),
     aliases: [{ parent: formerParent(name, parent, lastRun) }],
     ...(args.secretOutput && { additionalSecretOutputs: ["stdout", "stderr"] }),
@@ -87,8 +91,9 @@ function optionsOf(
 }
 
 /**
- * The address of a host with `resource` does not identify a script: a replacement would connect to
- * the old host, which may be lost.
+ * Returns the host's contribution to a script's replacement triggers. The address of a host that
+ * Pulumi manages (`host.resource`) is left out, because a replacement would connect to the old
+ * host, which may no longer exist.
  */
 const hostIdentity = (host: Host): pulumi.Input<string>[] =>
   host.kind === "ssh" && !host.resource ? [host.identity ?? host.connection.host] : [];
@@ -108,8 +113,9 @@ function remoteCommand(
     ...(host.jump && { proxy: proxy(host.jump) }),
   };
   if (gone) {
-    // Without verbs a new command opens no connection. A recorded one keeps its output, and is
-    // deleted from the state.
+    // The host is gone, so declare the resource without commands. A new resource then opens no SSH
+    // connection. An existing resource keeps its recorded output, and deleting it only removes it
+    // from the Pulumi state.
     const idle = { connection: limited };
     return new remote.Command(name, idle, {
       ...options,
@@ -125,8 +131,8 @@ function remoteCommand(
 }
 
 /**
- * The connection, once it is valid. Its host key must be ed25519, because for RSA the provider
- * offers SHA-1, which servers reject.
+ * Returns an SSH connection whose host key resolves only after the login has been validated. The
+ * host key must be ed25519: for RSA keys the command provider offers SHA-1, which servers reject.
  */
 const pinned = <T extends Pick<PinnedConnection, "host" | "user" | "port" | "hostKey">>(
   connection: T,
@@ -140,7 +146,7 @@ const pinned = <T extends Pick<PinnedConnection, "host" | "user" | "port" | "hos
   return { ...connection, hostKey: valid };
 };
 
-/** A jump host in the provider's form, with the dial limits of a host that is already up. */
+/** Converts a jump host to the command provider's format, assuming that it has already booted. */
 const proxy = ({ address, user, port, hostKey, privateKey }: JumpHost) =>
   pinned({
     ...dialLimits(),

@@ -1,34 +1,35 @@
 /**
- * Timeout of one connection attempt, in seconds: enough to retransmit one or two lost packets (RFC
- * 6298).
+ * Timeout of one SSH connection attempt, in seconds. This is long enough for TCP to retransmit one
+ * or two lost packets (RFC 6298).
  */
 const PER_DIAL_SEC = 3;
 /**
- * Pauses between attempts, in seconds, as in the retry package of Pulumi's SDK: 0.1, growing by
- * half, at most 5.
+ * The pause between SSH connection attempts starts at 0.1 seconds and grows by half each time, up
+ * to 5 seconds. These values mirror the retry package of Pulumi's SDK.
  */
 const FIRST_PAUSE_SEC = 0.1;
 const LONGEST_PAUSE_SEC = 5;
 /**
- * Retries for a host that should be up: fails after 1 s of refused connections or 16 s without an
- * answer.
+ * Number of SSH connection retries for a host that should already be up. Connecting then fails
+ * after 1 s if the host refuses connections, or after 16 s if the host does not respond.
  */
 const RETRIES = 4;
 
-/** Connection limits of the command provider: timeout of each attempt, and number of attempts. */
+/** The command provider's SSH connection limits: how many attempts, and how long each may take. */
 export interface DialLimits {
   readonly dialErrorLimit: number;
   readonly perDialTimeout: number;
 }
 
 /**
- * Limits for a host that needs up to `bootSec` seconds to accept connections. If it does not answer
- * at all, instead of refusing, each attempt takes up to 3 seconds longer.
+ * Returns the SSH connection limits for a host that needs up to `bootSec` seconds to boot. If the
+ * host drops connection attempts instead of refusing them, each attempt adds up to 3 seconds.
  */
 export function dialLimits(bootSec = 0): DialLimits {
-  let [retries, paused] = [0, 0];
-  while (retries < RETRIES || paused < bootSec) {
-    paused += Math.min(FIRST_PAUSE_SEC * 1.5 ** retries, LONGEST_PAUSE_SEC);
+  let retries = 0;
+  let pausedSec = 0;
+  while (retries < RETRIES || pausedSec < bootSec) {
+    pausedSec += Math.min(FIRST_PAUSE_SEC * 1.5 ** retries, LONGEST_PAUSE_SEC);
     retries += 1;
   }
   return { dialErrorLimit: retries, perDialTimeout: PER_DIAL_SEC };

@@ -7,39 +7,42 @@ import { masked } from "./masking.ts";
 import { ask, type DriftProbeAnswer, PROBE_MARK, type ProbeTarget } from "./probe.ts";
 import { assignments } from "./scriptText.ts";
 
-// A probe runs the script with the text, variables and login recorded in the state. So it waits for
-// no other resource, and all probes of a host begin together, when the program does.
+// A drift probe runs a script with the text, variables and SSH login that are recorded in the
+// Pulumi state. A probe therefore waits for no other resource, and all probes of a host start
+// together when the Pulumi program starts.
 
 /**
- * Whether a script can detect drift. A function `holds` that never reports any has another purpose.
+ * Returns true if a script can detect drift: the script defines `holds` and calls `drifted` or
+ * `lost`. In a script without these calls, a function named `holds` is not a drift probe.
  */
 export const hasProbe = (script: string): boolean =>
   /^holds *\(\)/m.test(script) && /\b(drifted|lost) /.test(script);
 
 export interface DriftAssessment {
   /**
-   * Whether the script's text or variables differ from the recorded ones, so that it runs anyway.
+   * True if the script's text or variables differ from the Pulumi state, so that the script runs
+   * whether or not it has drifted.
    */
   readonly isChanged: boolean;
-  /** Undefined if it was not asked. */
+  /** The result of the script's drift probe; undefined if the probe was skipped. */
   readonly answer?: DriftProbeAnswer;
   /**
-   * Number of repairs since its text or variables last changed. It is part of the update command:
-   * one more makes an update.
+   * Number of repairs since the script's text or variables last changed. The number is part of the
+   * script's update command, so incrementing it makes Pulumi run the script again.
    */
   readonly repairs: number;
 }
 
 interface Script {
   readonly host: Host;
-  /** The other host that its probe is about, if any. */
+  /** The remote host that the script's drift probe inspects; undefined for the workstation. */
   readonly subject: SshHost | undefined;
   readonly last: LastRun | undefined;
   readonly stdin: pulumi.Output<string>;
   readonly isProbed: boolean;
-  /** Whether a run for another reason than drift counts as a repair, too. */
+  /** True if a run of the script counts as a repair even when no drift was detected. */
   readonly hasExisted: Promise<boolean>;
-  /** What the reason of an answer must not show. */
+  /** Returns the secrets to mask in the message of the script's drift probe. */
   readonly secretsIn: (last: LastRun) => Promise<readonly string[]>;
 }
 
@@ -50,32 +53,36 @@ export const isDrift = (answer: DriftProbeAnswer | undefined): boolean =>
 export async function assess(script: Script): Promise<DriftAssessment> {
   const { host, subject, last, stdin, isProbed, hasExisted, secretsIn } = script;
   if (!last) return { isChanged: true, repairs: Number(await hasExisted) };
-  const asks = isProbed && probesOn() && last.stdin?.includes(PROBE_MARK);
-  const probe = asks ? beginProbe(await placeOf(host, subject, last), last) : undefined;
+  const shouldProbe = isProbed && probesOn() && last.stdin?.includes(PROBE_MARK);
+  const probe = shouldProbe
+    ? beginProbe(await probeTargetOf(host, subject, last), last)
+    : undefined;
   try {
-    // The address of a host that Pulumi manages is known once the host is ready.
+    // Also wait for the host's address. If Pulumi manages the host, the address becomes known only
+    // once the host is ready.
     const [text] = await Promise.all([
       valueIfKnown(stdin),
       host.kind === "ssh" && valueIfKnown(host.connection.host),
     ]);
     const isChanged = text !== last.stdin;
-    const said = isChanged && !pulumi.runtime.isDryRun() ? undefined : await probe?.latest();
-    const answer =
-      said && "reason" in said
-        ? { ...said, reason: masked(said.reason, await secretsIn(last)) }
-        : said;
-    const earlier = Number(/ update (\d+)$/.exec(last.update ?? "")?.[1] ?? 0);
+    const runsAnyway = isChanged && !pulumi.runtime.isDryRun();
+    let answer = runsAnyway ? undefined : await probe?.latest();
+    if (answer && "reason" in answer) {
+      answer = { ...answer, reason: masked(answer.reason, await secretsIn(last)) };
+    }
+    const earlierRepairs = Number(/ update (\d+)$/.exec(last.update ?? "")?.[1] ?? 0);
+    const newRepairs = isDrift(answer) ? 1 : 0;
     return {
       isChanged,
       answer,
-      repairs: isChanged ? Number(await hasExisted) : earlier + (isDrift(answer) ? 1 : 0),
+      repairs: isChanged ? Number(await hasExisted) : earlierRepairs + newRepairs,
     };
   } finally {
     probe?.withdraw();
   }
 }
 
-const placeOf = async (
+const probeTargetOf = async (
   host: Host,
   subject: SshHost | undefined,
   { connection }: LastRun,
@@ -86,8 +93,8 @@ const placeOf = async (
 });
 
 /**
- * Asks now, and once more at the script's turn if others have run since: a host that was off may be
- * on by then.
+ * Starts a script's drift probe. If other scripts have run by the time the result is needed,
+ * `latest` probes again, because a host that was off may have been started in the meantime.
  */
 function beginProbe(place: ProbeTarget, { stdin, stdout = "" }: LastRun) {
   const question = { place, script: `${assignments({ PULUMI_COMMAND_STDOUT: stdout })}\n${stdin}` };

@@ -1,8 +1,9 @@
 # shellcheck shell=sh
-# Keeps this host's Docker engine from being restarted while a script uses it: scripts share a lock,
-# which a restart has alone (restart.sh of the cluster store). Its file is a folder that every user
-# can open.
+# Prevents a restart of this host's Docker engine while a script is using the engine. Scripts take a
+# shared lock, and a restart takes the same lock exclusively (see restart.sh of the cluster store).
+# The lock is taken on the folder /run, which every user can open.
 
-# A shell that runs this command has the lock until it ends, with the processes that it starts.
+# A shell that runs this command holds the shared engine lock until the shell and its child
+# processes have exited.
 # shellcheck disable=SC2034 # used by the including script
 ENGINE_IN_USE='if command -v flock >/dev/null; then exec 9</run; flock --shared 9; fi'

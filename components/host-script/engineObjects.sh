@@ -1,25 +1,31 @@
 # shellcheck shell=sh
-# What this host's Docker engine has. A script includes this file and prelude.sh. An object is gone
-# only if the engine says "no such" or "not found". If a query fails for another reason, the script
-# ends: otherwise Pulumi would forget what comes back with the engine.
+# Functions that query the objects of this host's Docker engine. A script must include this file and
+# prelude.sh.
+#
+# An object counts as gone only if the engine reports "no such" or "not found". If a query fails for
+# any other reason, the script exits. Otherwise Pulumi would forget an object that still exists once
+# the engine responds again.
 
-# engine_says ARGUMENT...: sets `found` to the output of a docker command
+# engine_says ARGUMENT...: runs a docker command and sets `found` to its output. Exits the script if
+# the command fails.
 engine_says() { asked "$@" || unanswered; }
 
-# engine_has KIND NAME FORMAT: whether the engine has an object; sets `found` to what the format
-# prints of it
+# engine_has KIND NAME FORMAT: succeeds if the object exists on the engine, and sets `found` to the
+# output of `docker inspect --format FORMAT`.
 engine_has() {
   if asked "$1" inspect --format "$3" "$2"; then return; fi
   echo "$found" | grep -Fiq -e "no such $1" -e "$1 $2 not found" || unanswered
   return 1
 }
 
-# Sets `found` to the output of a docker command, or to its errors if it fails.
+# asked ARGUMENT...: runs a docker command and sets `found` to its output, or to its error message
+# if the command fails.
 asked() {
   found=$({ problem=$(timeout "${LOOK_SEC:-60}" docker "$@" 2>&1 >&3 3>&- </dev/null) || ! echo "$problem"; } 3>&1)
 }
 
-# not_ours KIND NAME: refuses an object that exists and has no labels of this environment.
+# not_ours KIND NAME: exits with an error that the object already exists and lacks this
+# environment's owner labels.
 not_ours() {
   refuse "the $1 $2 exists already and does not belong to this environment; it was left unchanged: use another name, or remove it (docker $1 rm $2)"
 }

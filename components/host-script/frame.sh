@@ -1,12 +1,14 @@
 # shellcheck shell=sh
-# Prints output between two marks, because a login shell may print text before and after it.
-# components/host-script/frame.ts has the same marks and removes them.
+# Prints a script's output between a begin marker and an end marker, because a login shell may print
+# its own text before and after the output. components/host-script/frame.ts defines the same markers
+# and strips them.
 FRAME_BEGIN='<dockernet:1>'
 FRAME_END='</dockernet:1>'
 FRAME_FOLD='<dockernet:fold>'
 
 # bounded FILE [MARK]: prints a file in lines of at most 8000 bytes, because the command provider
-# hangs on a line of 64 KiB. Lines are broken after a MARK, and never inside a UTF-8 character.
+# hangs on a line of 64 KiB. A longer line is split, never inside a UTF-8 character, and MARK is
+# appended at each split.
 bounded() {
   awk -v mark="${2-}" -v most=8000 '{
     line = $0
@@ -20,12 +22,13 @@ bounded() {
   }' "$1"
 }
 
-# framed FILE: prints a file between the marks.
+# framed FILE: prints a file between the begin marker and the end marker.
 framed() {
   printf '%s\n' "$FRAME_BEGIN" && bounded "$1" "$FRAME_FOLD" && printf '%s\n' "$FRAME_END"
 }
 
-# unframed TEXT: prints the part of a text between the marks, or all of a text without marks.
+# unframed TEXT: prints the part of TEXT between the begin and end markers, or all of TEXT if there
+# are no markers.
 unframed() {
   case $1 in
   *"$FRAME_BEGIN"*)
@@ -39,8 +42,8 @@ unframed() {
   }'
 }
 
-# run_framed COMMAND...: runs a command with marks around both of its output streams, and exits with
-# its exit code.
+# run_framed COMMAND...: runs a command with begin and end markers around both stdout and stderr,
+# then exits with the command's exit code.
 run_framed() {
   mark "$FRAME_BEGIN"
   code=0
@@ -49,7 +52,8 @@ run_framed() {
   exit "$code"
 }
 
-# mark MARK: prints a mark on a new line, because the output before it may not end with a newline.
+# mark MARK: prints a marker to stdout and stderr. The marker starts on a new line, because the
+# preceding output may not end with a newline.
 mark() {
   printf '\n%s\n' "$1"
   printf '\n%s\n' "$1" >&2

@@ -1,8 +1,12 @@
-/** The marks of host-script/frame.sh. */
-const [BEGIN, END, FOLD] = ["<dockernet:1>", "</dockernet:1>", "<dockernet:fold>"];
+// The markers that host-script/frame.sh prints around a script's output, and at each split in a
+// long line.
+const BEGIN = "<dockernet:1>";
+const END = "</dockernet:1>";
+const FOLD = "<dockernet:fold>";
 
 /**
- * The output of a script between the marks, with long lines joined; undefined if a mark is missing.
+ * Returns a script's output between the begin and end markers, with split lines joined again.
+ * Returns undefined if a marker is missing.
  */
 export function unframed(printed: string | undefined): string | undefined {
   const from = printed?.indexOf(`${BEGIN}\n`) ?? -1;
@@ -14,12 +18,16 @@ export function unframed(printed: string | undefined): string | undefined {
     .replaceAll(`${FOLD}\n`, "");
 }
 
-/** The output before the first mark, for example from a login shell. */
+/** Returns the text printed before the begin marker, for example by a login shell. */
 export const noiseBefore = (printed: string): string =>
   printed.split(`${BEGIN}\n`)[0]?.trim() ?? "";
 
-/** The bytes between the marks of `run_framed`; undefined if a mark is missing. */
+/**
+ * Returns the bytes between the markers that `run_framed` prints, or undefined if a marker is
+ * missing.
+ */
 export function unframedBytes(printed: Buffer): Buffer | undefined {
-  const [from, to] = [printed.indexOf(`${BEGIN}\n`), printed.lastIndexOf(`\n${END}`)];
+  const from = printed.indexOf(`${BEGIN}\n`);
+  const to = printed.lastIndexOf(`\n${END}`);
   return from < 0 || to < from ? undefined : printed.subarray(from + BEGIN.length + 1, to);
 }

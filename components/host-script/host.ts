@@ -1,30 +1,35 @@
 import type { types } from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
 
-/** The host of a script: the host that runs Pulumi, or a host reached over SSH. */
+/** Where a script runs: on the workstation that runs Pulumi, or on a host reached over SSH. */
 export type Host = { readonly kind: "local" } | SshHost;
 
-/** A host reached over SSH: a practice node, or one of the user's own. */
+/** A host reached over SSH: a practice node, or a machine that the user provides. */
 export interface SshHost {
-  /** Selects SSH. */
+  /** Marks the host as reached over SSH. */
   readonly kind: "ssh";
   /**
-   * Name used in messages; the provider's own errors about keys do not name the host.
+   * The host's name in messages. The command provider's errors about SSH keys do not name the host.
    * @default - none: messages name only the resource
    */
   readonly name?: string;
-  /** SSH connection. Fails after 1 s if the connection is refused, after 16 s without an answer. */
+  /**
+   * The SSH connection to the host. Connecting fails after 1 s if the host refuses the connection,
+   * or after 16 s if the host does not respond.
+   */
   readonly connection: PinnedConnection;
   /**
-   * Stable id for a machine whose address may change: its first address, or any fixed string.
+   * A stable id for a machine whose address may change. Use the machine's first address, or any
+   * fixed string.
    * @default - the address: a new address means a new machine, and everything is deleted from the
-   * old one first
+   * old machine first
    */
   readonly identity?: string;
   /**
-   * Path of a file with the connection's private key, for programs that only read keys from files.
-   * @default - none: they use the SSH agent at SSH_AUTH_SOCK, as the provider does for a connection
-   * without `privateKey`
+   * Path of a file with the connection's private key, for programs such as ssh that only read keys
+   * from files.
+   * @default - none: these programs use the SSH agent at SSH_AUTH_SOCK, as the command provider
+   * does for a connection without `privateKey`
    */
   readonly keyFile?: pulumi.Input<string>;
   /**
@@ -33,85 +38,86 @@ export interface SshHost {
    */
   readonly jump?: JumpHost;
   /**
-   * Whether scripts run as root through `sudo`, which must not require a password (`NOPASSWD` in
+   * True to run scripts as root through `sudo`. `sudo` must not require a password (`NOPASSWD` in
    * sudoers(5)).
    * @default false
    */
   readonly sudo?: boolean;
   /**
-   * Time to wait for a host that is starting and refuses connections, in seconds.
+   * How long to keep retrying while the host is booting and refuses connections, in seconds.
    * @default 1
    */
   readonly bootSec?: number;
   /**
-   * Factor for the time limits of programs that probe the host.
+   * Multiplier for the time limits of programs that probe the host. Raise it for a slow host.
    * @default 1
    */
   readonly slowness?: pulumi.Input<number>;
   /**
-   * The resource that creates the host, if Pulumi does. If it is replaced, `up` runs again on the
-   * new host; if it is deleted, `down` does not run on it. Scripts get its id in the variable
-   * MACHINE.
+   * The Pulumi resource that creates the host, if Pulumi manages the host. When that resource is
+   * replaced, each script's `up` runs again on the new host. When that resource is deleted, `down`
+   * is skipped. Scripts get the resource's id in the variable MACHINE.
    * @default - none: the host exists independently of Pulumi
    */
   readonly resource?: pulumi.CustomResource;
   /**
-   * The resource that holds the data of the host's engine, if that is separate from `resource`:
-   * containers on the engine survive the host's replacement with it, and are recreated when it is
-   * replaced.
+   * The Pulumi resource that holds the data of the host's Docker engine, if the data is separate
+   * from `resource`. Containers on the engine then survive a replacement of the host, and are
+   * recreated when the storage is replaced.
    * @default - none: the engine's data is part of the host
    */
   readonly storage?: pulumi.CustomResource;
   /**
-   * Id of the disk with what scripts have stored on the host, if it outlives `resource`: an etcd
-   * member comes back with its data.
+   * Id of the disk on which scripts store their data, if that disk outlives `resource`. An etcd
+   * member on a replaced host then comes back with its data.
    * @default - the id of `resource`
    */
   readonly disk?: pulumi.Input<string>;
   /**
-   * Whether the host no longer exists: no connection is opened, and its resources can be deleted
-   * from the state. Run an `up` with this setting before the destroy.
+   * True if the host no longer exists. No connection is opened, and the host's resources can be
+   * deleted from the Pulumi state. Run `pulumi up` with this setting before `pulumi destroy`.
    * @default false
    */
   readonly gone?: boolean;
 }
 
 /**
- * A jump host, or bastion, that forwards connections (ProxyJump in ssh_config(5)). It is verified
- * by its host key.
+ * A jump host, or bastion, that forwards SSH connections (ProxyJump in ssh_config(5)). The jump
+ * host is verified by its host key.
  */
 export interface JumpHost {
-  /** IP address or DNS name at which this host reaches it. */
+  /** IP address or DNS name at which the workstation reaches the jump host. */
   readonly address: pulumi.Input<string>;
-  /** User to log in as. */
+  /** User to log in as on the jump host. */
   readonly user: pulumi.Input<string>;
-  /** TCP port of its SSH server. */
+  /** TCP port of the jump host's SSH server. */
   readonly port: pulumi.Input<number>;
   /**
-   * Its ed25519 host key, as printed by `ssh-keyscan -t ed25519` without the host:
-   * `ssh-ed25519 AAAA…`.
+   * The jump host's ed25519 host key, as printed by `ssh-keyscan -t ed25519` but without the
+   * leading host name: `ssh-ed25519 AAAA…`.
    */
   readonly hostKey: pulumi.Input<string>;
   /**
-   * The user's private key.
-   * @default - none: the SSH agent at SSH_AUTH_SOCK has it
+   * The private key for logging in to the jump host.
+   * @default - none: the key comes from the SSH agent at SSH_AUTH_SOCK
    */
   readonly privateKey?: pulumi.Input<string>;
   /**
-   * Path of a file with that key, for programs that only read keys from files.
-   * @default - none: they use the SSH agent
+   * Path of a file with the private key for the jump host, for programs such as ssh that only read
+   * keys from files.
+   * @default - none: these programs use the SSH agent
    */
   readonly keyFile?: pulumi.Input<string>;
 }
 
 /**
- * Address, user and key of a host, with its required ed25519 host key. Without a `privateKey` the
- * provider uses the SSH agent at SSH_AUTH_SOCK.
+ * An SSH connection: the host's address, the user and the private key, plus a required ed25519 host
+ * key. Without a `privateKey`, the command provider uses the SSH agent at SSH_AUTH_SOCK.
  */
 export type PinnedConnection = Omit<types.input.remote.ConnectionArgs, "proxy"> & {
   /**
-   * Its ed25519 host key, as printed by `ssh-keyscan -t ed25519` without the host:
-   * `ssh-ed25519 AAAA…`.
+   * The host's ed25519 host key, as printed by `ssh-keyscan -t ed25519` but without the leading
+   * host name: `ssh-ed25519 AAAA…`.
    */
   readonly hostKey: pulumi.Input<string>;
 };

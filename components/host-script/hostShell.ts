@@ -10,23 +10,26 @@ import {
 import { noiseBefore, unframed, unframedBytes } from "./frame.ts";
 import { readScript } from "./scriptText.ts";
 
-// How a program and the lab command run something on a host. Only Pulumi's steps go another way,
-// through the command provider.
+// Runs commands and scripts on a host, for both the Pulumi program and the `lab` command. Only the
+// scripts of Pulumi resources take another route: the command provider runs those scripts.
 
 const PREAMBLE = [new URL("path.sh", import.meta.url), new URL("frame.sh", import.meta.url)]
   .map(readScript)
   .join("");
-/** Exit code of ssh if ssh itself failed (ssh(1)). */
+/** The exit code with which ssh reports its own failure, not the remote command's (ssh(1)). */
 export const SSH_FAILED = 255;
 
 export interface HostShell {
-  /** A program and its first arguments. The last one is a line of shell code. */
+  /**
+   * The program that starts the shell, and its leading arguments. Callers append one line of shell
+   * code as the last argument.
+   */
   readonly interpreter: readonly string[];
   readonly environment?: NodeJS.ProcessEnv;
-  /** `USER@ADDRESS`, if ssh leads there. */
+  /** The SSH login as `USER@ADDRESS`; undefined if the shell is not reached over SSH. */
   readonly login?: string;
   readonly sudo?: boolean | undefined;
-  /** Scripts multiply their own time limits by it. */
+  /** The factor by which scripts in this shell multiply their time limits. */
   readonly slowness?: number | undefined;
 }
 
@@ -38,39 +41,39 @@ interface Destination {
   readonly port: number | string;
 }
 
-/** ssh chooses a user or a port that is empty. It takes the first value of an option. */
-export const sshShell = (
+/**
+ * Returns a shell that runs on a host over SSH. If the user or port is empty, ssh uses its default.
+ * If an option is repeated in `options`, ssh uses the first value.
+ */
+export function sshShell(
   { address, user, port }: Destination,
   options: readonly string[],
-): HostShell => ({
-  interpreter: [
-    "ssh",
-    ...options,
-    ...(user ? ["-l", user] : []),
-    ...(port ? ["-p", String(port)] : []),
-    "--",
-    address,
-  ],
-  login: user ? `${user}@${address}` : address,
-});
+): HostShell {
+  const interpreter = ["ssh", ...options];
+  if (user) interpreter.push("-l", user);
+  if (port) interpreter.push("-p", String(port));
+  interpreter.push("--", address);
+  return { interpreter, login: user ? `${user}@${address}` : address };
+}
 
 /**
- * The command for a shell that reads its standard input. Every login shell parses these words
- * alike.
+ * Returns the command that starts `sh` on a host and makes `sh` read a script from standard input.
+ * The command is simple enough that every login shell parses it the same way.
  */
 export const readingInput = ({ interpreter, sudo }: HostShell): string[] => [
   ...interpreter,
   `exec ${sudo ? "sudo -n " : ""}sh -s`,
 ];
 
-/** Starts a shell that reads its standard input, for a caller that needs output as it comes. */
+/** Starts a shell that reads a script from standard input, for callers that stream the output. */
 export function openShell(
   shell: HostShell,
   { detached = false } = {},
 ): ChildProcessWithoutNullStreams {
   const [program = "", ...args] = readingInput(shell);
   const child = spawn(program, args, { env: { ...process.env, ...shell.environment }, detached });
-  // If it ends before it has read its input, its own error says why.
+  // Ignore a broken pipe. If the shell exits before reading its input, the shell's own error
+  // explains why.
   child.stdin.on("error", () => undefined);
   return child;
 }
@@ -79,17 +82,18 @@ export type Limits = Pick<RunOptions, "timeoutMs" | "signal">;
 
 export interface ShellOutput {
   readonly bytes: Buffer;
-  /** What the login shell itself printed on standard output. */
+  /** Text that the host's login shell printed on standard output before the script started. */
   readonly noise: string;
 }
 
 export const textOf = ({ bytes }: ShellOutput): string => String(bytes).trim();
 
-/** The login succeeded, and the shell ended before it ran the command. */
+/** Thrown if the SSH login succeeded, but the login shell exited before running the command. */
 export class LoginShellError extends Error {}
 
 /**
- * Runs a sh script; throws if it fails. Its output and its error exclude what a login shell prints.
+ * Runs a sh script on a host, and throws if the script fails. Any text that the login shell prints
+ * is stripped from both the script's output and the error.
  */
 export async function runScript(
   shell: HostShell,
@@ -97,7 +101,8 @@ export async function runScript(
   limits: Limits = {},
 ): Promise<ShellOutput> {
   const [program = "", ...args] = readingInput(shell);
-  const input = `export LC_ALL=C SLOWNESS=${Math.ceil(shell.slowness ?? 1)}\n${PREAMBLE}\nbody() {\n${script}\n}\nrun_framed body\n`;
+  const exportLine = `export LC_ALL=C SLOWNESS=${Math.ceil(shell.slowness ?? 1)}`;
+  const input = `${exportLine}\n${PREAMBLE}\nbody() {\n${script}\n}\nrun_framed body\n`;
   const printed = await runForBytes(program, args, {
     ...limits,
     env: shell.environment,
@@ -113,7 +118,7 @@ export async function runScript(
   };
 }
 
-/** Runs one command and returns its output; throws if it fails. */
+/** Runs one command on a host and returns the output. Throws if the command fails. */
 export async function runCommand(
   shell: HostShell,
   command: readonly string[],
@@ -121,32 +126,42 @@ export async function runCommand(
 ): Promise<string> {
   if (shell.login !== undefined || shell.sudo)
     return textOf(await runScript(shell, scriptOf(command), limits));
-  // With exec, the time limit ends the command itself.
+  // `exec` replaces the shell with the command, so that a timeout kills the command and not just
+  // the shell.
   const [program = "", ...args] = [...shell.interpreter, `exec ${scriptOf(command)}`];
   return run(program, args, { ...limits, env: shell.environment });
 }
 
-/** Formats a command as a script. Its input ends with a line of its own. */
-export const scriptOf = (command: readonly string[], input?: string): string =>
-  `${command.map(quote).join(" ")} ${input === undefined ? "</dev/null" : `<<'END OF INPUT'\n${input}\nEND OF INPUT`}`;
+/**
+ * Formats a command as shell code. `input` is passed as a here-document, so the command always
+ * receives it with a trailing newline.
+ */
+export function scriptOf(command: readonly string[], input?: string): string {
+  const commandLine = command.map(quote).join(" ");
+  if (input === undefined) return `${commandLine} </dev/null`;
+  return `${commandLine} <<'END OF INPUT'\n${input}\nEND OF INPUT`;
+}
 
 function withoutNoise(shell: HostShell, error: CommandFailure): Error {
   const { stdout = "", stderr = "", code } = error;
-  const [out, err] = [unframed(stdout), unframed(stderr)];
+  const out = unframed(stdout);
+  const err = unframed(stderr);
   if (out !== undefined || err !== undefined) {
     const message = `a command failed on ${shell.login ?? "this host"}, with exit code ${code}`;
     return Object.assign(new Error(message), { stdout: out ?? "", stderr: err ?? "", code });
   }
-  // ssh reports its own errors on standard error, as does sudo.
+  // If ssh or sudo itself failed, standard error already explains why, so keep the error as it is.
   if (typeof code !== "number" || code === SSH_FAILED || /\bsudo\b/.test(stderr)) return error;
-  // Standard error may contain a banner of sshd (sshd_config(5)), so both outputs are reported.
-  const said = [stdout, stderr]
+  // Report the last line of both streams, because standard error may hold only the login banner of
+  // sshd (sshd_config(5)).
+  const lastLines = [stdout, stderr]
     .map((text) => errorTail({ stdout: text, message: "" }, 1))
     .filter((line) => line !== "");
-  return loginShellEnded(shell, code, said.join(" / "));
+  return loginShellEnded(shell, code, lastLines.join(" / "));
 }
 
 const loginShellEnded = ({ login = "this host" }: HostShell, code: number, said: string): Error =>
   new LoginShellError(
-    `the login shell of ${login} ended with exit code ${code} before it ran a command; it printed ${JSON.stringify(said.slice(0, 100))}`,
+    `the login shell of ${login} ended with exit code ${code} ` +
+      `before it ran a command; it printed ${JSON.stringify(said.slice(0, 100))}`,
   );

@@ -1,7 +1,8 @@
 # shellcheck shell=sh
-# Whether the kernel of this host has a module. Loads none.
+# Finds out whether this host's kernel has a module, without loading the module.
 
-# module_state NAME: prints `there` or `missing`; `unknown` where that cannot be seen.
+# module_state NAME: prints `there` if the kernel module is available, `missing` if it is not, and
+# `unknown` if the host gives no way to find out.
 module_state() {
   modules=/lib/modules/$(uname -r)
   if [ -d "/sys/module/$1" ] || grep -qs "/$1\.ko" "$modules/modules.builtin"; then

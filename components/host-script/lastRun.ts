@@ -5,13 +5,13 @@ import { unframed } from "./frame.ts";
 import type { Host, PinnedConnection } from "./host.ts";
 import { assignments } from "./scriptText.ts";
 
-/** A connection as the state has it. */
+/** An SSH connection as recorded in the Pulumi state, with plain values instead of outputs. */
 export type Login = pulumi.Unwrap<PinnedConnection> & {
   readonly proxy?: pulumi.Unwrap<PinnedConnection>;
 };
 
 interface Outputs {
-  /** The script, after its variables. */
+  /** The text sent to the shell: the variable assignments, followed by the script. */
   readonly stdin: string;
   readonly stdout: string;
   readonly update: string;
@@ -19,7 +19,7 @@ interface Outputs {
   readonly connection: Login;
 }
 
-/** A script's last successful run. */
+/** A script's last successful run, as recorded in the Pulumi state. */
 export type LastRun = RecordedResource<Outputs>;
 
 export type Variables = Readonly<Record<string, pulumi.Input<string>>>;
@@ -36,27 +36,29 @@ export const lastRunOf = (
   );
 
 /**
- * Whether these variables have the values of the last run. A value that is unknown in a preview
- * counts as changed.
+ * Returns true if the named variables still have the values of the script's last run. A value that
+ * is unknown in a preview counts as changed.
  */
 export async function unchanged(
   { stdin = "" }: LastRun,
   names: readonly string[],
   variables: Variables,
 ): Promise<boolean> {
-  const each = names.map(async (name) => {
+  const comparisons = names.map(async (name) => {
     const value = variables[name] === undefined ? "" : await valueIfKnown(variables[name]);
-    // An earlier release may not have had the variable.
+    // The last run may be from an earlier release without this variable, so treat a missing
+    // variable as empty.
     if (value === "" && !`\n${stdin}`.includes(`\n${name}='`)) return true;
     return value !== undefined && `\n${stdin}`.includes(`\n${assignments({ [name]: value })}\n`);
   });
-  return !(await Promise.all(each)).includes(false);
+  return !(await Promise.all(comparisons)).includes(false);
 }
 
 /**
- * The triggers of a script. If its `identity` has gained or lost names at the end, it keeps the
- * recorded number of triggers until a value changes: it is still the same object, and a replacement
- * would delete it.
+ * Returns a script's replacement triggers. If names were added to or removed from the end of the
+ * script's `identity`, the recorded number of triggers is kept until a value changes. The script
+ * still manages the same object, and a different trigger list would delete and recreate that
+ * object.
  */
 export async function keptTriggers(
   last: LastRun | undefined,
@@ -65,30 +67,33 @@ export async function keptTriggers(
   variables: Variables,
 ): Promise<unknown[]> {
   const recorded = last?.triggers ?? triggers;
-  const keeps =
+  const keepsRecordedLength =
     last && recorded.length !== triggers.length && (await unchanged(last, identity, variables));
-  return keeps ? recorded.map((value, index) => triggers[index] ?? value) : [...triggers];
+  if (!keepsRecordedLength) return [...triggers];
+  return recorded.map((value, index) => triggers[index] ?? value);
 }
 
-interface Foresight {
+interface PredictionInputs {
   readonly command: pulumi.CustomResource;
   readonly lastRun: Promise<LastRun | undefined>;
   readonly variables: Variables;
   readonly determinedBy: readonly string[];
-  /** Whether the object is gone, and the one that takes its place has another id. */
+  /** True if the script's object is gone, so that the recreated object will have a different id. */
   readonly isLost: Promise<boolean>;
 }
 
 /**
- * What a script will print, for a preview. The provider calls the output of every update unknown,
- * and Pulumi would announce the replacement of all that it identifies.
+ * Predicts a script's output for a preview, from the output of the last run. The command provider
+ * reports the output of every update as unknown, so without a prediction the preview would show
+ * every resource that the output identifies as replaced.
  */
 export function predictedOutput(
   printed: pulumi.Output<string>,
-  { command, lastRun, variables, determinedBy, isLost }: Foresight,
+  { command, lastRun, variables, determinedBy, isLost }: PredictionInputs,
 ): pulumi.Output<string> {
-  const foreseen = async (): Promise<string | undefined> => {
-    // The id is unknown if the command is created or replaced.
+  const predict = async (): Promise<string | undefined> => {
+    // In a preview, the command resource's id is unknown if the resource would be created or
+    // replaced.
     const [last, output, id] = await Promise.all([
       lastRun,
       valueIfKnown(printed),
@@ -96,12 +101,11 @@ export function predictedOutput(
     ]);
     if (output !== undefined || id === undefined || last?.stdout === undefined || (await isLost))
       return undefined;
-    return (await unchanged(last, determinedBy, variables))
-      ? (unframed(last.stdout) ?? last.stdout)
-      : undefined;
+    if (!(await unchanged(last, determinedBy, variables))) return undefined;
+    return unframed(last.stdout) ?? last.stdout;
   };
   return pulumi
-    .all([command.urn, foreseen(), pulumi.isSecret(printed)])
+    .all([command.urn, predict(), pulumi.isSecret(printed)])
     .apply(([, text, isSecret]) => {
       if (text === undefined) return printed;
       return isSecret ? pulumi.secret(text) : pulumi.output(text);

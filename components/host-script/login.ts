@@ -6,9 +6,9 @@ import { privateFolder } from "./privateFolder.ts";
 import { loginProblem, type SshJump, sshOptions } from "./sshOptions.ts";
 
 /**
- * Calls `use` with the shell for a connection of the command provider. The provider runs commands
- * only as resources, and ssh reads keys only from files: they are in a private folder until `use`
- * ends, or calls `loggedIn`.
+ * Calls `use` with an ssh shell that logs in with a connection of the command provider. The
+ * provider itself can only run commands as resources. ssh reads keys only from files, so the keys
+ * are written to a private folder, which is removed when `use` finishes or calls `loggedIn`.
  */
 export async function withLogin<T>(
   login: Login,
@@ -45,9 +45,10 @@ export async function withLogin<T>(
         DOCKERNET_SECRET: secret,
       }),
     };
-    // A shared connection would outlive the run.
-    const own = ["-o", "ControlPath=none", ...(secret === undefined ? [] : ["-o", "BatchMode=no"])];
-    return await use({ ...sshShell(target, [...own, ...options]), environment }, remove);
+    // Disable SSH connection sharing, because a shared connection would outlive the Pulumi run.
+    const overrides = ["-o", "ControlPath=none"];
+    if (secret !== undefined) overrides.push("-o", "BatchMode=no");
+    return await use({ ...sshShell(target, [...overrides, ...options]), environment }, remove);
   } finally {
     remove();
   }

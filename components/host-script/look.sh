@@ -1,14 +1,17 @@
 # shellcheck shell=sh
-# The verb `look` for scripts whose checks are functions check_NAME. Changes nothing. Variable:
-# LOOK_SEC, the time limit of one request to the engine in seconds, which also keeps checks from
-# fetching anything.
+# Defines the read-only verb `look`, for scripts whose checks are functions named check_NAME.
+#
+# Variables:
+#   LOOK_SEC  the time limit of one request to the Docker engine, in seconds. While LOOK_SEC is set,
+#             checks download nothing.
 
-# look NAME...: runs these checks and prints a line for each: `check.NAME` if it passes,
-# `check.NAME MESSAGE` if it fails, `unseen.NAME MESSAGE` if the answer is unknown.
+# look NAME...: runs the named checks and prints one line for each: `check.NAME` if the check
+# passes, `check.NAME MESSAGE` if it fails, and `unseen.NAME MESSAGE` if the result is unknown.
 look() {
   : "${LOOK_SEC:?}"
   for name in "$@"; do
-    # As in verbs.sh a command that fails ends the check, which it would not do before `||`.
+    # As in verbs.sh, any failing command must end the check. The shell ignores `set -e` on the left
+    # of `||`, so the exit code is captured with `set +e` instead.
     set +e
     said=$(set -e && "check_$name" 2>&1 >/dev/null)
     code=$?

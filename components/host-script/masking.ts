@@ -5,44 +5,48 @@ import type { LastRun, Variables } from "./lastRun.ts";
 import { printable } from "./probe.ts";
 import { assignedIn } from "./scriptText.ts";
 
-// Pulumi masks only the secrets of the stack's settings in a program's messages, and only if they
-// are whole.
+// Masks secrets in the messages of drift probes. Pulumi's own masking is not enough: it covers only
+// the secrets in the stack's configuration, and only where a message contains the whole secret.
 
 const MASK = "[secret]";
-/** A shorter secret is masked only as a word: inside other words the gaps would give it away. */
+/**
+ * A secret shorter than this many characters is masked only as a whole word. Masking it inside
+ * other words would let a reader guess the secret from the gaps.
+ */
 const SHORT = 4;
 /**
- * A word of a secret that is this long is masked on its own, like the token in the line
- * `token TOKEN`.
+ * A word inside a secret is also masked on its own if it has at least this many characters. An
+ * example is the token in the secret line `token TOKEN`.
  */
 const LONG_WORD = 12;
 
 /**
- * The secrets that a probe knows. It runs with the recorded values, which the program may no longer
- * have.
+ * Returns the secrets that a script's drift probe could print. The probe runs with the values
+ * recorded in the Pulumi state, which may differ from the program's current values.
  */
 export async function secretsOf(
   last: LastRun,
   variables: Variables,
   secretOutput: boolean,
 ): Promise<string[]> {
-  const each = Object.entries(assignedIn(last.stdin ?? "")).map(async ([name, recorded]) => {
+  const perVariable = Object.entries(assignedIn(last.stdin ?? "")).map(async ([name, recorded]) => {
     const current = pulumi.output(variables[name]);
-    // The state reaches a program without the marks of secrets, so any former value may have been
-    // one.
+    // The program reads the Pulumi state without its secret flags, so treat any recorded value that
+    // has since changed as a secret.
     const isSecret = (await pulumi.isSecret(current)) || (await valueIfKnown(current)) !== recorded;
     return isSecret ? [recorded] : [];
   });
   const output = secretOutput ? [unframed(last.stdout) ?? last.stdout ?? ""] : [];
-  return [...(await Promise.all(each)).flat(), ...output];
+  return [...(await Promise.all(perVariable)).flat(), ...output];
 }
 
 /**
- * The reason of a probe without these secrets. A reason is one line, and its end may be cut off
- * (probes.sh).
+ * Masks the given secrets in the message of a drift probe. The message is a single line that
+ * probes.sh may have truncated, so it may contain only part of a secret.
  */
 export function masked(reason: string, secrets: readonly string[]): string {
-  // What is left of a character that was cut in two.
+  // Truncating the message may have split a UTF-8 character, so drop trailing replacement
+  // characters.
   const text = reason.replace(/\ufffd+$/, "");
   const hidden = Array<boolean>(text.length).fill(false);
   for (const part of new Set(secrets.flatMap(partsOf))) {
@@ -57,7 +61,7 @@ export function masked(reason: string, secrets: readonly string[]): string {
   return shown.join("");
 }
 
-/** Its lines, its long words, and the login of a URL. */
+/** Returns the parts of a secret to mask: each line, each long word, and any URL credentials. */
 const partsOf = (secret: string): string[] =>
   [
     ...secret.split("\n"),

@@ -7,8 +7,8 @@ import { predictedOutput } from "./lastRun.ts";
 import type { Step } from "./step.ts";
 
 /**
- * What `up` has printed, without the output of the host's login shell. It is known only after
- * `reported`.
+ * Returns the output of a script's `up`, without any text from the host's login shell. The output
+ * becomes known only after the promise `reported` has resolved.
  */
 export function outputOf(
   { host, isIdle }: Step,
@@ -18,17 +18,20 @@ export function outputOf(
   return pulumi.all([command.stdout, command.urn, reported]).apply(([stdout, urn]) => {
     const framed = unframed(stdout);
     if (framed !== undefined) return framed;
-    if (isIdle) return stdout ?? ""; // output recorded by an older version, or none: it does not run again
-    if (stdout === undefined) return ""; // only with Pulumi's mocks, in the unit tests of a program
+    // An idle script never runs again, so its output is missing or was recorded without markers by
+    // an older release.
+    if (isIdle) return stdout ?? "";
+    // Otherwise, the output is missing only with Pulumi's mocks, in the unit tests of a program.
+    if (stdout === undefined) return "";
     throw new pulumi.RunError(
-      unrunProblem(host.kind === "ssh" ? host.name : undefined, stdout, urn),
+      scriptNotRunMessage(host.kind === "ssh" ? host.name : undefined, stdout, urn),
     );
   });
 }
 
 /**
- * In a preview, the recorded output stands in for the unknown output of an update, as far as
- * `determinedBy` allows.
+ * Returns a script's output. In the preview of an update, the unknown output is replaced with the
+ * output recorded in the Pulumi state, provided that the variables in `determinedBy` are unchanged.
  */
 export function withPreviewValue(
   { args, lastRun }: Step,
@@ -42,12 +45,14 @@ export function withPreviewValue(
   return predictedOutput(printed, { command, lastRun, variables, determinedBy, isLost });
 }
 
-/** Why a script has no output, although its command succeeded. */
-function unrunProblem(host: string | undefined, printed: string, urn: string): string {
-  const [name, where] = [urn.split("::").at(-1), host ?? "the host"];
-  const said = JSON.stringify(printed.slice(0, 100));
+/** Returns the error message for a command that succeeded without running its script. */
+function scriptNotRunMessage(host: string | undefined, printed: string, urn: string): string {
+  const name = urn.split("::").at(-1);
+  const where = host ?? "the host";
+  const excerpt = JSON.stringify(printed.slice(0, 100));
   return (
-    `${name}: the command on ${where} succeeded without running its script; it printed ${said}. ` +
+    `${name}: the command on ${where} succeeded without running its script; ` +
+    `it printed ${excerpt}. ` +
     "A login shell that exits (~/.bashrc) or a forced command causes this: remove it, " +
     `then run the script again: npx pulumi up --replace ${quote(urn)}`
   );

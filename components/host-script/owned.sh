@@ -1,15 +1,16 @@
 # shellcheck shell=sh
-# Functions for the verb `owned`, which prints every object of a script's kind on this host with its
-# owner's mark: a line of kind, name and mark, separated by tabs. If the parts of an object have
-# different marks, all of them are printed, which is no owner's mark. Objects without a mark are not
-# printed.
+# Helper functions for the verb `owned`, which lists every object on this host that is of the kind
+# that the script creates. Each line has the object's kind, name and owner mark, separated by tabs.
+# Objects without an owner mark are skipped. If the parts of an object have different owner marks,
+# the line lists all of the marks, and so matches no environment.
 
-# found KIND NAME MARK
+# found KIND NAME MARK: prints the line for one object, unless the owner mark is empty.
 found() { [ -z "$3" ] || printf '%s\t%s\t%s\n' "$1" "$2" "$3"; }
 
-# Prints the mark in a file's comment, or the mark in a folder's file `owner`; `-` if there is none.
+# owner_line FILE: prints the owner mark from the file's "Owner:" comment, or `-` if there is none.
+# owner_file FOLDER: prints the owner mark from the file FOLDER/owner, or `-` if there is none.
 owner_line() { sed -n 's/^# Owner: //p' "$1" 2>/dev/null | grep . || echo -; }
 owner_file() { grep . "$1/owner" 2>/dev/null || echo -; }
 
-# Joins the marks on standard input to one.
+# agreed: joins the distinct owner marks on standard input into one comma-separated line.
 agreed() { sort -u | paste -sd , -; }

@@ -1,15 +1,22 @@
 # shellcheck shell=sh
-# Installs packages with apt and removes them again, with their dependencies. Scripts on one host
-# share them, so a ledger records what was installed here and who needs it. A script includes this
-# file after prelude.sh. LOOK_SEC is set where nothing may be fetched (look.sh).
+# Installs packages with apt and removes them again, along with their dependencies. Several scripts
+# on one host may need the same package, so a ledger records which packages dockernet installed and
+# which scripts need them. A script must include this file after prelude.sh.
+#
+# Variables:
+#   LOOK_SEC  set during read-only checks (look.sh), which must not download anything
 
-# Its files: installed; needs.USER; unfinished, while apt runs; shared, packages whose settings or
-# data the host had before.
+# The package ledger is a folder with these files:
+#   installed   the packages that dockernet installed
+#   needs.USER  the packages that the script named USER needs
+#   unfinished  the packages being installed; exists only until apt has finished
+#   shared      the packages whose settings or data were on the host before dockernet installed them
 LEDGER=/var/lib/dockernet-packages
 
 has_apt() { command -v apt-get >/dev/null; }
 
-# locked COMMAND...: only one script on a host installs or removes programs at a time.
+# locked COMMAND...: runs the command under a host-wide lock, so that only one script at a time
+# installs or removes programs.
 locked() {
   exec 9</usr/local
   flock -w 600 9 || refuse "another script on this host has been installing programs for ten minutes"
@@ -17,8 +24,9 @@ locked() {
   exec 9>&-
 }
 
-# apt_get ARGUMENT...: waits for two minutes for another apt process, such as apt-daily on a host
-# that has just started. DPkg::Lock::Timeout covers only one of apt's locks.
+# apt_get ARGUMENT...: runs apt-get, retrying for up to two minutes while another apt process holds
+# a lock, as apt-daily does on a freshly booted host. The option DPkg::Lock::Timeout is not enough,
+# because it covers only one of apt's locks.
 apt_get() {
   end=$(($(date +%s) + 120)) waits=
   until said=$(DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 apt-get -qq "$@" 2>&1 >/dev/null </dev/null); do
@@ -31,15 +39,16 @@ apt_get() {
   done
 }
 
-# On a new machine cloud-init may still be writing apt's sources. Its other exit codes report errors
-# of its own.
+# await_cloud_init: waits for cloud-init, which may still be writing apt's sources on a new machine.
+# Only a timeout is fatal, because other exit codes just report cloud-init's own errors.
 await_cloud_init() {
   command -v cloud-init >/dev/null || return 0
   timeout 300 cloud-init status --wait >/dev/null 2>&1 </dev/null || [ $? != 124 ] ||
     refuse "cloud-init has not finished after five minutes; cloud-init status --long shows what it does"
 }
 
-# The lists of a machine's image name files that the mirror no longer has.
+# Update apt's package lists once per run, because the lists in a machine's image refer to files
+# that the mirror no longer has.
 has_lists=
 fetch_lists() {
   [ -z "${LOOK_SEC-}" ] || refuse "cannot tell which version apt would install; run apt-get update there" 3
@@ -49,14 +58,14 @@ fetch_lists() {
   has_lists=yes
 }
 
-# candidate PACKAGE: prints the upstream version that apt would install. The options keep apt from
-# writing a cache.
+# candidate PACKAGE: prints the upstream version that apt would install. The Dir::Cache options stop
+# apt from writing cache files.
 candidate() {
   apt-cache -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= policy "$1" |
     sed -n 's/^ *Candidate: *\([0-9]*:\)\{0,1\}\([0-9][0-9.]*\).*/\2/p' | grep .
 }
 
-# simulated VERB PACKAGE...: prints the packages that apt would newly install, or remove.
+# simulated VERB PACKAGE...: prints the packages that `apt-get VERB` would newly install or remove.
 simulated() {
   plan=$(apt-get --simulate --no-install-recommends "$@" 2>&1 </dev/null) || refuse "apt-get $1 would fail: $(echo "$plan" | tail -n 3)"
   case $1 in
@@ -65,21 +74,24 @@ simulated() {
   esac
 }
 
-# status_of PACKAGE: installed, config-files and so on; nothing for a package that was never there.
+# status_of PACKAGE: prints the package's dpkg status, such as installed or config-files. Prints
+# nothing if the host has no trace of the package.
 status_of() {
   has_apt || return 0
-  # Exit code 1 means that there is no such package.
+  # dpkg-query exits with code 1 if it does not know the package.
   known=$(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null) || [ $? = 1 ] ||
     refuse "cannot tell whether $1 is installed; dpkg-query -W $1 says why" 3
   [ "$known" = not-installed ] || echo "$known"
 }
 
-# can_have PROGRAM:PACKAGE...: refuses a missing program unless apt can install it.
+# can_have PROGRAM:PACKAGE...: exits with an error if a program is missing and the host has no apt
+# to install it with.
 can_have() {
   for pair; do has_program "${pair%:*}" || has_apt || require_program "${pair%:*}" "${pair#*:}"; done
 }
 
-# need_programs USER PROGRAM:PACKAGE...: installs the packages of those programs that are missing.
+# need_programs USER PROGRAM:PACKAGE...: records in the ledger that the script USER needs these
+# packages, and installs the package of each missing program.
 need_programs() {
   needer=$1 lacking='' needed=''
   shift
@@ -96,14 +108,15 @@ need_programs() {
   [ -z "$lacking" ] || install_packages $lacking
 }
 
-# add_to FILE PACKAGE...
+# add_to FILE PACKAGE...: adds the packages to a file of the ledger, skipping duplicates.
 add_to() {
   list=$LEDGER/$1
   shift
   for package; do grep -Fqsx "$package" "$list" || echo "$package" >>"$list"; done
 }
 
-# The ledger is written first, so that a run that is cut off can be continued or undone.
+# install_packages PACKAGE...: installs packages. The ledger is written before apt runs, so that an
+# interrupted installation can be resumed or undone.
 install_packages() {
   fetch_lists
   new_packages=$(simulated install "$@")
@@ -120,12 +133,13 @@ install_packages() {
 
 finish_packages() {
   [ -e "$LEDGER/unfinished" ] || return 0
-  # It fails for packages that are only half unpacked, which apt then repairs.
+  # dpkg --configure fails for half-unpacked packages. Ignore the failure, because apt repairs those
+  # packages next.
   DEBIAN_FRONTEND=noninteractive dpkg --configure --pending >/dev/null 2>&1 </dev/null || :
   fetch_lists
   apt_get install --fix-broken --no-install-recommends --no-remove
-  # A step that was undone no longer needs its packages, and has removed its precautions, such as
-  # the mask of etcd.service.
+  # Resume installing only the packages that a script still needs. A script that was rolled back has
+  # also removed its precautions for the installation, such as masking etcd.service.
   still_needed=$(tr ' ' '\n' <"$LEDGER/unfinished" | grep -Fx -e "$(cat "$LEDGER"/needs.*)") || [ $? = 1 ]
   if [ -z "$still_needed" ]; then
     rm "$LEDGER/unfinished"
@@ -135,9 +149,10 @@ finish_packages() {
   install_packages $still_needed
 }
 
-# release_packages USER [PACKAGE...]: the user needs these no longer, or none at all. Removes what
-# was installed here and nobody needs. BEFORE_PURGE may name a function to call between their
-# removal and their purge.
+# release_packages USER [PACKAGE...]: records that the script USER no longer needs the given
+# packages, or any package if none is given. Then removes the packages that dockernet installed and
+# that no script needs. BEFORE_PURGE may name a function to call between `apt-get remove` and
+# `apt-get purge`.
 release_packages() {
   [ -d "$LEDGER" ] || return 0
   needs=$LEDGER/needs.$1
@@ -157,7 +172,8 @@ release_packages() {
   ls "$LEDGER"/needs.* >/dev/null 2>&1 || rm -r "$LEDGER"
 }
 
-# hand_over_packages USER: they stay, as if the host's owner had installed them.
+# hand_over_packages USER: drops the packages of the script USER from the ledger but leaves them
+# installed, as if the host's owner had installed them.
 hand_over_packages() {
   [ -e "$LEDGER/needs.$1" ] || return 0
   # shellcheck disable=SC2046 # one word a package
@@ -165,7 +181,7 @@ hand_over_packages() {
   release_packages "$1"
 }
 
-# drop_from PATH PACKAGE...
+# drop_from PATH PACKAGE...: removes the packages from the ledger file at PATH.
 drop_from() {
   list=$1
   shift
@@ -176,8 +192,8 @@ drop_from() {
   done
 }
 
-# Prints the packages that were installed here, that no script needs, and that no other package
-# depends on.
+# removable: prints the packages that dockernet installed, that no script needs, and that no other
+# package depends on.
 removable() {
   needed=$(cat "$LEDGER"/needs.* 2>/dev/null | xargs -r apt-cache depends --recurse --installed --important 2>/dev/null | grep '^[a-z0-9]' || :)
   needed=$(echo "$needed" | cat - "$LEDGER"/needs.* 2>/dev/null || :)

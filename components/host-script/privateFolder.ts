@@ -7,17 +7,20 @@ import { join } from "node:path";
 
 export interface PrivateFolder {
   readonly path: string;
-  /** May be called more than once. */
+  /** Deletes the private folder. Calling this function more than once is safe. */
   readonly remove: () => void;
 }
 
-/** Its standard input ends when this process does. */
+/**
+ * Shell code that waits for its standard input to close, which happens when this Node.js process
+ * exits, and then deletes the folder.
+ */
 const REMOVE_AT_END = `trap '' HUP INT TERM; read -r _; rm -rf -- "$1"`;
 
 /**
- * A temporary folder for secrets, which is removed however this process ends. Pulumi ends a program
- * by sending SIGINT and then SIGKILL to its process group, so a handler would not do: a shell in
- * another session waits to remove it.
+ * Creates a temporary folder for secrets, which is deleted no matter how this process exits. An
+ * exit handler would not be enough, because Pulumi stops a program by sending SIGINT and then
+ * SIGKILL to its process group. Instead, a shell in a separate session waits to delete the folder.
  */
 export async function privateFolder(prefix: string): Promise<PrivateFolder> {
   const path = await mkdtemp(join(tmpdir(), prefix));

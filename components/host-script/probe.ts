@@ -9,17 +9,20 @@ import type { Login } from "./lastRun.ts";
 import { withLogin } from "./login.ts";
 import { LOCAL_PREAMBLE, readScript } from "./scriptText.ts";
 
-/** Begins the lines of an answer (verbs.sh, probes.sh). */
+/** The prefix of every result line that a drift probe prints (see verbs.sh and probes.sh). */
 export const PROBE_MARK = "<dockernet:probe>";
 
-/** Whether what a script has made still holds. For the kinds see verbs.sh. */
+/**
+ * The result of a drift probe, which tests whether a script's object is still as `up` left it.
+ * verbs.sh explains each kind.
+ */
 export type DriftProbeAnswer =
   | { readonly kind: "holds" }
   | { readonly kind: "drifted" | "lost" | "unknown"; readonly reason: string };
 
-/** Where a probe runs; without `login` on this host. */
+/** The host on which a drift probe runs. Without `login`, the probe runs on the workstation. */
 export interface ProbeTarget {
-  /** The host in messages. */
+  /** The host's name in messages. */
   readonly name?: string;
   readonly login?: Login;
   readonly sudo?: boolean;
@@ -29,30 +32,35 @@ export interface ProbeTarget {
 interface Question {
   readonly script: string;
   readonly answer: Promise<DriftProbeAnswer>;
-  /** Only the first answer counts. */
+  /** Resolves the probe's `answer`. Calls after the first call have no effect. */
   readonly settle: (answer: DriftProbeAnswer) => void;
 }
 
-/** Time to collect the questions for a host. */
+/** How long to collect a host's drift probes before running them as one batch. */
 const COLLECT_MS = 20;
 /**
- * Time for all answers of a host that is up, in an update: it waits longer than a preview, because
- * it has to act on them.
+ * During an update, how long a responding host gets to finish all of its drift probes. An update
+ * waits longer than a preview, because the update has to act on the results.
  */
 const UPDATE_MS = 30_000;
 const PROBES = readScript(new URL("probes.sh", import.meta.url));
 
 const batches = perRun(() => new Map<string, Question[]>());
 
-/** Runs the verb `holds` of a script. Probes of one host share a connection and run in parallel. */
+/**
+ * Runs a script's drift probe, the verb `holds`. The probes of one host share a connection and run
+ * in parallel.
+ */
 export function ask({ script, place }: { readonly script: string; readonly place: ProbeTarget }) {
   let settle: Question["settle"] = () => undefined;
   const answer = new Promise<DriftProbeAnswer>((resolve) => {
     settle = resolve;
   });
-  const [waiting, key] = [batches(), JSON.stringify(place)];
+  const waiting = batches();
+  const key = JSON.stringify(place);
   const batch = waiting.get(key) ?? [];
-  if (batch.push({ script, answer, settle }) === 1) {
+  batch.push({ script, answer, settle });
+  if (batch.length === 1) {
     waiting.set(key, batch);
     setTimeout(() => {
       waiting.delete(key);
@@ -69,11 +77,11 @@ async function askAll(place: ProbeTarget, questions: readonly Question[]): Promi
   const { name, login, sudo } = place;
   const address = login && `${login.host}:${login.port ?? 22}`;
   const run = async (): Promise<string> => {
-    if (!login || !address) return (await converse(LOCAL_SHELL, place, questions)).problem;
+    if (!login || !address) return (await runProbes(LOCAL_SHELL, place, questions)).problem;
     const known = progress().silent.get(address);
     if (known !== undefined) return known;
     const { problem, isSilent } = await withLogin(login, place.slowness, (shell, onAnswer) =>
-      converse({ ...shell, sudo }, place, questions, onAnswer),
+      runProbes({ ...shell, sudo }, place, questions, onAnswer),
     );
     if (isSilent) progress().silent.set(address, problem);
     return problem;
@@ -83,8 +91,11 @@ async function askAll(place: ProbeTarget, questions: readonly Question[]): Promi
   for (const { settle } of questions) settle({ kind: "unknown", reason });
 }
 
-/** Settles each question as soon as its answer comes. Returns why the others have none. */
-async function converse(
+/**
+ * Runs a batch of drift probes in one shell, and resolves each probe as soon as its result arrives.
+ * Returns the reason why any remaining probes got no result.
+ */
+async function runProbes(
   shell: HostShell,
   { slowness, login }: ProbeTarget,
   questions: readonly Question[],
@@ -93,7 +104,8 @@ async function converse(
   const firstMs = ANSWER_MS * slowness;
   const allMs = pulumi.runtime.isDryRun() ? firstMs : UPDATE_MS * slowness;
   const child = openShell(shell);
-  let [hasAnswered, errors] = [false, ""];
+  let hasAnswered = false;
+  let errors = "";
   child.stderr.on("data", (part) => {
     errors = `${errors}${part}`.slice(-1000);
   });
@@ -132,7 +144,7 @@ async function converse(
     };
   } finally {
     clearTimeout(timer);
-    // Probes that still run end by their own time limit.
+    // Probes that are still running on the host will be stopped by their own time limit.
     child.kill();
     for (const stream of child.stdio) stream?.destroy();
   }
@@ -143,5 +155,5 @@ function readAnswer(kind: string | undefined, reason: string): DriftProbeAnswer 
   return kind === "drifted" || kind === "lost" ? { kind, reason } : { kind: "unknown", reason };
 }
 
-/** Without control characters, and without the beginning of Pulumi's own color codes. */
+/** Strips control characters from a text, and the sequence that starts Pulumi's color codes. */
 export const printable = (text: string): string => text.replaceAll(/\p{Cc}|<\{%/gu, "").trim();

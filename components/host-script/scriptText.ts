@@ -1,14 +1,17 @@
 import { readFileSync } from "node:fs";
 import { quote } from "../lib/util/quote.ts";
 
-/** A line that includes another file, with the preceding shellcheck directive for its path. */
+/** Matches a line that includes another shell file, along with any shellcheck directive above. */
 const INCLUDE = /^(?:# shellcheck source=\S+\n)?\. (\.{1,2}\/\S+)$/gm;
-/** The first line of every file; the including script has it already. */
+/**
+ * Matches the shellcheck directive that starts every .sh file. The directive is stripped when files
+ * are combined into one script.
+ */
 const SHELL = /^# shellcheck shell=sh\n/;
 
 /**
- * The `echo` of some shells, such as dash, changes backslashes in a value, and all take a leading
- * `-n` for an option.
+ * Redefines `echo` to print any value unchanged. The built-in `echo` of some shells, such as dash,
+ * interprets backslashes, and every shell's `echo` treats a leading `-n` as an option.
  */
 const ECHO = `echo() { printf '%s\\n' "$*"; }\n`;
 
@@ -21,42 +24,47 @@ function included(script: URL, seen = new Set<string>()): string {
 }
 
 /**
- * The text of a .sh file, with an `echo` that prints any value unchanged. Each line `. ./FILE` is
- * replaced with that file, once; its path is relative to the including file.
+ * Reads a .sh file and prepends an `echo` function that prints any value unchanged. Each line
+ * `. ./FILE` is replaced with the contents of FILE, whose path is relative to the including file. A
+ * file is included at most once.
  */
 export const readScript = (script: URL): string => ECHO + included(script);
 
-/** An empty line or a comment; or a whole here-document, whose lines are not comments. */
+/**
+ * Matches an empty line or a comment line. Also matches a whole here-document, so that its lines
+ * are not mistaken for comments.
+ */
 const COMMENT = /<<'?(\w+)'?.*\n[\s\S]*?^\1$|^[ \t]*(#.*)?\n/gm;
 
 const withoutComments = (script: string): string =>
   script.replaceAll(COMMENT, (text) => (text.startsWith("<<") ? text : ""));
 
-/** The text of a .sh file that is stored in the state many times. */
+/** Reads a .sh file without its comments, for a script that the Pulumi state stores many times. */
 export const bareScript = (script: URL): string => withoutComments(included(script));
 
 /**
- * Precedes everything that runs on the host that runs Pulumi, which may not have GNU's programs.
+ * Shell code that is prepended to every script that runs on the workstation, which may lack GNU's
+ * `timeout` program.
  */
 export const LOCAL_PREAMBLE: string = bareScript(new URL("timeout.sh", import.meta.url));
 
 const VERBS = included(new URL("verbs.sh", import.meta.url));
 
 /**
- * A script that defines `check`, `up` and `down`, plus the code that runs one of them (verbs.sh),
- * without comments and empty lines: each command stores the text twice in the state, which is
- * written at every step of an `up`.
+ * Appends the verb dispatcher (verbs.sh) to a script that defines `check`, `up` and `down`.
+ * Comments and empty lines are stripped to keep the Pulumi state small: each command resource
+ * stores the text twice, and Pulumi writes the state at every step of an update.
  */
 export const withVerbs = (script: string): string => withoutComments(`${script}\n${VERBS}`);
 
-/** Variables as sh assignments, sorted by name. */
+/** Formats variables as sh assignments, sorted by name. */
 export const assignments = (variables: Readonly<Record<string, string>>): string =>
   Object.entries(variables)
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, value]) => `${name}=${quote(value)}`)
     .join("\n");
 
-/** The variables of the {@link assignments} at the beginning of a script. */
+/** Parses the variables that {@link assignments} wrote at the beginning of a script. */
 export const assignedIn = (script: string): Record<string, string> =>
   Object.fromEntries(
     [...script.matchAll(/(\w+)='([^']*(?:'\\''[^']*)*)'\n/gy)].map(([, name, value = ""]) => [

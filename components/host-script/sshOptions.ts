@@ -4,25 +4,31 @@ import { quote } from "../lib/util/quote.ts";
 /** An SSH destination. */
 export interface SshTarget {
   readonly address: string;
-  /** `ssh-ed25519 AAAA…`; further words are a comment. */
+  /** The host's public key, as `ssh-ed25519 AAAA…`. Any further words are ignored as a comment. */
   readonly hostKey: string;
-  /** Path of the private key's file; if undefined, the SSH agent at SSH_AUTH_SOCK is used. */
+  /** Path of the private key file. If undefined, ssh uses the SSH agent at SSH_AUTH_SOCK. */
   readonly keyFile?: string | undefined;
-  /** Jump host; if undefined, the connection is direct. */
+  /** The jump host to connect through. If undefined, ssh connects directly. */
   readonly jump?: SshJump | undefined;
-  /** Factor for the time until its banner; if undefined, 1. */
+  /** Multiplier for how long ssh waits for the host's SSH banner. Defaults to 1. */
   readonly slowness?: number | undefined;
 }
 
 /** A jump host as an SSH destination. */
 export type SshJump = Omit<SshTarget, "jump"> & { readonly user: string; readonly port: number };
 
-/** User names that ssh or a shell could misread: an option, several words, shell metacharacters. */
-const NO_USER = /^$|^-|\\$|[\s\p{Cc}'"`;&<>|(){}]/u;
+/**
+ * Matches user names that ssh or a shell could misread: names that are empty, look like an option,
+ * or contain spaces or shell metacharacters.
+ */
+const UNSAFE_USER = /^$|^-|\\$|[\s\p{Cc}'"`;&<>|(){}]/u;
 
-export const isUser = (text: string): boolean => !NO_USER.test(text);
+export const isUser = (text: string): boolean => !UNSAFE_USER.test(text);
 
-/** An error message if ssh could take a part of a login for an option; undefined otherwise. */
+/**
+ * Returns an error message if a field of an SSH login is malformed, so that ssh could mistake the
+ * field for an option. Returns undefined for a valid login.
+ */
 export function loginProblem(login: {
   readonly address: string;
   readonly user?: string | undefined;
@@ -40,14 +46,13 @@ export function loginProblem(login: {
     return `port of ${address}: expected 1 to 65535, ${got(port)}`;
   }
   if (/\p{Cc}/u.test(keyFile)) return `key file for ${address}: expected a path, ${got(keyFile)}`;
-  return isHostKey(hostKey)
-    ? undefined
-    : `host key: expected ssh-ed25519 and the key, ${got(hostKey)}`;
+  if (!isHostKey(hostKey)) return `host key: expected ssh-ed25519 and the key, ${got(hostKey)}`;
+  return undefined;
 }
 
 export const isHostKey = (text: string): boolean => /^ssh-ed25519[ \t]+[^\s%'"\\]+/.test(text);
 
-/** A jump host without the fields that only the provider uses. */
+/** Returns a jump host without `privateKey`, which only the command provider uses. */
 export function withoutKey<T extends { readonly privateKey?: unknown }>(
   jump: T,
 ): Omit<T, "privateKey"> {
@@ -55,19 +60,19 @@ export function withoutKey<T extends { readonly privateKey?: unknown }>(
   return rest;
 }
 
-/** Time to keep an idle connection for reuse, in seconds. */
+/** How long ssh keeps an idle connection open for reuse, in seconds. */
 export const KEPT_SEC = 10;
 
 /**
- * Arguments of ssh: no prompts, only the pinned host key is trusted, and one connection is shared
- * by many requests.
+ * Returns the ssh options for a host. With these options ssh never prompts, trusts only the pinned
+ * host key, and shares one connection among many commands.
  */
 export function sshOptions(target: SshTarget): string[] {
   const { address, keyFile, jump } = target;
   const seed = [address, keyOf(target), keyFile ?? "", ...(jump ? login(jump) : [])].join(" ");
-  // The socket's name depends on the host key, so that a recreated host at the same address gets a
-  // new connection. It is in the home folder, where other users cannot replace it, and short: a
-  // socket path has at most 107 bytes (unix(7)).
+  // The name of ssh's control socket depends on the host key, so that a host recreated at the same
+  // address gets a new connection. The socket is in the home folder, where other users cannot
+  // replace it. The name is short because a socket path is limited to 107 bytes (unix(7)).
   const socket = `~/.dockernet-${createHash("sha256").update(seed).digest("hex").slice(0, 12)}`;
   return [
     ...pinnedOptions(target),
@@ -81,8 +86,8 @@ export function sshOptions(target: SshTarget): string[] {
 }
 
 /**
- * The command that forwards its input and output to `to`, HOST:PORT, through a jump host (`ssh -W`,
- * ssh(1)).
+ * Returns the ssh command that forwards its standard input and output through a jump host to the
+ * destination `to`, given as HOST:PORT (`ssh -W` in ssh(1)).
  */
 export const jumpCommand = (jump: SshJump, to: string): string[] => [
   "ssh",
@@ -92,8 +97,9 @@ export const jumpCommand = (jump: SshJump, to: string): string[] => [
 ];
 
 /**
- * The same as a ProxyCommand (ssh_config(5)), whose tokens stand for host and port. ssh runs it in
- * the user's own shell; all shells parse words in single quotes alike.
+ * Returns the ProxyCommand (ssh_config(5)) for a jump host; ssh replaces %h and %p with the
+ * destination's host and port. ssh runs the command in the user's own shell, so every word is put
+ * in single quotes, which all shells parse alike.
  */
 const proxyCommand = (jump: SshJump): string =>
   ["ssh", "-W", "[%h]:%p", ...login(jump).map((word) => word.replaceAll("%", "%%"))]
@@ -110,7 +116,7 @@ const login = (jump: SshJump): string[] => [
   jump.address,
 ];
 
-/** Options for one host: only its host key and the user's key. */
+/** Returns the ssh options that trust only the target's host key and offer only the user's key. */
 const pinnedOptions = (target: SshTarget): string[] => [
   "-F",
   "/dev/null",
@@ -118,7 +124,8 @@ const pinnedOptions = (target: SshTarget): string[] => [
   ...options({
     BatchMode: "yes",
     IdentitiesOnly: target.keyFile === undefined ? "no" : "yes",
-    // Covers everything until the host's SSH banner, including the login at a jump host.
+    // ConnectTimeout covers everything up to the host's SSH banner, including the login at a jump
+    // host.
     ConnectTimeout: String(Math.ceil((target.jump ? 10 : 5) * (target.slowness ?? 1))),
     ServerAliveInterval: "5",
     ServerAliveCountMax: "2",
@@ -137,8 +144,10 @@ const options = (values: Readonly<Record<string, string>>): string[] =>
   Object.entries(values).flatMap(([key, value]) => ["-o", `${key}=${value}`]);
 
 /**
- * ssh expands tokens in the path of a key (TOKENS in ssh_config(5)), for `-i` only after it looked
- * for the file. Without a path it must not try the user's default key files, only the agent.
+ * Returns the ssh options that select the private key. ssh expands % tokens in a key's path (TOKENS
+ * in ssh_config(5)), but `-i` checks that the file exists before expanding, so a path with % is
+ * passed escaped as IdentityFile. Without a path, ssh must use only the agent, and not the user's
+ * default key files.
  */
 const identity = (keyFile: string | undefined): string[] => {
   if (keyFile === undefined) return ["-o", "IdentityFile=none"];

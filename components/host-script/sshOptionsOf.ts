@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { SshHost } from "./HostScript.ts";
 import { loginProblem, sshOptions, withoutKey } from "./sshOptions.ts";
 
-/** Arguments of ssh for a host (see {@link sshOptions}), without private keys. */
+/** Returns the ssh options for a host (see {@link sshOptions}), which contain no private keys. */
 export function sshOptionsOf({
   connection,
   keyFile,

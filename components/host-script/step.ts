@@ -9,24 +9,29 @@ import { type LastRun, lastRunOf, type Variables } from "./lastRun.ts";
 import { secretsOf } from "./masking.ts";
 import { assignments, LOCAL_PREAMBLE, readScript, withVerbs } from "./scriptText.ts";
 
-/** The host that runs Pulumi. */
+/** The default host of a script: the workstation that runs Pulumi. */
 const LOCAL: Host = { kind: "local" };
 
-/** Part of a file name on the host, where a resource name may have a slash, or be too long. */
+/**
+ * Returns a short hash that identifies a script in file names on the host. The resource name cannot
+ * be used, because it may contain a slash or be too long.
+ */
 const stepId = (...parts: readonly string[]) =>
   createHash("sha256").update(JSON.stringify(parts)).digest("hex").slice(0, 16);
 
-/** What is known about a script before its command is declared. */
+/** Everything that is known about a `HostScript` before its command resource is declared. */
 export interface Step {
   readonly args: HostScriptArgs;
   readonly host: Host;
-  /** The name that the program has given. */
+  /** The name that the Pulumi program gave to the `HostScript`. */
   readonly name: string;
-  /** The name of the command, which includes the name of its host. */
+  /** The name of the script's command resource: `NAME@HOST` on a named host, otherwise `NAME`. */
   readonly resourceName: string;
-  /** The program's variables, and those that every script gets. */
+  /**
+   * The script's variables: those from the Pulumi program, plus built-in variables such as STEP.
+   */
   readonly variables: Variables;
-  /** The whole text that the host's shell reads. */
+  /** The complete script text, including variables, that the host's shell reads. */
   readonly stdin: pulumi.Output<string>;
   /**
    * True if the script does not run again: the script generates a value once, or its host is gone.
@@ -48,7 +53,8 @@ export function describeStep(
   const text = readScript(args.script);
   const variables = { ...args.variables, ...builtInVariables(name, host, args) };
   const preamble = host.kind === "local" ? LOCAL_PREAMBLE : "";
-  // The variables are in the script, not in the command, which every error message repeats.
+  // The variables go into the script text and not into the command line, because every error
+  // message repeats the command line.
   const stdin = pulumi.interpolate`${pulumi.all(variables).apply(assignments)}\n${preamble}${withVerbs(text)}`;
   const isIdle = args.once === true || isGone(args.reaches ?? host);
   return {
@@ -95,8 +101,9 @@ export async function lookForDrift(step: Step): Promise<DriftAssessment> {
 }
 
 /**
- * Waits for the command's registration, because the SDK holds all later messages back until a
- * message's resource is registered.
+ * Logs the result of a script's drift probe once the script's command resource is registered.
+ * Logging earlier would block all later messages, because Pulumi's SDK holds them back until the
+ * resource of the first message is registered.
  */
 export async function reportWhenRegistered(
   step: Step,

@@ -1,8 +1,11 @@
 # shellcheck shell=sh
-# timeout(1) for the host that runs Pulumi. macOS has none, and that of BusyBox, which lacks
-# --foreground, does not end what a command has started, so nothing would be undone. It is written
-# for Node.js, because sh cannot start a process group without a terminal. It ignores SIGINT: Pulumi
-# sends that to the provider's process group, which the real timeout has left.
+# A fallback for timeout(1) on the workstation. macOS has no timeout. BusyBox's timeout, which lacks
+# --foreground, does not kill a command's child processes, so a timed-out script would not be
+# undone.
+#
+# The fallback is written for Node.js, because sh cannot start a process group without a terminal.
+# The fallback ignores SIGINT to match the real timeout, which leaves the provider's process group
+# and so never receives the SIGINT that Pulumi sends to that group.
 if ! timeout --foreground 60 true 2>/dev/null; then
   # timeout [--foreground] [-k DURATION] [-s SIGNAL] DURATION COMMAND...
   timeout() {

@@ -1,18 +1,23 @@
 # shellcheck shell=sh
-# The end of every script that HostScript sends to a host: runs one verb. The script itself defines
-#   check   refuses what is not possible, before anything is changed
-#   up      creates the object or updates an existing one; may be run again
-#   down    removes the object; succeeds if it is gone already
-#   holds   optional; only reads. Succeeds if the object is as up left it. If not, it calls
-#           `drifted REASON`, or `lost REASON` if
-#           up will print something else, such as a new id. If it fails in any other way, the answer
-#           is unknown, and nothing is changed. PULUMI_COMMAND_STDOUT has the last output of up, on
-#           any host
-# VERB tells them which one runs: up for a new object, update for one that this stack has made, down
-# or holds. The output of up is printed between two marks (frame.sh). A failed up is undone by down.
-# A failed update is not, because the object existed before it. Variables: STEP, the id of this
-# step, which runs only once at a time on a host; EXPECTED, may be empty, an extended regular
-# expression that every line of up's output must match.
+# HostScript appends this file to every script that it sends to a host. This file runs one verb (up,
+# update, down or holds) by calling the functions that the script defines:
+#   check   exits with an error if up cannot succeed, before anything is changed
+#   up      creates the object or updates an existing object; must be safe to run again
+#   down    removes the object; must succeed if the object is already gone
+#   holds   the optional, read-only drift probe, which succeeds if the object is as up left it.
+#           Otherwise holds calls `drifted REASON`, or `lost REASON` if the next up will print
+#           different output, such as a new id. If holds fails in any other way, the result is
+#           unknown and nothing is changed. On any host, holds finds the last output of up in
+#           PULUMI_COMMAND_STDOUT.
+#
+# The functions can read the current verb from VERB: up for a new object, update for an object that
+# this stack created earlier, down, or holds. The output of up is printed between two markers (see
+# frame.sh). If the verb up fails, down undoes its work. A failed update is not undone, because the
+# object existed before the update.
+#
+# Variables:
+#   STEP      the id of this script resource; a host runs each id only once at a time
+#   EXPECTED  an extended regular expression that every output line of up must match; may be empty
 # shellcheck source=components/host-script/frame.sh
 . ./frame.sh
 # shellcheck source=components/host-script/path.sh
@@ -27,8 +32,9 @@ late() {
   exit 143
 }
 
-# Prints the path of this step's lock. It is predictable, so it is in a folder of this user. Hosts
-# may share a home folder.
+# dockernet_lock: prints the path of this script's lock file. The path is predictable, so the file
+# must be in a folder that the current user owns. In the home folder the file name includes the host
+# name, because hosts may share a home folder.
 dockernet_lock() {
   for prefix in /run/ ${XDG_RUNTIME_DIR:+"$XDG_RUNTIME_DIR/"} ${HOME:+"$HOME/.$(uname -n)-"}; do
     # shellcheck disable=SC3067 # dash, bash and BusyBox have -O
@@ -40,9 +46,9 @@ dockernet_lock() {
   return 1
 }
 
-# Waits for an earlier run of this step whose connection was lost: it is still running and may undo
-# the work of this one. The lock is released however its process ends (flock(2)). Without flock or a
-# folder for the lock it does not wait.
+# alone: takes this script's lock. An earlier run whose SSH connection dropped may still be running,
+# and could undo the work of this run. The kernel releases the lock however its holder exits
+# (flock(2)). Locking is skipped if the host has no flock or no folder for the lock file.
 alone() {
   if [ -z "${STEP:-}" ] || ! command -v flock >/dev/null; then return; fi
   lock=$(dockernet_lock) || return 0
@@ -52,7 +58,8 @@ alone() {
       echo "waiting for an earlier run of this step, which is still running" >&2
       flock 8
     }
-    # The earlier run has removed the file, and a third run may have recreated it.
+    # The earlier run deletes the lock file when it ends, and a third run may have recreated the
+    # file. So retry unless the locked file is still the file at that path.
     [ "$(stat -c %i "$lock" 2>/dev/null)" != "$(stat -L -c %i /dev/fd/8)" ] || held=$lock
   done
 }
@@ -62,12 +69,12 @@ tidy() {
   rm -rf "${kept:-}"
 }
 
-# Called by an up that finds the object, which an earlier run has made: a failure must not remove
-# it.
+# existed: records that the object existed before this run, so that a failure does not remove the
+# object. A script's up calls this function on finding an object from an earlier run.
 existed() { : >"$kept/existed"; }
 
-# Whether this run repairs what has existed before: drift, or an object that the component knows to
-# be lost.
+# repairing: succeeds if this run repairs an object that existed before, either because a probe
+# found drift or because the component knows that the object is lost.
 repairing() { [ -n "$dockernet_repairs" ]; }
 
 undo() {
@@ -76,7 +83,7 @@ undo() {
   exit "$code"
 }
 
-# Runs the verb, in a subshell.
+# verb VERB: calls the script's down, or check and then up. Must be called in a subshell.
 verb() {
   trap late TERM # sent by timeout
   trap undo EXIT
@@ -98,8 +105,8 @@ expected() {
   }
 }
 
-# Prints the output of the verb after it has ended. If the connection is lost, printing fails, and
-# with it the up.
+# run VERB: runs the verb, and prints its output once the verb has finished. If the SSH connection
+# has dropped, printing fails, and so the up counts as failed.
 run() {
   for folder in /run /run/lock "${TMPDIR:-/tmp}"; do
     if [ -w "$folder" ]; then break; fi
@@ -111,12 +118,13 @@ run() {
   alone
   kept=$(mktemp -d "$folder/dockernet-${STEP-}.XXXXXX")
   trap : TERM PIPE
-  # Background processes of a verb do not inherit the descriptors of the lock and the files, which
-  # they would keep open.
+  # The verb runs with the lock's file descriptor closed and its output redirected to files.
+  # Otherwise background processes of the verb would inherit the lock and the output streams, and
+  # keep them open.
   set +e
   (
-    # This shell has the lock as long as the verb runs: the timeout of uutils kills only the
-    # outermost one.
+    # This subshell holds the lock for as long as the verb runs, because the timeout program of
+    # uutils kills only the outermost shell.
     trap : TERM
     (
       set -e
@@ -139,13 +147,14 @@ run() {
   return "$code"
 }
 
-# The previous output of up, without the marks and the login shell's text.
+# Strip the markers and the login shell's text from the previous output of up.
 PULUMI_COMMAND_STDOUT=$(unframed "${PULUMI_COMMAND_STDOUT:-}")
 dockernet_repairs=${2-}
 case "${1:-}" in
 up | update | down) run "$1" ;; # the last line, since a command in a verb may read the rest of standard input
 holds)
-  # Defined only here, where they hide no function of the script. The mark is that of probes.sh.
+  # These functions are defined only for the verb holds, so that they cannot shadow a function of
+  # the script in other verbs. The marker must match MARK in probes.sh.
   dockernet_answer() {
     printf '\n<dockernet:probe> %s %s\n' "$1" "${SUBJECT:+$SUBJECT: }$2" >&2
     exit 0

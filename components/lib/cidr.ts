@@ -1,16 +1,16 @@
 import { Address4 } from "ip-address";
 
-/** Maximum length of a wrong value in an error message, in characters. */
+/** Error messages show at most this many characters of an invalid value. */
 const LONGEST = 60;
 
-/** Number of addresses in a subnet. */
+/** Returns the number of addresses in a subnet with the given prefix length. */
 const sizeOf = (prefix: number): number => 2 ** (32 - prefix);
 
-/** Whether a value is an IPv4 address in dotted-decimal form. */
+/** Returns true if the text is an IPv4 address in dotted-decimal form, without a prefix length. */
 export const isAddress = (address: string): boolean =>
   !address.includes("/") && Address4.isValid(address);
 
-/** Parses an address with its prefix length; undefined for any other text. */
+/** Parses an IPv4 address with a prefix length. Returns undefined for any other text. */
 const parse = (text: string): Address4 | undefined =>
   text.includes("/") && Address4.isValid(text) ? new Address4(text) : undefined;
 
@@ -25,8 +25,8 @@ export function parseCidr(cidr: string): Address4 {
 }
 
 /**
- * The `index`-th host address of a subnet, counted from 1; throws if the subnet has none. Docker
- * gives the first to the bridge.
+ * Returns the `index`-th host address of a subnet, counted from 1. Throws if the subnet is too
+ * small. Docker assigns host address 1 to the bridge.
  */
 export function hostAddress(cidr: string, index: number): string {
   const block = parseCidr(cidr);
@@ -35,11 +35,11 @@ export function hostAddress(cidr: string, index: number): string {
   return block.offset(index).correctForm();
 }
 
-/** The same, counted from the end of the subnet. */
+/** Returns the `index`-th host address of a subnet, counted backwards from 1 for the last host. */
 export const lastHostAddress = (cidr: string, index: number): string =>
   hostAddress(cidr, sizeOf(parseCidr(cidr).subnetMask) - 1 - index);
 
-/** An error message if a subnet has no `index`-th host address; undefined otherwise. */
+/** Returns an error message if a subnet has no `index`-th host address, otherwise undefined. */
 export function hostProblem(cidr: string, index: number): string | undefined {
   try {
     hostAddress(cidr, index);
@@ -49,20 +49,22 @@ export function hostProblem(cidr: string, index: number): string | undefined {
   }
 }
 
-/** Whether a host of the subnet can have `address`: inside, and neither the first nor the last. */
+/**
+ * Returns true if `address` is in the subnet and is neither its network nor its broadcast address.
+ */
 export function isHostOf(cidr: string, address: string): boolean {
   const block = parseCidr(cidr);
   const ends = [block.startAddress(), block.endAddress()].map((end) => end.correctForm());
   return isInside(cidr, address) && !ends.includes(address);
 }
 
-/** Whether a subnet contains an address. */
+/** Returns true if a subnet contains an address. */
 export function isInside(cidr: string, address: string): boolean {
   const block = parseCidr(cidr);
   return isAddress(address) && new Address4(address).isInSubnet(block);
 }
 
-/** The subnet of an address with prefix length: `192.168.1.0/24` for `192.168.1.1/24`. */
+/** Returns the subnet of an address with prefix length: `192.168.1.0/24` for `192.168.1.1/24`. */
 export function networkOf(addressWithPrefix: string): string {
   const block = parse(addressWithPrefix)?.networkForm();
   if (block !== undefined) return block;
@@ -71,40 +73,43 @@ export function networkOf(addressWithPrefix: string): string {
   );
 }
 
-/** An address without its prefix length. */
+/** Strips the prefix length from an address: `192.168.1.1/24` becomes `192.168.1.1`. */
 export const withoutPrefix = (addressWithPrefix: string): string =>
   addressWithPrefix.replace(/\/.*/, "");
 
 /**
- * An error message unless two addresses with prefix length, for the ends of a veth pair, are two
- * hosts of one subnet.
+ * Validates the addresses, with prefix length, of the two ends of a veth pair. Returns an error
+ * message unless the addresses are two different host addresses in the same subnet.
  */
 export function cableProblem([one, other]: readonly [string, string]): string | undefined {
   try {
-    const [network, second] = [networkOf(one), networkOf(other)];
-    const stranger = [one, other].find((each) => !isHostOf(network, withoutPrefix(each)));
-    if (network !== second)
+    const network = networkOf(one);
+    const otherNetwork = networkOf(other);
+    const nonHost = [one, other].find((each) => !isHostOf(network, withoutPrefix(each)));
+    if (network !== otherNetwork)
       return `expected two addresses in the same subnet, got ${one} and ${other}`;
-    if (stranger !== undefined) return `expected a host address in ${network}, got ${stranger}`;
+    if (nonHost !== undefined) return `expected a host address in ${network}, got ${nonHost}`;
     return one === other ? `expected two different addresses, got ${one} twice` : undefined;
   } catch (error) {
     return (error as Error).message;
   }
 }
 
-/** Whether two subnets share an address. */
+/** Returns true if two subnets share an address. */
 export function overlap(a: string, b: string): boolean {
-  const [x, y] = [parseCidr(a), parseCidr(b)];
-  return x.isInSubnet(y) || y.isInSubnet(x);
+  const first = parseCidr(a);
+  const second = parseCidr(b);
+  return first.isInSubnet(second) || second.isInSubnet(first);
 }
 
-/** Whether all addresses of the subnet `part` are in the subnet `whole`. */
+/** Returns true if all addresses of the subnet `part` are in the subnet `whole`. */
 export const isPartOf = (whole: string, part: string): boolean =>
   parseCidr(part).isInSubnet(parseCidr(whole));
 
-/** The `index`-th subnet of `prefix` bits inside `cidr`, counted from 0. */
+/** Returns the `index`-th subnet with prefix length `prefix` inside `cidr`, counted from 0. */
 export function subBlock(cidr: string, prefix: number, index: number): string {
-  const [block, size] = [parseCidr(cidr), sizeOf(prefix)];
+  const block = parseCidr(cidr);
+  const size = sizeOf(prefix);
   if ((index + 1) * size > sizeOf(block.subnetMask))
     throw new Error(`${cidr} has no /${prefix} subnet ${index}`);
   return `${block.offset(index * size).correctForm()}/${prefix}`;

@@ -2,8 +2,8 @@
 import { main } from "@pulumi/pulumi/provider/index.js";
 import { constructing, DockernetProvider } from "./provider.ts";
 
-// If an output fails, the SDK ends all creations in progress. This listener runs before the SDK's
-// own.
+// When one output fails, Pulumi's SDK aborts every component that is being created. This listener
+// runs before the SDK's listener, and prefixes the error with the component that caused it.
 process.on("unhandledRejection", (error) => {
   const resource = constructing.getStore();
   if (resource && error instanceof Error && !error.message.startsWith(resource)) {

@@ -6,16 +6,19 @@ import { argumentProblem } from "./argumentProblem.ts";
 import { readArguments } from "./readArguments.ts";
 import { componentOf, isComponent, nameOf, type Property, SCHEMA_TEXT, VERSION } from "./schema.ts";
 
-type Class = new (
+type ComponentClass = new (
   name: string,
   args: object,
   opts: pulumi.ComponentResourceOptions,
 ) => pulumi.ComponentResource & Readonly<Record<string, unknown>>;
 
-/** Type and name of the component that is being created. */
+/** Holds the type and name of the component that is being created, for error messages. */
 export const constructing = new AsyncLocalStorage<string>();
 
-/** Creates the components for programs in languages other than JavaScript. */
+/**
+ * The Pulumi provider that creates dockernet's components for programs in languages other than
+ * JavaScript.
+ */
 export class DockernetProvider implements Provider {
   readonly version = VERSION;
   readonly schema = SCHEMA_TEXT;
@@ -27,26 +30,28 @@ export class DockernetProvider implements Provider {
     inputs: pulumi.Inputs,
     options: pulumi.ComponentResourceOptions,
   ): Promise<ConstructResult> {
-    return constructing.run(`${token} ${name}`, () => this.make(name, token, inputs, options));
+    return constructing.run(`${token} ${name}`, () =>
+      this.createComponent(name, token, inputs, options),
+    );
   }
 
-  private async make(
+  private async createComponent(
     name: string,
     token: string,
     inputs: pulumi.Inputs,
     options: pulumi.ComponentResourceOptions,
   ): Promise<ConstructResult> {
     const component = componentOf(token);
-    const made = (components as unknown as Readonly<Record<string, Class>>)[
-      token.split(":").at(-1) ?? ""
-    ];
-    if (!component || !made) throw new Error(`the provider dockernet has no resource ${token}`);
+    const classes = components as unknown as Readonly<Record<string, ComponentClass>>;
+    const componentClass = classes[token.split(":").at(-1) ?? ""];
+    if (!component || !componentClass)
+      throw new Error(`the provider dockernet has no resource ${token}`);
     const { inputProperties: properties, requiredInputs: required } = component;
     const args = await readArguments(inputs, { properties, required }, this.built);
     const { ends } = args;
     if (Array.isArray(ends) && ends.length !== 2)
       throw argumentProblem("ends", `expected 2 ends, got ${ends.length}`);
-    const resource = new made(name, args, options);
+    const resource = new componentClass(name, args, options);
     const urn = await promised(resource.urn);
     this.built.set(urn, resource);
     const outputs = Object.entries(component.properties).map(([output, property]) => [
@@ -58,8 +63,8 @@ export class DockernetProvider implements Provider {
 }
 
 /**
- * An output as other languages see it. A host refers to its practice node, whose address and keys
- * stay here.
+ * Converts a component's output to the form that programs in other languages receive. A host output
+ * only refers to its practice node by URN; the node's address and keys stay inside this provider.
  */
 function outputOf(value: unknown, property: Property, node: string): unknown {
   if (nameOf(property) !== "Host" || isComponent(property))

@@ -4,25 +4,27 @@ import { argumentProblem } from "./argumentProblem.ts";
 import { type ComponentsByUrn, REFINED } from "./refine.ts";
 import { isComponent, type NamedType, nameOf, type Property, typeOf } from "./schema.ts";
 
-/** The fields of an object, or the arguments of a component. */
+/** The schema of an object's fields, or of a component's arguments. */
 type ObjectType = Required<Pick<NamedType, "properties" | "required">>;
 
-/** A value of the program: plain, an output, or a part of an output. */
+/** A value that the Pulumi program passed: a plain value, an output, or a part of an output. */
 interface Given {
-  /** The value itself; Pulumi's `unknown` if a preview does not know it. */
+  /**
+   * The plain value, or Pulumi's `unknown` placeholder if the value is not yet known in a preview.
+   */
   readonly value: unknown;
   readonly secret: boolean;
   /**
-   * The output with its dependencies and secretness; undefined for a value that is not part of an
-   * output.
+   * The output that the value came from, which carries the dependencies and the secret flag.
+   * Undefined if the value did not come from an output.
    */
   readonly output: pulumi.Output<unknown> | undefined;
 }
 
 /**
- * Converts the inputs of a program in any language to arguments of the classes. Inputs remain
- * secret, unknown, or dependent on other resources. Rejects with an error that names the argument
- * and the problem.
+ * Converts the inputs of a Pulumi program in any language to the arguments of a component class. An
+ * input that is secret, unknown, or dependent on other resources stays so. Rejects an invalid
+ * argument with an error that names the argument and the problem.
  */
 export async function readArguments(
   inputs: object,
@@ -94,25 +96,25 @@ async function readValue(
     return REFINED[nameOf(property) ?? ""]?.(fields, path, built) ?? fields;
   }
   const { items, additionalProperties } = property;
-  const each = async (part: unknown, of: Property, at: string) =>
-    readValue(await partOf(given, part), of, at, built);
+  const readPart = async (part: unknown, partType: Property, partPath: string) =>
+    readValue(await partOf(given, part), partType, partPath, built);
   if (items) {
     if (!Array.isArray(value)) throw argumentProblem(path, `expected a list, got ${shown(given)}`);
-    return Promise.all(value.map((item, index) => each(item, items, `${path}[${index}]`)));
+    return Promise.all(value.map((item, index) => readPart(item, items, `${path}[${index}]`)));
   }
   if (additionalProperties) {
     const entries = Object.entries(objectOf(given, path));
     const read = entries.map(async ([key, part]) => [
       key,
-      await each(part, additionalProperties, `${path}.${key}`),
+      await readPart(part, additionalProperties, `${path}.${key}`),
     ]);
     return Object.fromEntries(await Promise.all(read));
   }
-  return simple(given, property, path);
+  return readScalar(given, property, path);
 }
 
-/** A string, a number, a boolean, or one of a list of strings. */
-function simple(given: Given, property: Property, path: string): unknown {
+/** Validates and converts an argument that is a string, a number, a boolean or an enum value. */
+function readScalar(given: Given, property: Property, path: string): unknown {
   const { value, output, secret } = given;
   const allowed = typeOf(property)?.enum?.map((each) => each.value);
   const fits = allowed ? allowed.includes(String(value)) : typeof value === property.type;
@@ -129,10 +131,13 @@ function simple(given: Given, property: Property, path: string): unknown {
   return property.secret ? pulumi.secret(input) : input;
 }
 
-/** Returns a part of a value. The part may itself be an output. */
+/**
+ * Wraps a field or list item of an argument, keeping the argument's secret flag. The field or item
+ * may itself be an output.
+ */
 async function partOf(whole: Given, part: unknown): Promise<Given> {
   if (!pulumi.Output.isInstance(part)) return { ...whole, value: part };
-  // Inputs of a provider are already resolved, so this does not wait.
+  // A provider receives its inputs already resolved, so awaiting this output does not block.
   return {
     value: await valueWithUnknowns(part),
     secret: whole.secret || (await pulumi.isSecret(part)),

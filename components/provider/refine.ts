@@ -9,7 +9,10 @@ export type ComponentsByUrn = ReadonlyMap<string, pulumi.ComponentResource>;
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Converters for objects of the schema that are not types of the classes, by name. */
+/**
+ * Converters, by type name, for the schema's object types that differ from the TypeScript types
+ * that the component classes expect.
+ */
 export const REFINED: Readonly<
   Record<string, (fields: Fields, path: string, built: ComponentsByUrn) => unknown>
 > = {

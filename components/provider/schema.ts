@@ -1,19 +1,19 @@
 import { readFileSync } from "node:fs";
 
-/** A property of the package schema. */
+/** A property in the Pulumi package schema, schema.json. */
 export interface Property {
   readonly type?: string;
   readonly $ref?: string;
-  /** A string or an object. */
+  /** The alternative types of a property that accepts either a string or an object. */
   readonly oneOf?: readonly Property[];
   readonly items?: Property;
   readonly additionalProperties?: Property;
-  /** Whether it decides which resources exist and therefore must be known in a preview. */
+  /** True if the property decides which resources exist, and so must be known in a preview. */
   readonly plain?: boolean;
   readonly secret?: boolean;
 }
 
-/** An object type, or a list of strings. */
+/** A named type in the package schema: an object type, or an enum of strings. */
 export interface NamedType {
   readonly properties?: Readonly<Record<string, Property>>;
   readonly required?: readonly string[];
@@ -37,18 +37,23 @@ const schema: {
 
 export const VERSION = schema.version;
 
-/** A component by its type token, such as `dockernet:index:Container`. */
+/** Returns a component's schema by its type token, such as `dockernet:index:Container`. */
 export const componentOf = (token: string): Component | undefined => schema.resources[token];
 
-/** The type that a property refers to; undefined if it refers to a component. */
+/**
+ * Returns the named type that a property refers to, or undefined if the property refers to a
+ * component or has no `$ref`.
+ */
 export function typeOf(property: Property): NamedType | undefined {
   const [, token] = /^#\/types\/(.+)$/.exec(property.$ref ?? "") ?? [];
   return token === undefined ? undefined : schema.types[token];
 }
 
-/** The last part of a property's reference, such as `Host`; undefined without a reference. */
+/**
+ * Returns the last part of a property's `$ref`, such as `Host`, or undefined if there is no `$ref`.
+ */
 export const nameOf = (property: Property): string | undefined => property.$ref?.split(":").at(-1);
 
-/** Whether a property refers to a component. */
+/** Returns true if a property refers to a component. */
 export const isComponent = (property: Property): boolean =>
   property.$ref?.startsWith("#/resources/") ?? false;

@@ -18,57 +18,67 @@ import {
 
 /** A node of a swarm and its host. */
 export interface SwarmNode extends SwarmPlace {
-  /** The node's host. It must have the programs docker and curl; the scripts need root there. */
+  /**
+   * The node's host. The host must have docker and curl installed, and scripts must run as root on
+   * it.
+   */
   readonly host: Host;
 }
 
 export interface SwarmClusterArgs {
   /**
-   * The nodes. The first manager creates the swarm and lets the others in; 1 to 7 nodes are
-   * managers, and any number are workers. A change adds, promotes, demotes, drains or removes nodes
-   * of the running swarm; a removed one is drained first. A node on a host that was lost joins
-   * again, as long as the first manager has a quorum. If that is the lost one, put another manager
-   * first. A node whose host is `gone` is removed from the swarm.
+   * The nodes of the swarm: 1 to 7 managers and any number of workers. The first manager creates
+   * the swarm, and the other nodes join through that manager. Changing the list adds, promotes,
+   * demotes, drains or removes nodes of the running swarm, and a node is drained before it is
+   * removed. A node whose host was lost joins again, as long as the first manager has a quorum. If
+   * the lost host is the first manager's, list another manager first. A node whose host is marked
+   * `gone` is removed from the swarm.
    */
   readonly nodes: readonly SwarmNode[];
   /**
-   * UDP port of container traffic (VXLAN), 1024 to 49151. Changing it replaces the swarm.
+   * UDP port for container traffic (VXLAN), 1024 to 49151. Changing the port replaces the swarm.
    * @default 4789 (IANA's vxlan)
    */
   readonly dataPort?: pulumi.Input<number>;
   /**
-   * IPv4 address pools for networks that set no subnet. Changing them replaces the swarm.
-   * @default - the engine's: 10.0.0.0/8
+   * IPv4 address pools for networks that set no subnet. Changing the pools replaces the swarm.
+   * @default - the engine's default: 10.0.0.0/8
    */
   readonly pools?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Prefix length of a network's subnet from `pools`.
+   * Prefix length of each subnet that the swarm allocates from `pools`.
    * @default 24
    */
   readonly poolPrefix?: pulumi.Input<number>;
   /**
-   * Owner mark, as `project/stack`, on each host.
+   * The owner mark to store on each host, as `project/stack`.
    * @default - no mark
    */
   readonly owner?: pulumi.Input<string>;
   /**
-   * Time for a node to become ready, and for the tasks of a removed node to move, in seconds.
+   * How long to wait for a node to become ready, and for the tasks of a removed node to move to
+   * other nodes, in seconds.
    * @default 60
    */
   readonly readyTimeoutSec?: number;
 }
 
-/** Pattern of an id in a swarm. */
+/** The regular expression for the id of a swarm or of a swarm node. */
 const SWARM_ID = "[a-z0-9]{25}";
-/** What a host runs after each start of its engine. */
+/**
+ * The script that each host runs after its engine starts, to start containers that failed to attach
+ * to a swarm network.
+ */
 const REATTACH = readScript(new URL("reattach.sh", import.meta.url));
 
 /**
- * Docker engines in Swarm mode: managers, which keep services and networks in a store of their own
- * (Raft), and workers. The join token is secret, and is only ever sent in a request body. An even
- * number of managers causes a warning. Refused without a change: an engine with a cluster store or
- * with live-restore, or in a swarm that was not made here, and an address that the host does not
- * have. Deleting it makes every engine leave.
+ * A cluster of Docker engines in Swarm mode. Managers keep the swarm's services and networks in a
+ * built-in Raft store, and workers only run tasks. The join token is secret, and is only ever sent
+ * in a request body. An even number of managers causes a warning.
+ *
+ * A node is refused and left unchanged if its engine uses a cluster store or live-restore, if its
+ * engine is in a swarm that this component did not create, or if its host does not have the node's
+ * address. Deleting the component makes every engine leave the swarm.
  *
  * @example
  * ```ts
@@ -89,7 +99,10 @@ export class SwarmCluster extends pulumi.ComponentResource {
   readonly clusterId: pulumi.Output<string>;
   /** Id of each node in the swarm, by its name. Known once every node is ready and has its role. */
   readonly nodeIds: pulumi.Output<Record<string, string>>;
-  /** Managers and nodes, in words. Known once every node is ready and has its role. */
+  /**
+   * The size of the swarm as text, such as `3 managers, 5 nodes`. Known once every node is ready
+   * and has its role.
+   */
   readonly size: pulumi.Output<string>;
 
   constructor(name: string, args: SwarmClusterArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -143,7 +156,8 @@ export class SwarmCluster extends pulumi.ComponentResource {
       ).stdout;
     const created = node(
       first,
-      // A list of all nodes: the token is printed again when one is added.
+      // NODES lists all nodes, so that adding a node reruns the first manager's script, which
+      // prints the current join token.
       {
         OTHERS: otherManagers
           .filter(isAlive)
@@ -219,8 +233,8 @@ const isAlive = ({ host }: SwarmNode): boolean => !isGone(host);
 const placeOf = ({ host: _, ...place }: SwarmNode): SwarmPlace => place;
 
 /**
- * What the line that begins with a word says; empty without such a line, as in a preview with
- * Pulumi's mocks.
+ * Returns the rest of the line that begins with `word`. Returns an empty string if there is no such
+ * line, as in a preview with Pulumi's mocks.
  */
 const wordAfter = (text: string, word: string): string =>
   text

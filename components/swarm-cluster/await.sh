@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# await SEC COMMAND...: whether the command succeeds in this time
+# await SEC COMMAND...: retries the command until it succeeds, and fails after SEC seconds.
 await() {
   end=$(($(date +%s) + $1))
   shift

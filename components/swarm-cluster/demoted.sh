@@ -1,8 +1,13 @@
 # shellcheck shell=sh
-# Waits until a worker has no certificate of a manager, which it keeps for some seconds after the
-# managers list it as demoted. If they are away in that time, it joins them again, stops, and still
-# counts for their majority: one manager alone never has it again. Variables: ROLE; REPAIRS of the
-# roles, which make it run again; WITHIN, the time limit in seconds.
+# Waits until a demoted swarm node has replaced its manager certificate with a worker certificate.
+# The node keeps the manager certificate for some seconds after the managers list it as demoted. If
+# the managers are unreachable in that window, the node rejoins them as a manager and then stops,
+# but still counts towards the quorum. A single remaining manager can then never regain a quorum.
+#
+# Variables:
+#   ROLE     the node's intended role, manager or worker
+#   REPAIRS  the repair count of roles.sh; a change makes this script run again
+#   WITHIN   the time limit, in seconds
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/swarm-cluster/await.sh
@@ -13,8 +18,9 @@ SUBJECT="Swarm mode of this host's Docker engine"
 check() { as_root; }
 down() { :; }
 
-# The role is in the subject of the first certificate. No API tells it, and a host need not have
-# openssl.
+# is_worker: succeeds if the subject of the node's first certificate has the worker role. No Docker
+# API reports the certificate's role, and the host may lack openssl, so grep the decoded
+# certificate.
 is_worker() { sed -n '/-END/q; /-BEGIN/!p' "$data/swarm/certificates/swarm-node.crt" | base64 -d | grep -aq swarm-worker; }
 
 up() {

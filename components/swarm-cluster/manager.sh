@@ -1,15 +1,17 @@
 # shellcheck shell=sh
-# How scripts use the engine of a host in a swarm.
+# Functions with which scripts call the Docker API of a swarm node.
 # shellcheck source=components/swarm-cluster/await.sh
 . ./await.sh
 
-# get PATH: what the engine's API answers, in one line; fails if it has no such object. The command
-# `docker` starts many times slower than curl, on the processors on which tasks start.
+# get PATH: prints the Docker API's one-line response for PATH, and fails if the object does not
+# exist. This uses curl because the docker command starts many times slower, and takes CPU time from
+# tasks that are starting.
 get() { curl -sS -f -g -m 20 --noproxy '*' --unix-socket /var/run/docker.sock "http://engine/$1" 2>/dev/null; }
 
-# in_swarm: fails if the engine is in no swarm, and so has no services, secrets and networks of one.
-# A manager without a quorum reports networks as missing, so this refuses unless the managers
-# answer. One request lasts until a new leader is elected.
+# in_swarm: fails if the engine is not in a swarm, and so has no swarm services, secrets or
+# networks. Exits the script if the managers do not respond, because a manager without a quorum
+# wrongly reports networks as missing. During a leader election, a request blocks until a new leader
+# is elected.
 in_swarm() {
   require_program curl curl
   for _ in 1 2; do
@@ -22,8 +24,9 @@ in_swarm() {
 
 require_manager() { in_swarm || refuse "this host is not in a swarm"; }
 
-# request SEC PATH: sends standard input to the engine's API, in the body and not in an argument,
-# which every user sees. Prints its answer, and the HTTP status as the last line.
+# request SEC PATH: posts standard input to the Docker API, and prints the response with the HTTP
+# status as the last line. The data is not passed as an argument, because every user on the host can
+# see a process's arguments.
 request() {
   curl -sS -m "$1" --noproxy '*' --unix-socket /var/run/docker.sock -H 'Content-Type: application/json' --data-binary @- \
     -w '\nstatus %{http_code}' "http://engine/$2" 2>&1

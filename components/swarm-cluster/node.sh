@@ -1,20 +1,36 @@
 # shellcheck shell=sh
-# This host's Docker engine as a node of a swarm. Verbs: those of verbs.sh, and
-#   look NAME...   runs read-only checks (look.sh): engine, address; takes ADDRESS and DATA_ADDRESS
-#   owned          prints the owner of the swarm that is set here (owned.sh); takes no variables
-#   go_alone       makes this manager the only one of its swarm, which has no quorum, and keeps
-#                  services and networks; prints a line
-#                  `copy FOLDER`, where the managers' old data is; takes ADDRESS and DATA_ADDRESS
-#   rejoin         lets this host, which creates the swarm but is in none, join that of JOIN with
-#                  TOKEN, that of a manager; takes
-#                  ADDRESS, DATA_ADDRESS and OWNER
-#   leave          makes the engine leave its swarm; takes no variables
-# Variables: ADDRESS, which the node advertises to the others; DATA_ADDRESS, to which the others
-# send VXLAN packets; OWNER (project/stack), may be empty. Of the first manager, which creates the
-# swarm: DATA_PORT, UDP port of VXLAN; POOLS, subnets for networks without a subnet, may be empty,
-# and POOL_PREFIX; OTHERS, the addresses of the other managers. Of all others: JOIN, the address of
-# the first; CLUSTER, the id of its swarm; TOKEN, which lets a node in. Of all: REATTACH
-# (reattachUnit.sh); PEERS (subnets.sh).
+# Makes this host's Docker engine a node of a swarm.
+#
+# Verbs, in addition to the verbs of verbs.sh:
+#   look NAME...  runs the read-only checks `engine` and `address` (see look.sh). Needs ADDRESS and
+#                 DATA_ADDRESS.
+#   owned         prints the owner mark of this host's swarm node (see owned.sh). Needs no
+#                 variables.
+#   go_alone      makes this manager the only manager of a swarm that has no quorum, keeping the
+#                 services and networks. Prints `copy FOLDER`, the location of a backup of the
+#                 managers' old data. Needs ADDRESS and DATA_ADDRESS.
+#   rejoin        joins the first manager's engine, which is in no swarm, to the swarm of the
+#                 manager at JOIN. TOKEN must be a manager's join token. Also needs ADDRESS,
+#                 DATA_ADDRESS and OWNER.
+#   leave         makes the engine leave its swarm. Needs no variables.
+#
+# Variables of every node:
+#   ADDRESS       the address that the node advertises to the other nodes
+#   DATA_ADDRESS  the address to which the other nodes send VXLAN packets
+#   OWNER         the owner mark, as project/stack; may be empty
+#   REATTACH      the text of reattach.sh (see reattachUnit.sh)
+#   PEERS         the addresses of other hosts that must stay reachable (see subnets.sh)
+#
+# Variables of the first manager, which creates the swarm:
+#   DATA_PORT     the UDP port for VXLAN
+#   POOLS         the address pools for networks that set no subnet; may be empty
+#   POOL_PREFIX   the prefix length of each subnet from POOLS
+#   OTHERS        the addresses of the other managers
+#
+# Variables of all other nodes:
+#   JOIN          the address of the first manager
+#   CLUSTER       the id of the swarm to join
+#   TOKEN         the join token
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/look.sh
@@ -36,21 +52,25 @@ MANAGER_PORT=2377
 engine() { timeout 90 docker "$@" </dev/null; }
 info() { timeout "${LOOK_SEC:-20}" docker info --format "$1" 2>/dev/null </dev/null; }
 ENGINE_DATA=$(info '{{.DockerRootDir}}' | grep '^/') || ENGINE_DATA=
-# With the engine's data, which has the node's membership, too.
+# Store dockernet's swarm state in the engine's data folder, so that the state lives as long as the
+# node's swarm membership, which is stored there too.
 STATE=${ENGINE_DATA:-/var/lib/docker}/dockernet-swarm
 SWARM_DATA=${ENGINE_DATA:-/var/lib/docker}/swarm
-# New docker commands succeed without an answer.
+# node_state: prints the engine's swarm state. Empty output counts as a failure, because newer
+# versions of `docker info` exit with 0 even if the engine does not respond.
 node_state() { info '{{.Swarm.LocalNodeState}}' | grep .; }
 
 check_engine() {
   require_program docker docker.io
   require_program curl curl
   state=$(node_state) || refuse "it does not answer; start it first" 3
-  # A failed query is safe to ignore: an engine with a cluster store refuses Swarm mode by itself.
+  # A failed query for the cluster store is safe to ignore, because an engine with a cluster store
+  # refuses Swarm mode anyway.
   store=$(shown_store || :)
   [ -z "$store" ] ||
     refuse "it keeps its networks in the cluster store $store, which excludes Swarm mode; destroy the environment that set it first"
-  # An upgraded engine runs without its store. Removing that restarts it with live-restore.
+  # An upgraded engine may run without the cluster store that is still in its configuration.
+  # Removing that configuration restarts the engine with live-restore, which excludes Swarm mode.
   [ ! -e /etc/systemd/system/docker.service.d/zz-dockernet-cluster-store.conf ] ||
     refuse "it is still configured for a cluster store; remove the overlay in an update of its own first"
   [ "$(info '{{.LiveRestoreEnabled}}')" = false ] ||
@@ -66,18 +86,20 @@ check_engine() {
   esac
 }
 
-# Whether the mark on this host is the owner's. Without an owner every mark is.
+# is_own: succeeds if the owner mark on this host equals OWNER, or if either of the two is empty.
 is_own() {
   mark=$(cat "$STATE/owner" 2>/dev/null) || return 0
   [ -z "${OWNER-}" ] || [ -z "$mark" ] || [ "$mark" = "$OWNER" ]
 }
 
-# Such an engine is still in its swarm, and may have the last copy of its data.
+# stuck: exits with advice for an engine whose swarm state is `locked` or `error`. Such an engine is
+# left unchanged, because it is still a swarm member and may hold the last copy of the swarm's data.
 stuck() {
   if [ "$state" = locked ]; then refuse "its swarm is locked; unlock it first (docker swarm unlock)"; fi
   said=$(info '{{.Swarm.Error}}' | sed 's/[: ]*$//')
   case $said in
-  # An engine renews its certificate only while that is valid.
+  # An engine can renew its swarm certificate only while the certificate is still valid, so the fix
+  # is to turn the clock back.
   *expired*) remedy="set this host's clock to a minute before that date, restart the engine, run docker swarm ca --rotate --cert-expiry 8760h, and set the clock right" ;;
   *) remedy="correct that and restart the engine" ;;
   esac
@@ -96,18 +118,20 @@ check() {
   check_address
 }
 
-# Whether the engine is in the swarm that it should be in.
+# is_member: succeeds if the engine is an active member of the intended swarm.
 is_member() {
   [ "$state" = active ] || return 1
   [ -z "${JOIN-}" ] || [ "$(cluster)" = "${CLUSTER:?}" ]
 }
 
-# The id of its swarm, which only managers know by themselves.
+# cluster: prints the id of the engine's swarm. Only managers report the id, so a worker reads the
+# id that this script saved.
 cluster() { info '{{with .Swarm.Cluster}}{{.ID}}{{end}}' | grep . || cat "$STATE/cluster" 2>/dev/null; }
 
-# has_swarm ADDRESS: whether a manager answers there, whatever it says (curl(1), EXIT CODES: 7 no
-# connection, 28 time limit). A host that is silent may have the swarm, except while the environment
-# is created: then it may not be there yet.
+# has_swarm ADDRESS: succeeds if anything responds on the swarm manager port at ADDRESS. curl exits
+# with 7 if it cannot connect and with 28 on a timeout. A host that is silent may still hold the
+# swarm, so the script exits with an error. The exception is the first up, when that host may not
+# exist yet.
 has_swarm() {
   failure=0
   said=$(curl -sv -k -m 3 --noproxy '*' -o /dev/null "https://$1:$MANAGER_PORT/" 2>&1) || failure=$?
@@ -125,12 +149,12 @@ create() {
   set -- --advertise-addr "$ADDRESS" --data-path-addr "$DATA_ADDRESS" --data-path-port "${DATA_PORT:?}"
   for pool in ${POOLS-}; do set -- "$@" --default-addr-pool "$pool"; done
   if [ -n "${POOLS-}" ]; then set -- "$@" --default-addr-pool-mask-length "${POOL_PREFIX:?}"; fi
-  # What it prints when it succeeds has a token.
+  # Do not print the output of a successful `docker swarm init`, because it contains a join token.
   said=$(engine swarm init "$@" 2>&1) || refuse "no swarm could be created: $(echo "$said" | tail -n 1)"
 }
 
-# The token is in the request's body: the command `docker swarm join` takes it as an argument, which
-# every user sees.
+# join: joins the swarm through the Docker API, with the token in the request body.
+# `docker swarm join` takes the token as an argument, which every user on the host can see.
 join() {
   said=$(printf '{"ListenAddr":"0.0.0.0:%s","AdvertiseAddr":"%s","DataPathAddr":"%s","RemoteAddrs":["%s:%s"],"JoinToken":"%s"}' \
     "$MANAGER_PORT" "$ADDRESS" "$DATA_ADDRESS" "$JOIN" "$MANAGER_PORT" "${TOKEN:?}" |
@@ -139,8 +163,8 @@ join() {
     refuse "it could not join the swarm of $JOIN: $(echo "$said" | head -n 1 | cut -c 1-300)"
 }
 
-# copy_data TO: copies the managers' data while the engine runs. A manager without a quorum writes
-# no more than its votes.
+# copy_data TO: copies the manager's swarm data to the folder TO while the engine is running. This
+# is safe because a manager without a quorum writes nothing but its election votes.
 copy_data() {
   for _ in 1 2 3 4 5; do
     rm -rf "$1"
@@ -161,16 +185,18 @@ require_lone_manager() {
   esac
 }
 
-# force_new_cluster COPY
+# force_new_cluster COPY: makes this node the only manager of its swarm. COPY is the backup folder
+# that the error message names.
 force_new_cluster() {
-  # What it prints when it succeeds has a token.
+  # Do not print the output of a successful `docker swarm init`, because it contains a join token.
   said=$(engine swarm init --force-new-cluster --advertise-addr "${ADDRESS:?}" --data-path-addr "${DATA_ADDRESS:?}" 2>&1) ||
     refuse "it could not become the only manager (its old data is in $1): $(echo "$said" | tail -n 1)"
   await 30 has_quorum || :
 }
 
-# Nodes that join from now on know of tasks, and of other containers on the swarm's networks only if
-# they start after that.
+# restart_attached: restarts the standalone containers on the swarm's networks. Nodes that join
+# after --force-new-cluster learn about service tasks, but only learn about a standalone container
+# if the container has started since.
 restart_attached() {
   for network in $(engine network ls --quiet --filter scope=swarm); do engine ps --quiet --filter "network=$network"; done |
     sort -u | while read -r id; do
@@ -202,14 +228,15 @@ rejoin() {
 
 is_out() { state=$(node_state || :) && [ "$state" = inactive ]; }
 
-# finish_leaving NODE: an engine waits 15 s for tasks that are starting or stopping. Then it stops
-# its node, but keeps the swarm's data and stays active. A second request has no node to wait for,
-# nor the id by which it would remove the tasks' containers.
+# finish_leaving NODE: completes a `docker swarm leave` that timed out. The engine waits 15 s for
+# tasks that are starting or stopping, then stops its swarm node but keeps the swarm's data and
+# stays active. A second leave has no node to wait for and succeeds. By then the engine has
+# forgotten the node id, so this function removes the containers of the node's tasks.
 finish_leaving() {
   said=$(engine swarm leave --force 2>&1) || return 0
   [ -n "$1" ] || return 0
   engine_says ps --all --quiet --filter "label=com.docker.swarm.node.id=$1"
-  # The engine may be removing one itself.
+  # Ignore failures, because the engine may be removing a task's container at the same time.
   for task in $found; do engine rm --force "$task" >/dev/null 2>&1 || :; done
 }
 
@@ -218,7 +245,8 @@ leave() {
   said=$(engine swarm leave --force 2>&1) || :
   case $said in *"context deadline exceeded"*) finish_leaving "$node" ;; esac
   await 30 is_out || refuse "it did not leave its swarm (docker swarm leave --force): $(echo "$said" | tail -n 1)"
-  # An engine keeps those that it has used until it restarts.
+  # Remove leftover swarm networks, because the engine keeps each swarm network that it has used
+  # until the engine restarts.
   engine_says network ls --quiet --filter scope=swarm
   for network in $found; do engine network rm "$network" >/dev/null 2>&1 || :; done
 }
@@ -229,8 +257,8 @@ no_majority() {
   refuse "it finds no majority of the managers of its swarm; start them, or if they lost their data, let one go on alone (docker swarm init --force-new-cluster)"
 }
 
-# An engine that starts with its swarm's data is in it once it finds the managers. To leave would
-# lose that data.
+# await_swarm: waits for a restarted engine to find its swarm's managers and become active. The
+# engine must not leave the swarm in the meantime, because leaving deletes the engine's swarm data.
 await_swarm() {
   for _ in $(seq 60); do
     state=$(node_state || :)
@@ -243,9 +271,10 @@ await_swarm() {
   is_elsewhere || no_majority
 }
 
-# await_token: prints the token of workers, for which the managers may elect a leader first.
+# await_token: prints the join token for workers, waiting if the managers must first elect a leader.
 await_token() {
-  # Without a leader one request may take 20 s.
+  # While the swarm has no leader, one request may take 20 s, so limit the total time as well as the
+  # number of attempts.
   election_end=$(($(date +%s) + 90))
   for _ in $(seq 30); do
     [ "$(date +%s)" -lt "$election_end" ] || break
@@ -287,7 +316,8 @@ up() {
 
 recorded() { echo "$PULUMI_COMMAND_STDOUT" | sed -n "s/^$1 //p"; }
 
-# A drift never creates a swarm: the one that the first manager has left may still have all
+# holds: probes the node for drift. If the first manager has left its swarm, the probe fails instead
+# of reporting drift. A repair would create a new swarm, while the old swarm may still run all
 # services.
 holds() {
   as_root

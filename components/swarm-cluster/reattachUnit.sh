@@ -1,15 +1,19 @@
 # shellcheck shell=sh
-# The systemd unit that runs REATTACH, the text of reattach.sh, after each start of the engine.
-# Adding it restarts nothing.
+# Installs and removes a systemd unit that runs reattach.sh after each start of the Docker engine.
+# Installing the unit does not restart the engine.
+#
+# Variables:
+#   REATTACH  the text of reattach.sh
 
 REATTACH_UNIT=dockernet-swarm-reattach.service
 REATTACH_SCRIPT=/var/lib/dockernet-swarm-reattach.sh
 
 add_reattach_unit() {
-  # An engine need not be run by systemd.
+  # Skip the unit if systemd does not run this host's Docker engine.
   systemctl --quiet is-active docker.service 2>/dev/null || return 0
   printf '%s\n' "${REATTACH:?}" >"$REATTACH_SCRIPT"
-  # Without PartOf, its requests to docker.socket would start an engine that someone has stopped.
+  # PartOf stops the unit together with the engine. Otherwise the unit's requests to docker.socket
+  # would start an engine that someone has stopped on purpose.
   cat >"/etc/systemd/system/$REATTACH_UNIT" <<EOT
 [Unit]
 Description=Start containers that Docker could not attach to a swarm network

@@ -1,9 +1,13 @@
 # shellcheck shell=sh
-# Roles, availability and labels of the nodes of a swarm, set on this host, a manager: nodes that
-# are not listed are drained, demoted and removed. One node after the other, so that the managers
-# never lose their majority by it. Variables: NODES, a line each: id, name, role, availability, and
-# labels as KEY=VALUE; CLUSTER, the id of the swarm; WITHIN, the time limit in seconds for a node to
-# be ready, and for the tasks of a removed one to move.
+# Sets the role, availability and labels of each node of a swarm. The script runs on a manager.
+# Nodes that are not listed in NODES are drained, demoted and removed. Nodes are changed one at a
+# time, so that the changes never cost the managers their quorum.
+#
+# Variables:
+#   NODES    one line per node: id, name, role, availability, and labels as KEY=VALUE
+#   CLUSTER  the id of the swarm
+#   WITHIN   how many seconds to wait for a node to become ready, and for the tasks of a removed
+#            node to move
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/engineObjects.sh
@@ -22,12 +26,14 @@ check() {
 }
 
 is_ready() { [ "$(node "$1" '{{.Status.State}}')" = ready ]; }
-# reachability ID: of a manager.
+# reachability ID: prints whether a manager is reachable or unreachable. Prints nothing for a
+# worker.
 reachability() { node "$1" '{{with .ManagerStatus}}{{.Reachability}}{{end}}'; }
 is_reachable() { [ "$(reachability "$1")" = reachable ]; }
 has_left() { tasks=$(engine node ps --filter desired-state=running --quiet "$1" 2>/dev/null) && [ -z "$tasks" ]; }
 
-# settle ID NAME ROLE AVAILABILITY [KEY=VALUE...]
+# settle ID NAME ROLE AVAILABILITY [KEY=VALUE...]: gives a node its role, availability and labels,
+# and waits until the role has taken effect.
 settle() {
   id=$1 name=$2 role=$3 availability=$4
   shift 4
@@ -49,14 +55,16 @@ settle() {
   fi
 }
 
-# update NAME ARGUMENT...: docker node update
+# update NAME ARGUMENT...: runs `docker node update`, and exits with an error that names the node if
+# the command fails.
 update() {
   name=$1
   shift
   said=$(engine node update "$@" 2>&1) || refuse "the node $name could not be changed: $(echo "$said" | tail -n 1 | cut -c 1-200)"
 }
 
-# Nodes of one role; managers come first, since a swarm must not lose its last one.
+# settle_all ROLE: applies the settings of all nodes with the given role. Call this for managers
+# before workers, because a swarm must never be left without a manager.
 settle_all() {
   while read -r id name role rest; do
     # shellcheck disable=SC2086 # one word a label
@@ -66,14 +74,14 @@ ${NODES:?}
 EOT
 }
 
-# find_others: sets `others` to the nodes that are not listed.
+# find_others: sets `others` to the ids of the swarm's nodes that are not listed in NODES.
 find_others() {
   engine_says node ls --quiet
   others=$(for id in $found; do echo "$NODES" | grep -q "^$id " || echo "$id"; done)
 }
 
-# The managers among them that do not answer count for the majority as long as they are there, so
-# they go before others join.
+# remove_lost: removes the unreachable managers that are not listed in NODES. These managers count
+# towards the quorum until they are removed, so they must go before other nodes are promoted.
 remove_lost() {
   find_others
   for id in $others; do
@@ -85,7 +93,7 @@ remove_others() {
   find_others
   for id in $others; do
     engine_has node "$id" '{{.Status.State}}' || continue
-    # One that is down keeps its tasks.
+    # Drain only a node that is ready, because a node that is down never gives up its tasks.
     if [ "$found" = ready ]; then
       update "$id" --availability drain "$id"
       await "$WITHIN" has_left "$id" || refuse "tasks of a node that is to be removed are still there after $WITHIN s"
@@ -94,8 +102,9 @@ remove_others() {
   done
 }
 
-# A manager that others went on without (docker swarm init --force-new-cluster) has no vote, and is
-# refused as one to demote.
+# remove ID: removes a node from the swarm, demoting it first if it is a voting manager. A manager
+# that was left behind by `docker swarm init --force-new-cluster` has no vote, and Docker refuses to
+# demote it.
 remove() {
   if [ -n "$(reachability "$1")" ]; then
     update "$1" --role worker "$1"
@@ -114,7 +123,8 @@ up() {
   echo "$(echo "$NODES" | grep -c '^[^ ]* [^ ]* manager ') managers, $(echo "$NODES" | grep -c .) nodes"
 }
 
-# Labels and nodes that were added by hand are not drift.
+# holds: probes the swarm's nodes for drift. Labels and nodes that were added by hand do not count
+# as drift.
 holds() {
   # shellcheck disable=SC2016,SC2046 # a template of Go; one word a node
   asked node inspect --format '{{.ID}} {{.Status.State}} {{.Spec.Role}} {{.Spec.Availability}} {{range $key, $value := .Spec.Labels}}{{$key}}={{$value}} {{end}}' \
@@ -122,7 +132,8 @@ holds() {
   wrong=
   while read -r id name role availability labels; do
     line=$(echo "$found" | grep "^$id ")
-    # An update would wait for it, and fail.
+    # A node that is not ready is not reported as drift, because a repair would wait for the node
+    # and then fail.
     case $line in "$id ready "*) ;; *) refuse "the node $name is not ready" ;; esac
     case $line in "$id ready $role $availability "*) ;; *) wrong="the node $name is not $role and $availability" ;; esac
     for label in $labels "$NAME_LABEL=$name"; do

@@ -6,13 +6,13 @@ import { reservedProblem } from "../lib/util/ranges.ts";
 /** Name, address and role of a node of a swarm. */
 export interface SwarmPlace {
   /**
-   * Name of the node: letters, digits and hyphens. It is part of resource names, and the node's
-   * label `dockernet.host`.
+   * Name of the node: letters, digits and hyphens. The name becomes part of resource names, and is
+   * the value of the node's label `dockernet.host`.
    */
   readonly nodeName: string;
   /**
-   * IPv4 address that the node advertises to the others (TCP ports 2377 of a manager and 7946, UDP
-   * port 7946).
+   * IPv4 address that the node advertises to the other nodes. The node listens there on TCP and UDP
+   * port 7946, and a manager also listens on TCP port 2377.
    */
   readonly address: string;
   /**
@@ -27,8 +27,8 @@ export interface SwarmPlace {
    */
   readonly role?: "manager" | "worker";
   /**
-   * Whether the node runs tasks of services: `active`, `pause` (no new ones) or `drain` (none).
-   * Containers are not affected.
+   * Whether the node runs tasks of services: `active` runs tasks, `pause` accepts no new tasks, and
+   * `drain` runs no tasks. Standalone containers are not affected.
    * @default "active"
    */
   readonly availability?: "active" | "pause" | "drain";
@@ -41,24 +41,22 @@ export interface SwarmPlace {
 }
 
 /**
- * Maximum number of managers: with more, each write waits for more replies (Docker's
- * documentation).
+ * Maximum number of managers in a swarm. Docker's documentation advises against more, because each
+ * write has to wait for more replies.
  */
 const MOST_MANAGERS = 7;
 
-/** An error message if no swarm can be made of these nodes; undefined otherwise. */
+/** Returns an error message if the given nodes cannot form a swarm, otherwise undefined. */
 export function swarmProblem(nodes: readonly SwarmPlace[]): string | undefined {
   const managers = nodes.filter(({ role }) => role === "manager");
   if (managers.length < 1 || managers.length > MOST_MANAGERS) {
     return `expected 1 to ${MOST_MANAGERS} managers of a swarm, got ${managers.length}`;
   }
-  const twice =
+  const duplicate =
     repeated(nodes.map(({ nodeName }) => nodeName)) ??
     repeated(nodes.map(({ address }) => address));
-  return (
-    nodes.map(placeProblem).find(Boolean) ??
-    (twice && `two nodes of a swarm cannot both be ${twice}`)
-  );
+  const nodeProblem = nodes.map(placeProblem).find(Boolean);
+  return nodeProblem ?? (duplicate && `two nodes of a swarm cannot both be ${duplicate}`);
 }
 
 function placeProblem({
@@ -82,26 +80,29 @@ function placeProblem({
   );
 }
 
-/** An error message if the engine does not accept a UDP port for VXLAN; undefined otherwise. */
+/** Returns an error message if Docker would reject a UDP port for VXLAN, otherwise undefined. */
 export const dataPortProblem = (port: number): string | undefined =>
   Number.isInteger(port) && port >= 1024 && port <= 49_151
     ? undefined
     : `expected a UDP port of 1024 to 49151 for a swarm's VXLAN packets, got ${port}`;
 
 /**
- * An error message if subnets cannot be pools for networks of this prefix length; undefined
- * otherwise.
+ * Returns an error message if a swarm cannot allocate subnets of the given prefix length from the
+ * address pools, otherwise undefined.
  */
 export function poolsProblem(pools: readonly string[], prefix: number): string | undefined {
-  const [wrong] = pools.flatMap((pool) => reservedProblem(pool) ?? []);
-  if (wrong) return wrong;
+  const reserved = pools.map((pool) => reservedProblem(pool)).find(Boolean);
+  if (reserved) return reserved;
   const small = pools.find((pool) => Number(pool.split("/")[1]) > prefix);
-  const isPrefix = Number.isInteger(prefix) && prefix <= 29;
-  if (small === undefined && isPrefix) return undefined;
+  const isValidPrefix = Number.isInteger(prefix) && prefix <= 29;
+  if (small === undefined && isValidPrefix) return undefined;
   return `expected swarm address pools of /${prefix} or larger, and a prefix length of at most /29, got ${small ?? prefix}`;
 }
 
-/** A node as a line for the scripts: id, name, role, availability and labels. */
+/**
+ * Formats a swarm node as one line of the variable NODES in roles.sh: id, name, role, availability
+ * and labels.
+ */
 export const nodeLine = (
   id: string,
   { nodeName, role = "worker", availability = "active", labels = {} }: SwarmPlace,
@@ -117,11 +118,14 @@ export const nodeLine = (
   ].join(" ");
 
 /**
- * A warning that an even number of managers tolerates no more failures than one less; undefined for
- * an odd number.
+ * Returns a warning for an even number of managers, which tolerates no more failures than one
+ * manager fewer would. Returns undefined for an odd number.
  */
 export function managersWarning(count: number): string | undefined {
   if (count % 2 === 1) return undefined;
   const tolerated = failureTolerance(count);
-  return `${count} managers tolerate ${counted(tolerated, "failure")}, no more than ${count - 1} would`;
+  return (
+    `${count} managers tolerate ${counted(tolerated, "failure")}, the same as ` +
+    `${counted(count - 1, "manager")}. Use an odd number of managers`
+  );
 }

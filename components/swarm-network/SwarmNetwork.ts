@@ -9,13 +9,13 @@ import { labelLines, labelLinesProblem } from "../lib/util/labelLines.ts";
 import { reservedProblem } from "../lib/util/ranges.ts";
 import { mtuProblem, mtuVariables } from "../overlay-network/mtu.ts";
 
-/** A node whose containers are to join a network. */
+/** A swarm node whose containers will join the network. */
 export interface SwarmNetworkUser {
   /** The node's host. */
   readonly host: Host;
   /**
-   * Id of an image on its engine that has the command `true`: a container of it joins the network
-   * and ends.
+   * Id of an image on the node's engine that contains the command `true`. A short-lived container
+   * of this image joins the network, to test that the network is usable.
    */
   readonly image: pulumi.Input<string>;
 }
@@ -25,46 +25,47 @@ export interface SwarmNetworkArgs {
   readonly networkName: pulumi.Input<string>;
   /** Host of a manager of the swarm. */
   readonly manager: Host;
-  /** Id of the swarm: {@link SwarmCluster.clusterId}. If it changes, the network is replaced. */
+  /** Id of the swarm: {@link SwarmCluster.clusterId}. A new id replaces the network. */
   readonly clusterId: pulumi.Input<string>;
   /**
-   * IPv4 subnet of the network in CIDR notation. It must not overlap a route of the hosts.
-   * @default - the engine chooses one from the swarm's pools
+   * IPv4 subnet of the network in CIDR notation. The subnet must not overlap a route of the hosts.
+   * @default - the engine chooses a subnet from the swarm's pools
    */
   readonly subnet?: pulumi.Input<string>;
   /**
-   * Whether containers may join the network, not only tasks of services.
+   * True if standalone containers may join the network, in addition to the tasks of services.
    * @default true
    */
   readonly attachable?: pulumi.Input<boolean>;
   /**
-   * Whether containers reach only each other, not the outside. They cannot publish ports through
-   * such a network.
+   * True if containers on the network can reach only each other, and not the outside. Containers
+   * cannot publish ports through an internal network.
    * @default false
    */
   readonly internal?: pulumi.Input<boolean>;
   /**
-   * Whether packets between hosts are encrypted (IPsec ESP). Every host's kernel needs ESP
-   * (`esp4`): without it an engine makes the network all the same, and no packet arrives. So a
-   * manager or user whose kernel has none is refused.
+   * True to encrypt packets between hosts (IPsec ESP). Every host's kernel needs ESP support
+   * (`esp4`). Without ESP, Docker still creates the network but no packets arrive, so the component
+   * refuses a `manager` or a node in `users` whose kernel lacks ESP.
    * @default false
    */
   readonly encrypted?: pulumi.Input<boolean>;
   /**
-   * MTU of the path between the hosts, 576 to 65485 bytes. Containers get 50 bytes less, which
-   * VXLAN needs.
+   * MTU of the path between the hosts, 576 to 65485 bytes. Containers get an MTU that is 50 bytes
+   * smaller, to leave room for the VXLAN headers.
    * @default - the smallest MTU of the hosts' interfaces when the network is created, at most 1500
    */
   readonly mtu?: pulumi.Input<number>;
   /**
-   * Nodes on which the network must be usable before its outputs are known: an engine that is not a
-   * manager shows it only while a container is on it.
+   * Nodes on which the network must be usable before the component's outputs become known. Each
+   * node is tested with a container, because a worker's engine lists the network only while a
+   * container is attached.
    * @default - none
    */
   readonly users?: readonly SwarmNetworkUser[];
   /**
-   * Labels of the network, without spaces. An existing network of the same name with other labels
-   * is refused and not changed.
+   * Labels of the network, without spaces. If a network with the same name but other labels exists,
+   * the update fails and leaves that network unchanged.
    * @default - `dockernet.project` and `dockernet.stack` of the program
    */
   readonly labels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
@@ -72,10 +73,10 @@ export interface SwarmNetworkArgs {
 
 /**
  * An overlay network of a swarm, like `docker network create -d overlay --attachable` on a manager.
- * The managers keep it; its containers reach each other across hosts through VXLAN (RFC 7348). Any
- * change replaces it.
+ * The managers store the network, and containers on it reach each other across hosts through VXLAN
+ * (RFC 7348). Changing any of the network's settings replaces the network.
  *
- * All outputs are known once a container on each node in `users` has joined it.
+ * All outputs are known once a container on each node in `users` has joined the network.
  *
  * @example
  * ```ts
@@ -112,7 +113,8 @@ export class SwarmNetwork extends pulumi.ComponentResource {
           ...mtuVariables(name, known.mtu, others, childOptions(opts, { parent: this })),
           LABELS: ownLabels(known.labels).apply(labelLines),
           CLUSTER: args.clusterId,
-          // Empty for false, which is also the value of networks whose state lacks the variable.
+          // Use an empty string for false. Networks whose Pulumi state lacks this variable count as
+          // having an empty value, and so are not replaced.
           INTERNAL: pulumi.output(args.internal).apply((internal) => (internal ? "true" : "")),
         },
         identity: [

@@ -1,9 +1,13 @@
 # shellcheck shell=sh
-# Whether this host can be on an encrypted network. Variable: ENCRYPTED, true or false.
+# Checks that this host's kernel supports encrypted overlay networks.
+#
+# Variables:
+#   ENCRYPTED  true or false
 # shellcheck source=components/host-script/kernelModule.sh
 . ../host-script/kernelModule.sh
 
-# An engine makes such a network on every kernel.
+# require_encryption: exits with an error if the network is encrypted and the kernel lacks ESP.
+# Docker itself would create the network on any kernel, and the network would carry no packets.
 require_encryption() {
   if [ "${ENCRYPTED:?}" = false ]; then return; fi
   [ "$(module_state esp4)" != missing ] ||

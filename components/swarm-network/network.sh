@@ -1,7 +1,16 @@
 # shellcheck shell=sh
-# An overlay network of a swarm, made on this host, a manager. Variables: NAME; SUBNET, may be
-# empty; ATTACHABLE and ENCRYPTED, true or false; MTU and OTHER_MTUS (mtu.sh); LABELS, a line each;
-# CLUSTER, the id of the swarm; INTERNAL, true or empty.
+# Creates an overlay network in a swarm. The script runs on a manager.
+#
+# Variables:
+#   NAME        the network's name
+#   SUBNET      the network's subnet; may be empty
+#   ATTACHABLE  true or false
+#   ENCRYPTED   true or false
+#   INTERNAL    true or empty
+#   MTU         the MTU between the hosts; may be empty (see mtu.sh)
+#   OTHER_MTUS  the MTUs of the other hosts; may be empty
+#   LABELS      the network's labels, one per line
+#   CLUSTER     the id of the swarm
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/overlay-network/named.sh
@@ -50,7 +59,8 @@ holds() {
   lost "it was recreated"
 }
 
-# Tasks of a service that was removed keep it for a while.
+# down: removes the network, retrying because the tasks of a removed service keep the network in use
+# for a while.
 down() {
   if ! in_swarm; then return; fi
   for _ in $(seq 60); do

@@ -1,7 +1,12 @@
 # shellcheck shell=sh
-# Waits until containers of this host can join a network of its swarm; an engine that is not a
-# manager shows the network only while one of its containers is on it. Variables: NAME; ID;
-# ENCRYPTED, true or false; IMAGE, an image here with the command `true`.
+# Waits until a container on this host can join a swarm network. The script tests this by running a
+# container, because a worker's engine lists the network only while a container is attached.
+#
+# Variables:
+#   NAME       the network's name
+#   ID         the network's id, which the script prints on success
+#   ENCRYPTED  true or false
+#   IMAGE      an image on this host that contains the command `true`
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/swarm-network/encryption.sh

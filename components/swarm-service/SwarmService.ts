@@ -11,15 +11,17 @@ import { type ServiceShape, serviceParts, serviceProblem, updateDelaySec } from 
 export type { ServiceFile, SwarmServiceArgs };
 
 /**
- * A service of a swarm, like `docker service create`: the swarm's managers decide where its tasks
- * run, and replace those that end, fail their health check or lose their node. Changing the name or
- * swarm replaces it; every other change updates it in place, one task after the other. A service of
- * the same name of another owner is refused and not changed. Secrets and configs belong to their
- * service: they are created before it is, and removed after it.
+ * A service of a swarm, like `docker service create`. The swarm's managers decide where the
+ * service's tasks run, and replace any task that exits, fails its health check or loses its node.
+ * Changing the name or the swarm replaces the service; every other change updates the service in
+ * place, one task at a time. If a service with the same name has another owner, the update fails
+ * and leaves that service unchanged. Secrets and configs belong to their service: they are created
+ * before the service and removed after the service.
  *
- * All outputs are known once every task is ready: its health check passes, or without one it has
- * stayed up for 3 seconds. A service that never becomes ready fails the `up` with the last output
- * of a task, and an update is rolled back.
+ * All outputs are known once every task is ready. A task is ready when its health check passes or,
+ * if there is no health check, when the task has stayed up for 3 seconds. If the service never
+ * becomes ready, `pulumi up` fails with the last output of a task, and an update of the service is
+ * rolled back.
  *
  * @example
  * ```ts
@@ -56,7 +58,8 @@ export class SwarmService extends pulumi.ComponentResource {
           id,
         ),
       );
-    // An upper limit, if the number of tasks is not known yet.
+    // If `replicas` is an output, the number of tasks is not known yet. Leaving it undefined gives
+    // the longest possible update delay.
     const replicas = typeof args.replicas === "number" ? args.replicas : undefined;
     const delaySec = args.job
       ? 0
@@ -76,7 +79,7 @@ export class SwarmService extends pulumi.ComponentResource {
           STAY: staySec(args),
           DELAY: String(delaySec),
         },
-        // A job runs again only if it is replaced.
+        // A job runs again only when it is replaced, so any change to a job's SPEC must replace it.
         identity: ["NAME", "CLUSTER", ...(args.job ? ["SPEC"] : [])],
         timeoutSec: healthTimeoutSec + delaySec * MOST_TASKS + MARGIN_SEC,
         determinedBy: [],
@@ -85,7 +88,8 @@ export class SwarmService extends pulumi.ComponentResource {
       childOptions(opts, { parent: this }),
     );
 
-    // The provider takes an output as secret if an input is.
+    // The command provider marks the script's output as secret if any input is secret, but the
+    // service's id and name are not secret.
     this.serviceId = pulumi.unsecret(service.stdout.apply((text) => text.split("\n")[0] ?? ""));
     this.serviceName = gated(args.serviceName, pulumi.unsecret(service.done));
     this.registerOutputs({ serviceId: this.serviceId, serviceName: this.serviceName });
@@ -93,15 +97,18 @@ export class SwarmService extends pulumi.ComponentResource {
 }
 
 /**
- * Time for which tasks must stay up to count as ready, in seconds; empty for those of a job, which
- * end.
+ * Returns how many seconds a service's tasks must stay up to count as ready. Returns an empty
+ * string for a job, whose tasks are meant to exit.
  */
 const staySec = ({ job, healthcheck }: SwarmServiceArgs): string => {
   if (job) return "";
   return healthcheck === undefined ? "3" : "1";
 };
 
-/** Extra time for the script itself, in seconds. */
+/**
+ * Seconds added to the time limit of service.sh, for the script's work other than waiting for
+ * tasks.
+ */
 const MARGIN_SEC = 60;
-/** Number of tasks whose delays the script may wait for. */
+/** The time limit of service.sh allows for the update delays of up to this many tasks. */
 const MOST_TASKS = 100;

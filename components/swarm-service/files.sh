@@ -1,8 +1,14 @@
 # shellcheck shell=sh
-# Secrets and configs of a service. Variables: NAME, the service; OWNER, as project/stack; SPEC, the
-# service, with `@KIND:NAME@` in place of the id of each; FILES, a line each, may be empty: kind,
-# name, and the body of the request that creates it, or `-` for one that exists and is not of this
-# service.
+# Creates and removes the secrets and configs of a swarm service.
+#
+# Variables:
+#   NAME   the service's name
+#   OWNER  the owner mark, as project/stack
+#   SPEC   the service's JSON specification, with `@KIND:NAME@` in place of the id of each secret or
+#          config
+#   FILES  one line per secret or config: the kind, the name, and the body of the API request that
+#          creates it. The body is `-` for an existing secret or config that the service does not
+#          own. May be empty.
 # shellcheck source=components/host-script/engineObjects.sh
 . ../host-script/engineObjects.sh
 # shellcheck source=components/swarm-cluster/manager.sh
@@ -13,7 +19,8 @@ file_is_ours() {
     [ "$found" = "${OWNER:?} ${NAME:?}" ]
 }
 
-# each_file FUNCTION: calls a function with kind, name and body of each.
+# each_file FUNCTION: calls FUNCTION with the kind, name and request body of each secret and config
+# in FILES.
 each_file() {
   while read -r kind name body; do
     if [ -n "$kind" ]; then "$1" "$kind" "$name" "$body"; fi
@@ -30,7 +37,8 @@ check_file() {
   fi
 }
 
-# send PATH: standard input to the engine, as the body of a request; prints its answer.
+# send PATH: posts standard input to the Docker API and prints the response. Exits the script if the
+# engine rejects the request.
 send() {
   said=$(request 60 "$1") || :
   case $(echo "$said" | tail -n 1) in
@@ -47,7 +55,8 @@ create_file() {
   SPEC=$(printf '%s' "$SPEC" | sed "s/@$1:$2@/$found/")
 }
 
-# remove_files KEPT: removes those of this service that are not in these lines.
+# remove_files KEPT: removes the service's secrets and configs, except for those listed in KEPT,
+# which has the format of FILES.
 remove_files() {
   for kind in secret config; do
     if [ "$(get "${kind}s?filters={\"label\":[\"dockernet.service=$NAME\"]}")" = "[]" ]; then continue; fi

@@ -2,17 +2,21 @@ import { scryptSync } from "node:crypto";
 import { repeated } from "../lib/util/lists.ts";
 
 /**
- * What the containers of a service have as a file: a secret, kept encrypted by the managers and in
- * memory by a node, or a config.
+ * The kind of a file that a swarm provides to a service's containers: a secret or a config.
+ * Managers store a secret encrypted, and nodes keep it only in memory.
  */
 export type ServiceFileKind = "secret" | "config";
 
-/** Name and place of a secret or a config in the containers of a service. */
+/** The name, path and permissions of a secret or a config in the containers of a service. */
 export interface ServiceFilePlace {
-  /** Name, unique among the secrets, or the configs, of the service: letters, digits and `_.-`. */
+  /**
+   * Name of the secret or config: letters, digits and `_.-`. The name must be unique among the
+   * service's secrets, or among its configs.
+   */
   readonly name: string;
   /**
-   * Path inside the containers. That of a secret may be a name below `/run/secrets`.
+   * Path of the file inside the containers. For a secret, a relative path is taken to be below
+   * `/run/secrets`.
    * @default - `/run/secrets/NAME` for a secret, `/NAME` for a config
    */
   readonly target?: string;
@@ -22,53 +26,58 @@ export interface ServiceFilePlace {
    */
   readonly uid?: number;
   /**
-   * Id of its group.
+   * Id of the group that owns the file.
    * @default 0 (root)
    */
   readonly gid?: number;
   /**
-   * Permissions, in octal digits. Root of a container without the capability `DAC_OVERRIDE` needs
-   * them, too.
+   * The file's permissions, in octal digits. The permissions also apply to root, unless the
+   * container has the capability `DAC_OVERRIDE`.
    * @default "0444" (everyone reads it)
    */
   readonly mode?: string;
 }
 
-/** A secret or a config whose values are known. */
+/** A secret or a config whose Pulumi inputs have been resolved to plain values. */
 export interface KnownFile extends ServiceFilePlace {
   readonly content?: string | undefined;
-  /** Name of one that the swarm has already. */
+  /** The name of a secret or config that already exists in the swarm. */
   readonly existing?: string | undefined;
 }
 
-/** Limit of the engine, in bytes (swarmkit's MaxSecretSize and MaxConfigSize). */
+/**
+ * Docker's size limits for a secret and a config, in bytes (swarmkit's MaxSecretSize and
+ * MaxConfigSize).
+ */
 const LIMIT = { secret: 500 * 1024, config: 1000 * 1024 } as const;
-/** Longest name of a secret or a config. */
+/** Maximum length of the name of a secret or a config. */
 const LONGEST = 64;
 const HASH_BYTES = 6;
 const NAME = /^[A-Za-z0-9]([A-Za-z0-9_.-]{0,62}[A-Za-z0-9])?$/;
 
 /**
- * An error message, without any content, if a service cannot have these files; undefined otherwise.
+ * Returns an error message if a service's secrets or configs are invalid, otherwise undefined. The
+ * message never includes a file's content.
  */
 export function filesProblem(
   kind: ServiceFileKind,
   files: readonly KnownFile[],
 ): string | undefined {
   const names = files.map(({ name }) => name);
-  const twice = repeated(names) ?? repeated(files.map((file) => targetOf(kind, file)));
+  const duplicate = repeated(names) ?? repeated(files.map((file) => targetOf(kind, file)));
   const problems = files.map((file) => {
     const problem = fileProblem(kind, file);
     return problem && `${kind} ${file.name}: ${problem}`;
   });
-  return problems.find(Boolean) ?? (twice && `two ${kind}s of a service cannot both be ${twice}`);
+  const firstProblem = problems.find(Boolean);
+  return firstProblem ?? (duplicate && `two ${kind}s of a service cannot both be ${duplicate}`);
 }
 
 function fileProblem(kind: ServiceFileKind, file: KnownFile): string | undefined {
   const { name, content, existing, mode = "0444", uid = 0, gid = 0 } = file;
-  const called = [name, existing].find((each) => each !== undefined && !NAME.test(each));
-  if (called !== undefined)
-    return `expected a name of 1 to ${LONGEST} letters, digits and _.-, got ${JSON.stringify(called)}`;
+  const badName = [name, existing].find((each) => each !== undefined && !NAME.test(each));
+  if (badName !== undefined)
+    return `expected a name of 1 to ${LONGEST} letters, digits and _.-, got ${JSON.stringify(badName)}`;
   if ((content === undefined) === (existing === undefined))
     return "expected either content or existing";
   const size = Buffer.byteLength(content ?? "x");
@@ -89,36 +98,39 @@ const targetOf = (
   { name, target = kind === "secret" ? name : `/${name}` }: KnownFile,
 ): string => target;
 
-/** The service that has files, and its swarm. */
-interface Holder {
+/** The service that a secret or config belongs to, and the service's swarm. */
+interface OwningService {
   readonly serviceName: string;
   readonly clusterId: string;
   readonly labels: Readonly<Record<string, string>>;
 }
 
 /**
- * Name of a file in the swarm, where content is immutable, so new content needs a new name. The
- * hash in it is a slow one (scrypt), because managers show names, from which a short password could
- * be brute-forced.
+ * Returns the name of a secret or config in the swarm. Secrets and configs are immutable, so the
+ * name includes a hash of the content. The hash is deliberately slow (scrypt), because managers
+ * show the names, and a fast hash would let someone brute-force a short password.
  */
 export function nameInSwarm(
   kind: ServiceFileKind,
   file: KnownFile,
-  { serviceName, clusterId }: Holder,
+  { serviceName, clusterId }: OwningService,
 ): string {
   if (file.existing !== undefined) return file.existing;
   const salt = JSON.stringify([clusterId, serviceName, kind, file.name]);
   const hash = scryptSync(file.content ?? "", salt, HASH_BYTES).toString("hex");
-  return `${`${serviceName}.${file.name}`.slice(0, LONGEST - hash.length - 1)}.${hash}`;
+  const prefix = `${serviceName}.${file.name}`.slice(0, LONGEST - hash.length - 1);
+  return `${prefix}.${hash}`;
 }
 
 /**
- * A reference of a service to a file, as in the API's ServiceSpec. The script puts the id in the
- * place of `@KIND:NAME@`.
+ * Returns a service's reference to a secret or config, in the format of the Docker API's
+ * ServiceSpec. The id is not known yet, so the reference has the placeholder `@KIND:NAME@`, which
+ * files.sh replaces.
  */
 export function fileReference(kind: ServiceFileKind, file: KnownFile, name: string): object {
   const { uid = 0, gid = 0, mode = "0444" } = file;
-  const [id, called] = kind === "secret" ? ["SecretID", "SecretName"] : ["ConfigID", "ConfigName"];
+  const idKey = kind === "secret" ? "SecretID" : "ConfigID";
+  const nameKey = kind === "secret" ? "SecretName" : "ConfigName";
   return {
     File: {
       Name: targetOf(kind, file),
@@ -126,20 +138,20 @@ export function fileReference(kind: ServiceFileKind, file: KnownFile, name: stri
       GID: String(gid),
       Mode: Number.parseInt(mode, 8),
     },
-    [id]: `@${kind}:${name}@`,
-    [called]: name,
+    [idKey]: `@${kind}:${name}@`,
+    [nameKey]: name,
   };
 }
 
 /**
- * A file as a line for the script: kind, name, and the body of the request that creates it; `-` if
- * it exists already.
+ * Formats a secret or config as one line of the variable FILES in files.sh: the kind, the name, and
+ * the body of the API request that creates it. The body is `-` for an existing secret or config.
  */
 export function fileLine(
   kind: ServiceFileKind,
   { content }: KnownFile,
   name: string,
-  { serviceName, labels }: Holder,
+  { serviceName, labels }: OwningService,
 ): string {
   if (content === undefined) return `${kind} ${name} -`;
   const body = {

@@ -1,10 +1,16 @@
 # shellcheck shell=sh
-# A service of a swarm, made on this host, a manager, through the engine's API, which takes the
-# whole of a service as one value. Variables: NAME; SPEC, the service as in the API's ServiceSpec;
-# FILES, its secrets and configs (files.sh); OWNER, its labels dockernet.project and
-# dockernet.stack, as project/stack; CLUSTER, the id of the swarm; WITHIN, the time limit in seconds
-# for all of its tasks to be ready; STAY, the seconds for which they must stay up, empty for a job,
-# whose tasks end; DELAY, the time after each task of an update, in addition to WITHIN.
+# Creates or updates a swarm service. The script runs on a manager and uses the Docker API, which
+# accepts a whole service as one JSON value.
+#
+# Variables:
+#   NAME     the service's name
+#   SPEC     the service in the format of the API's ServiceSpec
+#   FILES    the service's secrets and configs (see files.sh)
+#   OWNER    the service's labels dockernet.project and dockernet.stack, as project/stack
+#   CLUSTER  the id of the swarm
+#   WITHIN   how many seconds to wait for all tasks to become ready
+#   STAY     how many seconds the tasks must stay up; empty for a job, whose tasks exit
+#   DELAY    the delay after each task of a rolling update, in seconds; extends WITHIN
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/swarm-service/files.sh
@@ -14,7 +20,7 @@ SUBJECT="swarm service ${NAME:?}"
 
 engine() { timeout 60 docker "$@" </dev/null; }
 inspect() { engine service inspect --format "$1" "$NAME" 2>/dev/null; }
-# look_up: whether the service exists; sets `version`, `id` and `owner`
+# look_up: succeeds if the service exists, and sets `version`, `id` and `owner`.
 look_up() {
   engine_has service "$NAME" '{{.Version.Index}} {{.ID}} {{index .Spec.Labels "dockernet.project"}}/{{index .Spec.Labels "dockernet.stack"}}' || return
   # shellcheck disable=SC2086 # a word each
@@ -30,8 +36,8 @@ check() {
   each_file check_file
 }
 
-# What the engine says of the last tasks that do not run as they should, and the last lines that one
-# of them wrote.
+# task_problems: prints the status of the latest tasks that are not running as they should, followed
+# by the last log lines of a task that has exited.
 task_problems() {
   listed=$(engine service ps --no-trunc --format '{{.ID}} {{.Name}} on {{.Node}}: {{.CurrentState}} {{.Error}}' "$NAME" 2>/dev/null |
     grep -v ': Running \|: Shutdown ') || :
@@ -42,13 +48,15 @@ task_problems() {
   fi
 }
 
-# tasks_have KEY [FILTER]: the values of a key of its tasks, in one line
+# tasks_have KEY [FILTER]: prints the distinct values of a JSON key across the service's tasks, on
+# one line.
 tasks_have() {
   get "tasks?filters={\"service\":[\"$id\"]${2-}}" | grep -o "\"$1\":\"[a-z0-9]*\"" | cut -d '"' -f 4 | sort -u | paste -sd ' ' -
 }
 
-# Whether every task runs, which with a health check means that it is healthy. One request covers
-# the update and the tasks.
+# runs: succeeds if all of the service's tasks are running. A task with a health check counts as
+# running only once it is healthy. A single API request returns both the update status and the task
+# counts.
 runs() {
   now=$(get "services?status=true&filters={\"id\":[\"$id\"]}") || return 1
   case $(printf '%s\n' "$now" | sed -n 's/.*"UpdateStatus":{"State":"\([a-z_]*\)".*/\1/p') in
@@ -61,8 +69,9 @@ runs() {
   [ -n "$tasks" ] && [ "${tasks%/*}" = "${tasks#*/}" ] && [ "${tasks#*/}" -gt 0 ]
 }
 
-# Whether the same tasks run as STAY seconds ago, since the engine replaces one that ends. An update
-# that was just accepted has not stopped anything yet.
+# stays: succeeds once the same tasks have been running for STAY seconds. A single check is not
+# enough: the engine replaces a task that exits, and a newly accepted update has not stopped the old
+# tasks yet.
 stays() {
   if runs && ids=$(tasks_have ID ',"desired-state":["running"]') && [ -n "$ids" ] && [ "$ids" = "${same:-$ids}" ]; then
     looks=$((looks + 1)) same=$ids
@@ -72,7 +81,7 @@ stays() {
   [ "$looks" -gt $((2 * STAY)) ]
 }
 
-# Whether every task of a job has ended as it should.
+# is_done: succeeds if every task of a job has completed. Exits the script if a task has failed.
 is_done() {
   tasks=$(tasks_have State)
   case $tasks in
@@ -84,7 +93,8 @@ is_done() {
 
 is_ready() { if [ -n "${STAY-}" ]; then stays; else is_done; fi; }
 
-# await_tasks SEC create|update
+# await_tasks SEC create|update: waits up to SEC seconds for the tasks to become ready. On a
+# timeout, rolls an update back and exits with an error.
 await_tasks() {
   looks=0 same=
   if await "$1" is_ready; then return; fi
@@ -93,8 +103,10 @@ await_tasks() {
   refuse "its tasks are not ready after $1 s (${tasks:-none}): $problem"
 }
 
-# As the engine does by itself if a new task ends: what runs is then what Pulumi's state has, since
-# the update failed. It may take a minute, for which the engine waits for a task that has no node.
+# change_back: rolls back an update that timed out, as the engine does by itself when a new task
+# exits. The service then matches the Pulumi state again, which keeps the old arguments after a
+# failed update. The rollback is not awaited, because the engine may wait a minute for a task that
+# has no node.
 change_back() {
   if [ "$(inspect '{{with .Spec.UpdateConfig}}{{.FailureAction}}{{end}}')" = rollback ]; then
     engine service rollback --detach "$NAME" >/dev/null || :
@@ -113,7 +125,7 @@ up() {
   [ -z "$id" ] || existed
   each_file create_file
   if [ -n "$id" ]; then
-    # The engine waits after each task.
+    # The engine pauses for DELAY seconds after updating each task, so extend the time limit.
     limit=$((${WITHIN:?} + ${DELAY:?} * $(engine service ps --quiet --filter desired-state=running "$NAME" | wc -l)))
     printf '%s' "${SPEC:?}" | send "services/$NAME/update?version=$version" >/dev/null
     await_tasks "$limit" update
@@ -127,14 +139,16 @@ up() {
   spec_sum
 }
 
-# The engine adds defaults to SPEC, so a change by hand shows only against what it had after the
-# last update.
+# spec_sum: prints a checksum of the service's specification as the engine stores it. The engine
+# adds defaults to SPEC, so a manual change can only be detected by comparing with the checksum from
+# the last update.
 spec_sum() {
   engine_says service inspect --format '{{json .Spec}}' "$NAME"
   echo "spec $(echo "$found" | cksum | cut -d ' ' -f 1)"
 }
 
-# A job that was removed has run all the same.
+# holds: probes the service for drift. A job never drifts, because the job has run even if its
+# service was removed since.
 holds() {
   [ -n "${STAY-}" ] || return 0
   require_manager
@@ -149,7 +163,8 @@ has_no_container() {
   [ "$(get "containers/json?all=true&filters={\"label\":[\"com.docker.swarm.service.name=$NAME\"]}")" = "[]" ]
 }
 
-# Containers end after the service is gone, and until then they keep its networks and volumes.
+# down: removes the service and waits for its containers to go. The containers outlive the service
+# briefly, and keep the service's networks and volumes in use until then.
 down() {
   if ! in_swarm; then return; fi
   if look_up && [ "$owner" = "$OWNER" ]; then

@@ -18,31 +18,32 @@ import {
   type ServiceFileKind,
 } from "./files.ts";
 
-/** What a service is made of: its arguments, once they are known. */
+/** The arguments that define a swarm service, with their Pulumi inputs resolved to plain values. */
 export type ServiceShape = pulumi.Unwrap<
   Omit<SwarmServiceArgs, "manager" | "clusterId" | "healthTimeoutSec">
 >;
 
 const NANOSECONDS = 1_000_000_000;
 const MEBIBYTE = 2 ** 20;
-/** Time for which nginx avoids a host that failed, in seconds: its `fail_timeout`. */
-const AVOIDED_SEC = 10;
+/** How many seconds nginx avoids a host after a failure (nginx's `fail_timeout`). */
+const NGINX_FAIL_TIMEOUT_SEC = 10;
 /**
- * Time limit of a health check that is given as a command. Another value would restart the tasks of
- * existing services.
+ * Time limit of a health check that is given as a command string. Changing this value would restart
+ * the tasks of existing services.
  */
 const PROBE_LIMIT_SEC = 5;
 
-/** Time after each task of an update, in seconds. */
-export const updateDelaySec = ({
+/** Returns the delay after each task of a rolling update, in seconds. */
+export function updateDelaySec({
   update = {},
   publish = [],
   replicas,
-}: Pick<ServiceShape, "update" | "publish" | "replicas">): number =>
-  update.delaySec ??
-  (replicas !== 1 && publish.some(({ mode = "host" }) => mode === "host") ? AVOIDED_SEC : 0);
+}: Pick<ServiceShape, "update" | "publish" | "replicas">): number {
+  const needsDelay = () => replicas !== 1 && publish.some(({ mode = "host" }) => mode === "host");
+  return update.delaySec ?? (needsDelay() ? NGINX_FAIL_TIMEOUT_SEC : 0);
+}
 
-/** An error message if a service cannot be made; undefined otherwise. */
+/** Returns an error message if a service's arguments are invalid, otherwise undefined. */
 export function serviceProblem(shape: ServiceShape): string | undefined {
   const { serviceName, publish = [], secrets = [], configs = [] } = shape;
   if (!/^[A-Za-z0-9][A-Za-z0-9_-]{0,62}$/.test(serviceName)) {
@@ -87,29 +88,30 @@ function settingsProblem({
   );
 }
 
-const mountsOf = ({ volume, mounts = [] }: ServiceShape): readonly pulumi.Unwrap<Mount>[] => [
-  ...(volume ? [{ source: volume.name, target: volume.path }] : []),
-  ...mounts,
-];
+function mountsOf({ volume, mounts = [] }: ServiceShape): readonly pulumi.Unwrap<Mount>[] {
+  if (!volume) return [...mounts];
+  return [{ source: volume.name, target: volume.path }, ...mounts];
+}
 
 /**
- * A service as the engine's API takes it (ServiceSpec), in JSON, and a line for each of its secrets
- * and configs.
+ * Returns the two inputs of service.sh: `spec` is the service as JSON for the Docker API
+ * (ServiceSpec), and `files` has one line for each secret and config.
  */
 export function serviceParts(
   shape: ServiceShape,
   clusterId: string,
 ): { readonly spec: string; readonly files: string } {
-  const holder = { serviceName: shape.serviceName, labels: shape.labels ?? {}, clusterId };
+  const service = { serviceName: shape.serviceName, labels: shape.labels ?? {}, clusterId };
   const filesOf = (kind: ServiceFileKind, files: readonly KnownFile[] = []) =>
     files.map((file) => {
-      const name = nameInSwarm(kind, file, holder);
+      const name = nameInSwarm(kind, file, service);
       return {
         reference: fileReference(kind, file, name),
-        line: fileLine(kind, file, name, holder),
+        line: fileLine(kind, file, name, service),
       };
     });
-  const [secrets, configs] = [filesOf("secret", shape.secrets), filesOf("config", shape.configs)];
+  const secrets = filesOf("secret", shape.secrets);
+  const configs = filesOf("config", shape.configs);
   const references = (files: typeof secrets) => listed(files.map(({ reference }) => reference));
   return {
     spec: JSON.stringify(
@@ -120,8 +122,8 @@ export function serviceParts(
 }
 
 /**
- * Keys without a value are left out of the JSON. Key order matters: an unchanged service must
- * serialize identically.
+ * Builds the Docker API's ServiceSpec. Keys whose value is undefined are left out of the JSON. Do
+ * not reorder the keys, because an unchanged service must serialize to the same text.
  */
 const serviceSpec = (shape: ServiceShape, files: object) => ({
   Name: shape.serviceName,
@@ -166,8 +168,8 @@ const serviceSpec = (shape: ServiceShape, files: object) => ({
     LogDriver: shape.logging && { Name: shape.logging.driver, Options: shape.logging.options },
     Networks: (shape.networks ?? []).map((Target) => ({ Target, Aliases: shape.aliases })),
     Placement: { Constraints: shape.constraints ?? [], MaxReplicas: shape.maxPerNode || undefined },
-    // Not the mode replicated-job: when its service is removed, engines keep its containers
-    // (moby#44312).
+    // A job is a normal service that never restarts its tasks. Docker's mode replicated-job is not
+    // used, because engines keep a job's containers after its service is removed (moby#44312).
     RestartPolicy: {
       Condition: CONDITIONS[shape.job ? "no" : (shape.restart ?? "always")],
       Delay: NANOSECONDS,

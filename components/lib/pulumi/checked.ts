@@ -1,9 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 
 /**
- * Validates the arguments of a component and returns them as an output. If all are plain, a problem
- * is thrown immediately, before anything is created; if one is an output, the problem is thrown
- * when it is known. `problemOf` returns or throws the problem.
+ * Validates a component's arguments and returns them as an output. `problemOf` reports invalid
+ * arguments by returning or throwing an error message. If all arguments are plain values, the error
+ * is thrown immediately, before anything is created. If any argument is an output, the error is
+ * thrown once that output is known.
  */
 export function checked<T>(
   component: pulumi.Resource,
@@ -22,7 +23,7 @@ export function checked<T>(
   });
 }
 
-/** Whether a value contains no output and no promise. */
+/** Returns true if a value contains no Pulumi output and no promise, at any depth. */
 export function isPlain(value: unknown): boolean {
   if (typeof value !== "object" || value === null) return true;
   if (pulumi.Output.isInstance(value) || value instanceof Promise) return false;

@@ -3,17 +3,19 @@ import { withoutPlainAliases } from "./plainAliases.ts";
 import { portableTrigger } from "./portableTrigger.ts";
 
 /**
- * Options that the SDK does not pass to a component's children. It passes providers and `protect`
- * itself (resource.js).
+ * The resource options that Pulumi's SDK does not pass from a component to its children. The SDK
+ * does pass providers and `protect` (see resource.js in the SDK).
  */
 const FOR_CHILDREN = ["dependsOn", "deletedWith", "replaceWith", "replacementTrigger"] as const;
 
 /**
- * Options for the component itself, without those that {@link childOptions} passes to its children.
- * On the component, `dependsOn` would make every child wait, and the replacement options would also
- * replace the component. `formerTypes` are the tokens that the component had in earlier releases,
- * so that their state keeps its resources. `plainType` is the type of the plain resource that the
- * component can take over through an alias.
+ * Returns the resource options for a component itself, without the options that
+ * {@link childOptions} passes to the children. On the component, `dependsOn` would make every child
+ * wait, and the replacement options would also replace the component.
+ *
+ * `formerTypes` are the component's type tokens in earlier releases; they become aliases, so that
+ * existing stacks keep their resources. `plainType` is the type of the plain Docker resource that
+ * the component can take over through an alias.
  */
 export const componentOptions = (
   given: pulumi.ComponentResourceOptions = {},
@@ -30,9 +32,10 @@ export const componentOptions = (
 };
 
 /**
- * Options for a component's child: its own, plus the component's `dependsOn`, `deletedWith`,
- * `replaceWith` and `replacementTrigger`. Without these the state does not record the component's
- * dependencies for the child, so a destroy may delete both at once.
+ * Returns the resource options for a component's child: the options in `own`, plus the component's
+ * `dependsOn`, `deletedWith`, `replaceWith` and `replacementTrigger`. Otherwise the Pulumi state
+ * would not record the component's dependencies for the child, and a destroy could delete the child
+ * and a dependency at the same time.
  */
 export function childOptions<T extends pulumi.ResourceOptions>(
   component: pulumi.ComponentResourceOptions = {},

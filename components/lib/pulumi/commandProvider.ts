@@ -5,13 +5,14 @@ import { transformedLast } from "./sdk.ts";
 const declared = new WeakMap<pulumi.Resource, Provider>();
 
 /**
- * True if the stack has disabled the default command provider, and the program gives the component
- * no other.
+ * Returns true if the stack has disabled the default command provider, and the program passes no
+ * explicit command provider to the component.
  */
 function lacksProvider(component: pulumi.Resource): boolean {
   if (component.getProvider("command:local:Command")) return false;
   const config = new pulumi.Config("pulumi");
-  // The CLI takes an empty string for an empty list.
+  // Pulumi's CLI treats an empty string in this setting as an empty list, so do not parse it as
+  // JSON.
   const disabled = config.get("disable-default-providers")
     ? config.requireObject<string[]>("disable-default-providers")
     : [];
@@ -19,18 +20,23 @@ function lacksProvider(component: pulumi.Resource): boolean {
 }
 
 /**
- * Declares the child `NAME-command` if the component would otherwise have no command provider. A
- * program that only names Docker resources has no reason to pass one.
+ * Declares a command provider, as the child `NAME-command`, if the component would otherwise have
+ * none. The author of a program that only declares Docker resources has no reason to pass a command
+ * provider.
  */
 export function ensureCommandProvider(component: pulumi.Resource, name: string): void {
   if (!lacksProvider(component)) return;
-  // Programs use transformations to add inputs to the container, and this provider takes no inputs.
+  // A program's transformations may add inputs that are meant for the container. The command
+  // provider accepts no inputs, so strip them.
   const withoutInputs: pulumi.ResourceTransformation = ({ opts }) => ({ props: {}, opts });
   const declare = () => new Provider(`${name}-command`, {}, { parent: component });
   declared.set(component, transformedLast(component, withoutInputs, declare));
 }
 
-/** Options for a component's command; undefined if the component has no command provider. */
+/**
+ * Returns the provider option for a component's command resources, or undefined if the component
+ * has no command provider.
+ */
 export function commandOptions(
   component: pulumi.Resource,
 ): { readonly provider?: Provider } | undefined {

@@ -2,23 +2,30 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { SshHost } from "../../host-script/HostScript.ts";
 
 /**
- * The resource of this program that last had its turn at a network or an engine. The next one
- * depends on it: Pulumi creates and removes all others at the same time. A resource depends on
- * earlier ones only, so this order never contradicts the program's own.
+ * The last resource in the dependency chain of each network or engine. Pulumi creates and deletes
+ * independent resources in parallel, so each resource in a chain depends on the previous resource
+ * to run in sequence. A resource only depends on resources that were declared earlier, so a chain
+ * never conflicts with the program's own dependencies.
  */
-const turns = new WeakMap<object, pulumi.Resource>();
+const lastResources = new WeakMap<object, pulumi.Resource>();
 
-/** For `dependsOn`: what had its turn at `place` before. A plain name does not count as a place. */
+/**
+ * Returns the last resource in the dependency chain of a network or engine, for `dependsOn`. Only
+ * an object can have a chain, so a plain name returns an empty list.
+ */
 export const lastInChain = (place: unknown): pulumi.Resource[] => {
-  const previous = isPlace(place) ? turns.get(place) : undefined;
+  const previous = isChainKey(place) ? lastResources.get(place) : undefined;
   return previous ? [previous] : [];
 };
 
 export const appendToChain = (place: unknown, resource: pulumi.Resource): void => {
-  if (isPlace(place)) turns.set(place, resource);
+  if (isChainKey(place)) lastResources.set(place, resource);
 };
 
-const isPlace = (value: unknown): value is object => typeof value === "object" && value !== null;
+const isChainKey = (value: unknown): value is object => typeof value === "object" && value !== null;
 
-/** The place of a host's engine: a practice node has two hosts, one for each of its users. */
+/**
+ * Returns the key of the dependency chain for a host's engine. The host object cannot be the key,
+ * because a practice node has two host objects, one for each SSH user.
+ */
 export const engineChainKey = ({ resource, connection }: SshHost): object => resource ?? connection;

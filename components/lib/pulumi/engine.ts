@@ -24,8 +24,8 @@ import { connection, perRun } from "./sdk.ts";
 const TIMEOUT_MS = 60_000;
 
 /**
- * Reads from the engine of a Docker provider what the provider does not tell. It changes nothing:
- * that is for steps.
+ * Queries the Docker engine behind a Docker provider, for information that the provider does not
+ * expose. This class only reads; changes to the engine must be made by Pulumi resources.
  */
 export class Engine {
   readonly shell: EngineShell;
@@ -43,8 +43,8 @@ export class Engine {
   }
 
   /**
-   * A container by its name or full id; undefined if the engine says that there is none. Calls that
-   * overlap share one command.
+   * Inspects a container by its name or full id. Returns undefined if the engine reports that the
+   * container does not exist. Concurrent calls are batched into one docker command.
    */
   async inspect(container: string): Promise<InspectedContainer | undefined> {
     if (!this.batch) {
@@ -62,12 +62,12 @@ export class Engine {
     );
   }
 
-  /** Those of these containers that the engine has. */
+  /** Inspects the named containers, skipping any container that does not exist on the engine. */
   inspectAll(names: readonly string[]): Promise<readonly InspectedContainer[]> {
     return this.existing("container", names);
   }
 
-  /** The defaults of an image; undefined if the engine does not have it yet. */
+  /** Returns an image's default container settings, or undefined if the engine lacks the image. */
   async image(name: string): Promise<Config | undefined> {
     const found =
       this.images.get(name) ??
@@ -94,7 +94,8 @@ export class Engine {
   }
 
   /**
-   * The containers, running or not, that have all of these labels. A label is `KEY` or `KEY=VALUE`.
+   * Returns the containers, running or stopped, that have all of the given labels. Each label is
+   * `KEY` or `KEY=VALUE`.
    */
   async labelled(labels: readonly string[]): Promise<readonly InspectedContainer[]> {
     const filters = labels.flatMap((label) => ["--filter", `label=${label}`]);
@@ -102,14 +103,14 @@ export class Engine {
     return this.inspectAll(ids === "" ? [] : ids.split("\n"));
   }
 
-  /** Those of these volumes that the engine has. */
+  /** Inspects the named volumes, skipping any volume that does not exist on the engine. */
   volumes(names: readonly string[]): Promise<readonly InspectedVolume[]> {
     return this.existing("volume", names);
   }
 
   /**
-   * The host's IPv4 addresses on these networks. For an overlay, that is its address on the bridge
-   * that leads outside.
+   * Returns the host's IPv4 addresses on the named networks. For an overlay network, the result is
+   * the host's address on docker_gwbridge, the bridge for outbound traffic.
    */
   async bridgeGateways(names: readonly string[]): Promise<string[]> {
     const networks = await this.existing<InspectedNetwork>("network", names);
@@ -124,14 +125,14 @@ export class Engine {
       .map(({ Subnet, Gateway }) => Gateway ?? hostAddress(Subnet, 1));
   }
 
-  /** The engine's system and architecture, such as `linux/amd64`. */
+  /** Returns the engine's operating system and architecture, such as `linux/amd64`. */
   platform(): Promise<string> {
     return this.read(["docker", "version", "--format", "{{.Server.Os}}/{{.Server.Arch}}"]);
   }
 
   /**
-   * The last lines of both of a container's streams. The provider's `getLogs` fails on lines of
-   * certain lengths.
+   * Returns the last lines of a container's stdout and stderr. The Docker provider's `getLogs` is
+   * not used, because it fails on lines of certain lengths.
    */
   logs(id: string, lines: number): Promise<string> {
     return this.read(["sh", "-c", `docker logs --tail ${lines} ${quote(id)} 2>&1`]);
@@ -149,11 +150,12 @@ export class Engine {
     );
     return runCommand({ ...this.shell, environment: this.environment }, words, { timeoutMs }).catch(
       (error: CommandFailure) => {
-        // Its own message begins with the whole command.
+        // The error's default message begins with the whole command line, so replace the message
+        // with just the cause.
         const lastLine = error.stderr?.trim().split("\n").at(-1);
-        const said =
+        const cause =
           error instanceof TimeoutError ? `no answer within ${timeoutMs / 1000} s` : lastLine;
-        throw Object.assign(error, said ? { message: said.replace(/\p{Cc}/gu, "") } : {});
+        throw Object.assign(error, cause ? { message: cause.replace(/\p{Cc}/gu, "") } : {});
       },
     );
   }
@@ -162,8 +164,8 @@ export class Engine {
 const engines = perRun(() => new Map<unknown, Promise<Engine | undefined>>());
 
 /**
- * The engine of a component's provider. Undefined with mocks, if its host is gone, or if a preview
- * does not know the host.
+ * Returns the Docker engine that a component's provider uses. Returns undefined under Pulumi's
+ * mocks, if the engine's host is gone, or if the host is not yet known in a preview.
  */
 export async function engineOf(
   component: pulumi.Resource,

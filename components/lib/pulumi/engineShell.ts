@@ -17,17 +17,17 @@ import {
 /** A shell in which the docker command reaches the engine of a Docker provider. */
 export interface EngineShell extends HostShell {
   readonly environment: Readonly<Record<string, string>>;
-  /** Whether these two contain a secret. */
+  /** True if the shell's `interpreter` or `environment` contains a secret. */
   readonly isSecret: boolean;
-  /** Whether the engine may be on another host. */
+  /** True if the Docker engine may be on a host other than the workstation. */
   readonly isRemote: boolean;
-  /** `ADDRESS:PORT`, if the shell runs on that host. */
+  /** The engine's host as `ADDRESS:PORT`, if the shell runs on that host over SSH. */
   readonly sshHost?: string;
 }
 
 /**
- * The settings of a Docker provider that select its engine, and the variables that have their
- * defaults.
+ * The Docker provider's settings that select an engine, each mapped to the environment variable
+ * that supplies the setting's default.
  */
 const SETTINGS = {
   host: "DOCKER_HOST",
@@ -42,14 +42,15 @@ type Settings = Readonly<Partial<Record<keyof typeof SETTINGS, string>>>;
 
 const VARIABLES = [...Object.values(SETTINGS), "DOCKER_CONFIG", "HOME", "PATH", "SSH_AUTH_SOCK"];
 const SEPARATOR = "\u001e";
-const asked = perRun((): { variables?: Promise<NodeJS.ProcessEnv> } => ({}));
+const providerEnvironmentCache = perRun((): { variables?: Promise<NodeJS.ProcessEnv> } => ({}));
 
 /**
- * The environment of Pulumi's providers. An inline program has another: it does not get the
- * variables of its workspace.
+ * Returns the environment variables that Pulumi's providers see. These can differ from
+ * `process.env`, because an inline program (Automation API) does not get the variables of its
+ * workspace.
  */
 export function providerEnvironment(parent: pulumi.Resource): Promise<NodeJS.ProcessEnv> {
-  const run = asked();
+  const run = providerEnvironmentCache();
   if (run.variables) return run.variables;
   const options = commandOptions(parent);
   if (!connection() || !options) return Promise.resolve(process.env);
@@ -66,16 +67,20 @@ export function providerEnvironment(parent: pulumi.Resource): Promise<NodeJS.Pro
   return run.variables;
 }
 
-/** What the settings of a provider do not say about its host. */
+/**
+ * Maps a Docker provider to its SSH host, for details that the provider's settings lack, such as
+ * `gone` and `slowness`.
+ */
 export const providerHosts = new WeakMap<object, SshHost>();
 
-/** Undefined if a component uses the default provider. */
+/** Returns a component's explicit Docker provider, or undefined if it uses the default provider. */
 export const dockerProviderOf = (component: pulumi.Resource): pulumi.ProviderResource | undefined =>
   component.getProvider("docker:index/container:Container");
 
 /**
- * The shell for a component's provider; undefined if its host is gone, or a preview does not know
- * the provider's settings.
+ * Returns a shell in which the docker command reaches the engine of a component's provider. Returns
+ * undefined if the engine's host is gone, or if the provider's settings are not yet known in a
+ * preview.
  */
 export async function engineShellOf(
   component: pulumi.Resource,
@@ -85,8 +90,8 @@ export async function engineShellOf(
   if (host?.gone) return undefined;
   const names = Object.keys(SETTINGS) as (keyof Settings)[];
   const config = new pulumi.Config("docker");
-  // A provider has an output for each of its inputs, also for those that its class does not
-  // declare.
+  // A provider object exposes each of its inputs as an output, even the inputs that its TypeScript
+  // class does not declare.
   const inputs = names.map((name) => (provider ? (provider as Settings)[name] : config.get(name)));
   const [defaults, given] = await Promise.all([
     providerEnvironment(component),
@@ -109,7 +114,10 @@ export async function engineShellOf(
   };
 }
 
-/** The docker command reads certificates only from files. */
+/**
+ * Shell code that writes the TLS certificates to a temporary folder and then runs a command. The
+ * docker command can only read certificates from files.
+ */
 const WITH_CERTIFICATES = `DOCKER_CERT_PATH=$(mktemp -d) || exit
 trap 'rm -r "$DOCKER_CERT_PATH"' EXIT
 trap 'exit 1' HUP INT TERM
@@ -131,7 +139,8 @@ function shellFor(settings: Settings): Omit<EngineShell, "isSecret"> {
   if (context)
     return { interpreter, isRemote, environment: { DOCKER_CONTEXT: context, DOCKER_HOST: "" } };
   if (host?.startsWith("ssh://")) {
-    // The docker command takes no options for ssh, so it runs on that host.
+    // The docker command cannot pass options to ssh, so log in to the engine's host and run docker
+    // there.
     const { username, port, hostname } = new URL(host);
     const address = hostname.replace(/^\[|\]$/g, "");
     const options: string[] = sshOpts.startsWith("[")
@@ -141,7 +150,8 @@ function shellFor(settings: Settings): Omit<EngineShell, "isSecret"> {
     const sshHost = `${address}:${port || 22}`;
     return { ...shell, isRemote, environment: {}, sshHost };
   }
-  // Unlike the docker command, the provider prefers the default socket to the current context.
+  // Mirror the Docker provider, which prefers the default socket over the current docker context.
+  // The docker command would prefer the context.
   const DOCKER_HOST = host ?? (existsSync(new URL(DEFAULT_ENGINE).pathname) ? DEFAULT_ENGINE : "");
   if (keyMaterial) {
     const tls = {

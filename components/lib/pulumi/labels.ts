@@ -1,7 +1,9 @@
 import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 
-/** Labels in the Docker provider's form, sorted so that their order never shows as a change. */
+/**
+ * Converts labels to the Docker provider's format, sorted so that their order never causes a diff.
+ */
 export const labelList = (
   labels: Readonly<Record<string, string>>,
 ): { label: string; value: string }[] =>
@@ -9,18 +11,19 @@ export const labelList = (
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([label, value]) => ({ label, value }));
 
-/** Like the above, for labels that may be outputs or undefined. */
+/** Works like {@link labelList}, for labels that may be outputs or undefined. */
 export const labelInputs = (
   labels: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined,
 ) => labels && pulumi.output(labels).apply(labelList);
 
-/** Label with a hash of inputs that a refresh reads back changed. */
+/** The label that stores a hash of those inputs that a refresh reads back in a different form. */
 export const FINGERPRINT = "dockernet.inputs";
 
 /**
- * Adds a label that changes with `inputs`; without any the labels stay as they are. It is for
- * inputs to which the engine adds its own settings, or which the provider reads back in another
- * order: their changes are ignored, and that of the label replaces the object.
+ * Adds a label with a hash of `inputs`, unless all of the inputs are undefined. Use this for inputs
+ * that would show a false diff, because the engine adds its own settings or the provider reads them
+ * back in another order. The resource can then ignore changes to these inputs, and a real change
+ * replaces the resource through the label.
  */
 export function withFingerprint(
   labels: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined,

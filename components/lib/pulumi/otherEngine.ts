@@ -1,6 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 
-/** Whether a component's provider may use an engine that this host's docker command does not. */
+/**
+ * Returns true if a component's Docker provider may use a different engine than the docker command
+ * on the workstation does.
+ */
 export const isOnOtherEngine = (component: pulumi.Resource): boolean =>
   component.getProvider("docker:index/volume:Volume") !== undefined ||
   new pulumi.Config("docker").get("host") !== undefined;

@@ -1,15 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Identity, stackLabels } from "../util/identity.ts";
 
-/** Project and stack of the running program. */
+/** Returns the project and stack of the running Pulumi program. */
 export const ownIdentity = (): Identity => ({
   project: pulumi.getProject(),
   stack: pulumi.getStack(),
 });
 
 /**
- * Labels that mark the owner of a script's objects: the given ones, else project and stack of the
- * program.
+ * Returns the labels that mark the owner of a script's objects. These are the given labels or, if
+ * none are given, the project and stack of the running program.
  */
 export const ownLabels = (
   given: pulumi.Input<Record<string, pulumi.Input<string>>> = {},

@@ -4,12 +4,12 @@ import { type RecordedResource, recordedOfType } from "./recorded.ts";
 import { valueIfKnown } from "./sdk.ts";
 
 // A component takes over a plain resource of the Docker provider through an alias that has the
-// plain resource's type. That alias is meant for the component's child. On the component itself,
-// Pulumi would take it for a replacement and delete the plain resource.
+// plain resource's type. The alias must be applied to the component's child. If the alias stayed on
+// the component itself, Pulumi would see a replacement and delete the plain resource.
 
 type Aliases = pulumi.ResourceOptions["aliases"];
 
-/** A component's options without the aliases that name a resource of `childType`. */
+/** Returns a component's options without the aliases that name a resource of `childType`. */
 export function withoutPlainAliases(
   opts: pulumi.ComponentResourceOptions,
   childType: string,
@@ -18,23 +18,26 @@ export function withoutPlainAliases(
   const aliases = opts.aliases.map((alias) =>
     pulumi.output(alias).apply((known): string | pulumi.Alias => {
       const type = typeof known === "string" ? typeIn(known) : known.type;
-      // An alias may be an output, so it cannot be left out of the list. An empty alias names the
-      // component itself.
+      // An alias may be an output, so it cannot be filtered out of the list. Replace it with an
+      // empty alias, which names the component itself and so has no effect.
       return type === childType ? {} : known;
     }),
   );
   return { ...opts, aliases };
 }
 
-/** The resource that has the aliases. An alias takes from here what it does not say. */
+/**
+ * The resource that declares the aliases. Its fields are the defaults for any field that an alias
+ * omits.
+ */
 interface AliasOwner {
   readonly name: string;
-  /** Undefined for a component, whose aliases must name the child's type. */
+  /** The resource's type. Undefined for a component, whose aliases must state the child's type. */
   readonly type?: string;
   readonly parent: pulumi.Resource | undefined;
 }
 
-/** The resource of `type` that the state has under one of these aliases. */
+/** Returns the resource of `type` that the Pulumi state records under one of the given aliases. */
 export async function recordedUnderAlias<Outputs>(
   type: string,
   aliases: Aliases,

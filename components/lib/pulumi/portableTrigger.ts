@@ -2,10 +2,13 @@ import * as pulumi from "@pulumi/pulumi";
 import { cliSupports, perRun } from "./sdk.ts";
 
 /**
- * In a preview the SDK sends a `replacementTrigger` that is an output with its dependencies, which
- * a CLI before 3.226 takes for a change. For a promise of that output it sends only the value, as
- * in an update; it stays secret or unknown. This is a transformation because the constructors of
- * resources merge their options, which turns a promise into an output.
+ * A transformation that makes `replacementTrigger` work with Pulumi CLIs before 3.226. If the
+ * trigger is an output, the SDK sends the output's dependencies in a preview, and these CLIs
+ * mistake that for a change. If the output is wrapped in a promise, the SDK sends only the value,
+ * as in an update, and the value stays secret or unknown.
+ *
+ * The wrapping has to happen in a transformation, because resource constructors merge their
+ * options, which turns a promise back into an output.
  */
 export const portableTrigger: pulumi.ResourceTransformation = ({ props, opts }) => {
   if (opts.replacementTrigger === undefined) return undefined;
@@ -14,11 +17,15 @@ export const portableTrigger: pulumi.ResourceTransformation = ({ props, opts }) 
   return { props, opts: { ...opts, replacementTrigger: Promise.resolve(opts.replacementTrigger) } };
 };
 
-/** The SDK sends the option to any CLI, and one that does not know it ignores it silently. */
+/**
+ * Warns once per run if the Pulumi CLI does not support `replacementTrigger`. Such a CLI would
+ * ignore the option silently.
+ */
 const warnIfUnsupported = perRun(async (): Promise<void> => {
   if (await cliSupports("replacementTrigger")) return;
   await pulumi.log.warn(
-    "this Pulumi CLI ignores replacementTrigger, so a change such as that of an engine's host replaces nothing. " +
+    "this Pulumi CLI ignores replacementTrigger, so some changes, such as a new host " +
+      "for an engine, do not replace the affected resources. " +
       "Upgrade the CLI to 3.212.0 or newer",
   );
 });

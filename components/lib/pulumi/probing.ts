@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { perRun, withFixedMessage } from "./sdk.ts";
 
-// What the probes of scripts and of containers share.
+// Code shared by the drift probes of host scripts and the drift probes of containers.
 
 function probesSetting(): "true" | "false" | "strict" {
   return (
@@ -10,22 +10,25 @@ function probesSetting(): "true" | "false" | "strict" {
   );
 }
 
-/** Whether a run looks for drift: the setting `dockernet:probes`. */
+/** Returns true unless the setting `dockernet:probes` turns drift probes off. */
 export const probesOn = (): boolean => probesSetting() !== "false";
 
 /**
- * Time for a host's first answer, and in a preview for all of them. With the start of ssh it stays
- * below 10 s.
+ * How long a drift probe waits for a host's first response. In a preview, all of the host's probes
+ * must finish in this time. Together with ssh's startup, the wait stays below 10 s.
  */
 export const ANSWER_MS = 9_000;
 
-/** What a run has learned so far. */
+/** The state that all drift probes share during one Pulumi run. */
 export const progress = perRun(() => ({
-  /** Number of scripts that have run. Each may have changed the answer to an earlier probe. */
+  /**
+   * The number of scripts that have run so far. Each script may have made the result of an earlier
+   * drift probe out of date.
+   */
   changes: 0,
   /**
-   * Hosts that have not answered since the last change, as `ADDRESS:PORT`, with the error. Nothing
-   * waits for them twice.
+   * Maps each unresponsive host (`ADDRESS:PORT`) to its error, so that the run does not wait for
+   * the same host twice. The map is cleared whenever a script runs.
    */
   silent: new Map<string, string>(),
   warnings: new Set<string>(),
@@ -36,22 +39,29 @@ export function noteChange(): void {
   progress().silent.clear();
 }
 
-/** Says why a preview or an update has a step that the program does not explain. */
+/**
+ * Logs a drift warning, which explains why Pulumi changes a resource although the program has not
+ * changed.
+ */
 export const reportDrift = (reason: string, resource: pulumi.Resource | undefined): Promise<void> =>
   pulumi.log.warn(`drift: ${reason}`, resource);
 
-const STRICT_FAILURE = "a probe cannot tell, and dockernet:probes is strict";
+const STRICT_FAILURE = "a drift probe gave no result, and dockernet:probes is strict";
 
-/** Pulumi prints an error's `stack`, and only once, however often it is thrown. */
+/**
+ * The error for a drift probe without a result in strict mode. All probes throw the same error
+ * object, so that Pulumi prints it only once. Pulumi prints the error's `stack`, so `stack` holds
+ * just the message.
+ */
 const strictFailure = perRun(() => {
   const error = withFixedMessage(new pulumi.RunError(STRICT_FAILURE));
   return Object.assign(error, { stack: STRICT_FAILURE });
 });
 
 /**
- * Says that a probe has no answer. All resources on a host that is off have the same reason, which
- * is shown once. If probes are strict it also throws, because an error that is only logged does not
- * fail a run.
+ * Reports that a drift probe gave no result. Each distinct reason is logged only once, because all
+ * resources on an unreachable host fail for the same reason. If `dockernet:probes` is `strict`,
+ * this function also throws, because logging an error does not fail a run.
  */
 export async function reportUnknown(reason: string, resource: pulumi.Resource): Promise<void> {
   const { warnings } = progress();

@@ -11,16 +11,16 @@ import {
 } from "./sdk.ts";
 
 /**
- * A resource as the state had it when this run began. Its secrets are plain: do not pass them on to
- * a resource.
+ * A resource as recorded in the Pulumi state when this run began. Secrets in the outputs are in
+ * plain text, so do not pass the outputs on to another resource.
  */
 export type RecordedResource<Outputs> = Partial<Outputs> & { readonly urn: string };
 
 const READ_ATTEMPTS = 20;
 
 /**
- * The stack's state as this run began. If it cannot be read the run ends, because a resource that
- * seems new would lose its data.
+ * Returns the stack's Pulumi state as of the start of this run. Throws if the state cannot be read,
+ * because an existing resource would otherwise be treated as new and lose its data.
  */
 export const recordedState = perRun(async (): Promise<readonly StoredResource[]> => {
   if (!connection()) return [];
@@ -28,7 +28,7 @@ export const recordedState = perRun(async (): Promise<readonly StoredResource[]>
   for (let attempt = 1; ; attempt += 1) {
     const state = await readState().catch((error: Error) => error);
     if (!(state instanceof Error)) return state;
-    // A file backend fails a read that meets one of this run's own writes.
+    // With a file backend, a read fails if this run is writing the state at that moment, so retry.
     if (attempt === READ_ATTEMPTS || !state.message.includes("failed to load checkpoint")) {
       throw new pulumi.RunError(`cannot read the stack's state: ${state.message}`);
     }
@@ -42,8 +42,8 @@ const byUrn = perRun(
 );
 
 /**
- * What the state has for a child whose name is its parent's and a suffix. `parents` are the URNs
- * that the parent may have there.
+ * Looks up a child resource in the Pulumi state. The child's name is its parent's name plus
+ * `suffix`. `parents` lists the URNs under which the parent may be recorded.
  */
 export async function recordedChild<Outputs>(
   parents: readonly string[],
@@ -56,7 +56,7 @@ export async function recordedChild<Outputs>(
     .find(Boolean) as RecordedResource<Outputs> | undefined;
 }
 
-/** The resources of a type in the stack's state, which is read once in a run. */
+/** Returns all resources of a type from the Pulumi state, which is read only once per run. */
 export const recordedOfType = async <Outputs>(
   type: string,
 ): Promise<readonly RecordedResource<Outputs>[]> =>
@@ -65,8 +65,9 @@ export const recordedOfType = async <Outputs>(
     .map(({ urn, outputs }) => ({ ...outputs, urn }) as RecordedResource<Outputs>);
 
 /**
- * What the state has for a resource. If no other of its type has its name, its parents do not
- * matter: it may have moved, and the URN of its parent may be known only late in the run.
+ * Looks up a resource in the Pulumi state by type and name. The parent is only used to choose
+ * between several matches, because the resource may have moved to another parent, and the parent's
+ * URN may become known only late in the run.
  */
 export async function recordedAs<Outputs>(
   type: string,

@@ -7,27 +7,30 @@ import type { InvokeResponse } from "@pulumi/pulumi/proto/provider_pb.js";
 import messages from "@pulumi/pulumi/proto/resource_pb.js";
 import { childUrn, nameIn, typeIn } from "../util/urn.ts";
 
-// Every use of what Pulumi's SDK does not promise. Each fails if the SDK has changed, because a
-// wrong answer could cost data.
+// This file holds every use of undocumented internals of Pulumi's SDK. Each function throws if the
+// SDK has changed, because a wrong result could destroy data.
 
 const unsupported = (what: string): Error =>
   new pulumi.RunError(
-    `dockernet cannot use this version of @pulumi/pulumi (${what}). Upgrade dockernet, or install an older SDK`,
+    `dockernet cannot use this version of @pulumi/pulumi (${what}). ` +
+      "Upgrade dockernet, or install an older SDK",
   );
 
 function internal<T>(owner: object, key: string): T {
-  // An output answers any property with another output, so only `in` can tell.
+  // Reading any property of a Pulumi output returns another output, so only `in` can detect a
+  // missing property.
   if (!(key in owner)) throw unsupported(`${key} is missing`);
   return Reflect.get(owner, key);
 }
 
-/** Stands for a value that a preview does not know. */
+/** The SDK's placeholder for a value that is not yet known in a preview. */
 export const unknown: unknown = internal(outputs, "unknown");
 export const isUnknown: (value: unknown) => boolean = internal(outputs, "isUnknown");
 
 /**
- * The value of a provider's output: {@link unknown} if a preview does not know the setting, and
- * undefined if the setting is not set. For `apply`, a preview knows neither.
+ * Returns the value of a provider's setting: {@link unknown} if the value is not yet known in a
+ * preview, and undefined if the setting is not set. `apply` cannot tell these cases apart, because
+ * in a preview it treats both as unknown.
  */
 export const providerSetting = async (setting: unknown): Promise<unknown> =>
   pulumi.Output.isInstance(setting) ? rawValue(setting) : setting;
@@ -35,15 +38,18 @@ export const providerSetting = async (setting: unknown): Promise<unknown> =>
 const rawValue = (output: pulumi.Output<unknown>): Promise<unknown> =>
   internal<(withUnknowns: true) => Promise<unknown>>(output, "promise")(true);
 
-/** The value of an output, with {@link unknown} for it or for parts of it. */
+/**
+ * Returns the value of an output, with {@link unknown} in place of any part that is not yet known.
+ */
 export async function valueWithUnknowns(output: pulumi.Output<unknown>): Promise<unknown> {
   const value = await rawValue(output);
   return value === undefined && !(await internal(output, "isKnown")) ? unknown : value;
 }
 
 /**
- * The value of an input; undefined if a preview does not know it. Unlike `apply` it also answers
- * then, and the result carries neither dependencies nor secrecy: do not pass it on to a resource.
+ * Returns the value of an input, or undefined if the value is not yet known in a preview. Unlike
+ * `apply`, this function also resolves for an unknown value. The result has lost its dependencies
+ * and its secret flag, so do not pass it on to a resource.
  */
 export async function valueIfKnown<T>(input: T): Promise<pulumi.Unwrap<T> | undefined> {
   const output = pulumi.output(input);
@@ -70,12 +76,12 @@ export function withFixedMessage(error: Error): Error {
 export const refusal = (message: string, resource?: pulumi.Resource): Error =>
   withFixedMessage(new pulumi.ResourceError(message, resource, true));
 
-/** gRPC's state of an open connection. */
+/** gRPC's connectivity state for an open connection. */
 const READY = 2;
 
 /**
- * The program's connection to Pulumi. Undefined with Pulumi's mocks: a test that uses them must not
- * reach a state or a host.
+ * Returns the program's connection to Pulumi. Returns undefined under Pulumi's mocks, because a
+ * test with mocks must not read a Pulumi state or connect to a host.
  */
 export function connection(): { readonly run: object; isOpen(): boolean } | undefined {
   const monitor = pulumi.runtime.getMonitor();
@@ -91,8 +97,8 @@ export function connection(): { readonly run: object; isOpen(): boolean } | unde
 }
 
 /**
- * A value that is created once in each run of the program: with the Automation API one process has
- * many runs.
+ * Returns a getter for a value that is created once per run of the Pulumi program. A module-level
+ * variable would not do, because with the Automation API one process runs the program many times.
  */
 export function perRun<T>(create: () => T): () => T {
   const values = new WeakMap<object, T>();
@@ -122,9 +128,10 @@ export async function cliSupports(feature: string): Promise<boolean> {
 }
 
 /**
- * After an error in an output, an inline program still tells Pulumi that it has finished, and
- * Pulumi deletes every resource that the error has kept from being registered. This withholds that
- * message, as a program that the CLI has started does.
+ * Stops Pulumi from deleting resources after an error in an inline program. When an output throws,
+ * an inline program still signals that it has finished, and Pulumi then deletes every resource that
+ * the error kept from being registered. This function suppresses the signal after an error, which
+ * is how a program started by the CLI behaves.
  */
 export const keepResourcesOnError = perRun((): void => {
   const monitor = connection()?.run;
@@ -133,7 +140,8 @@ export const keepResourcesOnError = perRun((): void => {
     monitor,
     "signalAndWaitForShutdown",
   ).bind(monitor);
-  // Node.js reports a rejection only after the pending promises have run.
+  // Wait for the next event loop iteration, because Node.js reports an unhandled rejection only
+  // after the pending promises have run.
   const unlessFailed: typeof finished = (request, done) =>
     setImmediate(() => (pulumi.log.hasErrors() ? done() : finished(request, done)));
   Reflect.set(monitor, "signalAndWaitForShutdown", unlessFailed);
@@ -142,18 +150,20 @@ export const keepResourcesOnError = perRun((): void => {
 export interface StoredResource {
   readonly urn: string;
   readonly type: string;
-  /** Secrets are plain. */
+  /** The resource's outputs, with secrets in plain text. */
   readonly outputs: Readonly<Record<string, unknown>>;
 }
 
 /**
- * The resources in the stack's state, from a function of Pulumi's built-in provider. The SDK's
- * `invoke` would turn each reference to a resource into that resource, which fails unless this run
- * has registered it already.
+ * Reads the resources in the stack's Pulumi state, by calling a function of Pulumi's built-in
+ * provider directly. The SDK's `invoke` cannot be used: it resolves every resource reference in the
+ * result, which fails for a resource that this run has not registered yet.
  */
 export async function readState(): Promise<StoredResource[]> {
-  const [organization, stack] = [pulumi.getOrganization(), pulumi.getStack()];
-  // Self-managed backends have this one organization, and older ones refuse a qualified name.
+  const organization = pulumi.getOrganization();
+  const stack = pulumi.getStack();
+  // On a self-managed backend the organization is always "organization". Use the bare stack name
+  // there, because older self-managed backends reject a fully qualified name.
   const stackName =
     organization === "organization" ? stack : `${organization}/${pulumi.getProject()}/${stack}`;
   const request = new messages.ResourceInvokeRequest().setTok(
@@ -171,12 +181,15 @@ export async function readState(): Promise<StoredResource[]> {
   return Object.entries(byUrn).map(([urn, resource]) => ({ ...resource, urn }));
 }
 
-/** Messages must come from the SDK's own copy of the protobuf library. */
+/**
+ * Loads modules from the location of Pulumi's SDK, because gRPC messages must be built with the
+ * SDK's own copy of the protobuf library.
+ */
 const sdkRequire = createRequire(createRequire(import.meta.url).resolve("@pulumi/pulumi"));
 
 /**
- * The URNs that a resource may have in the state: its own, its aliases, and those that follow from
- * the aliases of its parents.
+ * Returns the URNs under which a resource may be recorded in the Pulumi state: the current URN, the
+ * resource's aliases, and the URNs that follow from the aliases of its parents.
  */
 export async function possibleUrns(resource: pulumi.Resource): Promise<string[]> {
   const own =
@@ -190,21 +203,21 @@ export async function possibleUrns(resource: pulumi.Resource): Promise<string[]>
   );
   const inherited = formerParents.flatMap((former) =>
     own.map((urn) => {
-      const [name, prefix] = [nameIn(urn), nameIn(parent)];
-      return childUrn(
-        former,
-        typeIn(urn),
-        name.startsWith(prefix) ? nameIn(former) + name.slice(prefix.length) : name,
-      );
+      const name = nameIn(urn);
+      const parentName = nameIn(parent);
+      const formerName = name.startsWith(parentName)
+        ? nameIn(former) + name.slice(parentName.length)
+        : name;
+      return childUrn(former, typeIn(urn), formerName);
     }),
   );
   return [...new Set([...own, ...inherited])];
 }
 
 /**
- * For a component that reads before it declares its children: `dependsOn` the component then waits
- * for them. Overriding `initialize` has the same effect, but that runs before the constructor has
- * its arguments.
+ * Lets a component declare its children asynchronously, for example after reading the Pulumi state.
+ * A `dependsOn` on the component still waits for these children. Overriding `initialize` would have
+ * the same effect, but `initialize` runs before the constructor's arguments are available.
  */
 export function declaredLater<T>(
   component: pulumi.ComponentResource,
@@ -212,7 +225,8 @@ export function declaredLater<T>(
 ): Promise<T> {
   const data = internal<Promise<unknown>>(component, "__data");
   const children = declaring.run(component, declare);
-  // A child that depends on one of its parents must not wait for itself.
+  // While the children are being declared, do not wait for them. A child that depends on one of its
+  // parents would otherwise wait for itself.
   const get = () => (declaring.getStore() === component ? data : children.then(() => data));
   Object.defineProperty(component, "__data", { get });
   return children;
@@ -221,8 +235,9 @@ export function declaredLater<T>(
 const declaring = new AsyncLocalStorage<pulumi.ComponentResource>();
 
 /**
- * Declares a child with a transformation that runs last. One in its options would run before those
- * of its parents and of the stack.
+ * Declares a child resource with a transformation that runs after all other transformations. A
+ * transformation in the child's options would run before the transformations of its parents and of
+ * the stack.
  */
 export function transformedLast<T>(
   parent: pulumi.Resource,
@@ -239,8 +254,9 @@ export function transformedLast<T>(
 }
 
 /**
- * A list for `ignoreChanges` that is filled later. The SDK reads it once all inputs are resolved,
- * so an input must wait for `fill`.
+ * Returns an `ignoreChanges` list that can be filled after the resource is declared. The SDK reads
+ * the list once all of the resource's inputs are resolved, so one input must wait until `fill` has
+ * been called.
  */
 export function lateList(): { readonly list: string[]; fill(items: readonly string[]): void } {
   const items: string[] = [];

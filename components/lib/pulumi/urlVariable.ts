@@ -3,8 +3,8 @@ import { mayHaveLogin, urlProblem } from "../util/archives.ts";
 import { checked, isPlain } from "./checked.ts";
 
 /**
- * The variable URL of archives.sh, if a component was given one. A URL that may have a password is
- * a secret, also if the program did not make it one.
+ * Returns the script variable URL for archives.sh, or no variables if `url` is undefined. A URL
+ * that may contain a password is marked as secret, even if the program passed it as plain text.
  */
 export function urlVariable(
   component: pulumi.Resource,

@@ -3,9 +3,10 @@ import { digest } from "../util/digest.ts";
 import { refusal, valueIfKnown } from "./sdk.ts";
 
 /**
- * Options that fail a resource's step with `reason` if Pulumi decides to create or replace it, in a
- * preview too. Any other step passes, so the program need not guess which it will be. Nothing is
- * deleted first. `key` is unique in the program.
+ * Returns resource options that fail the run with `reason` if Pulumi decides to create or replace
+ * the resource, even in a preview. The failure comes before the old resource is deleted. Any other
+ * operation on the resource succeeds, so the program does not have to predict Pulumi's decision.
+ * `key` must be unique in the program.
  */
 export function veto(key: string, reason: string | undefined): pulumi.CustomResourceOptions {
   if (reason === undefined) return {};

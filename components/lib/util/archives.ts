@@ -1,14 +1,14 @@
-/** SHA-256 of an archive for each architecture. */
+/** The SHA-256 checksum of an archive for each CPU architecture. */
 export interface Checksums {
-  /** For x86-64, in hexadecimal digits. */
+  /** The checksum of the archive for x86-64, in hexadecimal digits. */
   readonly amd64?: string;
-  /** For 64-bit ARM, in hexadecimal digits. */
+  /** The checksum of the archive for 64-bit ARM, in hexadecimal digits. */
   readonly arm64?: string;
 }
 
-/** An archive of a program, with its defaults filled in. */
+/** A program's downloadable archive, with the default settings filled in. */
 export interface Archive {
-  /** The program, for messages. */
+  /** The name of the program in the archive, for use in messages. */
   readonly program: string;
   readonly version: string;
   readonly url: string;
@@ -16,29 +16,33 @@ export interface Archive {
 }
 
 /**
- * An error message if an archive's checksums or URL are missing or invalid; undefined otherwise.
+ * Returns an error message if an archive's checksums or URL are missing or invalid, otherwise
+ * undefined.
  */
 export function archiveProblem({ program, url, sha256 }: Archive): string | undefined {
   const sums = Object.entries(sha256);
   const bad = sums.find(([, sum]) => !/^[0-9a-f]{64}$/.test(sum ?? ""));
-  if (bad)
-    return `expected a SHA-256 of 64 hexadecimal digits for ${bad[0]}, got ${JSON.stringify(bad[1])}`;
+  if (bad) {
+    const [architecture, sum] = bad;
+    const got = JSON.stringify(sum);
+    return `expected a SHA-256 of 64 hexadecimal digits for ${architecture}, got ${got}`;
+  }
   if (sums.length === 0)
     return `expected the SHA-256 of the ${program} archive for amd64, arm64 or both, got none`;
   return urlProblem(program, url);
 }
 
-/** Whether a URL may have a password or a token: before its host, or in its query. */
+/** Returns true if a URL may contain a password or a token, before the host or in the query. */
 export const mayHaveLogin = (url: string): boolean => /[@?]/.test(url);
 
-/** An error message if the URL of an archive is invalid; undefined otherwise. */
+/** Returns an error message if the URL of an archive is invalid, otherwise undefined. */
 export function urlProblem(program: string, url: string, mayBeSecret = false): string | undefined {
   if (/^(https?|file):\/\/[^\s'"]+$/.test(url)) return undefined;
   const got = mayBeSecret || mayHaveLogin(url) ? "[secret]" : JSON.stringify(url);
   return `expected the URL of the ${program} archive, https, http or file, without spaces or quotes, got ${got}`;
 }
 
-/** The variables of archives.sh. */
+/** Returns the script variables that archives.sh needs to download an archive. */
 export const archiveVariables = ({
   version,
   url,

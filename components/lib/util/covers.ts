@@ -1,6 +1,7 @@
 /**
- * Whether what the provider has recorded includes all of an input. It may have more, since the
- * provider and the engine add defaults, and lists may have another order.
+ * Returns true if `found`, a value that the Docker provider recorded, contains everything in the
+ * input `wanted`. `found` may contain more, because the provider and the engine add defaults. The
+ * order of lists is ignored.
  */
 export function covers(found: unknown, wanted: unknown): boolean {
   if (wanted === undefined) return true;
@@ -12,14 +13,14 @@ export function covers(found: unknown, wanted: unknown): boolean {
     const fields = (found ?? {}) as Readonly<Record<string, unknown>>;
     return Object.entries(wanted).every(([key, value]) => covers(fields[key], value));
   }
-  // The provider leaves out empty values.
+  // The Docker provider omits empty values, so treat all empty values as equal.
   return found === wanted || (!found && !wanted);
 }
 
-/** Whether two lists cover each other. A missing list counts as empty. */
+/** Returns true if two lists have the same items in any order. A missing list counts as empty. */
 export const sameItems = (a: unknown, b: unknown): boolean =>
   covers(a ?? [], b ?? []) && covers(b ?? [], a ?? []);
 
-/** Whether the provider takes an input for not set. */
+/** Returns true if an input is empty, so that the Docker provider treats it as not set. */
 export const isEmpty = (value: unknown): boolean =>
   !value || (typeof value === "object" && Object.keys(value).length === 0);

@@ -4,8 +4,8 @@ import { createHash } from "node:crypto";
 export const DIGESTS_LABEL = "dockernet.digests";
 
 /**
- * A short hash of a JSON value. The order of keys does not matter, nor that of lists, except those
- * whose keys are in `ordered`.
+ * Returns a short hash of a JSON value. The hash ignores the order of object keys and of list
+ * items, except in the fields named in `ordered`.
  */
 export const digest = (value: unknown, ordered: readonly string[] = []): string =>
   createHash("sha256").update(canonical(value, ordered)).digest("hex").slice(0, 10);
@@ -15,9 +15,9 @@ function canonical(value: unknown, ordered: readonly string[]): string {
   if (typeof value !== "object" || value === null) return JSON.stringify(value);
   const fields = Object.entries(value)
     .filter(([, field]) => field !== undefined)
-    .map(
-      ([key, field]) =>
-        `${JSON.stringify(key)}:${ordered.includes(key) ? JSON.stringify(field) : canonical(field, ordered)}`,
-    );
+    .map(([key, field]) => {
+      const text = ordered.includes(key) ? JSON.stringify(field) : canonical(field, ordered);
+      return `${JSON.stringify(key)}:${text}`;
+    });
   return `{${fields.sort()}}`;
 }

@@ -6,9 +6,10 @@ const ABSENT =
   /no such (container|image|network|object|service|task|volume)\b|(network|service|task|volume) \S+ not found/i;
 
 /**
- * Returns what an engine says of objects, as a JSON array without those that are absent. Throws
- * unless the engine accounts for each: found, or named as missing. Docker also takes a name for the
- * start of an id.
+ * Runs `docker inspect` on the named objects and returns the JSON array, without the objects that
+ * do not exist. Throws unless the engine either describes each object or reports it as missing.
+ * Docker also matches a name against the start of object ids, so callers should check the names in
+ * the result.
  */
 export async function inspectObjects(
   run: (command: readonly string[]) => Promise<string>,
@@ -19,13 +20,9 @@ export async function inspectObjects(
   const verb = kind === "task" ? ["inspect", "--type", kind] : [kind, "inspect"];
   return run(["docker", ...verb, "--", ...names]).catch((error: CommandFailure) => {
     const { stdout = "", stderr = "" } = error;
-    const missing = stderr.split("\n").filter((line) => ABSENT.test(line)).length;
-    if (
-      missing > 0 &&
-      stdout.trim().endsWith("]") &&
-      JSON.parse(stdout).length + missing === names.length
-    )
-      return stdout;
+    const missingCount = stderr.split("\n").filter((line) => ABSENT.test(line)).length;
+    const isPartialResult = missingCount > 0 && stdout.trim().endsWith("]");
+    if (isPartialResult && JSON.parse(stdout).length + missingCount === names.length) return stdout;
     throw error;
   });
 }

@@ -1,6 +1,8 @@
-// The parts of `docker inspect` that are used.
+// Types for the parts of the output of `docker inspect` that dockernet reads.
 
-/** The settings of a container, and an image's defaults for them. */
+/**
+ * The `Config` section of `docker inspect`: a container's settings, or an image's default settings.
+ */
 export interface Config {
   readonly Hostname?: string;
   readonly Cmd?: readonly string[] | null;

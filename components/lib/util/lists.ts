@@ -1,11 +1,14 @@
-/** The first value that a list has twice. */
+/** Returns the first duplicate in a list, or undefined if all values are unique. */
 export const repeated = (values: readonly string[]): string | undefined =>
   values.find((value, index) => values.indexOf(value) < index);
 
-/** A list; undefined without entries, since the provider takes an empty one for a change. */
+/**
+ * Returns a copy of a list, or undefined if the list is empty. The Docker provider would report an
+ * empty list as a change.
+ */
 export const listed = <T>(list: readonly T[] = []): T[] | undefined =>
   list.length === 0 ? undefined : [...list];
 
-/** A number and its noun: `1 failure`, `2 failures`. */
+/** Formats a count with its noun in singular or plural: `1 failure`, `2 failures`. */
 export const counted = (number: number, noun: string): string =>
   `${number} ${noun}${number === 1 ? "" : "s"}`;

@@ -2,30 +2,36 @@
 export interface NodeId {
   /** Kind of the node, such as `container` or `network`; never contains a colon. */
   readonly kind: string;
-  /** Its name on the engine or in the kernel; empty for the host that runs Pulumi. */
+  /** The node's name on the engine or in the kernel; empty if the node is the workstation. */
   readonly name: string;
-  /** Name of its host; undefined for nodes on the host that runs Pulumi, and for hosts. */
+  /**
+   * The name of the host that the node is on; undefined if the node is on the workstation or is
+   * itself a host.
+   */
   readonly on: string | undefined;
 }
 
 /**
- * The id of a topology node: `KIND:NAME`, followed by `@HOST` if it is on a host. Names may contain
- * colons, as those of ports do. The kernel and old engines accept names with `@`, which is escaped
- * as `%40` in an id; `%` is escaped as `%25`.
+ * Returns the id of a topology node: `KIND:NAME`, followed by `@HOST` if the node is on a remote
+ * host. Names may contain colons, as port names do. The kernel and old engines also accept `@` in
+ * names, so an id escapes `@` as `%40` and `%` as `%25`.
  */
 export const nodeId = (kind: string, name: string, on: string | undefined): string =>
   `${kind}:${escaped(name)}${on === undefined ? "" : `@${escaped(on)}`}`;
 
-/** Parses an id from {@link nodeId}. */
+/** Parses a topology node's id, as built by {@link nodeId}. */
 export function parseNodeId(id: string): NodeId {
   const [, kind = "", name = "", on] = /^([^:]*):([^@]*)(?:@(.*))?$/s.exec(id) ?? [];
   return { kind, name: unescaped(name), on: on === undefined ? undefined : unescaped(on) };
 }
 
-/** The id of a host, by its name; undefined for the host that runs Pulumi. */
+/** Returns the topology id of the named host. Pass undefined for the workstation. */
 export const hostId = (host: string | undefined): string => nodeId("host", host ?? "", undefined);
 
-/** Name of the host that a node is, or is on; undefined for the host that runs Pulumi. */
+/**
+ * Returns the name of the host that a topology node is on, or the node's own name if the node is a
+ * host. Returns undefined for the workstation.
+ */
 export function hostOf(id: string): string | undefined {
   const { kind, name, on } = parseNodeId(id);
   return kind === "host" ? name || undefined : on;

@@ -1,10 +1,12 @@
-/** TCP and UDP ports between hosts that share a network (IANA). */
+/**
+ * The IANA-registered TCP and UDP ports that the hosts of a multi-host network use between them.
+ */
 export const PORTS = {
   etcdClient: 2379,
   etcdPeer: 2380,
   /** Swarm management traffic. */
   managers: 2377,
-  /** Gossip between engines about their containers. */
+  /** The gossip protocol, with which Docker engines tell each other about their containers. */
   gossip: 7946,
   vxlan: 4789,
 } as const;

@@ -1,18 +1,20 @@
 /** Quotes a string as one word of POSIX sh. */
 export const quote = (value: string): string => `'${value.replaceAll("'", `'\\''`)}'`;
 
-/** zsh expands a leading `=`. */
+/**
+ * Matches a word that needs no shell quoting. A leading `=` needs quoting, because zsh expands it.
+ */
 const PLAIN = /^(?!=)[\w@%+=:,./-]+$/;
 const INVISIBLE = /[\p{C}\p{Zl}\p{Zp}]/u;
 
 /**
- * Quotes a string only if a shell would need that, for commands that people read and paste. The
- * result is one line of visible characters, and stays one word if the password of an address in it
- * is masked on its way to the terminal.
+ * Quotes a string only if a shell requires it, for commands that people read and paste. The result
+ * is one line of visible characters. If the string contains a URL with a password, the result
+ * remains a single shell word even after the password is masked for the terminal.
  */
 export function word(value: string): string {
   const mayBeMasked = value.slice(0, value.lastIndexOf("@") + 1).includes(":");
-  if (INVISIBLE.test(value) || (mayBeMasked && value.includes("'"))) return spelledOut(value);
+  if (INVISIBLE.test(value) || (mayBeMasked && value.includes("'"))) return asPrintfWord(value);
   return PLAIN.test(value) && !mayBeMasked ? value : quote(value);
 }
 
@@ -23,10 +25,10 @@ const inOctal = (text: string): string =>
   ).join("");
 
 /**
- * Every shell has printf. Only newlines at the end, which `$()` drops, need `$''`: dash takes that
- * as plain text.
+ * Writes a string as a `printf` substitution with octal escapes, which works in every shell. `$()`
+ * drops trailing newlines, so only these are written as `$''`, a syntax that dash does not support.
  */
-function spelledOut(value: string): string {
+function asPrintfWord(value: string): string {
   let end = value.length;
   while (value[end - 1] === "\n") end--;
   const format = value.slice(0, end).replace(/^-|[^\w @+=:,./-]/gu, inOctal);

@@ -3,7 +3,9 @@ import { isAddress, isInside, overlap } from "../cidr.ts";
 /** Private ranges, which Internet routers do not forward (RFC 1918, section 3). */
 export const PRIVATE = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16"] as const;
 
-/** Further ranges without public addresses: carrier-grade NAT and benchmarking (RFC 6890). */
+/**
+ * Ranges that are neither public nor in RFC 1918: carrier-grade NAT and benchmarking (RFC 6890).
+ */
 const SHARED = ["100.64.0.0/10", "198.18.0.0/15"] as const;
 
 export const LOOPBACK = "127.0.0.0/8";
@@ -25,20 +27,22 @@ const RESERVED = [
 const asBlock = (addresses: string): string =>
   isAddress(addresses) ? `${addresses}/32` : addresses;
 
-/** An error message if a subnet or address overlaps a reserved range; undefined otherwise. */
+/**
+ * Returns an error message if a subnet or address overlaps a reserved range, otherwise undefined.
+ */
 export function reservedProblem(addresses: string): string | undefined {
   const found = RESERVED.find(([range]) => overlap(range, asBlock(addresses)));
-  return (
-    found && `${addresses} cannot be used: ${found[0]} is reserved for ${found[1]} (${found[2]})`
-  );
+  if (!found) return undefined;
+  const [range, purpose, rfc] = found;
+  return `${addresses} cannot be used: ${range} is reserved for ${purpose} (${rfc})`;
 }
 
-/** Whether a subnet or address contains public addresses. */
+/** Returns true if an address is public, or if a subnet contains public addresses. */
 export function isPublic(addresses: string): boolean {
   const [first = ""] = addresses.split("/");
   return ![...PRIVATE, ...SHARED, LOOPBACK, "0.0.0.0/32"].some(
-    (range) => isInside(range, first) && bits(range) <= bits(asBlock(addresses)),
+    (range) => isInside(range, first) && prefixLength(range) <= prefixLength(asBlock(addresses)),
   );
 }
 
-const bits = (block: string): number => Number(block.split("/")[1]);
+const prefixLength = (block: string): number => Number(block.split("/")[1]);

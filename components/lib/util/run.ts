@@ -3,20 +3,20 @@ import { promisify } from "node:util";
 
 const execFileAsync = promisify(execFile);
 
-/** The error of a command. */
+/** The error that a failed command throws, with the command's output and exit code. */
 export interface CommandFailure extends Error {
   readonly stdout?: string;
   readonly stderr?: string;
   readonly code?: unknown;
 }
 
-/** The last lines of a failed command's output, for an error message. */
+/** Returns the last lines of a failed command's output, for use in an error message. */
 export const errorTail = (error: unknown, lines = 20): string => {
   const { stdout = "", stderr = "", message } = error as CommandFailure;
   return (stderr.trim() || stdout.trim() || message).split("\n").slice(-lines).join("\n");
 };
 
-/** A command has exceeded its time limit. */
+/** Thrown when a command exceeds its time limit. */
 export class TimeoutError extends Error {}
 
 export interface RunOptions {
@@ -46,7 +46,7 @@ export const run = async (
   options?: RunOptions,
 ): Promise<string> => String(await runForBytes(command, args, options)).trim();
 
-/** Like {@link run}, but returns the output as it is. */
+/** Runs a command like {@link run}, but returns the standard output as untrimmed bytes. */
 export async function runForBytes(
   command: string,
   args: readonly string[],
@@ -58,26 +58,28 @@ export async function runForBytes(
     env: { ...process.env, ...env },
     timeout: timeoutMs,
     encoding: "buffer",
-    maxBuffer: 500 * 2 ** 20, // of a string, Node.js holds 2^29 characters
+    // Stay below Node.js's limit of 2^29 characters for a string.
+    maxBuffer: 500 * 2 ** 20,
   });
   if (input !== undefined) {
-    // A command that exits before reading all of its input breaks the pipe; its own error is
-    // reported instead.
+    // Ignore the broken pipe from a command that exits before reading all of its input, so that the
+    // command's own error is reported instead.
     running.child.stdin?.on("error", () => {});
     running.child.stdin?.end(input);
   }
   const end = () => running.child.kill("SIGKILL");
   if (signal?.aborted) end();
   signal?.addEventListener("abort", end, { once: true });
-  const late = (cause?: unknown) =>
+  const timeoutError = (cause?: unknown) =>
     new TimeoutError(`${command} timed out after ${timeoutMs} ms`, { cause });
   const { stdout } = await running
     .catch((error) => {
       Object.assign(error, { stdout: String(error.stdout), stderr: String(error.stderr) });
-      throw error.killed && !signal?.aborted ? late(error) : error;
+      throw error.killed && !signal?.aborted ? timeoutError(error) : error;
     })
     .finally(() => signal?.removeEventListener("abort", end));
-  // A command that handles the signal and exits with 0, as docker does, must not count as success.
-  if (running.child.killed) throw late();
+  // A killed command may handle the signal and exit with code 0, as docker does. That must not
+  // count as success.
+  if (running.child.killed) throw timeoutError();
   return stdout;
 }

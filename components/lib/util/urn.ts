@@ -1,12 +1,14 @@
-/** The name of a resource, which may itself contain `::`. */
+/** Returns the resource name in a URN. The name may itself contain `::`. */
 export const nameIn = (urn: string): string => urn.split("::").slice(3).join("::");
 
-/** The type of a resource, without those of its parents. */
+/** Returns the resource type in a URN, without the types of the resource's parents. */
 export const typeIn = (urn: string): string => urn.split("::")[2]?.split("$").at(-1) ?? "";
 
-/** The URN of a resource's child. */
+/** Builds the URN of a child resource from its parent's URN. */
 export const childUrn = (parent: string, type: string, name: string): string =>
   `${parent.split("::").slice(0, 3).join("::")}$${type}::${name}`;
 
-/** The URN of a resource's parent, if both have the same name. */
+/**
+ * Returns the URN of a resource's parent, assuming that the parent has the same name as the child.
+ */
 export const parentUrn = (urn: string): string => urn.replace(`$${typeIn(urn)}::`, "::");
