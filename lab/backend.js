@@ -1,4 +1,5 @@
 import { launch } from "../toolchain/launch.js";
 
-// What the command pulumi runs to choose between the user's login and this checkout's state.
+// The `pulumi` wrapper runs this file to choose the backend for a command: the backend that the
+// user is logged in to, or the state stored in this checkout.
 await launch(() => import("./backendOfCommand.ts"));

@@ -7,11 +7,14 @@ import {
 } from "./operate/state/chooseBackend.ts";
 import { parsePulumiArguments, words } from "./operate/state/pulumiArguments.ts";
 
-/** Commands that work on a stack. All others, such as `whoami` and `org`, use the login. */
+/**
+ * Pulumi commands that work on a stack. All other commands, such as `whoami` and `org`, always use
+ * the backend that the user is logged in to.
+ */
 const USE_STACK = words(
   "preview pre up update destroy down dn refresh watch config import cancel state stack logs console about",
 );
-/** Subcommands of `stack` whose operand is a stack's name. */
+/** Subcommands of `pulumi stack` that create a stack and take its name as their operand. */
 const CREATE = words("init new create setup");
 const TAKE_NAME = new Set([...CREATE, ...words("select rm remove delete")]);
 const LIST = words("ls list");
@@ -38,8 +41,8 @@ async function usesCheckout(args: readonly string[]): Promise<boolean> {
 }
 
 /**
- * Prints `checkout` or `login`, the backend for a `pulumi` command with these arguments; run by
- * toolchain/commands/pulumi.sh.
+ * Prints `checkout` or `login` to tell toolchain/commands/pulumi.sh which backend a `pulumi`
+ * command with these arguments must use.
  */
 await main(async () => {
   console.log((await usesCheckout(process.argv.slice(2))) ? "checkout" : "login");

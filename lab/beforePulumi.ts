@@ -13,36 +13,49 @@ import { refuseBrokenSettings } from "./operate/state/settingsFile.ts";
 import { hostsIn, isMade, recordedResources } from "./operate/state/stackExport.ts";
 import { refuseUsedNetworks } from "./operate/state/usedNetworks.ts";
 
-/** Commands that read a stack's settings file. Pulumi's own errors do not name the file. */
+/**
+ * Pulumi commands that read a stack's settings file. The file is validated first, because Pulumi's
+ * own errors do not name the file.
+ */
 const READ_SETTINGS = words("preview pre up update destroy down dn refresh watch config");
-/** Commands that change a state; it is copied first. */
+/** Pulumi commands that change the state. A backup copy of the state is saved before they run. */
 const CHANGE_STATE = words(
   "up update destroy down dn refresh import cancel state rm remove delete rename",
 );
 /**
- * Commands that change an engine's objects, or write what they find there to the state. Refused on
- * another engine.
+ * Pulumi commands that change a Docker engine's objects or record those objects in the state. These
+ * commands are refused if the current engine is not the engine that the environment was created on.
  */
 const USE_ENGINE = words("up update destroy down dn refresh import watch");
 const SET = words("set set-all");
 const PREVIEW = words("preview pre");
 const UPDATE = words("up update watch");
 const DESTROY = words("destroy down dn");
-/** Commands that go to each host at the address in the state. */
+/**
+ * Pulumi commands that connect to each host at the address recorded in the state, not at the
+ * address in the settings.
+ */
 const USE_ADDRESSES = words("destroy down dn refresh");
-/** Commands that need an intact state. For a damaged one, Pulumi only prints `EOF`. */
+/**
+ * Pulumi commands that need an intact state file. If the file is damaged, Pulumi prints only `EOF`,
+ * so the file is checked first.
+ */
 const READ_STATE = words("preview pre up update destroy down dn refresh watch cancel");
 /**
- * Commands that mislead if the environment's resources are in another state. An update has its own
- * check.
+ * Pulumi commands whose output is misleading if the environment's resources are recorded in a
+ * different state. `pulumi up` is not listed because an update checks for a second state
+ * separately.
  */
 const NEED_RESOURCES = words("preview pre destroy down dn refresh cancel");
-/** Commands whose subcommands may have one of the names above. */
+/**
+ * Pulumi command groups. Their subcommands can be named like a top-level command, so arguments
+ * after a group are not treated as top-level commands.
+ */
 const GROUPS = words("stack state config");
 
 /**
- * For an environment that another state has created, Pulumi reports no such stack, or that there is
- * nothing to do.
+ * Throws or warns if the environment was created from a different Pulumi state. Pulumi itself would
+ * only report that the stack does not exist or that there is nothing to do.
  */
 async function reportOtherState(
   stack: string,
@@ -52,55 +65,61 @@ async function reportOtherState(
   const resources = await recordedResources({ stack });
   if (resources.some(isMade)) return;
   const exists = await hasStack(stack);
-  // The first preview of a new environment should not wait for a search of its hosts.
+  // Skip the search for a second state, so that the first preview of a new environment does not
+  // wait for the environment's hosts.
   if (exists && isPreview) return;
   const other = await secondStateIfVisible(environment);
   if (!other) return;
   if (!exists) throw refused(other);
-  // Not refused, because destroy --remove is a way to delete an empty stack.
+  // Only warn if the stack exists, because `pulumi destroy --remove` is a valid way to delete an
+  // empty stack.
   console.error(`warning: ${refused(other).message}`);
 }
 
-/** Checks before a `pulumi` command with these arguments; run by toolchain/commands/pulumi.sh. */
+/**
+ * Runs the safety checks that precede a `pulumi` command. toolchain/commands/pulumi.sh calls this
+ * program with the command's arguments.
+ */
 await main(async () => {
   const args = process.argv.slice(2);
   if (args.includes("--help") || args.includes("-h")) return 0;
   const { stack, cwd, refreshes, isConfirmed, isPartial } = parsePulumiArguments(args);
   const given = (known: ReadonlySet<string>) => args.some((each) => known.has(each));
-  const own = args.slice(0, [...args.map((each) => GROUPS.has(each)), true].indexOf(true));
+  const groupIndex = args.findIndex((each) => GROUPS.has(each));
+  const topLevelArgs = groupIndex < 0 ? args : args.slice(0, groupIndex);
+  const isCommandIn = (known: ReadonlySet<string>): boolean =>
+    topLevelArgs.some((each) => known.has(each));
 
-  // The file's name leaves out the organization and project that a backend puts before a stack's
-  // name.
+  // A backend may prefix a stack's name with the organization and the project, but the name of the
+  // settings file has no such prefix.
   const name = stack?.split("/").at(-1) ?? "";
   if (isOtherProject(cwd)) return 0;
   if (given(READ_SETTINGS)) refuseBrokenSettings(name);
-  // Settings come before the first `up`, and Pulumi sets none without a stack.
-  const sets = args.includes("config") && given(SET) && environments().includes(name);
-  if (stack !== undefined && sets && !(await hasStack(stack))) {
+  // Users change settings before the first `pulumi up`, but `pulumi config set` needs an existing
+  // stack, so create the stack now.
+  const setsConfig = args.includes("config") && given(SET) && environments().includes(name);
+  if (stack !== undefined && setsConfig && !(await hasStack(stack))) {
     await prepareFor("up", { stack });
     await makeStack(stack);
   }
   if (given(CHANGE_STATE)) keepCopies();
-  if (stack !== undefined && own.some((each) => READ_STATE.has(each))) refuseDamaged(stack);
-  if (stack !== undefined && cwd === undefined && own.some((each) => NEED_RESOURCES.has(each))) {
-    const isPreview = own.some((each) => PREVIEW.has(each));
-    await reportOtherState(stack, name, isPreview);
+  if (stack !== undefined && isCommandIn(READ_STATE)) refuseDamaged(stack);
+  if (stack !== undefined && cwd === undefined && isCommandIn(NEED_RESOURCES)) {
+    await reportOtherState(stack, name, isCommandIn(PREVIEW));
   }
-  const previews =
-    (refreshes && own.some((each) => PREVIEW.has(each))) || args.includes("--preview-only");
-  const uses = previews ? "refresh" : own.find((each) => USE_ENGINE.has(each));
-  if (uses !== undefined) await prepareFor(uses, { stack, cwd });
-  const destroysAll = own.some((each) => DESTROY.has(each)) && !isPartial;
+  const previews = (refreshes && isCommandIn(PREVIEW)) || args.includes("--preview-only");
+  const engineCommand = previews ? "refresh" : topLevelArgs.find((each) => USE_ENGINE.has(each));
+  if (engineCommand !== undefined) await prepareFor(engineCommand, { stack, cwd });
+  const destroysAll = isCommandIn(DESTROY) && !isPartial;
   if (stack !== undefined && cwd === undefined && destroysAll) await refuseUsedNetworks(stack);
-  if (stack !== undefined && uses !== undefined && !previews)
+  if (stack !== undefined && engineCommand !== undefined && !previews)
     await forgetGoneEngines(stack, { isConfirmed });
-  if (stack !== undefined && (refreshes || own.some((each) => USE_ADDRESSES.has(each)))) {
+  if (stack !== undefined && (refreshes || isCommandIn(USE_ADDRESSES))) {
     refuseMoved(name, hostsIn(await recordedResources({ stack, cwd })));
-    if (!previews)
-      await adoptLogins(stack, own.some((each) => DESTROY.has(each)) ? "destroy" : "refresh");
+    if (!previews) await adoptLogins(stack, isCommandIn(DESTROY) ? "destroy" : "refresh");
   }
-  if (stack !== undefined && uses !== undefined && !previews) await warnOfSshLimits(name);
-  if (stack !== undefined && uses !== undefined && UPDATE.has(uses))
+  if (stack !== undefined && engineCommand !== undefined && !previews) await warnOfSshLimits(name);
+  if (stack !== undefined && engineCommand !== undefined && UPDATE.has(engineCommand))
     await refuseDeniedEngines(name);
   return 0;
 });

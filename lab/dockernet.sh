@@ -1,8 +1,8 @@
 #!/bin/sh
-# The command dockernet. npx takes it from package.json in a checkout too, where it has every verb
-# of lab.
+# Entry point of the `dockernet` command. npx also finds this script through package.json in a git
+# checkout, where the script offers every subcommand of the `lab` command.
 set -eu
-# POSIX has no readlink -f.
+# `readlink -f` is not portable, so fall back to Node.js to resolve the symlink to this script.
 root=$(dirname "$(readlink -f "$0" 2>/dev/null || node --print 'fs.realpathSync(process.argv[1])' "$0")")/..
 [ ! -e "$root/lab/lab.ts" ] || exec sh "$root/toolchain/commands/lab.sh" "$@"
 exec node "$root/dist/dockernet.cjs" "$@"

@@ -1,4 +1,4 @@
 import { launch } from "../toolchain/launch.js";
 
-// What the command pulumi runs before the CLI.
+// The `pulumi` wrapper runs this file to perform safety checks before it starts the Pulumi CLI.
 await launch(() => import("./beforePulumi.ts"));

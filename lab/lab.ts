@@ -14,7 +14,10 @@ const COMMANDS: Commands = {
   restore: async () => (await import("./commands/restore/command.ts")).restoreCommand,
 };
 
-/** The first argument of every verb is the environment. */
+/**
+ * Selects the Pulumi backend of the environment that the command line names. Every `lab` subcommand
+ * takes the environment as its first argument.
+ */
 async function chooseBackend([environment]: readonly string[]): Promise<void> {
   if (environment === undefined) return;
   const { useBackendOf } = await import("./operate/state/chooseBackend.ts");

@@ -1,4 +1,4 @@
 import { launch } from "../toolchain/launch.js";
 
-// What the command lab runs.
+// Entry point of the `lab` command.
 await launch(() => import("./lab.ts"));

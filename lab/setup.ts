@@ -5,7 +5,10 @@ import { environments } from "./operate/state/environments.ts";
 import { refuseBrokenSettings } from "./operate/state/settingsFile.ts";
 import { setUpFor } from "./workstation.ts";
 
-/** Sets this host up for one environment, or else for labs on its own engine. */
+/**
+ * Implements `npm run setup`: installs what the named environment needs on this machine. Without an
+ * environment, sets the machine up to run labs on a local Docker engine.
+ */
 await main(async () => {
   const [environment, ...rest] = process.argv.slice(2);
   if (environment === undefined) {

@@ -29,12 +29,15 @@ import { inspect } from "./verify/inspect/inspect.ts";
 import { setUpFor } from "./workstation.ts";
 
 const DEFAULT_ENVIRONMENT = "practice";
-/** Prints every container and check. */
+/** The flag that prints every container and every check instead of a summary. */
 const VERBOSE = "--verbose";
-/** Deletes data without asking. */
+/** The flag that skips the confirmation prompt before an update that deletes data. */
 const YES = "--yes";
 
-/** Sets this host up, brings an environment up, and runs its checks. */
+/**
+ * Implements `npm start`: sets up this machine, runs `pulumi up` for an environment, and runs the
+ * environment's checks.
+ */
 await main(async () => {
   const words = process.argv.slice(2);
   const [environment = DEFAULT_ENVIRONMENT, ...rest] = words.filter(
@@ -50,7 +53,8 @@ await main(async () => {
   process.chdir(PROJECT);
   await useBackendOf(environment);
   refuseDamaged(environment);
-  // The doctor would take a drill for a problem of the host.
+  // End any active drill first, because `lab doctor` would report the fault that the drill injected
+  // as a problem of the host.
   if (readJournal(environment)) await requireEngine(environment).then(() => endDrill(environment));
   const findings = await runDoctor(environment, {}, { quick: true });
   console.log(`\n${report(findingsBeforeUp(findings))}\n`);
@@ -84,11 +88,11 @@ async function show(
   results: readonly CheckResult[],
   isVerbose: boolean,
 ): Promise<number> {
-  const what = isVerbose
+  const summary = isVerbose
     ? [containerTable(await inspect(environment, outputs)), resultTable(results)]
     : [labSummary(results)];
-  // Labs without containers have no container table and no URLs.
-  const sections = [...what, await directions(outputs), conclusion(environment, results)];
+  // Skip empty sections: labs without containers have no container table and no URLs.
+  const sections = [...summary, await directions(outputs), conclusion(environment, results)];
   for (const section of sections.filter((each) => each !== "")) console.log(`\n${section}`);
   return results.every(({ passed }) => passed) ? 0 : 1;
 }

@@ -17,8 +17,8 @@ const needsMoreThanSsh = (config: Config): boolean =>
   usesThisHost(config) || usesLocalEngine(config);
 
 /**
- * Installs what an environment needs on this host. Errors in its settings are left to the doctor
- * and the preview.
+ * Installs what an environment needs on the workstation. Invalid settings do not make the setup
+ * fail, because `lab doctor` and `pulumi preview` report them later.
  */
 export async function setUpFor(environment: string): Promise<void> {
   const values = readSettingsFile(environment)?.values ?? {};
@@ -27,15 +27,16 @@ export async function setUpFor(environment: string): Promise<void> {
     return "config" in checked ? checked.config : undefined;
   };
   const given = validConfig();
-  // From the raw setting, because the settings of hosts cannot be validated before ssh is
-  // installed.
+  // Read the raw `labs` setting instead of the validated settings, because validating the hosts'
+  // settings needs ssh, which may not be installed yet.
   const steps = /"app"/.test(values.labs ?? "") ? [compose] : [];
   if (values.hosts === undefined || (given && needsMoreThanSsh(given))) {
     return setUp(given && onVms(given) ? VM_TOOLS : [], steps);
   }
   await setUpClient(steps);
 
-  // Reading the settings of hosts takes ssh, and reading the state takes Pulumi.
+  // Validate the settings again now that the client tools are installed: reading the hosts'
+  // settings needs ssh, and reading the state needs Pulumi.
   const config = given ?? validConfig();
   if (!config)
     return say(
@@ -44,13 +45,18 @@ export async function setUpFor(environment: string): Promise<void> {
   if (needsMoreThanSsh(config)) return setUp();
   if (await stillCopies(environment, config)) {
     say(
-      `${environment} copies its images from a local engine; dockernet:hostImages: {copy: false} ends that`,
+      `${environment} copies its images from a local engine; ` +
+        "to stop copying, set dockernet:hostImages: {copy: false}",
     );
     await setUp();
   }
 }
 
-/** A CI job may log in to its backend only after the set-up. */
+/**
+ * True if the Pulumi state shows that the environment still copies images from a local engine.
+ * Returns false if the state cannot be read, because a CI job may log in to its Pulumi backend only
+ * after the setup.
+ */
 async function stillCopies(stack: string, config: Config): Promise<boolean> {
   if (!mayStillCopy(config)) return false;
   try {

@@ -8,60 +8,75 @@ export interface Container {
   readonly id: string;
   readonly name: string;
   readonly running: boolean;
-  /** Whether it is frozen (docker pause). */
+  /** True if the container is frozen by `docker pause`. */
   readonly paused: boolean;
-  /** Of its first process, on the engine's host; 0 when it does not run. */
+  /**
+   * PID of the container's main process on the engine's host, or 0 if the container is not running.
+   */
   readonly pid: number;
-  /** Path of its network namespace; exists only on the engine's host. */
+  /** Path of the container's network namespace file. The file exists only on the engine's host. */
   readonly namespaceFile: string;
   /** `healthy`, `starting`, `unhealthy`, or `-` for a container without a health check. */
   readonly health: string;
-  /** Addresses, by network; empty where it has none. */
+  /**
+   * The container's IPv4 address on each network, by network name. The value is empty if the
+   * container has no address on that network.
+   */
   readonly addresses: Readonly<Record<string, string>>;
-  /** What the host publishes for it, as `ADDRESS:PORT->PORT/tcp`. */
+  /** The container's published ports, each as `HOST_ADDRESS:HOST_PORT->CONTAINER_PORT/tcp`. */
   readonly published: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
   readonly details: ContainerDetails;
 }
 
-/** What only an explanation needs to know of a container. */
+/** Additional properties of a container that are needed only to diagnose a problem. */
 export interface ContainerDetails {
   readonly exitCode: number;
-  /**
-   * Whether it waits to be started again by its restart policy, and how often that has happened.
-   */
+  /** True if the container has exited and is waiting for its restart policy to start it again. */
   readonly isRestarting: boolean;
+  /** How many times the restart policy has restarted the container. */
   readonly restarts: number;
-  /** Milliseconds since the epoch. */
+  /** When the container was last started, in milliseconds since the epoch. */
   readonly started: number;
-  /** The ports that its image or its options declare, such as `80/tcp`. */
+  /** The ports that the container's image or options expose, such as `80/tcp`. */
   readonly exposed: readonly string[];
-  /** The ports of the host that it asks for, whether or not it has got them. */
+  /**
+   * The host ports that the container is configured to publish, even if binding those ports failed.
+   */
   readonly hostPorts: readonly string[];
-  /** Why it could not be started; empty when it could. */
+  /** The engine's error message if the container failed to start, otherwise empty. */
   readonly error: string;
   readonly health: string;
   readonly hostname: string;
   readonly ipv6: readonly string[];
   readonly macs: readonly string[];
-  /** `host`, `none`, or the network that it was made on. */
+  /**
+   * The container's network mode: `host`, `none`, `container:OWNER`, or the network that the
+   * container was created on.
+   */
   readonly networkMode: string;
-  /** Legacy links: container names by alias. */
+  /**
+   * The container's legacy links (`--link`), as a map from alias to the linked container's name.
+   */
   readonly links: ReadonlyMap<string, string>;
-  /** Entries that it was made with (docker-run(1), --add-host), as `name:address`. */
+  /**
+   * The /etc/hosts entries that the container was created with (`docker run --add-host`), as
+   * `name:address`.
+   */
   readonly extraHosts: readonly string[];
-  /** The name servers that it was made with (--dns). */
+  /** The DNS servers that the container was created with (`docker run --dns`). */
   readonly dns: readonly string[];
   /**
-   * Where its /etc/hosts and /etc/resolv.conf came from. The container may control these paths: use
-   * `etcFile`.
+   * Host paths of the files mounted as the container's /etc/hosts and /etc/resolv.conf. The
+   * container may control what these paths point to, so read the files with `etcFile`, never
+   * directly.
    */
   readonly hostsFile: string;
   readonly resolverFile: string;
-  /** The paths in it at which the user has mounted something. */
+  /** The paths inside the container at which the user has mounted a volume, directory or file. */
   readonly mounts: readonly string[];
   readonly env: readonly string[];
-  /** Its extra DNS names, by network. */
+  /** The container's DNS aliases, by network name. */
   readonly aliases: Readonly<Record<string, readonly string[]>>;
 }
 
@@ -142,7 +157,7 @@ export const readContainers = (json: string): Container[] =>
 
 function detailsOf(inspected: Inspected): ContainerDetails {
   const { State, Config, HostConfig } = inspected;
-  // A link is written as /TARGET:/NAME/ALIAS.
+  // Docker reports each legacy link as /TARGET:/NAME/ALIAS.
   const links = (HostConfig.Links ?? []).map((link) => /^\/?(.+?):.*\/(.+)$/.exec(link) ?? []);
   return {
     exitCode: State.ExitCode,
@@ -185,17 +200,22 @@ const byNetwork = <T>(
     ]),
   );
 
-/** A container's ports on IPv4 addresses of its host. */
+/** Returns the ports that a container publishes on IPv4 addresses of its host, for one protocol. */
 export const publishedPorts = (
   { published }: Container,
   protocol = "tcp",
 ): { address: string; port: number; inside: number }[] =>
   published.flatMap((text) => {
-    const [, address = "", port, inside, own] = /^([\d.]+):(\d+)->(\d+)\/(\w+)$/.exec(text) ?? [];
-    return own === protocol ? { address, port: Number(port), inside: Number(inside) } : [];
+    const [, address = "", port, inside, portProtocol] =
+      /^([\d.]+):(\d+)->(\d+)\/(\w+)$/.exec(text) ?? [];
+    if (portProtocol !== protocol) return [];
+    return { address, port: Number(port), inside: Number(inside) };
   });
 
-/** The name that clients should use: that of its Compose service, which outlives the container. */
+/**
+ * Returns the name that clients should use to reach a container. A Compose service name is
+ * preferred, because that name stays valid when the container is replaced.
+ */
 export function serviceName(container: Container): string {
   const aliases = Object.values(container.details.aliases).flat();
   return (
@@ -203,13 +223,15 @@ export function serviceName(container: Container): string {
   );
 }
 
-/** Whether it was started with `--network container:OWNER`. */
+/**
+ * True if the container shares another container's network namespace (`--network container:OWNER`).
+ */
 export const hasJoined = ({ details }: Container): boolean =>
   details.networkMode.startsWith("container:");
 
 /**
- * The container whose network it has: itself, or the one that it has joined; undefined if that was
- * removed.
+ * Returns the container that owns this container's network namespace: the container itself, or
+ * OWNER for `--network container:OWNER`. Returns undefined if OWNER has been removed.
  */
 export function networkOwner(
   container: Container,
@@ -220,12 +242,13 @@ export function networkOwner(
   return all.find(({ name }) => name === named) ?? all.find(({ id }) => id.startsWith(named));
 }
 
-/** Label that the engine gives to the container of a task: the name of its service. */
+/** The label in which the engine stores the service name on the container of a swarm task. */
 export const SERVICE_LABEL = "com.docker.swarm.service.name";
 
 /**
- * Containers by name. A swarm task has a random name, so it gets the name of its service; if an
- * engine has several tasks of a service, a running one gets it.
+ * Indexes containers by name. A swarm task's container has a random name, so it is indexed by its
+ * service name instead. If a service has several tasks on the engine, the service name goes to a
+ * running task, and the other tasks keep their container names.
  */
 export function containersByName(containers: readonly Container[]): ReadonlyMap<string, Container> {
   const found = new Map<string, Container>();
@@ -236,13 +259,16 @@ export function containersByName(containers: readonly Container[]): ReadonlyMap<
   return found;
 }
 
-/** The name of a container in the topology. */
+/**
+ * Returns a container's name in the topology: the service name for a swarm task, otherwise the
+ * container name.
+ */
 export const nameInTopology = ({ name, labels }: Container): string =>
   labels[SERVICE_LABEL] ?? name;
 
 /**
- * The containers with these labels, under the names that they go by; without tasks that have ended
- * and were replaced.
+ * Returns the containers that have all these labels, each renamed to its key in `all`. Leaves out
+ * swarm tasks that have ended and been replaced.
  */
 export const ownContainers = (
   all: ReadonlyMap<string, Container>,
@@ -252,10 +278,13 @@ export const ownContainers = (
   return labelled(new Map(current.map(([name, each]) => [name, { ...each, name }])), labels);
 };
 
-/** Whether a container runs, and how healthy it is where it has a health check, in a word. */
+/**
+ * Returns a container's status in one word: `stopped`, `running`, or the health status if the
+ * running container has a health check.
+ */
 export const statusOf = ({ running, health }: Pick<Container, "running" | "health">): string =>
   running ? health.replace("-", "running") : "stopped";
 
-/** Whether a container has run, and has exited with code 0. */
+/** True if the container was started and has exited with code 0. */
 export const hasCompleted = ({ running, details }: Container): boolean =>
   !running && !details.isRestarting && details.started > 0 && details.exitCode === 0;

@@ -9,34 +9,42 @@ const Info = z.object({
   OSType: z.string().default(""),
   OperatingSystem: z.string().default(""),
   DockerRootDir: z.string().default(""),
-  /** Its storage driver. */
+  /** The engine's storage driver. */
   Driver: z.string().default(""),
   Swarm: z.object({ LocalNodeState: z.string().default("") }).nullish(),
   SecurityOptions: z.array(z.string()).nullish(),
   FirewallBackend: z.object({ Driver: z.string() }).nullish(),
 });
-/** What `docker info` tells of an engine. */
+/** The fields of `docker info` that this project uses. */
 export type EngineInfo = z.infer<typeof Info>;
 
 const read = (facts: Facts): EngineInfo | undefined =>
   Info.safeParse(parsed(facts.get("engine"))).data;
 
-/** Reads the output of facts.sh; undefined if the engine is down. */
+/**
+ * Parses the `docker info` result that facts.sh printed. Returns undefined if the engine is down.
+ */
 export function engineInfo(facts: Facts): EngineInfo | undefined {
   const info = read(facts);
   return info && info.ServerVersion !== "" && info.ServerErrors.length === 0 ? info : undefined;
 }
 
-/** Why an engine does not answer, as far as `docker info` says it. */
+/** Returns the errors that `docker info` reported when the engine did not respond. */
 export const engineErrors = (facts: Facts): readonly string[] => read(facts)?.ServerErrors ?? [];
 
-/** What an engine calls itself if it is not Docker, such as `Podman Engine`. */
+/**
+ * Returns the product name of an engine that is not Docker, such as `Podman Engine`. Returns
+ * undefined for Docker.
+ */
 export function otherEngine(facts: Facts): string | undefined {
   const name = facts.get("engine.part");
   return name === "Engine" ? undefined : name;
 }
 
-/** The APIs that an engine speaks, as `1.41`; undefined if it does not report them. */
+/**
+ * Returns the newest and oldest API versions that an engine supports, such as `1.41`, or undefined
+ * if the engine does not report them.
+ */
 export function engineApi(
   facts: Facts,
 ): { readonly newest: string; readonly oldest: string } | undefined {
@@ -44,28 +52,34 @@ export function engineApi(
   return newest === undefined || oldest === undefined ? undefined : { newest, oldest };
 }
 
-/** Version of the engine of a host; undefined where it does not answer. */
+/** Returns the version of a host's Docker engine, or undefined if the engine does not respond. */
 export const engineVersion = (session: HostSession): Promise<string | undefined> =>
   session.readOrUndefined(["docker", "version", "--format", "{{.Server.Version}}"]);
 
-/** The major version; undefined if the version is not a number, as in a build without version. */
+/**
+ * Returns the major number of a Docker version, or undefined if the version is not numeric, as in
+ * an unversioned development build.
+ */
 export function majorOf(version: string): number | undefined {
   const major = Number(/^v?(\d+)\./.exec(version)?.[1] ?? 0);
   return major === 0 ? undefined : major;
 }
 
-/** The first major version of Docker without cluster stores. */
+/** The first major version of Docker that no longer supports `--cluster-store`. */
 const FIRST_WITHOUT_STORES = 23;
 
-/** Whether an engine of this version is known to be too new for a cluster store. */
+/**
+ * True if this Docker version is too new to support a cluster store. False if the version is
+ * unknown.
+ */
 export function lacksClusterStores(version = ""): boolean {
   const major = majorOf(version);
   return major !== undefined && major >= FIRST_WITHOUT_STORES;
 }
 
 /**
- * The cluster store of an engine, and the address by which other engines find it; empty without
- * one.
+ * The URL of an engine's cluster store, and the address that the engine advertises to other
+ * engines. Both fields are empty if the engine has no cluster store.
  */
 export interface ClusterStore {
   readonly url: string;
@@ -77,7 +91,10 @@ const SHOWN_STORE: FactScript = {
   call: "shown_store",
 };
 
-/** Undefined if the engine does not answer. */
+/**
+ * Reads the cluster store settings of a host's engine. Returns undefined if the engine does not
+ * respond.
+ */
 export async function clusterStore(session: HostSession): Promise<ClusterStore | undefined> {
   const printed = await session.readOrUndefined(["sh", "-c", shellScript([SHOWN_STORE])]);
   if (printed === undefined) return undefined;
@@ -88,8 +105,8 @@ export async function clusterStore(session: HostSession): Promise<ClusterStore |
 const NO_ENGINE = "command -v docker || command -v dockerd || echo none";
 
 /**
- * Whether another host says that Docker is not installed, so that it has no containers. False if it
- * does not answer.
+ * True if a remote host reports that Docker is not installed, which proves that the host has no
+ * containers. False for the local host and for a host that does not respond.
  */
 export const lacksEngine = async (session: HostSession): Promise<boolean> =>
   !session.local && (await session.readOrUndefined(["sh", "-c", NO_ENGINE])) === "none";

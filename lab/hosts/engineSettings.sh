@@ -1,8 +1,10 @@
 # shellcheck shell=sh
-# Verb: settings. Prints how the Docker engine of a host was started, a line `KEY VALUE` for each
-# fact: its command line, its unit, its settings file in one line, its bridge networks, how many of
-# its threads are in a network namespace that no longer exists, and the engines that it has met, if
-# it has a cluster store. Changes nothing. No variables.
+# The `settings` function prints how a host's Docker engine was started, as `KEY VALUE` lines:
+#   - the command line, systemd unit and settings file (daemon.json, on one line) of dockerd
+#   - the engine's bridge networks
+#   - the number of dockerd threads that are stuck in a deleted network namespace
+#   - the other engines discovered through gossip, if the engine has a cluster store
+# The script changes nothing on the host and requires no variables.
 
 # shellcheck source=components/cluster-store-engine/strays.sh
 . ../../components/cluster-store-engine/strays.sh

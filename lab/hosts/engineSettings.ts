@@ -6,33 +6,41 @@ import { parsed } from "./readJson.ts";
 import type { HostSession } from "./session.ts";
 import { chainedWithAnd, sh } from "./shell.ts";
 
-/** Script that inspects how an engine was started; {@link readEngineSettings} reads its output. */
+/**
+ * The script that prints how a Docker engine was started. {@link readEngineSettings} parses the
+ * script's output.
+ */
 export const SETTINGS_FACTS: FactScript = {
   script: new URL("engineSettings.sh", import.meta.url),
   call: "settings",
 };
 
-/** How an engine was started. */
+/**
+ * The configuration that a Docker engine was started with, and the engine's current network state.
+ */
 export interface EngineSettings {
-  /** Path and content of its settings file; the content is empty if the file cannot be read. */
+  /** Path of the engine's settings file, usually /etc/docker/daemon.json. */
   readonly file: string;
+  /** Parsed content of the engine's settings file, or an empty object if the file is unreadable. */
   readonly daemon: Readonly<Record<string, unknown>>;
-  /** Its command line; undefined if it cannot be read. */
+  /** The command line of dockerd, or undefined if the command line cannot be read. */
   readonly command: readonly string[] | undefined;
   readonly pid: number | undefined;
   /**
-   * Threads in a deleted network namespace; what runs on them reaches neither the store nor other
-   * engines.
+   * The number of dockerd threads stuck in a deleted network namespace. Code that runs on such a
+   * thread cannot reach the cluster store or other engines.
    */
   readonly strayThreads: number;
   /**
-   * Addresses of the engines that it has met over the gossip of a cluster store, its own included;
-   * empty if unknown.
+   * Addresses of the engines that this engine has discovered through the cluster store's gossip,
+   * including its own address. Empty if unknown.
    */
   readonly met: readonly string[];
-  /** Whether systemd runs it, as unit `docker`. */
+  /** True if systemd runs the engine as the unit `docker`. */
   readonly isUnit: boolean;
-  /** Its networks of driver `bridge`; undefined if it does not list them. */
+  /**
+   * The engine's networks with the `bridge` driver, or undefined if listing the networks failed.
+   */
   readonly networks: readonly Network[] | undefined;
 }
 
@@ -56,15 +64,18 @@ export function readEngineSettings(facts: Facts): EngineSettings {
 const readDaemon = (text: string | undefined): z.infer<typeof Daemon> =>
   Daemon.catch({}).parse(parsed(text));
 
-/** Returns how the engine of a host was started; undefined if the host cannot be inspected. */
+/**
+ * Reads the configuration that a host's engine was started with. Returns undefined if the host
+ * cannot be inspected.
+ */
 export async function engineSettingsOf(session: HostSession): Promise<EngineSettings | undefined> {
   const facts = await factsOn(session, SETTINGS_FACTS);
   return facts && readEngineSettings(facts);
 }
 
 /**
- * How the engines of hosts were started, by the names of the hosts; without those that cannot be
- * inspected.
+ * Reads the engine settings of several hosts and returns the settings by host name. Hosts that
+ * cannot be inspected are left out.
  */
 export async function enginesOf(
   hosts: readonly { readonly name: string; readonly session: HostSession }[],
@@ -78,8 +89,8 @@ export async function enginesOf(
 }
 
 /**
- * Returns a setting from the command line or the file: an engine that has it in both does not
- * start.
+ * Returns a dockerd setting from the command line or from daemon.json. The two cannot conflict,
+ * because dockerd refuses to start if a setting is in both places.
  */
 export function settingOf(
   { daemon, command = [] }: EngineSettings,
@@ -94,59 +105,64 @@ export function settingOf(
   return value === undefined ? undefined : String(value);
 }
 
-/** Whether containers keep running while their engine restarts. */
+/**
+ * True if the engine has live-restore enabled, so containers keep running while the engine
+ * restarts.
+ */
 export const isLive = (settings: EngineSettings): boolean =>
   settingOf(settings, "live-restore") === "true";
 
-const straysInWords = (host: string): string =>
+const strayThreadsMessage = (host: string): string =>
   `the engine of ${host} needs a restart, or it may fail to reach etcd and the other engines; ` +
   "Docker before 23.0 has this bug after the last container of an overlay network stops";
 
-/** The address that an engine tells the others in its cluster store. */
+/** Returns the address that an engine advertises to the other engines in its cluster store. */
 const advertisedBy = (settings: EngineSettings): string | undefined =>
   settingOf(settings, "cluster-advertise")?.split(":")[0];
 
 /**
- * The hosts whose engines are in another group than the first one with a cluster store. Such groups
- * tell each other nothing, so containers of an overlay network in one do not reach those in the
- * other.
+ * Returns the hosts whose engines are in a different gossip group than the first engine that has a
+ * cluster store. Separate gossip groups exchange no information, so containers on an overlay
+ * network cannot reach each other across groups.
  */
 export function apartFrom(engines: ReadonlyMap<string, EngineSettings>): string[] {
   const [first, ...others] = [...engines].filter(([, { met }]) => met.length > 0);
   if (!first) return [];
-  const own = advertisedBy(first[1]);
+  const [, firstEngine] = first;
+  const firstAddress = advertisedBy(firstEngine);
   return others
-    .filter(([, { met }]) => own !== undefined && !met.includes(own))
-    .filter(([, settings]) => !first[1].met.includes(advertisedBy(settings) ?? ""))
+    .filter(([, { met }]) => firstAddress !== undefined && !met.includes(firstAddress))
+    .filter(([, settings]) => !firstEngine.met.includes(advertisedBy(settings) ?? ""))
     .map(([host]) => host);
 }
 
-const apartInWords = (host: string): string =>
-  `the engine of ${host} has not discovered all other engines of its cluster store, so its containers on overlay networks do not reach theirs; ` +
-  "it joins one of them when it starts";
+const splitGossipMessage = (host: string): string =>
+  `the engine of ${host} has not discovered all other engines of its cluster store, ` +
+  "so its containers on overlay networks cannot reach containers on those engines; " +
+  "an engine joins the other engines only at startup";
 
 /**
- * Why running engines may not reach each other, by host: stray threads, which can also be
- * harmless, and gossip groups that have not discovered each other.
+ * Returns, by host, the reasons why running engines may be unable to reach each other: dockerd
+ * threads stuck in a deleted network namespace (sometimes harmless), and gossip groups that have
+ * not discovered each other.
  */
 export function gossipProblems(
   engines: ReadonlyMap<string, EngineSettings>,
 ): ReadonlyMap<string, readonly string[]> {
-  const apart = apartFrom(engines);
-  return new Map(
-    [...engines].map(([host, settings]) => [
-      host,
-      [
-        ...(settings.strayThreads > 0 ? [straysInWords(host)] : []),
-        ...(apart.includes(host) ? [apartInWords(host)] : []),
-      ],
-    ]),
-  );
+  const separatedHosts = apartFrom(engines);
+  const problemsByHost = new Map<string, readonly string[]>();
+  for (const [host, settings] of engines) {
+    const problems: string[] = [];
+    if (settings.strayThreads > 0) problems.push(strayThreadsMessage(host));
+    if (separatedHosts.includes(host)) problems.push(splitGossipMessage(host));
+    problemsByHost.set(host, problems);
+  }
+  return problemsByHost;
 }
 
 /**
- * How to restart an engine, and what happens to its containers. `needed` are containers that must
- * run again afterwards.
+ * Returns the fix that restarts an engine, with a caution about what the restart does to
+ * containers. `needed` names the containers that must be running again after the restart.
  */
 export function restartOf(
   settings: EngineSettings | undefined,

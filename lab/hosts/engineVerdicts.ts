@@ -16,8 +16,8 @@ import { sh } from "./shell.ts";
 const DEFAULT = "bridge";
 const BRIDGE_OPTION = "com.docker.network.bridge";
 
-/** Returns a finding for each setting of an engine that breaks labs. */
-function unfitOf(
+/** Returns a finding for each Docker engine setting that prevents labs from working. */
+function incompatibleSettingFindings(
   info: EngineInfo | undefined,
   settings: EngineSettings,
 ): Map<EngineSetting, Finding> {
@@ -54,7 +54,8 @@ function unfitOf(
       "the engine writes no firewall rules: outbound packets keep their private address, and bridges are not isolated",
     ],
     [
-      // An engine that writes no rules reports this for each of its networks.
+      // With iptables: false, the engine reports masquerading as off for every network, so do not
+      // report ip-masq as a second problem.
       writesRules && option("enable_ip_masquerade") === "false",
       "ip-masq",
       "false",
@@ -83,7 +84,8 @@ function unfitOf(
 function fixOf(settings: EngineSettings, name: string, value: string): string {
   const { command = [], daemon } = settings;
   const file = sh`${settings.file}`;
-  // docker0 outlives its engine, and the next engine keeps the bridge's address.
+  // docker0 remains after the engine stops, and a restarted engine reuses the bridge's old address,
+  // so the fix must also delete docker0.
   if (name === "bip") {
     const set =
       settingOf(settings, name) === undefined
@@ -99,22 +101,25 @@ function fixOf(settings: EngineSettings, name: string, value: string): string {
 }
 
 /**
- * The settings that break labs, from the facts of a host. Other engines than Docker's do not have
- * its settings.
+ * Returns a finding for each engine setting in a host's facts that prevents labs from working.
+ * Returns no findings for a non-Docker engine such as Podman, which does not have Docker's
+ * settings.
  */
 export const unfitIn = (facts: Facts): Map<EngineSetting, Finding> =>
   otherEngine(facts) === undefined
-    ? unfitOf(engineInfo(facts), readEngineSettings(facts))
+    ? incompatibleSettingFindings(engineInfo(facts), readEngineSettings(facts))
     : new Map();
 
-/** Returns those of these settings that a host's engine has, each with its effect. */
+/**
+ * Checks the given settings on a host's engine. Returns a finding for each setting whose value
+ * breaks labs, with the effect appended to the message.
+ */
 export async function unfitOn(
   session: HostSession,
   settings: readonly EngineSetting[],
 ): Promise<Finding[]> {
   const facts = await factsOn(session, ENGINE_FACTS, SETTINGS_FACTS);
-  const unfit = [...(facts ? unfitIn(facts) : [])].filter(([setting]) =>
-    settings.includes(setting),
-  );
+  const allUnfit = facts ? [...unfitIn(facts)] : [];
+  const unfit = allUnfit.filter(([setting]) => settings.includes(setting));
   return unfit.map(([, each]) => ({ ...each, what: `${each.what}: ${each.why}` }));
 }

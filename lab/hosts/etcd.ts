@@ -6,7 +6,10 @@ import { parsed } from "./readJson.ts";
 import type { HostSession } from "./session.ts";
 
 const ASK = `${readScript(new URL("etcd/ask.sh", import.meta.url))}\nask_member "$@"`;
-/** Where libnetwork keeps its networks in etcd (libnetwork, datastore). */
+/**
+ * The etcd key under which Docker's libnetwork stores networks (see libnetwork's datastore
+ * package).
+ */
 const NETWORKS = "/docker/network/v1.0/network";
 const PATIENCE_SEC = 3;
 
@@ -21,30 +24,39 @@ const KeyNotFound = z.object({ errorCode: z.literal(100) });
 const Stored = z.object({ id: z.string(), name: z.string() });
 
 /**
- * Version of the member at a client URL, by default the host's own; undefined if it does not
- * answer.
+ * Returns the version of the etcd member at a client URL, by default the member on this host.
+ * Returns undefined if the member does not respond.
  */
 export const etcdVersion = async (session: HostSession, url = ""): Promise<string | undefined> =>
   (await askOrUndefined(session, `${url}/version`, Version))?.etcdserver;
 
 /**
- * Whether a host's own member has a quorum. /health would also fail during an alarm, when the v2
- * API still writes.
+ * True if the etcd member on a host has a quorum. Uses a quorum read instead of /health, because
+ * /health also fails during an alarm, when the v2 API still accepts writes.
  */
 export const etcdHealthy = async (session: HostSession): Promise<boolean> =>
   (await askOrUndefined(session, `/v2/keys/?quorum=true`, Committed)) !== undefined;
 
-/** Whether a host says that no etcd runs on it: only the exit code 1 of pidof(8) does. */
+/**
+ * True if the host confirms that no etcd process is running. Only exit code 1 of pidof(8) counts as
+ * confirmation, and any other failure gives false.
+ */
 export const etcdStopped = async (session: HostSession): Promise<boolean> =>
   (await session.readOrUndefined(["sh", "-c", "pidof etcd || [ $? = 1 ]"])) === "";
 
-/** The members that a host's own member knows, by name; undefined where it does not answer. */
+/**
+ * Returns the cluster members known to the etcd member on a host, sorted by name. Returns undefined
+ * if that member does not respond.
+ */
 export const etcdMembers = async (session: HostSession) =>
   (await askOrUndefined(session, `/v2/members`, Members))?.members.sort((a, b) =>
     a.name < b.name ? -1 : 1,
   );
 
-/** Name and role (`leader`, `follower`) of a host's own member; undefined where none answers. */
+/**
+ * Returns the name and role (`leader` or `follower`) of the etcd member on a host, or undefined if
+ * no member responds.
+ */
 export async function etcdSelf(
   session: HostSession,
 ): Promise<{ readonly name: string; readonly role: string } | undefined> {
@@ -53,23 +65,26 @@ export async function etcdSelf(
 }
 
 /**
- * A host's own member with its role, and whether it has a quorum behind it; undefined where none
- * answers.
+ * Returns the name and role of the etcd member on a host, and whether the member has a quorum.
+ * Returns undefined if no member responds.
  */
 export async function etcdMember(session: HostSession) {
   const [self, healthy] = await Promise.all([etcdSelf(session), etcdHealthy(session)]);
   return self && { ...self, healthy };
 }
 
-/** The network that etcd holds under an id of Docker's; undefined where it holds none. */
+/**
+ * Returns the network that etcd stores under a Docker network ID, or undefined if etcd has no such
+ * network.
+ */
 export async function storedNetwork(session: HostSession, id: string) {
   const found = await readKey(session, `${NETWORKS}/${id}/`, Value);
   return Stored.safeParse(parsed(found?.node.value)).data;
 }
 
 /**
- * All keys below /docker in the etcd of a host, each with what it is for. Throws if etcd does not
- * answer.
+ * Returns all etcd keys below /docker, each with a description of the key's purpose. Throws if the
+ * host's etcd member does not respond.
  */
 export async function storeKeys(
   session: HostSession,
@@ -82,8 +97,8 @@ export async function storeKeys(
 }
 
 /**
- * The keys below /docker that do not expire, a line each: name and value, encoded as in a URL.
- * Undefined if there is no such key. Throws if etcd has no quorum.
+ * Returns the non-expiring etcd keys below /docker as text, one URL-encoded `KEY VALUE` pair per
+ * line. Returns undefined if /docker does not exist. Throws if etcd has no quorum.
  */
 export async function engineKeys(session: HostSession): Promise<string | undefined> {
   const found = await readKey(
@@ -91,18 +106,18 @@ export async function engineKeys(session: HostSession): Promise<string | undefin
     `/docker?recursive=true&quorum=true`,
     z.object({ node: Node }),
   );
-  return (
-    found &&
-    leaves(found.node, ({ expiration }) => expiration === undefined)
-      .map(
-        ({ key = "", value = "" }) =>
-          `${key.split("/").map(encodeURIComponent).join("/")} ${encodeURIComponent(value)}`,
-      )
-      .join("\n")
-  );
+  if (!found) return undefined;
+  const permanentKeys = leaves(found.node, ({ expiration }) => expiration === undefined);
+  const lines = permanentKeys.map(({ key = "", value = "" }) => {
+    const encodedKey = key.split("/").map(encodeURIComponent).join("/");
+    return `${encodedKey} ${encodeURIComponent(value)}`;
+  });
+  return lines.join("\n");
 }
 
-/** What the keys below /docker in etcd are for, by prefix (libnetwork, datastore). */
+/**
+ * Descriptions of the etcd keys below /docker, by key prefix (see libnetwork's datastore package).
+ */
 const MEANINGS: readonly (readonly [prefix: string, meaning: string])[] = [
   [
     "/docker/nodes/",
@@ -123,7 +138,10 @@ const MEANINGS: readonly (readonly [prefix: string, meaning: string])[] = [
 export const meaningOf = (key: string): string =>
   MEANINGS.find(([prefix]) => key.startsWith(prefix))?.[1] ?? "not the engine's";
 
-/** A key of the v2 API; undefined only if etcd says that there is none. */
+/**
+ * Reads a key with etcd's v2 API. Returns undefined only if etcd reports that the key does not
+ * exist, and throws on any other failure.
+ */
 async function readKey<T extends z.ZodType>(
   session: HostSession,
   key: string,
@@ -136,7 +154,10 @@ async function readKey<T extends z.ZodType>(
   return data;
 }
 
-/** Asks a host's own member for a path, or another one for a URL. */
+/**
+ * Sends a request to etcd from a host and returns the parsed response, or undefined on failure. A
+ * bare path goes to the member on that host, and a full URL can address any member.
+ */
 async function askOrUndefined<T extends z.ZodType>(
   session: HostSession,
   url: string,

@@ -1,8 +1,9 @@
 # shellcheck shell=sh
-# Verbs that print facts of a host, a line `KEY VALUE` for each: system, engine, facts (both),
-# images. They change nothing: no kernel module is loaded and no file is written. Variable of facts:
-# MODULES, the kernel modules to look for, separated by spaces. SLOWNESS, the factor of time limits,
-# is 1 by default.
+# Prints facts about a host as `KEY VALUE` lines. The entry points are `system`, `engine`, `facts`
+# (which runs both `system` and `engine`) and `images`. The script changes nothing: no kernel module
+# is loaded and no file is written. Variables:
+#   MODULES   the kernel modules that `system` reports on, separated by spaces
+#   SLOWNESS  the factor by which timeouts are multiplied (default: 1)
 
 # shellcheck source=components/host-script/prelude.sh
 . ../../components/host-script/prelude.sh
@@ -11,10 +12,12 @@
 # shellcheck source=components/cluster-store-engine/shown.sh
 . ../../components/cluster-store-engine/shown.sh
 
-# Its first part is the engine itself, by its own name.
+# Template for `docker version`. The first component in the output is the engine itself, and that
+# component's name shows whether the engine is Docker or another product.
 VERSION='engine.speaks {{.Server.APIVersion}} {{.Server.MinAPIVersion}}{{range .Server.Components}}{{"\n"}}engine.part {{.Name}}{{end}}'
 
-# The packages that an engine and its command came from, so that advice can name the missing one.
+# engine_packages: prints the Debian packages that provide the engine and the `docker` command, so
+# that a suggested fix can name the missing package.
 engine_packages() {
   has_program dpkg-query || return 0
   # shellcheck disable=SC2016 # fields of dpkg-query
@@ -29,7 +32,7 @@ engine() {
     engine_packages
     return
   fi
-  # A snap has its daemon inside.
+  # The Docker snap bundles its own dockerd, so dockerd is not on PATH although it is installed.
   if ! has_program dockerd && [ ! -e /snap/bin/docker ]; then
     echo "engine.daemonMissing yes"
     engine_packages
@@ -37,7 +40,7 @@ engine() {
   [ -z "${DOCKER_API_VERSION:-}" ] || echo "engine.api $DOCKER_API_VERSION"
   said=$(timeout "$((8 * ${SLOWNESS:-1}))" docker info --format 'engine {{json .}}' 2>&1) || echo "engine.failed $?"
   printf '%s\n' "$said" | sed '/^engine {/!s/^/engine.said /'
-  # Podman's own command may be called docker, too.
+  # The `docker` command may really be Podman's CLI installed under that name.
   docker --version 2>/dev/null | sed -n 's/^podman version/engine.part Podman/p'
   timeout "$((8 * ${SLOWNESS:-1}))" docker version --format "$VERSION" 2>/dev/null
   if store=$(shown_store); then echo "engine.store $store"; fi
@@ -45,7 +48,8 @@ engine() {
   df -Pk "${root:-/var/lib}" 2>/dev/null | awk -v at="${root:-/var/lib}" 'NR == 2 { print "disk", $4, at }'
 }
 
-# Where the kernel has AppArmor, an engine loads a profile for its containers with this program.
+# apparmor: prints whether apparmor_parser is installed, if the kernel has AppArmor enabled. The
+# engine needs apparmor_parser to load the AppArmor profile for containers.
 apparmor() {
   [ -d /sys/kernel/security/apparmor ] && grep -qsx Y /sys/module/apparmor/parameters/enabled || return 0
   if has_program apparmor_parser; then echo "apparmor there"; else echo "apparmor missing"; fi
@@ -53,8 +57,9 @@ apparmor() {
 
 images() { timeout "$((8 * ${SLOWNESS:-1}))" docker image ls --format 'image {{.Repository}}:{{.Tag}}' 2>/dev/null; }
 
-# Proxies in the environment of the shell and of the engine, each once: `own` or `engine`, VARIABLE
-# URL STATE.
+# proxies: prints a line `proxy WHOSE VARIABLE URL STATE` for each distinct proxy in the environment
+# variables of this shell (WHOSE is `own`) or of dockerd (WHOSE is `engine`). STATE shows whether
+# the proxy accepts connections: `open`, `shut` or `unknown`.
 proxies() {
   {
     env | sed 's/^/own /'

@@ -1,9 +1,13 @@
 import { assignments, readScript } from "../../components/host-script/scriptText.ts";
 import type { HostSession } from "./session.ts";
 
-/** Lines `KEY VALUE`, as scripts print what they have found. */
+/**
+ * The parsed output of a script that inspects a host and prints its results as `KEY VALUE` lines.
+ */
 export interface Facts {
-  /** The first value of a key; undefined without one. */
+  /**
+   * Returns the first value printed for a key, or undefined if the script did not print the key.
+   */
   readonly get: (key: string) => string | undefined;
   readonly all: (key: string) => readonly string[];
 }
@@ -20,28 +24,37 @@ export function readFacts(text: string): Facts {
   return { get: (key) => values.get(key)?.[0], all: (key) => values.get(key) ?? [] };
 }
 
-/** One verb of a script that prints facts. */
+/** A call to one function of a shell script that prints `KEY VALUE` facts. */
 export interface FactScript {
   readonly script: URL;
-  /** The variables that the verb takes, as the head of the script describes them. */
+  /**
+   * The shell variables to set for the call. The script's header comment describes each variable.
+   */
   readonly variables?: Readonly<Record<string, string>>;
-  /** The verb and its arguments, with what its output is piped to. */
+  /**
+   * The shell code that calls the script's function: the function's name, its arguments and any
+   * pipeline after it.
+   */
   readonly call: string;
 }
 
 /**
- * Joins scripts into one for `sh -s`. They share no function or variable, and none stops another
- * one.
+ * Joins several scripts into one script for `sh -s`. Each script runs in its own subshell, so the
+ * scripts share no functions or variables, and a failing script does not stop the others.
  */
 export const shellScript = (scripts: readonly FactScript[]): string =>
   ["LC_ALL=C", "export LC_ALL", ...scripts.map(inSubshell), ""].join("\n");
 
-// A shell reads all of a subshell before it runs it, so no command in it can swallow the rest of
-// the input.
+// The script may reach the shell on stdin. A shell parses a whole subshell before running it, so
+// wrapping the script in a subshell stops its commands from consuming the rest of the script as
+// input.
 const inSubshell = ({ script, variables = {}, call }: FactScript): string =>
   ["(", "set -u", assignments(variables), readScript(script), call, ") </dev/null"].join("\n");
 
-/** What scripts find on a host, read once in a session; undefined if it does not answer. */
+/**
+ * Runs scripts on a host and returns the facts that they print, cached for the session. Returns
+ * undefined if the host does not respond.
+ */
 export async function factsOn(
   session: HostSession,
   ...scripts: readonly FactScript[]
@@ -52,5 +65,7 @@ export async function factsOn(
 
 export const FACTS_SCRIPT = new URL("facts.sh", import.meta.url);
 export const IMAGE_FACTS: FactScript = { script: FACTS_SCRIPT, call: "images" };
-/** Probes only the engine. */
+/**
+ * The script call that prints facts about the Docker engine only, without the host's system facts.
+ */
 export const ENGINE_FACTS: FactScript = { script: FACTS_SCRIPT, call: "engine" };

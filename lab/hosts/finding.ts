@@ -1,63 +1,70 @@
 import { isShell, type Shell, sh } from "./shell.ts";
 
 /**
- * - `problem`: an `up` fails, or something does not work
- * - `warning`: it works, but not as it should; or another finding, possibly elsewhere, causes it
- * - `skipped`: it could not be inspected from here
+ * The severity of a finding.
+ *
+ * - `problem`: `pulumi up` would fail, or something does not work
+ * - `warning`: something works, but not as intended; or the fault is only a consequence of another
+ *   finding, possibly on another host
+ * - `skipped`: the host or object could not be inspected from this machine
  * - `ok`: nothing is wrong
  */
 export type Level = "problem" | "warning" | "skipped" | "ok";
 
-/** What was found on a host or an object. */
+/**
+ * One result of diagnosing a host or an object: what is wrong, why that matters and how to fix it.
+ */
 export interface Finding {
   /**
-   * What it is about, for programs and tests: `engine-version`, `port`. It stays when the words
-   * change.
+   * A stable identifier of the finding's kind for programs and tests, such as `engine-version` or
+   * `port`. The id does not change when the message is reworded.
    */
   readonly id: string;
   readonly level: Level;
   /**
-   * The host or object.
-   * @default - the one that was asked for
+   * The name of the host or object that the finding is about.
+   * @default - the host or object that was inspected
    */
   readonly on?: string | undefined;
-  /** In a sentence without a full stop. */
+  /** The finding's message, as one sentence without a full stop. */
   readonly what: string;
   /**
-   * Why it matters.
+   * Why the finding matters to the user.
    * @default - clear from `what`
    */
   readonly why?: string;
   /**
-   * How to fix it; a command if there is one. People paste it as root, so values get into it
-   * through the tag in shell.ts.
-   * @default - nothing to fix, or no short way
+   * How to fix the problem, as a command if possible. Users paste the fix into a root shell, so
+   * always quote values with the `sh` template tag from shell.ts.
+   * @default - there is nothing to fix, or no short fix exists
    */
   readonly fix?: string;
   /**
-   * Whether the fix names its host, or is for this checkout.
+   * True if the fix needs no `on HOST:` prefix, because the fix already names its host or must run
+   * in this checkout.
    * @default false
    */
   readonly isPlaced?: boolean;
   /**
-   * What to know before the fix: what it exposes or interrupts, and whether the cause looks
-   * deliberate or is a guess. A remark in the fix itself would be pasted with it.
+   * What the user must know before running the fix: what the fix exposes or interrupts, and whether
+   * the cause looks deliberate or is a guess. The caution is a separate field because a remark
+   * inside the fix would be pasted into the shell with the command.
    * @default - the fix has no side effects
    */
   readonly caution?: string | undefined;
   /**
-   * What the client must connect to after the fix.
+   * The target that the client must connect to once the fix is applied.
    * @default - the same target as before
    */
   readonly connectTo?: string | undefined;
   /**
-   * What `lab recover` runs.
-   * @default - a person must do it
+   * The function that `lab recover` calls to repair the problem automatically.
+   * @default - the user must fix the problem by hand
    */
   readonly repair?: () => Promise<unknown>;
 }
 
-/** A fix, and what its reader must know first. */
+/** A suggested fix, and the caution that the user must read before running the fix. */
 export interface Advice {
   readonly fix: Shell;
   readonly caution: string;
@@ -67,7 +74,10 @@ type Details = Pick<Finding, "why" | "caution" | "connectTo"> & {
   readonly fix?: string | Shell | undefined;
 };
 
-/** The third argument is the fix, alone or with more. */
+/**
+ * Returns a function that creates findings of one level. That function's third argument is either
+ * the fix alone or an object with the fix and further details.
+ */
 const finding =
   (level: Level) =>
   (id: string, what: string, more?: string | Shell | Details): Finding => {
@@ -88,13 +98,18 @@ export const warning = finding("warning");
 export const skipped = finding("skipped");
 export const ok = finding("ok");
 
-/** Marks a finding whose cause protects something. Its caution says what the fix exposes. */
+/**
+ * Marks a finding whose cause looks like an intentional protection, such as a firewall rule. The
+ * finding's caution must already say what the fix would expose.
+ */
 export const deliberate = (found: Finding): Finding => ({
   ...found,
   caution: `this looks deliberate: ${found.caution}`,
 });
 
-/** Marks a finding that rests on an assumption about what the user wants. */
+/**
+ * Marks a finding as a guess about what the user wants, by adding `doubt` to the finding's caution.
+ */
 export const guessed = (found: Finding, doubt: string): Finding => ({
   ...found,
   caution: [`this is a guess: ${doubt}`, found.caution].filter(Boolean).join("; "),
@@ -109,10 +124,12 @@ export const distinct = (findings: readonly Finding[]): Finding[] => [
   ...new Map(findings.map((each) => [each.what, each])).values(),
 ];
 
-/** The findings of a host, with fixes that say where to run them. */
+/**
+ * Prefixes the fix of each finding with `on HOST:`, so the user knows where to run the fix. Skips
+ * fixes that already say where they run, and changes nothing if `on` is undefined.
+ */
 export const onHost = (on: string | undefined, findings: readonly Finding[]): Finding[] =>
-  findings.map((each) =>
-    on === undefined || !each.fix || each.isPlaced
-      ? each
-      : { ...each, fix: [sh`on ${on}:`, each.fix].join(" "), isPlaced: true },
-  );
+  findings.map((each) => {
+    if (on === undefined || !each.fix || each.isPlaced) return each;
+    return { ...each, fix: [sh`on ${on}:`, each.fix].join(" "), isPlaced: true };
+  });

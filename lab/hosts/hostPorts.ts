@@ -11,14 +11,17 @@ const ETCD = {
   [`tcp/${PORTS.etcdPeer}`]: "etcd's members",
 };
 
-/** Ports that must be open between the hosts of a lab, and their use. */
+/**
+ * For each multi-host lab, the ports that must be open between the hosts, and what each port is
+ * used for.
+ */
 export const HOST_PORTS = {
   etcd: ETCD,
   overlay: { ...ETCD, ...SHARED },
   swarm: { [`tcp/${PORTS.managers}`]: "the swarm's managers", ...SHARED },
 } as const;
 
-/** A lab whose hosts talk to each other. */
+/** The name of a lab that spans several hosts, which need open ports to communicate. */
 export type ClusterLab = keyof typeof HOST_PORTS;
 export const isClusterLab = (lab: string): lab is ClusterLab => Object.hasOwn(HOST_PORTS, lab);
 

@@ -6,7 +6,10 @@ import { readJson } from "./readJson.ts";
 import type { HostSession } from "./session.ts";
 
 const Packets = z.object({ packets: z.int() });
-/** The fields used of `ip -j -d -s address show`; `ip link show` prints no addresses. */
+/**
+ * The fields that are read from `ip -j -d -s address show`. The schema also accepts the output of
+ * `ip link show`, which has no IP addresses.
+ */
 const Printed = z.array(
   z.object({
     ifindex: z.int().optional(),
@@ -18,7 +21,8 @@ const Printed = z.array(
     flags: z.array(z.string()),
     address: z.string().default(""),
     mtu: z.int().optional(),
-    // Links of other kinds have ids in another format.
+    // The format of `id` and `mode` depends on the kind of link, so values in an unexpected format
+    // are ignored.
     linkinfo: z
       .object({
         info_kind: z.string().optional(),
@@ -39,57 +43,75 @@ const Printed = z.array(
 
 export interface Interface {
   readonly name: string;
-  /** Index, unique only in its network namespace. */
+  /** The interface's index, which is unique only within its network namespace. */
   readonly index: number;
-  /** Index of its veth peer, in the peer's namespace; undefined for other interfaces. */
+  /**
+   * For a veth interface, the index of the other end of the pair in that end's namespace. Undefined
+   * for other interfaces.
+   */
   readonly peer: number | undefined;
   /**
-   * Index of the parent of a macvlan or ipvlan interface, in the parent's namespace; undefined for
-   * other interfaces.
+   * For a macvlan or ipvlan interface, the index of the parent interface in the parent's namespace.
+   * Undefined for other interfaces.
    */
   readonly parent: number | undefined;
-  /** Alias (ip-link(8)). */
+  /** The interface's alias, as set by `ip link set DEVICE alias` (ip-link(8)). */
   readonly alias: string | undefined;
-  /** Bridge that it is a port of. */
+  /** The name of the bridge that the interface is attached to. */
   readonly master: string | undefined;
-  /** `veth`, `bridge`, `vxlan`, `macvlan`; undefined for a loopback or a network card. */
+  /**
+   * The interface's type, such as `veth`, `bridge`, `vxlan` or `macvlan`. Undefined for loopback
+   * and for a physical network card.
+   */
   readonly kind: string | undefined;
-  /** `unplugged`: up, but its peer is down. */
+  /**
+   * The interface's state. `unplugged` means that the interface is up but has no carrier, as when
+   * its veth peer is down.
+   */
   readonly state: "up" | "down" | "unplugged";
-  /** IPv4 addresses with prefix length. */
+  /** The interface's IPv4 addresses, each with its prefix length. */
   readonly addresses: readonly string[];
   readonly link: Link;
 }
 
-/** Link properties of an interface (ip-link(8)). */
+/** The link-layer properties and packet counters of a network interface (ip-link(8)). */
 export interface Link {
-  /** Empty if it has no MAC address. */
+  /** The interface's MAC address, or empty if the interface has none. */
   readonly mac: string;
   readonly mtu: number | undefined;
-  /** VXLAN network identifier (RFC 7348). */
+  /** The network identifier (VNI) of a VXLAN interface (RFC 7348). */
   readonly vni: number | undefined;
-  /** Mode of an interface with a parent (ip-link(8)). */
+  /** The mode of a macvlan or ipvlan interface, such as `bridge` or `l2` (ip-link(8)). */
   readonly mode: string | undefined;
-  /** Packets since it was created; undefined if they were not requested. */
+  /**
+   * The packets received (`rx`) and sent (`tx`) since the interface was created. Undefined if `ip`
+   * was run without `-s`.
+   */
   readonly rx: number | undefined;
   readonly tx: number | undefined;
 }
 
 /**
- * Whether an interface of this kind, or on a network with this driver, has a parent on the host
- * instead of a veth peer.
+ * True if the interface kind or network driver is macvlan or ipvlan. Such an interface has a parent
+ * interface on the host instead of a veth peer.
  */
 export const isOnParent = (kind: string | undefined): boolean =>
   PARENT_DRIVERS.some((each) => each === kind);
 
+function stateFromFlags(flags: readonly string[]): Interface["state"] {
+  if (!flags.includes("UP")) return "down";
+  return flags.includes("LOWER_UP") ? "up" : "unplugged";
+}
+
 /**
- * Reads the output of `ip -j address show`, or of another ip command; with `-d`, kinds are known
- * too.
+ * Parses the JSON output of `ip -j address show` or `ip -j link show`. The kind of each interface
+ * is known only if `ip` was run with `-d`.
  */
 export function parseInterfaces(json: string, command = "ip address"): Interface[] {
   const all = readJson(Printed, json, command);
-  // ip shows a veth peer, or a parent, by index, or by name if it is in the same namespace.
-  const ofCable = (link: string | undefined, ifname: string) =>
+  // `ip` identifies a veth peer or a parent interface by name if that interface is in the same
+  // namespace, and by index otherwise.
+  const vethPeerIndex = (link: string | undefined, ifname: string) =>
     all.find((each) => each.ifname === link && each.link === ifname)?.ifindex;
   const byName = (link: string | undefined) => all.find((each) => each.ifname === link)?.ifindex;
   return all.map(
@@ -98,11 +120,11 @@ export function parseInterfaces(json: string, command = "ip address"): Interface
       index: ifindex,
       ...(isOnParent(linkinfo?.info_kind)
         ? { peer: undefined, parent: link_index ?? byName(link) }
-        : { peer: link_index ?? ofCable(link, ifname), parent: undefined }),
+        : { peer: link_index ?? vethPeerIndex(link, ifname), parent: undefined }),
       alias: ifalias,
       master,
       kind: linkinfo?.info_kind,
-      state: flags.includes("UP") ? (flags.includes("LOWER_UP") ? "up" : "unplugged") : "down",
+      state: stateFromFlags(flags),
       addresses: found.addr_info
         .filter(({ family }) => family === "inet")
         .map(({ local, prefixlen }) => `${local}/${prefixlen}`),
@@ -118,13 +140,16 @@ export function parseInterfaces(json: string, command = "ip address"): Interface
   );
 }
 
-/** Whether packets pass. Only a veth interface has a peer that could be down. */
+/**
+ * True if the interface can pass packets. A missing carrier counts as down only for a veth
+ * interface, where it means that the peer is down.
+ */
 export const isUp = ({ state, peer }: Interface): boolean =>
   state === "up" || (state === "unplugged" && peer === undefined);
 
 /**
- * Reads the same output into a map from name to state and addresses, for example
- * `up 192.168.1.1/24`.
+ * Parses the output of `ip -j address show` into a map from interface name to state and addresses,
+ * for example `up 192.168.1.1/24`.
  */
 export const readInterfaces = (json: string): ReadonlyMap<string, string> =>
   new Map(
@@ -134,12 +159,15 @@ export const readInterfaces = (json: string): ReadonlyMap<string, string> =>
     ]),
   );
 
-/** Command that lists the interfaces of a network namespace with everything read from them. */
+/**
+ * The command that lists a network namespace's interfaces with all the details that
+ * `parseInterfaces` reads.
+ */
 export const LIST: readonly string[] = ["ip", "-j", "-d", "-s", "address", "show"];
 
 /**
- * Returns the interfaces of the network namespace that `enter` enters, by default the host's.
- * Throws a ProbeError without them.
+ * Lists the interfaces of the host, or of the network namespace that the command prefix `enter`
+ * enters. Throws a ProbeError if the interfaces cannot be listed.
  */
 export async function interfacesOf(
   session: HostSession,
@@ -154,8 +182,8 @@ export async function interfacesOf(
 }
 
 /**
- * Returns the names of a host's named network namespaces (ip-netns(8)). Throws a ProbeError if it
- * does not list them.
+ * Returns the names of a host's named network namespaces (ip-netns(8)). Throws a ProbeError if
+ * `ip netns list` fails.
  */
 export async function namespacesOn(session: HostSession): Promise<string[]> {
   const printed = await session.readOrUndefined(["ip", "netns", "list"]);
@@ -165,8 +193,9 @@ export async function namespacesOn(session: HostSession): Promise<string[]> {
 }
 
 /**
- * Returns, by interface name, the network namespace of its veth peer, by name or else number: ip
- * shows the names in text output only.
+ * Returns a map from each interface name to the network namespace of the interface's veth peer: the
+ * namespace's name, or its number if it has no name. Parses text output, because `ip` omits
+ * namespace names from JSON output.
  */
 export async function farNamespaces(
   session: HostSession,
@@ -175,20 +204,27 @@ export async function farNamespaces(
   const printed = await session.readOrUndefined([...enter, "ip", "-o", "link", "show"]);
   if (printed === undefined)
     throw new ProbeError("the peers of veth interfaces could not be listed: ip link failed");
-  const found = printed
-    .split("\n")
-    .map((line) => /^\d+: (\S+?)@.*link-netns(?:id)? ([^\s\\]+)/.exec(line) ?? []);
-  return new Map(
-    found.flatMap(([, name, namespace]) => (name && namespace ? [[name, namespace]] : [])),
-  );
+  const peerNamespaces = new Map<string, string>();
+  for (const line of printed.split("\n")) {
+    const [, name, namespace] = /^\d+: (\S+?)@.*link-netns(?:id)? ([^\s\\]+)/.exec(line) ?? [];
+    if (name && namespace) peerNamespaces.set(name, namespace);
+  }
+  return peerNamespaces;
 }
 
-/** `eth0 up 10.0.0.2/24` */
+/** Formats an interface's name, state and addresses, for example `eth0 up 10.0.0.2/24`. */
 export const stateInWords = ({ name, state, addresses }: Interface): string =>
   [name, state, ...addresses].join(" ");
 
-/** The same, with its kind and bridge. */
-export const inWords = (each: Interface): string =>
-  `${stateInWords(each)}${each.kind ? `, ${each.kind}` : ""}${each.master ? `, a port of ${each.master}` : ""}`;
+/**
+ * Formats an interface's name, state, addresses, kind and bridge, for example
+ * `veth1 up, veth, a port of docker0`.
+ */
+export const inWords = (each: Interface): string => {
+  const parts = [stateInWords(each)];
+  if (each.kind) parts.push(each.kind);
+  if (each.master) parts.push(`a port of ${each.master}`);
+  return parts.join(", ");
+};
 
 export const isVpn = ({ kind }: Interface): boolean => kind === "tun" || kind === "wireguard";

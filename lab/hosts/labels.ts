@@ -6,7 +6,7 @@ interface Labelled {
 export const carries = (object: Labelled, labels: Readonly<Record<string, string>>): boolean =>
   Object.entries(labels).every(([key, value]) => object.labels[key] === value);
 
-/** Returns the objects that have all of these labels, sorted by name. */
+/** Returns the Docker objects that have all of the given labels, sorted by name. */
 export const labelled = <T extends Labelled>(
   objects: ReadonlyMap<string, T>,
   labels: Readonly<Record<string, string>>,
@@ -15,6 +15,9 @@ export const labelled = <T extends Labelled>(
     .filter((object) => carries(object, labels))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 
-/** The options with which a docker command lists only what has these labels. */
+/**
+ * Returns the `--filter` options that limit a docker list command to objects with all of the given
+ * labels.
+ */
 export const labelFilters = (labels: Labelled["labels"]): string[] =>
   Object.entries(labels).flatMap(([key, value]) => ["--filter", `label=${key}=${value}`]);

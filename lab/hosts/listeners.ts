@@ -4,16 +4,22 @@ import type { Container } from "./containers.ts";
 import { ProbeError } from "./probeError.ts";
 import type { HostSession } from "./session.ts";
 
-/** A socket that listens. */
+/** A listening TCP or UDP socket. */
 export interface Socket {
-  /** As ss prints it: `*` is every address of both families, `[::]` every one of IPv6 alone. */
+  /**
+   * The socket's local address as `ss` prints it. `*` means all IPv4 and IPv6 addresses, and `[::]`
+   * means all IPv6 addresses only.
+   */
   readonly address: string;
   readonly port: number;
-  /** `program (process N)` */
+  /** The process that owns the socket, described for users, such as `nginx (process 42)`. */
   readonly owner: string;
 }
 
-/** Returns the sockets of a network namespace, by default the host's. */
+/**
+ * Lists the listening sockets of the host, or of the network namespace that the command prefix
+ * `enter` enters.
+ */
 export async function socketsIn(
   session: HostSession,
   enter: readonly string[] = [],
@@ -39,15 +45,15 @@ export async function socketsIn(
   );
 }
 
-/** The state of a socket that waits for clients, in /proc/net. */
+/** The state code that marks a listening socket in /proc/net/tcp and /proc/net/udp. */
 const WAITING: Readonly<Record<string, string>> = { tcp: "0A", udp: "07" };
 
 const WAITING_SOCKETS = readScript(new URL("sockets.sh", import.meta.url));
 
 /**
- * The sockets of running containers, from /proc, which needs no root. Leaves out those that cannot
- * be seen, as on another machine's engine. /proc does not show whether `[::]` excludes IPv4, so it
- * counts as `*`.
+ * Reads the listening sockets of running containers from /proc, which does not need root. Leaves
+ * out containers whose processes are not visible, as when the engine runs on another machine. /proc
+ * does not show whether a socket on `[::]` is IPv6-only, so such a socket is reported as `*`.
  */
 export async function socketsOfContainers(
   session: HostSession,
@@ -74,11 +80,13 @@ export async function socketsOfContainers(
   );
   const all = [...text.matchAll(/^\/proc\/(\d+)\/net\/\w+: *\d+: (\w+):(\w+) /gm)];
   const socketsOf = ({ pid }: Container): Socket[] =>
-    all.flatMap(([, own, address = "", port = ""]) =>
-      Number(own) === pid
-        ? { address: addressInProc(address), port: Number.parseInt(port, 16), owner: "a process" }
-        : [],
-    );
+    all
+      .filter(([, socketPid]) => Number(socketPid) === pid)
+      .map(([, , address = "", port = ""]) => ({
+        address: addressInProc(address),
+        port: Number.parseInt(port, 16),
+        owner: "a process",
+      }));
   return new Map(
     containers
       .filter(({ pid, id }) => groups.has(`${pid} ${id}`))
@@ -86,28 +94,34 @@ export async function socketsOfContainers(
   );
 }
 
-/** /proc prints each four bytes as a little-endian number. */
+/**
+ * Converts a hexadecimal address from /proc/net to the notation that `ss` uses. /proc prints each
+ * group of four bytes as a little-endian number.
+ */
 function addressInProc(hex: string): string {
   const bytes = Buffer.from(hex, "hex").swap32();
   if (bytes.length === 4 || /^0{16}FFFF0000/.test(hex)) return bytes.subarray(-4).join(".");
   return /^0+$/.test(hex) ? "*" : bracketed(bytes.toString("hex").replace(/.{4}(?!$)/g, "$&:"));
 }
 
-/** An IPv6 address in its shortest form, in brackets. */
+/** Formats an IPv6 address in its shortest form, enclosed in brackets. */
 export const bracketed = (address: string): string =>
   `[${new SocketAddress({ address, family: "ipv6" }).address}]`;
 
-export const accepts = (socket: Socket, address: string): boolean =>
-  (isIPv6(address) ? ["*", "[::]", bracketed(address)] : ["*", "0.0.0.0", address]).includes(
-    socket.address,
-  );
+export const accepts = (socket: Socket, address: string): boolean => {
+  const matchingAddresses = isIPv6(address)
+    ? ["*", "[::]", bracketed(address)]
+    : ["*", "0.0.0.0", address];
+  return matchingAddresses.includes(socket.address);
+};
 
-/** Returns the owners of the sockets on a port. */
+/** Returns a description of each process that listens on a TCP port. */
 export async function listeners(
   session: HostSession,
   port: number,
   enter: readonly string[] = [],
 ): Promise<string[]> {
   const sockets = await socketsIn(session, enter);
-  return [...new Set(sockets.flatMap((each) => (each.port === port ? each.owner : [])))];
+  const owners = sockets.filter((each) => each.port === port).map(({ owner }) => owner);
+  return [...new Set(owners)];
 }

@@ -1,7 +1,8 @@
 # shellcheck shell=sh
-# Verb: machines. Prints the virtual machines of this host (PracticeVm), a line
-# `machine NAME OWNER STATE WHAT` for each (components/practice-vm/health.sh), or
-# `machine.hidden USER` if only root may list them. Changes nothing. No variables.
+# The `machines` function prints a line `machine NAME OWNER STATE PROBLEM` for each virtual machine
+# (PracticeVm) on this host. components/practice-vm/health.sh defines the states. If only root may
+# list the machines, the function prints `machine.hidden USER`. The script changes nothing on the
+# host and takes no variables.
 # shellcheck source=components/host-script/owned.sh
 . ../../components/host-script/owned.sh
 # shellcheck source=components/practice-vm/machines.sh

@@ -3,29 +3,35 @@ import type { Topology } from "../../stacks/topology/topology.ts";
 import { type FactScript, type Facts, readFacts, shellScript } from "./facts.ts";
 import type { HostSession } from "./session.ts";
 
-/** States that `machine_state` of components/practice-vm/health.sh prints. */
+/** The VM states that the function `machine_state` in components/practice-vm/health.sh prints. */
 const State = z.enum(["running", "stopped", "unsupervised", "disconnected", "damaged"]);
 
 export interface Machine {
   readonly name: string;
   readonly owner: string;
-  /** `gone`: no trace of it is on this host. */
+  /** The VM's state. `gone` means that the VM does not exist on this host at all. */
   readonly state: z.infer<typeof State> | "gone";
-  /** What is wrong; empty while it runs. */
+  /** A description of the VM's problem, or empty if the VM is running. */
   readonly what: string;
 }
 
-/** Script that inspects the virtual machines of this host. */
+/** The script that prints the state of each virtual machine on this host. */
 export const MACHINE_FACTS: FactScript = {
   script: new URL("machines.sh", import.meta.url),
   call: "machines",
 };
 
 const SCRIPT = shellScript([MACHINE_FACTS]);
-/** Timeout of the script, which checks the disk of a machine that does not run. */
+/**
+ * The timeout for listing the VMs. The timeout is long because the script checks the disk image of
+ * each VM that is not running.
+ */
 const TIMEOUT_MS = 60_000;
 
-/** Reads the output of {@link MACHINE_FACTS}; undefined if only root can inspect the machines. */
+/**
+ * Parses the VM list that {@link MACHINE_FACTS} printed. Returns undefined if the user would have
+ * to be root to inspect the VMs.
+ */
 export function parseMachines(facts: Facts): Machine[] | undefined {
   if (facts.get("machine.hidden") !== undefined) return undefined;
   return facts.all("machine").flatMap((line): Machine[] => {
@@ -35,29 +41,33 @@ export function parseMachines(facts: Facts): Machine[] | undefined {
   });
 }
 
-/** Returns the machines of this host; undefined if they cannot be inspected. */
+/** Lists the virtual machines on a host. Returns undefined if the VMs cannot be inspected. */
 export const readMachines = async (session: HostSession): Promise<Machine[] | undefined> =>
   session.run(["sh", "-c", SCRIPT], TIMEOUT_MS).then(
     (printed) => parseMachines(readFacts(printed)),
     () => undefined,
   );
 
-/** Returns the names of an environment's virtual machines, by name of the host. */
-export const machineNames = ({ nodes }: Pick<Topology, "nodes">): ReadonlyMap<string, string> =>
-  new Map(
-    nodes.flatMap(({ kind, name, facts: { machine } }) =>
-      kind === "host" && machine ? [[name, machine]] : [],
-    ),
-  );
+/**
+ * Returns a map from each host name in an environment to the name of the virtual machine that runs
+ * that host.
+ */
+export const machineNames = ({ nodes }: Pick<Topology, "nodes">): ReadonlyMap<string, string> => {
+  const machineByHost = new Map<string, string>();
+  for (const { kind, name, facts } of nodes) {
+    if (kind === "host" && facts.machine) machineByHost.set(name, facts.machine);
+  }
+  return machineByHost;
+};
 
-/** A host of an environment, and its virtual machine. */
+/** A virtual machine, with the name of the environment's host that the VM provides. */
 export interface HostMachine extends Machine {
   readonly host: string;
 }
 
 /**
- * Returns the machines that an environment should have, with host and state; undefined if they
- * cannot be inspected.
+ * Returns each VM that an environment should have, with its host name and observed state. A VM that
+ * is not in `seen` gets the state `gone`. Returns undefined if the VMs could not be inspected.
  */
 export const expectedMachines = (
   names: ReadonlyMap<string, string>,

@@ -10,32 +10,50 @@ import { outsideQuotes, runOn, type Shell, sh } from "./shell.ts";
 
 const SCRIPT = new URL("netns.sh", import.meta.url);
 
-/** A network namespace, named after its owner. */
+/**
+ * A network namespace on a host, named after the host, container or overlay network that owns the
+ * namespace.
+ */
 export interface Netns {
   readonly host: ObservedHost;
-  /** `network`: the engine keeps one for the bridge and the tunnel of each overlay network. */
+  /**
+   * The kind of the namespace's owner. `network` is the namespace in which the engine keeps the
+   * bridge and the VXLAN tunnel of an overlay network.
+   */
   readonly kind: "host" | "container" | "namespace" | "network";
   readonly name: string;
-  /** Undefined without root. */
+  /** The inode number that identifies the namespace, or undefined if the user is not root. */
   readonly inode: string | undefined;
-  /** The prefix that runs a command in it. */
+  /** The command prefix that runs a command inside the namespace. */
   readonly enter: readonly string[];
-  /** Empty if they were not read. */
+  /** The namespace's interfaces, or an empty list if the interfaces were not read. */
   readonly interfaces: readonly Interface[];
-  /** Its owner first, then those that have joined it. */
+  /**
+   * The containers in the namespace: first the owner, then the containers started with
+   * `--network container:OWNER`.
+   */
   readonly containers: readonly Container[];
 }
 
-/** The network namespaces of a host. */
+/** The network namespaces of a host, and the Docker networks of the host's engine. */
 export interface HostNamespaces {
   readonly root: Netns;
-  /** Without root, only the host's own. */
+  /**
+   * All network namespaces on the host. If the user is not root, the list has only the host's own
+   * namespace.
+   */
   readonly all: readonly Netns[];
-  /** Empty if its engine does not answer: the kernel is asked all the same. */
+  /**
+   * The engine's Docker networks. Empty if the engine does not respond, in which case the
+   * namespaces are still read from the kernel.
+   */
   readonly networks: readonly Network[];
 }
 
-/** `isBrief` leaves out the interfaces of containers, which cost two processes each. */
+/**
+ * Lists the network namespaces of a host. If `isBrief` is true, skips the interfaces of containers,
+ * because reading them starts two processes per container.
+ */
 export async function readHostNamespaces(
   host: ObservedHost,
   isBrief: boolean,
@@ -46,16 +64,19 @@ export async function readHostNamespaces(
     ifSeen(session.networks()),
   ]);
   const networks = [...(known?.values() ?? [])];
-  // The processes of an engine on another machine are not this host's.
   const running = [...(listed?.values() ?? [])].filter((each) => each.running);
-  const isHere = !session.local || running.some((each) => netnsExecOfContainer(session, each));
-  const own = { host, kind: "host", name, enter: [] } as const;
+  // If the local `docker` command uses an engine on another machine, the containers' PIDs do not
+  // refer to processes on this host.
+  const isEngineOnHost =
+    !session.local || running.some((each) => netnsExecOfContainer(session, each));
+  const hostOwner = { host, kind: "host", name, enter: [] } as const;
   if (needsRoot(session)) {
     const containers = running.filter(({ details }) => details.networkMode === "host");
-    const root = { ...own, inode: undefined, containers, interfaces: await interfacesOf(session) };
+    const interfaces = await interfacesOf(session);
+    const root = { ...hostOwner, inode: undefined, containers, interfaces };
     return { root, all: [root], networks };
   }
-  const pids = isHere ? running.map(({ pid }) => pid) : [];
+  const pids = isEngineOnHost ? running.map(({ pid }) => pid) : [];
   const facts = await factsOn(session, {
     script: SCRIPT,
     variables: { BRIEF: isBrief ? "yes" : "" },
@@ -67,7 +88,9 @@ export async function readHostNamespaces(
     const containers = running
       .filter(({ pid }) => processes.has(`${pid} ${inode}`))
       .sort((a, b) => Number(hasJoined(a)) - Number(hasJoined(b)));
-    const owner = file.startsWith("/proc/self/") ? own : ownerOf(file, containers[0], networks);
+    const owner = file.startsWith("/proc/self/")
+      ? hostOwner
+      : ownerOf(file, containers[0], networks);
     return { host, ...owner, inode, containers, interfaces: parseInterfaces(json) };
   });
   const [root] = all;
@@ -97,7 +120,10 @@ function ownerOf(
   };
 }
 
-/** A container's namespace through the container's own programs, for a user who cannot enter it. */
+/**
+ * Inspects a container's network namespace with `docker exec` and the programs in the container's
+ * image. This is the fallback for a user who may not run nsenter.
+ */
 export async function netnsByExec(host: ObservedHost, container: Container): Promise<Netns> {
   const enter = ["docker", "exec", container.name];
   const interfaces = await interfacesOf(host.session, enter, `the container ${container.name}`);
@@ -112,19 +138,26 @@ export async function netnsByExec(host: ObservedHost, container: Container): Pro
   };
 }
 
-/** The output of a command that only reads; undefined if it failed. */
+/**
+ * Runs a read-only command in a network namespace and returns the cached output, or undefined if
+ * the command failed.
+ */
 export const readIn = (
   { host, enter }: Netns,
   ...command: readonly string[]
 ): Promise<string | undefined> => host.session.readOrUndefined([...enter, ...command]);
 
-/** A setting below net.ipv4, as its path: `conf/eth0/forwarding`. */
+/**
+ * Reads a net.ipv4 sysctl in a network namespace. `path` is relative to /proc/sys/net/ipv4, such as
+ * `conf/eth0/forwarding`.
+ */
 export const sysctlIn = (netns: Netns, path: string): Promise<string | undefined> =>
   readIn(netns, "cat", `/proc/sys/net/ipv4/${path}`);
 
 /**
- * Shell code for root to paste, which runs a command in the namespace. `docker exec` would lack the
- * capabilities.
+ * Returns shell code that the user can paste as root to run a command in a network namespace. For a
+ * container, the code uses nsenter, because a command run with `docker exec` would lack the
+ * required capabilities.
  */
 export function commandIn(
   { host, kind, enter, containers: [owner] }: Netns,

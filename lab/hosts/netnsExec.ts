@@ -2,12 +2,15 @@ import { existsSync } from "node:fs";
 import type { Container } from "./containers.ts";
 import type { HostSession } from "./session.ts";
 
-/** Returns the prefix that runs a command in a named network namespace; needs root. */
+/**
+ * Returns the command prefix that runs a command in a named network namespace. The prefix needs
+ * root.
+ */
 export const netnsExec = (namespace: string): string[] => ["ip", "netns", "exec", namespace];
 
 /**
- * Returns the prefix that runs a host's command in the network namespace of a process; needs root.
- * Files and users stay the host's.
+ * Returns the command prefix that runs a command in the network namespace of a process. The command
+ * still sees the host's files and users. The prefix needs root.
  */
 export const netnsExecOfProcess = (pid: number): string[] => [
   "nsenter",
@@ -17,21 +20,22 @@ export const netnsExecOfProcess = (pid: number): string[] => [
 ];
 
 /**
- * Whether this user may not enter a host's namespaces or list its firewall rules; over SSH the user
- * is root.
+ * True if the current user is not root on the host, and so cannot enter namespaces or list firewall
+ * rules. Always false for a remote host, because commands over SSH run as root.
  */
 export const needsRoot = ({ local }: HostSession): boolean => local && process.getuid?.() !== 0;
 
 /**
- * Returns the prefix that runs a command of this host in a container's network namespace; undefined
- * if that is impossible. Needs root and an engine on this host. Much faster than `docker exec`,
- * which creates a process in the container; only for inspecting the network.
+ * Returns the command prefix that runs a local command in a container's network namespace, or
+ * undefined unless the user is root and the container runs on this machine. The prefix is much
+ * faster than `docker exec`, but enters only the network namespace, so use the prefix only to
+ * inspect networking.
  */
 export function netnsExecOfContainer(
   session: HostSession,
   { pid, namespaceFile }: Container,
 ): string[] | undefined {
   const { local } = session;
-  const here = local && !needsRoot(session) && pid !== 0 && existsSync(namespaceFile);
-  return here ? netnsExecOfProcess(pid) : undefined;
+  const canEnter = local && !needsRoot(session) && pid !== 0 && existsSync(namespaceFile);
+  return canEnter ? netnsExecOfProcess(pid) : undefined;
 }

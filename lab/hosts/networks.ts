@@ -5,21 +5,29 @@ export interface Network {
   readonly id: string;
   readonly name: string;
   readonly driver: string;
-  /** `local`, or of an overlay network `global` in a cluster store and `swarm` in a swarm. */
+  /**
+   * The network's scope: `local` for a single host, `global` for an overlay network in a cluster
+   * store, or `swarm` for an overlay network in a swarm.
+   */
   readonly scope: string;
-  /** IPv4 only. */
+  /** The network's IPv4 subnets. IPv6 subnets are left out. */
   readonly subnets: readonly string[];
   /**
-   * Address of its bridge; undefined for a network without one, and if the engine does not report
-   * it.
+   * The network's IPv4 gateway, which is the address of its bridge. Undefined if the network has no
+   * gateway or the engine does not report the gateway.
    */
   readonly gateway: string | undefined;
-  /** Name of the host's interface that is its bridge, where the driver is `bridge`. */
+  /**
+   * The name of the network's bridge interface on the host. Meaningful only if the driver is
+   * `bridge`.
+   */
   readonly bridge: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** Driver options: `com.docker.network.bridge.enable_icc` and others. */
+  /** The network's driver options, such as `com.docker.network.bridge.enable_icc`. */
   readonly options: Readonly<Record<string, string>>;
-  /** Whether it has no outbound access. */
+  /**
+   * True if the network was created with `--internal`, so its containers have no outbound access.
+   */
   readonly internal: boolean;
 }
 

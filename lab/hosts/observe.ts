@@ -9,37 +9,42 @@ import { overlayFacts } from "./overlayFacts.ts";
 import { ifSeen, ProbeError } from "./probeError.ts";
 import type { HostSession } from "./session.ts";
 
-/** An interface in a container, and its veth peer. */
+/** A veth pair: an interface inside a container, and the peer interface on the host. */
 export interface VethLink {
   readonly own: Interface;
-  /** Undefined if the host has no such interface. */
+  /**
+   * The host's end of the veth pair, or undefined if the peer is not in the host's network
+   * namespace.
+   */
   readonly peer: Interface | undefined;
-  /** The network of its address; undefined if it has none. */
+  /**
+   * The Docker network that the container interface's address belongs to, or undefined if the
+   * interface has no such address.
+   */
   readonly network: Network | undefined;
 }
 
 /**
- * What is on a host. Each part is read when it is first asked for, and once in a session. What
- * cannot be seen throws a ProbeError, so that an empty answer means that nothing is there. `judged`
- * (findings/unseen.ts) turns the error into a finding.
+ * Returns functions that read a host's containers, networks, interfaces and firewall. Each result
+ * is read on first use and cached for the session. A function throws a ProbeError if it cannot
+ * inspect the host, so an empty result always means that nothing exists. `judged`
+ * (findings/unseen.ts) converts the error into a finding.
  */
 export function observe(session: HostSession) {
   const { containers, networks } = session;
   const interfaces = () => interfacesOf(session);
 
   /**
-   * The interfaces in a container, or in the network namespace of that name; none in a namespace
-   * that is gone.
+   * Lists the interfaces in a container, or in a named network namespace if `place` is a string.
+   * Returns an empty list if the named namespace no longer exists.
    */
   async function inside(place: Container | string): Promise<Interface[]> {
     if (typeof place === "string") {
       return interfacesOf(session, netnsExec(place), `the network namespace ${place}`).catch(
         async (error) => {
-          if (
-            (await session.runOrUndefined(["test", "!", "-e", `/var/run/netns/${place}`])) ===
-            undefined
-          )
-            throw error;
+          const testAbsent = ["test", "!", "-e", `/var/run/netns/${place}`];
+          const isDeleted = (await session.runOrUndefined(testAbsent)) !== undefined;
+          if (!isDeleted) throw error;
           return [];
         },
       );
@@ -50,7 +55,10 @@ export function observe(session: HostSession) {
     );
   }
 
-  /** Undefined for a user who may not list the rules. */
+  /**
+   * Reads the host's firewall rules. Returns undefined if the user is not allowed to list the
+   * rules.
+   */
   async function firewall(): Promise<Firewall | undefined> {
     const facts = await factsOn(session, FIREWALL_FACTS);
     if (!facts) throw new ProbeError("the firewall's rules could not be listed");
@@ -82,7 +90,7 @@ export function observe(session: HostSession) {
   };
 }
 
-/** Whether an interface has an address, which is given without prefix length. */
+/** True if the interface has the given IP address. Pass the address without a prefix length. */
 export const hasAddress = ({ addresses }: Interface, address: string | undefined): boolean =>
   address !== undefined &&
   address !== "" &&

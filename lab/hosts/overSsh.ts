@@ -16,8 +16,8 @@ import { accountHome } from "../../toolchain/home.ts";
 import { runOrUndefined } from "../../toolchain/run.ts";
 
 /**
- * The shell on a host, as root if its settings say so. `first` are ssh options that take
- * precedence.
+ * Returns the description of a shell that runs on a host over SSH, with sudo if the host's settings
+ * ask for sudo. `first` holds ssh options that override the default options.
  */
 export function shellOn(access: HostAccess, first: readonly string[] = []): HostShell {
   const { jump, sudo, slowness } = access;
@@ -26,8 +26,8 @@ export function shellOn(access: HostAccess, first: readonly string[] = []): Host
 }
 
 /**
- * Runs a sh script on a host; throws if it fails. Without `first`, all scripts share one connection
- * (ssh(1), ControlMaster).
+ * Runs a sh script on a host over SSH and throws if the script fails. Unless `first` supplies extra
+ * ssh options, all scripts for a host share one connection (ControlMaster in ssh(1)).
  */
 export async function askOverSsh(
   access: HostAccess,
@@ -37,33 +37,42 @@ export async function askOverSsh(
 ): Promise<ShellOutput> {
   const shell = shellOn(access, first);
   try {
-    if (first.length === 0 && !limits.signal?.aborted) await opened(shell, limits);
+    if (first.length === 0 && !limits.signal?.aborted) await awaitSharedConnection(shell, limits);
     return await runScript(shell, script, limits);
   } catch (error) {
-    // With a kept connection, OpenSSH drops the errors of the ssh that connects through a jump host
-    // (sshconnect.c).
+    // With a persistent connection, OpenSSH discards the error output of the ssh process that
+    // connects through the jump host (sshconnect.c). Only "UNKNOWN port" remains, so replace that
+    // error with a useful message.
     if (!access.jump || !/UNKNOWN port \d+/.test((error as CommandFailure).stderr ?? ""))
       throw error;
     throw new Error(
-      `jump host ${access.jump.address} did not connect to ${access.address}:${access.port}; npx lab doctor says why`,
+      `jump host ${access.jump.address} did not connect to ${access.address}:${access.port}; ` +
+        "run npx lab doctor to find the cause",
       { cause: error },
     );
   }
 }
 
-/** The same, for its output as text. */
+/**
+ * Runs a sh script on a host over SSH like {@link askOverSsh}, and returns the script's output as
+ * text.
+ */
 export const runOverSsh = (...asked: Parameters<typeof askOverSsh>): Promise<string> =>
   askOverSsh(...asked).then(textOf);
 
-/** Opened connections, and when. */
+/**
+ * The latest attempt to open each shared SSH connection and the attempt's start time, keyed by the
+ * ssh arguments.
+ */
 const openings = new Map<string, { readonly done: Promise<unknown>; readonly at: number }>();
 
 /**
- * Waits for the connection to a host, which all commands then share. Otherwise each of many
- * concurrent commands would open its own: `ufw limit` refuses the sixth, and sshd the eleventh
- * (MaxStartups in sshd_config(5)). A failure of ssh is that of all these commands.
+ * Opens the shared SSH connection to a host, or waits for an attempt that is in progress. Without
+ * this step, concurrent commands would each open a connection, and `ufw limit` refuses the sixth
+ * connection and sshd the eleventh (MaxStartups in sshd_config(5)). If ssh cannot connect, all
+ * waiting commands fail with that error.
  */
-async function opened(
+async function awaitSharedConnection(
   { interpreter: [ssh = "", ...login] }: HostShell,
   options: Limits,
 ): Promise<void> {
@@ -79,26 +88,30 @@ async function opened(
   );
   await Promise.race([opening.done, aborted]).catch((error) => {
     if (openings.get(key) === opening) openings.delete(key);
-    // Another command may have more time, and each reports a login shell that fails.
+    // Rethrow only if ssh itself failed or this command's own attempt timed out. If another
+    // command's attempt timed out, this command may still have time. If the login shell is broken,
+    // each command reports that error when it runs.
     if (error.code === SSH_FAILED || (error instanceof TimeoutError && !isShared)) throw error;
   });
 }
 
 /**
- * Makes later commands log in again, also those of other processes. Commands that use the shared
- * connection now go on.
+ * Stops sharing the SSH connection to a host, so that later commands log in again, even in other
+ * processes. Commands that are already using the shared connection keep running.
  */
 export async function stopSharing(access: HostAccess): Promise<void> {
   const [ssh = "", ...login] = shellOn(access).interpreter;
   openings.delete(login.join(" "));
-  // This fails if no connection is shared, which is the goal.
+  // `ssh -O stop` fails if no shared connection exists. Ignore the failure, because that is the
+  // desired state.
   await runOrUndefined(ssh, ["-O", "stop", ...login], { timeoutMs: STOP_MS });
 }
 
 const STOP_MS = 5_000;
 
 /**
- * Makes the path of a host's key file absolute: it may be relative to the checkout, or to the home.
+ * Returns the host with an absolute path for its SSH key file. The configured path may be relative
+ * to the checkout or start with `~/`.
  */
 export const inCheckout = <T extends Pick<SshTarget, "keyFile">>(host: T): T =>
   host.keyFile === undefined

@@ -6,22 +6,31 @@ import type { HostSession } from "./session.ts";
 import { FdbEntry, Neighbour } from "./tables.ts";
 
 /**
- * A host's view of an overlay network: how its packets travel, and which host each address is on.
+ * One host's view of an overlay network: the VXLAN tunnel's settings, and the tables that map each
+ * container address to a host.
  */
 export interface OverlayFacts {
   /** VXLAN network identifier of the network (RFC 7348). */
   readonly vni: number;
   readonly mtu: number;
-  /** Forwarding entries: MAC address of a container, and address of its host. */
+  /**
+   * The VXLAN forwarding table. Each entry maps a container's MAC address to the IP address of the
+   * container's host.
+   */
   readonly fdb: readonly { readonly mac: string; readonly host: string }[];
-  /** Neighbour entries: address of a container, and its MAC address. */
+  /**
+   * The neighbour (ARP) table. Each entry maps a container's IP address to the container's MAC
+   * address.
+   */
   readonly neighbours: readonly { readonly address: string; readonly mac: string }[];
 }
 
 /**
- * The command that runs a sh script in which `inside` enters the namespace that the engine keeps
- * for an overlay network, whose name begins with a number. `words` are the script's arguments `$1`
- * and so on. It fails if no container of the network runs.
+ * Returns a command that runs a sh script with a helper function, `inside COMMAND`, which runs
+ * COMMAND in the network namespace of an overlay network. The namespace is found by a wildcard,
+ * because its name begins with a number that the engine chooses. `words` become the script's
+ * arguments `$1`, `$2` and so on. The command fails if no container on the network is running on
+ * the host.
  */
 export const inOverlay = (
   networkId: string,
@@ -34,8 +43,8 @@ export const inOverlay = (
 };
 
 /**
- * Inspects the namespace that the engine keeps for the network; undefined if no container of it
- * runs.
+ * Inspects the network namespace that the engine creates for an overlay network. Returns undefined
+ * if no container on that network is running on the host.
  */
 export async function overlayFacts(
   session: HostSession,
@@ -57,19 +66,23 @@ export async function overlayFacts(
   if (links === undefined || fdb === undefined) return undefined;
   const { mtu, vni } = parseInterfaces(links, "ip link")[0]?.link ?? {};
   if (mtu === undefined || vni === undefined) return undefined;
-  return {
-    vni,
-    mtu,
-    fdb: readJson(z.array(FdbEntry), fdb, "bridge fdb").flatMap(({ mac, dst }) =>
-      dst === undefined ? [] : [{ mac, host: dst }],
-    ),
-    neighbours: readJson(z.array(Neighbour), neighbours ?? "[]", "ip neigh").flatMap(
-      ({ dst, lladdr }) => (lladdr === undefined ? [] : [{ address: dst, mac: lladdr }]),
-    ),
-  };
+  const fdbEntries = readJson(z.array(FdbEntry), fdb, "bridge fdb");
+  const neighbourEntries = readJson(z.array(Neighbour), neighbours ?? "[]", "ip neigh");
+  const remoteMacs: { mac: string; host: string }[] = [];
+  for (const { mac, dst } of fdbEntries) {
+    if (dst !== undefined) remoteMacs.push({ mac, host: dst });
+  }
+  const resolvedNeighbours: { address: string; mac: string }[] = [];
+  for (const { dst, lladdr } of neighbourEntries) {
+    if (lladdr !== undefined) resolvedNeighbours.push({ address: dst, mac: lladdr });
+  }
+  return { vni, mtu, fdb: remoteMacs, neighbours: resolvedNeighbours };
 }
 
-/** The command that enters that namespace; undefined if there is none. */
+/**
+ * Returns the command prefix that enters an overlay network's namespace, or undefined if the
+ * namespace does not exist on the host.
+ */
 export async function netnsExecOfOverlay(
   session: HostSession,
   networkId: string,
@@ -78,5 +91,5 @@ export async function netnsExecOfOverlay(
   return file ? ["nsenter", `--net=${file}`] : undefined;
 }
 
-/** What VXLAN puts before a packet, in bytes (RFC 7348). */
+/** The bytes of headers that VXLAN encapsulation adds to each packet (RFC 7348). */
 export const VXLAN_BYTES = 50;

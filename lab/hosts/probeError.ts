@@ -1,14 +1,14 @@
 import { LabError } from "./errors.ts";
 
 /**
- * Something could not be observed: its host does not answer, the user may not see it, or it does
- * not exist. The message is for users.
+ * Thrown when an object cannot be inspected, because its host does not respond, the user lacks
+ * permission, or the object does not exist. The error's message is shown to users.
  */
 export class ProbeError extends LabError {}
 
 /**
- * An observation that may be left out, such as a detail of a picture; undefined if it failed. Never
- * use it to find that something is missing.
+ * Awaits an optional inspection, such as a detail for a diagram, and returns undefined if the
+ * inspection throws a ProbeError. Never treat that undefined as proof that an object is missing.
  */
 export const ifSeen = <T>(observation: Promise<T>): Promise<T | undefined> =>
   observation.catch((error) => {

@@ -1,9 +1,15 @@
 import { connect } from "node:net";
 
-/** Result of a TCP connection attempt. */
+/**
+ * The result of a TCP connection attempt: connected (`open`), failed with an error (`refused`), or
+ * timed out (`silent`).
+ */
 export type TcpAnswer = "open" | "refused" | "silent";
 
-/** Tries to open a TCP connection from this host and closes it at once. */
+/**
+ * Tests whether a TCP port is reachable from this machine, by opening a connection and closing the
+ * connection immediately.
+ */
 export const probeTcp = (host: string, port: number, patienceSec: number): Promise<TcpAnswer> =>
   new Promise((resolve) => {
     const socket = connect({ host, port, timeout: patienceSec * 1_000 });

@@ -2,31 +2,41 @@ import { existsSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { basename, join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 
-/** A process of this host, as the kernel shows it (proc_pid_stat(5)). */
+/** A process on this machine, as read from /proc (proc_pid_stat(5)). */
 export interface Process {
   readonly pid: number;
   readonly parent: number;
   readonly session: number;
-  /** Milliseconds since the epoch. */
+  /** When the process started, in milliseconds since the epoch. */
   readonly started: number;
-  /** Name of the program's file; for another user's process, its name in the kernel. */
+  /**
+   * The file name of the process's executable. For another user's process, whose executable is
+   * hidden, the process name that the kernel reports.
+   */
   readonly program: string;
-  /** The program and its arguments; empty if the process has exited. */
+  /** The process's command line, or an empty list if the process has exited. */
   readonly command: readonly string[];
-  /** Working directory and environment; empty for another user's process. */
+  /**
+   * The process's working directory and environment variables. Both are empty for another user's
+   * process.
+   */
   readonly cwd: string;
   readonly environment: Readonly<Record<string, string>>;
 }
 
-/** Clock ticks per second in /proc, a constant of the kernel (USER_HZ). */
+/**
+ * The clock ticks per second in which /proc reports times. The value is a kernel constant
+ * (USER_HZ).
+ */
 const TICKS = 100;
 /**
- * How long a process may take to exit before it is killed: a script undoes what it was creating.
+ * How long a process gets to exit after SIGTERM before it receives SIGKILL. An interrupted script
+ * needs this time to remove what it was creating.
  */
 const GRACE_MS = 10_000;
 const POLL_MS = 100;
 
-/** The processes of this host; undefined on a system without Linux's /proc. */
+/** Lists the processes on this machine. Returns undefined on a system without Linux's /proc. */
 export const visibleProcesses = (): Process[] | undefined =>
   existsSync("/proc/stat") ? processes() : undefined;
 
@@ -41,22 +51,24 @@ function readProcess(pid: string, boot: number): Process | undefined {
   const file = (name: string) => join("/proc", pid, name);
   try {
     const stat = readFileSync(file("stat"), "utf8");
-    // The name in parentheses may contain anything; the fields after it are numbers.
+    // The process name in /proc/PID/stat is in parentheses and may contain any character, so split
+    // the fields only after the last closing parenthesis.
     const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
     const strings = (name: string) =>
-      or("", () => readFileSync(file(name), "utf8"))
+      readOrDefault("", () => readFileSync(file(name), "utf8"))
         .split("\0")
         .filter(Boolean);
+    const kernelName = stat.slice(stat.indexOf("(") + 1, stat.lastIndexOf(")"));
     return {
       pid: Number(pid),
       parent: Number(fields[1]),
       session: Number(fields[3]),
       started: boot + (Number(fields[19]) * 1000) / TICKS,
-      program: or(stat.slice(stat.indexOf("(") + 1, stat.lastIndexOf(")")), () =>
+      program: readOrDefault(kernelName, () =>
         basename(readlinkSync(file("exe")).replace(/ \(deleted\)$/, "")),
       ),
       command: strings("cmdline"),
-      cwd: or("", () => readlinkSync(file("cwd"))),
+      cwd: readOrDefault("", () => readlinkSync(file("cwd"))),
       environment: Object.fromEntries(
         strings("environ").map((line) => line.split(/=(.*)/s, 2) as [string, string]),
       ),
@@ -66,57 +78,64 @@ function readProcess(pid: string, boot: number): Process | undefined {
   }
 }
 
-function or<T>(instead: T, read: () => T): T {
+function readOrDefault<T>(fallback: T, read: () => T): T {
   try {
     return read();
   } catch {
-    return instead;
+    return fallback;
   }
 }
 
 export const isRun = ({ program }: Process): boolean => program === "pulumi";
 
-/** Whether a process is a plugin of the CLI: a provider or a language host. */
-const isHelper = ({ program }: Process): boolean => /^pulumi-(resource|language)-/.test(program);
+/** True if the process is a Pulumi plugin: a resource provider or a language host. */
+const isPlugin = ({ program }: Process): boolean => /^pulumi-(resource|language)-/.test(program);
 
-/** Owner of runs: a checkout with a backend. */
+/**
+ * The checkout and the Pulumi backend that together identify which Pulumi processes belong to this
+ * project.
+ */
 export interface RunOwner {
   readonly checkout: string;
   readonly backendUrl: string;
 }
 
 /**
- * Returns the processes that killed runs have left running: helpers of this checkout and backend
- * without their parent, and their descendants. The new parent of an orphan is init or a session
- * manager, which is in another session; the CLI that started a helper is in the same session.
+ * Returns the processes left behind by a killed Pulumi CLI: the orphaned plugins of this checkout
+ * and backend, and the plugins' descendants. A plugin counts as orphaned if its parent is init or
+ * is in another session, as a session manager is. The CLI that started a plugin is always in the
+ * plugin's session.
  */
 export function orphans(all: readonly Process[], { checkout, backendUrl }: RunOwner): Process[] {
   const byPid = new Map(all.map((process) => [process.pid, process]));
   const isOurs = ({ cwd, environment }: Process) =>
     (cwd === checkout || cwd.startsWith(`${checkout}/`)) &&
     (environment.PULUMI_BACKEND_URL ?? "") === backendUrl;
-  const lost = ({ parent, session }: Process) =>
+  const isOrphaned = ({ parent, session }: Process) =>
     parent === 1 || byPid.get(parent)?.session !== session;
   const withChildren = (process: Process): Process[] => [
     process,
     ...all.filter(({ parent }) => parent === process.pid).flatMap(withChildren),
   ];
   return all
-    .filter((process) => isHelper(process) && isOurs(process) && lost(process))
+    .filter((process) => isPlugin(process) && isOurs(process) && isOrphaned(process))
     .flatMap(withChildren);
 }
 
-/** Terminates exactly these processes; returns those that still run. */
-export async function end(doomed: readonly Process[]): Promise<Process[]> {
-  signal(doomed, "SIGTERM");
-  const left = await gone(doomed);
+/**
+ * Terminates exactly the given processes, first with SIGTERM and then with SIGKILL. Returns the
+ * processes that are still running afterwards.
+ */
+export async function end(targets: readonly Process[]): Promise<Process[]> {
+  signal(targets, "SIGTERM");
+  const left = await waitForExit(targets);
   signal(left, "SIGKILL");
-  return gone(left);
+  return waitForExit(left);
 }
 
-async function gone(doomed: readonly Process[]): Promise<Process[]> {
+async function waitForExit(targets: readonly Process[]): Promise<Process[]> {
   const deadline = Date.now() + GRACE_MS;
-  let left = running(doomed);
+  let left = running(targets);
   while (left.length > 0 && Date.now() < deadline) {
     await setTimeout(POLL_MS);
     left = running(left);
@@ -125,7 +144,8 @@ async function gone(doomed: readonly Process[]): Promise<Process[]> {
 }
 
 /**
- * Returns the processes that still run; excludes zombies and PIDs that another process has reused.
+ * Returns the given processes that are still running. A zombie, or a PID that another process has
+ * reused, counts as exited.
  */
 function running(some: readonly Process[]): Process[] {
   const now = new Map(processes().map((process) => [process.pid, process]));
@@ -139,7 +159,8 @@ function signal(some: readonly Process[], name: NodeJS.Signals): void {
     try {
       process.kill(pid, name);
     } catch {
-      // It has exited, or belongs to another user; the result lists what still runs.
+      // The process has already exited or belongs to another user. Ignore the error, because the
+      // caller checks afterwards which processes are still running.
     }
   }
 }

@@ -2,8 +2,8 @@ import type * as z from "zod";
 import { ProbeError } from "./probeError.ts";
 
 /**
- * Parses the JSON output of a command; throws a ProbeError with the actual output if it is not as
- * expected.
+ * Parses and validates the JSON output of a command. Throws a ProbeError that quotes the start of
+ * the output if the output does not match the schema.
  */
 export function readJson<T extends z.ZodType>(
   schema: T,
@@ -17,7 +17,7 @@ export function readJson<T extends z.ZodType>(
   );
 }
 
-/** Parses JSON; undefined for any other text. */
+/** Parses JSON text, or returns undefined if the text is not valid JSON. */
 export function parsed(text: string | undefined): unknown {
   try {
     return JSON.parse(text ?? "");

@@ -2,7 +2,8 @@ import type { Container } from "./containers.ts";
 import { ProbeError } from "./probeError.ts";
 import type { HostSession } from "./session.ts";
 
-// Look-ups of objects that must exist. Each throws a ProbeError otherwise.
+// These functions look up a container or a network that must exist, and throw a ProbeError if the
+// object is missing.
 
 export async function running(session: HostSession, name: string): Promise<Container> {
   const container = (await session.containers()).get(name);

@@ -14,7 +14,10 @@ export const Route = z.object({
 });
 export type Route = z.infer<typeof Route>;
 
-/** The kernel's decision, or its words for why it would drop the packet. */
+/**
+ * The result of `ip route get`: the route that the kernel chose, or the kernel's error message if
+ * the packet cannot be routed.
+ */
 export type RouteLookup = Route | { readonly error: string };
 
 interface Batch {
@@ -23,27 +26,26 @@ interface Batch {
 }
 
 const waiting = new WeakMap<Netns, Batch>();
-/** Errors come last, so that none lands in the middle of a route. */
+/**
+ * Shell script that runs a batch of `ip route get` queries. The script prints all errors last, so
+ * that an error never appears in the middle of a route's JSON.
+ */
 const SCRIPT =
   'exec 3>&1; errors=$(printf "route get %s\\n" "$@" | ip -j -force -batch - 2>&1 >&3); echo "$errors"';
 
-/** `ip route get QUERY`. Concurrent lookups share one process, because a picture needs hundreds. */
+/**
+ * Runs `ip route get QUERY` in a network namespace. Concurrent lookups are batched into one
+ * process, because drawing a network diagram needs hundreds of lookups.
+ */
 export async function lookUpRoute(netns: Netns, query: string): Promise<RouteLookup> {
   let batch = waiting.get(netns);
   if (!batch) {
     const queries: string[] = [];
     const answers = setImmediate().then(async () => {
       waiting.delete(netns);
-      return readLookups(
-        (await netns.host.session.runOrUndefined([
-          ...netns.enter,
-          "sh",
-          "-c",
-          SCRIPT,
-          "sh",
-          ...queries,
-        ])) ?? "",
-      );
+      const command = [...netns.enter, "sh", "-c", SCRIPT, "sh", ...queries];
+      const printed = await netns.host.session.runOrUndefined(command);
+      return readLookups(printed ?? "");
     });
     batch = { queries, answers };
     waiting.set(netns, batch);
@@ -56,7 +58,10 @@ export async function lookUpRoute(netns: Netns, query: string): Promise<RouteLoo
   return answer;
 }
 
-/** ip prints routes in the order of the queries, and errors with their query's number. */
+/**
+ * Parses the output of a batch of `ip route get` queries into one result per query. `ip` prints the
+ * routes in query order, and prints each error with the number of the failed query.
+ */
 export function readLookups(printed: string): RouteLookup[] {
   const routes = printed.split("\n").filter((line) => line.startsWith("[{"));
   const answers: RouteLookup[] = routes.flatMap((line) =>

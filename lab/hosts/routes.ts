@@ -2,8 +2,8 @@ import { ProbeError } from "./probeError.ts";
 import type { HostSession } from "./session.ts";
 
 /**
- * Returns the route of packets to an address, in the format of ip-route(8); undefined if there is
- * none.
+ * Returns the route that a host uses to reach an address, as printed by ip-route(8). Returns
+ * undefined if the host has no route to the address.
  */
 export async function routeTo(session: HostSession, address: string): Promise<string | undefined> {
   const { ok, text } = await session.outcome(["ip", "-o", "route", "get", address]);
@@ -12,13 +12,16 @@ export async function routeTo(session: HostSession, address: string): Promise<st
   throw new ProbeError(`the route to ${address} could not be looked up: ip route failed`);
 }
 
-/** Returns the default route of a host; undefined if there is none. */
+/**
+ * Returns a host's default route, or undefined if the host has no default route or the routes
+ * cannot be read.
+ */
 export const defaultRoute = async (session: HostSession): Promise<string | undefined> =>
   (await session.readOrUndefined(["ip", "-o", "route", "show", "default"])) || undefined;
 
 /**
- * Returns the routes of a host, or of the network namespace that `enter` enters. Throws a
- * ProbeError if it does not list them.
+ * Lists the routes of a host, or of the network namespace that the command prefix `enter` enters.
+ * Throws a ProbeError if `ip route` fails.
  */
 export async function routesOf(
   session: HostSession,

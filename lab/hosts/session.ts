@@ -1,41 +1,60 @@
 import type { Container } from "./containers.ts";
 import type { Network } from "./networks.ts";
 
-/** Output of a command, including its errors if it failed, and whether it succeeded. */
+/**
+ * Whether a command succeeded, and the command's output. After a failure, the output includes
+ * stderr.
+ */
 export interface CommandOutcome {
   readonly ok: boolean;
   readonly text: string;
 }
 
-/** A snapshot of a host and its Docker engine. The engine's objects are queried once and cached. */
+/**
+ * Runs commands on one host and lists the objects of the host's Docker engine. Containers and
+ * networks are queried once and cached, so a session is a snapshot.
+ */
 export interface HostSession {
-  /** Returns the output of a command; undefined if it failed. The signal aborts it at once. */
+  /**
+   * Runs a command and returns its output, or undefined if the command failed. `signal` aborts the
+   * command immediately.
+   */
   readonly runOrUndefined: (
     command: readonly string[],
     signal?: AbortSignal,
   ) => Promise<string | undefined>;
-  /** Same as `runOrUndefined`, for a read-only command: runs it once and caches its output. */
+  /**
+   * Runs a read-only command once per session and returns the cached output, or undefined if the
+   * command failed.
+   */
   readonly readOrUndefined: (command: readonly string[]) => Promise<string | undefined>;
-  /** Same as `runOrUndefined`, but also returns the output of a failed command. */
+  /**
+   * Runs a command and returns whether the command succeeded, together with its output even after a
+   * failure.
+   */
   readonly outcome: (command: readonly string[], signal?: AbortSignal) => Promise<CommandOutcome>;
   /**
-   * Returns the output of a command; throws if it fails or takes longer than `timeoutMs`, by
-   * default 10 seconds. Every user of the host sees its arguments, so data is its standard input.
+   * Runs a command and returns its output. Throws if the command fails or exceeds `timeoutMs`
+   * (default: 10 seconds). Pass sensitive data through `input` (stdin), because every user on the
+   * host can see a command's arguments.
    */
   readonly run: (command: readonly string[], timeoutMs?: number, input?: string) => Promise<string>;
-  /** Whether it is the host that runs this command. */
+  /** True if the session's host is the local machine, and false if the host is reached over SSH. */
   readonly local: boolean;
   readonly containers: () => Promise<ReadonlyMap<string, Container>>;
   readonly networks: () => Promise<ReadonlyMap<string, Network>>;
 }
 
-/** Finds a host of the environment by name; without a name, the host that runs this command. */
+/**
+ * Returns the session for a host of the environment by name, or the session for the local machine
+ * if the name is undefined.
+ */
 export type HostSessions = (name: string | undefined) => HostSession;
 
-/** A host of an environment. */
+/** A host of an environment, with the session that is used to inspect the host. */
 export interface ObservedHost {
   readonly name: string;
-  /** Name in the settings; undefined for the host that runs this command. */
+  /** The host's name in the environment's settings, or undefined for the local machine. */
   readonly on: string | undefined;
   readonly session: HostSession;
 }

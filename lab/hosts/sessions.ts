@@ -7,15 +7,19 @@ import { type Network, readNetworks } from "./networks.ts";
 import { ProbeError } from "./probeError.ts";
 import type { HostSession, HostSessions } from "./session.ts";
 
-/** How long a command on a host may take, unless the caller bounds it. */
+/**
+ * The default timeout of a command on a host. A caller can supply its own timeout or abort signal
+ * instead.
+ */
 const TIMEOUT_MS = 10_000;
 /**
- * How long the engine may take to describe all its objects. For networks it asks its store, which
- * may have no quorum.
+ * Returns the timeout for `docker inspect` of all objects of one kind. Networks get a shorter
+ * timeout, because the engine reads networks from its cluster store and may hang if the store has
+ * no quorum.
  */
 const inspectTimeoutMs = (kind: string): number => (kind === "network" ? TIMEOUT_MS : 30_000);
 
-/** Runs a command on a host and gives what it printed; throws when it fails. */
+/** Runs a command on a host and returns the command's output. Throws if the command fails. */
 export type Runner = (
   command: readonly string[],
   timeoutMs: number | undefined,
@@ -25,18 +29,19 @@ export type Runner = (
 
 export interface LookOptions {
   /**
-   * Names of the containers that matter, since an engine may have hundreds.
-   * @default - all
+   * The names of the containers to inspect. Limiting the list saves time, because an engine may
+   * have hundreds of containers.
+   * @default - all containers
    */
   readonly containers?: readonly string[] | undefined;
   /**
-   * Whether it is the host that runs this command.
+   * True if the session's host is the local machine.
    * @default false
    */
   readonly local?: boolean;
 }
 
-/** The host on which the runner runs commands. */
+/** Creates a session that inspects a host by running commands through `runner`. */
 export function openSession(
   name: string,
   runner: Runner,
@@ -48,28 +53,29 @@ export function openSession(
     });
     return printed.split("\n").filter((id) => id !== "");
   };
-  const wanted = async (): Promise<readonly string[]> => {
+  const containersToInspect = async (): Promise<readonly string[]> => {
     if (!containers) return listed(["docker", "ps", "--all", "--quiet"]);
     if (local) return containers;
-    // On a node, a name may be that of a service, whose tasks have generated names.
+    // On a remote host, a requested name may be a swarm service, whose task containers have
+    // generated names. So also inspect all running task containers.
     return [
       ...containers,
       ...(await listed(["docker", "ps", "--quiet", "--filter", `label=${SERVICE_LABEL}`])),
     ];
   };
-  const bound = (command: readonly string[], signal?: AbortSignal) =>
+  const runWithTimeout = (command: readonly string[], signal?: AbortSignal) =>
     runner(command, signal ? undefined : TIMEOUT_MS, signal);
   const reads = new Map<string, Promise<string | undefined>>();
   return {
-    runOrUndefined: (command, signal) => bound(command, signal).catch(() => undefined),
+    runOrUndefined: (command, signal) => runWithTimeout(command, signal).catch(() => undefined),
     readOrUndefined: (command) => {
       const key = JSON.stringify(command);
-      const known = reads.get(key) ?? bound(command).catch(() => undefined);
+      const known = reads.get(key) ?? runWithTimeout(command).catch(() => undefined);
       reads.set(key, known);
       return known;
     },
     outcome: (command, signal) =>
-      bound(command, signal).then(
+      runWithTimeout(command, signal).then(
         (text) => ({ ok: true, text }),
         (error) => ({
           ok: false,
@@ -78,9 +84,10 @@ export function openSession(
       ),
     run: (command, timeoutMs = TIMEOUT_MS, input) => runner(command, timeoutMs, undefined, input),
     local,
-    containers: once(async () =>
-      containersByName(readContainers(await inspected(name, runner, "container", await wanted()))),
-    ),
+    containers: once(async () => {
+      const json = await inspected(name, runner, "container", await containersToInspect());
+      return containersByName(readContainers(json));
+    }),
     networks: once(async () => {
       const ids = await listed(["docker", "network", "ls", "--quiet"]);
       const networks = readNetworks(await inspected(name, runner, "network", ids));
@@ -90,8 +97,9 @@ export function openSession(
 }
 
 /**
- * The network with the address of its bridge. After its very first start an engine reports the
- * subnet of docker0 but not its address, which the interface has all the same.
+ * Fills in a bridge network's missing gateway from the address of the bridge interface. After its
+ * very first start, an engine reports the subnet of docker0 but not the gateway, although docker0
+ * already has that address.
  */
 async function withGateway(network: Network, runner: Runner): Promise<Network> {
   const { driver, gateway, subnets, bridge } = network;
@@ -106,7 +114,10 @@ async function withGateway(network: Network, runner: Runner): Promise<Network> {
   };
 }
 
-/** The host that runs this command, or the one whose engine its `docker` talks to. */
+/**
+ * Creates a session for the local machine. Docker commands in the session go to whichever engine
+ * the local `docker` CLI is configured for, which may be remote.
+ */
 export const here = (containers?: readonly string[]): HostSession =>
   openSession("this host", runHere, { containers, local: true });
 
@@ -130,7 +141,10 @@ export async function engineAnswers(): Promise<boolean> {
   return version !== undefined;
 }
 
-/** Those of the objects that a host's engine has, as JSON. */
+/**
+ * Returns the `docker inspect` JSON of the requested objects, leaving out objects that do not
+ * exist. Throws a ProbeError if the engine fails to respond.
+ */
 export function inspected(
   name: string,
   run: (command: readonly string[], timeoutMs: number) => Promise<string>,
@@ -158,7 +172,10 @@ function once<T>(make: () => Promise<T>): () => Promise<T> {
   };
 }
 
-/** The same sessions, whose commands end with the signal. */
+/**
+ * Wraps host sessions so that `signal` aborts the commands started with `runOrUndefined` or
+ * `outcome`.
+ */
 export const bounded =
   (all: HostSessions, signal: AbortSignal): HostSessions =>
   (name) => {

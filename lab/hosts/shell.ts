@@ -1,12 +1,15 @@
 import { word } from "../../components/lib/util/quote.ts";
 
 /**
- * Text that is safe to paste into a shell. Only this file makes one, so a string cannot pass for
- * it.
+ * Shell code that is safe to paste, because all values in the code are quoted. Only this module can
+ * create an instance, so an unquoted string cannot be passed off as safe code.
  */
 class Shell {
   readonly #code: string;
-  /** Whether it is settled where to run it. */
+  /**
+   * True if the code needs no `on HOST:` prefix, because the code already names its host or must
+   * run in this checkout.
+   */
   readonly isPlaced: boolean;
 
   constructor(code: string, isPlaced = false) {
@@ -23,7 +26,10 @@ export type { Shell };
 
 export const isShell = (value: unknown): value is Shell => value instanceof Shell;
 
-/** A string or a number is one word, and a list is several. */
+/**
+ * A value that can be interpolated into an `sh` template. A string or number becomes one quoted
+ * shell word, and an array becomes several words.
+ */
 export type ShellWords = string | number | Shell | readonly ShellWords[];
 
 const isPlaced = (words: ShellWords): boolean => isShell(words) && words.isPlaced;
@@ -34,31 +40,42 @@ function codeOf(words: ShellWords): string {
 }
 
 /**
- * A command, or advice that somebody might paste as one: sh`ip link set dev ${name} up`. Every
- * value is quoted, so put none inside quotes, and join foreign parts of one word before you pass
- * them.
+ * Template tag that builds a shell command, or advice that a user might paste as a command:
+ * sh`ip link set dev ${name} up`. Every interpolated value is quoted, so never put a value inside
+ * quotes. If one shell word consists of several untrusted parts, join the parts before
+ * interpolating them.
  */
 export const sh = (code: TemplateStringsArray, ...values: readonly ShellWords[]): Shell =>
   new Shell(String.raw({ raw: code }, ...values.map(codeOf)).trim(), values.some(isPlaced));
 
-/** Runs each command if the one before it has succeeded. */
+/** Joins commands with `&&`, so each command runs only if the previous command succeeded. */
 export const chainedWithAnd = (commands: readonly Shell[]): Shell =>
   new Shell(commands.join(" && "), commands.some(isPlaced));
 
 /**
- * The last arguments of a program that would take a leading dash for an option. A Docker network
- * may have any name.
+ * Returns names for use as a command's last arguments, preceded by `--` if a name starts with a
+ * dash. A Docker network may have any name, and the command would mistake a leading dash for an
+ * option.
  */
 export const operands = (...names: readonly string[]): readonly string[] =>
   names.some((name) => name.startsWith("-")) ? ["--", ...names] : names;
 
-/** Says where to run a command, unless that is this host. */
+/**
+ * Prefixes a command with `on HOST:` to tell the user where to run the command. Adds no prefix for
+ * the local machine, where `on` is undefined.
+ */
 export const runOn = (on: string | undefined, command: Shell): Shell =>
   on === undefined ? command : placed(sh`on ${on}: ${command}`);
 
-/** Marks a command that names its host, or is for this checkout. */
+/**
+ * Marks a command as needing no `on HOST:` prefix, because the command already names its host or
+ * must run in this checkout.
+ */
 export const placed = (command: Shell): Shell => new Shell(String(command), true);
 
-/** For a search that quoted values must not mislead. */
+/**
+ * Removes the single-quoted parts of shell code, so that a search for shell syntax such as `&&`
+ * cannot match inside a quoted value.
+ */
 export const outsideQuotes = (code: Shell | string): string =>
   String(code).replace(/\\'|'[^']*'/g, "");

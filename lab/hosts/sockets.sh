@@ -1,13 +1,15 @@
 # shellcheck shell=sh
-# Arguments: PROTOCOL STATE PID... Prints `FILE:LINE` for each process's sockets in that state, and
-# for its control groups that name a container. A process that has ended has neither. Changes
-# nothing.
+# Usage: sockets.sh PROTOCOL STATE PID...
+# For each PID, prints the /proc/PID/net lines of the sockets in STATE, and the /proc/PID/cgroup
+# lines that contain a container ID. Each line has the form `FILE:LINE`. A process that has exited
+# produces no lines. The script changes nothing on the host.
 
 protocol=$1 state=$2
 shift 2
 
-# To print a table, the kernel searches the connections of all namespaces. So empty ones are
-# skipped, and the others read in parallel. Writing line by line keeps their outputs apart.
+# Reading a socket table is slow, because the kernel scans the connections of all namespaces. So
+# skip the tables that sockstat shows as empty, and read the remaining tables in parallel. The
+# parallel readers write line by line so that their output does not get mixed within a line.
 # shellcheck disable=SC2016
 for pid in "$@"; do printf '/proc/%s/net/sockstat\n/proc/%s/net/sockstat6\n' "$pid" "$pid"; done |
   xargs grep -silE "^${protocol}6?: inuse [1-9]" |

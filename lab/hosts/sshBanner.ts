@@ -1,13 +1,17 @@
 import { connect } from "node:net";
 
-/** Response of a host to a connection: the server's banner, or why there is none. */
+/**
+ * The result of connecting to an SSH port: the server's banner line, or the reason why no banner
+ * arrived. `silent` means that connecting timed out, and `mute` means that the server accepted the
+ * connection but sent no line.
+ */
 export type SshBanner =
   | { readonly kind: "banner"; readonly line: string }
   | { readonly kind: "refused" | "silent" | "mute" | "closed" | "unreachable" };
 
 /**
- * Connects to a port and waits for the first line of its server. Each of the two may take
- * `patienceSec` seconds.
+ * Connects to a port and reads the first line that the server sends. Connecting and waiting for the
+ * line may each take up to `patienceSec` seconds.
  */
 export const readSshBanner = (
   host: string,
@@ -37,15 +41,9 @@ export const readSshBanner = (
     });
     socket.once("close", () => answer({ kind: "closed" }));
     socket.once("error", ({ code }: NodeJS.ErrnoException) => {
-      const refused = code === "ECONNREFUSED";
-      answer({
-        kind: refused
-          ? "refused"
-          : connected
-            ? "closed"
-            : code === "ETIMEDOUT"
-              ? "silent"
-              : "unreachable",
-      });
+      if (code === "ECONNREFUSED") answer({ kind: "refused" });
+      else if (connected) answer({ kind: "closed" });
+      else if (code === "ETIMEDOUT") answer({ kind: "silent" });
+      else answer({ kind: "unreachable" });
     });
   });

@@ -5,19 +5,22 @@ import { runOverSsh } from "./overSsh.ts";
 import type { HostSessions } from "./session.ts";
 import { here, type LookOptions, openSession, type Runner } from "./sessions.ts";
 
-/** The hosts of an environment: this one, and the others over SSH. */
+/**
+ * Creates the sessions for an environment: one session for the local machine, and one SSH session
+ * for each remote host.
+ */
 export function hostSessions(
   hosts: Readonly<Record<string, HostAccess>> = {},
   options: Pick<LookOptions, "containers"> = {},
 ): HostSessions {
-  const own = here(options.containers);
+  const localSession = here(options.containers);
   const known = Object.fromEntries(
     Object.entries(hosts).map(([name, access]) => [
       name,
       openSession(name, overSsh(access), options),
     ]),
   );
-  return (name) => (name === undefined ? own : hostNamed(known, name));
+  return (name) => (name === undefined ? localSession : hostNamed(known, name));
 }
 
 export function hostNamed<T>(hosts: Readonly<Record<string, T>>, name: string): T {

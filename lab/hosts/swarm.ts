@@ -9,19 +9,25 @@ import { inspected } from "./sessions.ts";
 
 export interface SwarmNode {
   readonly id: string;
-  /** Name of its host in the environment: its label; else its hostname. */
+  /**
+   * The environment's name for the swarm node's host, taken from the label `dockernet.host`. Falls
+   * back to the node's hostname.
+   */
   readonly name: string;
   readonly role: string;
-  /** `ready` or `down`. */
+  /** The swarm node's state, such as `ready` or `down`. */
   readonly state: string;
-  /** `active`, `pause` or `drain`. */
+  /** The swarm node's availability for tasks: `active`, `pause` or `drain`. */
   readonly availability: string;
-  /** `reachable` or not, of a manager. */
+  /**
+   * For a swarm manager, `reachable` if the other managers can reach the node. Undefined for a
+   * worker.
+   */
   readonly reachability: string | undefined;
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** The role of each node of a swarm, by the name of its host. */
+/** The role of each swarm node, keyed by the name of the node's host. */
 export type SwarmRoles = Readonly<Record<string, "manager" | "worker">>;
 
 const Node = z.object({
@@ -37,11 +43,11 @@ const Node = z.object({
 });
 
 /**
- * The nodes of the swarm of which a host is a manager. Throws a ProbeError if it is not a manager,
- * or has no quorum.
+ * Lists the nodes of a swarm by querying the manager on a host. Throws a ProbeError if the host is
+ * not a swarm manager or if the managers have no quorum.
  */
 export async function swarmNodes(session: HostSession): Promise<SwarmNode[]> {
-  const printed = await asked(session, "docker node inspect $(docker node ls --quiet)");
+  const printed = await queryManager(session, "docker node inspect $(docker node ls --quiet)");
   return readJson(z.array(Node), printed, "docker node inspect").map(
     ({ ID, Spec, Description, Status, ManagerStatus }) => ({
       id: ID,
@@ -65,35 +71,41 @@ const Self = z.object({
 });
 
 /**
- * An engine whose swarm has just lost its leader looks for another one for 20 seconds before it
- * answers.
+ * The timeout for reading an engine's swarm state. When a swarm has just lost its leader, the
+ * engine waits 20 seconds for a new leader before responding.
  */
 const SELF_MS = 30_000;
 
-/** An engine's own view of its swarm membership. */
+/** An engine's swarm membership, as the engine itself reports it in `docker info`. */
 export interface SwarmSelf {
   /**
-   * `active`; `inactive` in no swarm; `pending` while it finds no manager; `locked` or `error` if
-   * it cannot take part.
+   * The engine's swarm state: `active`, `inactive` if the engine is not in a swarm, `pending` while
+   * the engine cannot reach a manager, or `locked` or `error` if the engine cannot participate.
    */
   readonly state: string;
-  /** Its id in the swarm; empty in no swarm. */
+  /** The engine's node ID in the swarm, or empty if the engine is not in a swarm. */
   readonly nodeId: string;
-  /** Why it does not take part; empty if it does. */
+  /**
+   * The error that stops the engine from participating in the swarm, or empty if there is no error.
+   */
   readonly problem: string;
-  /** Whether it is a manager, also without a quorum. */
+  /** True if the engine is a swarm manager, even if the managers have no quorum. */
   readonly isManager: boolean;
-  /** The addresses of the managers that it last knew, also without a quorum. */
+  /**
+   * The manager addresses that the engine last knew. The list is available even if the managers
+   * have no quorum.
+   */
   readonly managers: readonly string[];
 }
 
-/** Undefined if the engine is down. */
+/** Reads an engine's own view of its swarm membership. Returns undefined if the engine is down. */
 export async function swarmSelf(session: HostSession): Promise<SwarmSelf | undefined> {
   const command = ["docker", "info", "--format", "{{json .Swarm}}"];
   const printed = await session.run(command, SELF_MS).catch(() => undefined);
   if (printed === undefined) return undefined;
   const self = readJson(Self, printed, "docker info");
-  // New docker commands succeed without an answer of the engine.
+  // Recent versions of `docker info` exit successfully even if the engine does not respond, and
+  // then report an empty swarm state.
   if (self.LocalNodeState === "") return undefined;
   const managers = (self.RemoteManagers ?? []).flatMap(
     ({ Addr }) => /^([\w.:[\]-]+):\d+$/.exec(Addr)?.[1] ?? [],
@@ -107,15 +119,17 @@ export async function swarmSelf(session: HostSession): Promise<SwarmSelf | undef
   };
 }
 
-/** Undefined if the engine is not in a swarm. */
+/**
+ * Returns an engine's role in its swarm, or undefined if the engine is not an active swarm member.
+ */
 export async function swarmRole(session: HostSession): Promise<"manager" | "worker" | undefined> {
   const self = await swarmSelf(session);
-  return self?.state !== "active" ? undefined : self.isManager ? "manager" : "worker";
+  if (self?.state !== "active") return undefined;
+  return self.isManager ? "manager" : "worker";
 }
 
 /**
- * The managers of a swarm, by the names of their hosts: the one that is asked first, and the
- * others.
+ * Returns the host names of a swarm's managers, starting with `on`, the manager to query first.
  */
 export const managersOf = ({
   on,
@@ -128,8 +142,8 @@ export const managersOf = ({
 ];
 
 /**
- * The nodes of a swarm, by the first of its managers that knows them. Throws a ProbeError where
- * none does.
+ * Queries all given managers and returns the swarm's nodes from the first manager in the list that
+ * succeeds. Throws a ProbeError if every manager fails.
  */
 export async function nodesOfAny(
   sessions: HostSessions,
@@ -138,37 +152,40 @@ export async function nodesOfAny(
   const answers = await Promise.allSettled(managers.map((name) => swarmNodes(sessions(name))));
   const known = answers.find((answer) => answer.status === "fulfilled");
   if (known) return known.value;
-  const problems = answers.flatMap((answer) =>
-    answer.status === "rejected" ? [answer.reason] : [],
-  );
+  const problems = answers
+    .filter((answer) => answer.status === "rejected")
+    .map(({ reason }) => reason);
   const unexpected = problems.find((each) => !(each instanceof ProbeError));
   if (unexpected) throw unexpected;
   if (!problems.some((each) => each instanceof QuorumError)) throw problems[0];
   const size = managers.length;
   const present = managers.filter((_, index) => problems[index] instanceof QuorumError);
   throw new QuorumError(
-    `the managers of the swarm have no quorum: ${present.length} of ${size} answer (${present.join(", ")}), ` +
-      `${size - failureTolerance(size)} must`,
+    `the managers of the swarm have no quorum: ${present.length} of ${size} respond ` +
+      `(${present.join(", ")}), ${size - failureTolerance(size)} required`,
   );
 }
 
-/** A manager answers, but has no quorum. */
+/** Thrown when a swarm manager responds but the managers have no quorum. */
 export class QuorumError extends ProbeError {}
 
 export interface SwarmTask {
   readonly nodeId: string;
   /**
-   * `running`, which with a health check means that it is healthy; `starting`, `pending` and
-   * others.
+   * The swarm task's state, such as `pending`, `starting` or `running`. A task with a health check
+   * is `running` only once the task is healthy.
    */
   readonly state: string;
-  /** Why it does not run; empty if it does. */
+  /**
+   * The swarm task's error, or the error of the task that it replaces, or else the task's status
+   * message. Explains why a task is not running.
+   */
   readonly problem: string;
 }
 
 const Task = z.object({
   NodeID: z.string().default(""),
-  /** Number of the task in a replicated service. */
+  /** The task's replica number in a replicated service, or 0 in a global service. */
   Slot: z.int().default(0),
   CreatedAt: z.string().default(""),
   DesiredState: z.string(),
@@ -190,14 +207,14 @@ async function serviceOf(
   name: string,
 ): Promise<z.infer<typeof Service> | undefined> {
   const described = await inspectObjects(session.run, "service", [name]).catch((error) => {
-    throw unanswered(errorTail(error, 1));
+    throw managerError(errorTail(error, 1));
   });
   return readJson(z.array(Service), described, "docker service inspect")[0];
 }
 
 /**
- * The tasks of a service that are to run, and those that failed and have no successor yet;
- * undefined where there is no such service.
+ * Returns the tasks of a swarm service that should be running, plus failed tasks that have not been
+ * replaced yet. Returns undefined if the service does not exist.
  */
 export async function swarmTasks(
   session: HostSession,
@@ -207,9 +224,10 @@ export async function swarmTasks(
   const listed = await session
     .run(["docker", "service", "ps", "--quiet", "--no-trunc", service])
     .catch((error) => {
-      throw unanswered(errorTail(error, 1));
+      throw managerError(errorTail(error, 1));
     });
-  // Managers forget the old tasks of a failing service at any moment.
+  // Managers can delete the old tasks of a failing service at any moment, so use an inspection that
+  // tolerates listed tasks that no longer exist.
   const printed = await inspected("the manager", session.run, "task", listed.match(/\w+/g) ?? []);
   const all = readJson(z.array(Task), printed, "docker inspect --type task");
   const ended = all
@@ -218,41 +236,42 @@ export async function swarmTasks(
   const wanted = all.filter(isWanted);
   const failed = ended.filter(
     (task) =>
-      isFailed(task) && [...wanted, ...ended].find((each) => isSamePlace(each, task)) === task,
+      isFailed(task) && [...wanted, ...ended].find((each) => isSameSlot(each, task)) === task,
   );
   return [...wanted, ...failed].map((task) => ({
     nodeId: task.NodeID,
     state: task.Status.State,
-    problem: task.Status.Err || before(task, ended) || task.Status.Message,
+    problem: task.Status.Err || previousTaskError(task, ended) || task.Status.Message,
   }));
 }
 
 /**
- * A task that is about to replace one that failed has the desired state `ready` during the restart
- * delay.
+ * True if the swarm wants the task to run. The desired state `ready` also counts, because the
+ * replacement of a failed task has that state during the restart delay.
  */
 const isWanted = ({ DesiredState }: Task): boolean =>
   DesiredState === "running" || DesiredState === "ready";
 
 /**
- * Why the task failed that this one replaces; empty if there is none. `ended` begins with the last
- * one.
+ * Returns the error of the failed task that `task` replaces, or an empty string if `task` is
+ * running or has no failed predecessor. `ended` must be sorted newest first.
  */
-function before(task: Task, ended: readonly Task[]): string {
-  const problem =
-    task.Status.State === "running"
-      ? ""
-      : ended.find((each) => isSamePlace(each, task))?.Status.Err;
+function previousTaskError(task: Task, ended: readonly Task[]): string {
+  if (task.Status.State === "running") return "";
+  const problem = ended.find((each) => isSameSlot(each, task))?.Status.Err;
   return problem ? `previous task: ${problem}` : "";
 }
 
 const isFailed = ({ Status }: Task): boolean =>
   Status.State === "failed" || Status.State === "rejected";
 
-const isSamePlace = (one: Task, other: Task): boolean =>
+const isSameSlot = (one: Task, other: Task): boolean =>
   one.Slot === other.Slot && (one.Slot !== 0 || one.NodeID === other.NodeID);
 
-/** The desired number of tasks; undefined for a global or missing service. */
+/**
+ * Returns the desired number of replicas of a swarm service, or undefined if the service is global
+ * or does not exist.
+ */
 export async function swarmReplicas(
   session: HostSession,
   service: string,
@@ -260,28 +279,34 @@ export async function swarmReplicas(
   return (await serviceOf(session, service))?.Spec.Mode.Replicated?.Replicas;
 }
 
-async function asked(session: HostSession, command: string): Promise<string> {
+async function queryManager(session: HostSession, command: string): Promise<string> {
   const { ok, text } = await session.outcome(["sh", "-c", command]);
   if (ok) return text;
-  throw unanswered(text);
+  throw managerError(text);
 }
 
-/** What a manager's refusal to answer means. */
-function unanswered(text: string): ProbeError {
+/**
+ * Converts the error output of a failed swarm manager command into a ProbeError that names the
+ * cause.
+ */
+function managerError(text: string): ProbeError {
   if (/not a swarm manager/i.test(text)) return new ProbeError("the engine is not a swarm manager");
   if (/does not have a leader|deadline exceeded/i.test(text))
     return new QuorumError("the managers of the swarm have no quorum");
   return new ProbeError(`the manager does not answer: ${text.split("\n").at(-1)}`);
 }
 
-/** The labels of a node that it should have and does not, as `KEY=VALUE`. */
+/**
+ * Returns the expected labels that a swarm node lacks or has with a different value, each as
+ * `KEY=VALUE`.
+ */
 export const missingLabels = (
   expected: SwarmNode["labels"] = {},
   labels: SwarmNode["labels"] = {},
 ): string[] =>
-  Object.entries(expected).flatMap(([key, value]) =>
-    labels[key] === value ? [] : [`${key}=${value}`],
-  );
+  Object.entries(expected)
+    .filter(([key, value]) => labels[key] !== value)
+    .map(([key, value]) => `${key}=${value}`);
 
-/** What an engine says of an image that it does not have, and cannot pull. */
+/** Matches the error that an engine reports when an image is not present and cannot be pulled. */
 export const NO_IMAGE = /no such image/i;

@@ -2,21 +2,22 @@ import type { HostSession } from "./session.ts";
 import { type SwarmNode, type SwarmSelf, swarmSelf } from "./swarm.ts";
 
 /**
- * Whether an engine takes part in its swarm.
+ * Describes whether a Docker engine participates in its swarm.
  *
  * - `member`: the engine is in a swarm
- * - `left`: the engine is in no swarm; it has left, or lost the data of the swarm
- * - `error`: the engine has the data of a node, and cannot take part
- * - `unlisted`: the managers have removed the node whose id the engine still reports
- * - `silent`: the engine does not answer
+ * - `left`: the engine is in no swarm, because it left or lost its swarm data
+ * - `error`: the engine has the data of a swarm node but cannot participate
+ * - `unlisted`: the engine still reports a node ID, but the managers have removed that node
+ * - `silent`: the engine does not respond
  */
 export type Membership =
   | { readonly kind: "left" | "silent" }
   | { readonly kind: "member" | "error" | "unlisted"; readonly self: SwarmSelf };
 
 /**
- * Asks the engine itself, because the managers notice a change late. `listed` are the managers'
- * nodes, if they are known.
+ * Determines an engine's swarm membership by querying the engine itself, because the managers
+ * notice changes only after a delay. `listed` is the managers' list of nodes, if that list is
+ * available.
  */
 export async function swarmMembership(
   session: HostSession,

@@ -2,14 +2,15 @@ import type { Interface } from "./interfaces.ts";
 import type { HostSession } from "./session.ts";
 
 /**
- * States of an interface that passes packets. The kernel may report only `unknown` for loopback and
- * macvlan interfaces.
+ * The sysfs `operstate` values of an interface that can pass packets. `unknown` is included because
+ * the kernel may report that value for working loopback and macvlan interfaces.
  */
 const IN_USE: readonly string[] = ["up", "unknown"];
 
 /**
- * Lists the interfaces in a container with only a shell, since it may not have `ip`
- * (sysfs-class-net); none if it has no shell either. Addresses, kinds and bridges are unknown.
+ * Lists a container's interfaces from /sys/class/net (sysfs-class-net), for images that have a
+ * shell but no `ip` command. Returns an empty list if the image has no shell either. The result has
+ * no IP addresses, interface kinds or bridges.
  */
 export async function interfacesBySysfs(
   session: HostSession,

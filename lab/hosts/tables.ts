@@ -4,7 +4,7 @@ import { ProbeError } from "./probeError.ts";
 import { readJson } from "./readJson.ts";
 import { Route } from "./routeLookup.ts";
 
-// The kernel's tables in a network namespace.
+// Reads the kernel's neighbour, bridge and routing tables in a network namespace.
 
 export const Neighbour = z.object({
   dst: z.string(),
@@ -16,7 +16,7 @@ export const FdbEntry = z.object({
   mac: z.string(),
   ifname: z.string().optional(),
   master: z.string().optional(),
-  /** The far end of a tunnel. */
+  /** For a VXLAN forwarding entry, the IP address of the remote end of the tunnel. */
   dst: z.string().optional(),
   state: z.string().optional(),
 });
@@ -43,6 +43,9 @@ export const fdbIn = (netns: Netns): Promise<z.infer<typeof FdbEntry>[]> =>
 export const bridgePortsIn = (netns: Netns): Promise<z.infer<typeof BridgePort>[]> =>
   listed(netns, BridgePort, "bridge -j -d link show");
 
-/** The routes of all tables that cover an address, whether or not the kernel picks them. */
+/**
+ * Returns the routes in all routing tables that match an address, including routes that the kernel
+ * would not choose.
+ */
 export const routesCovering = (netns: Netns, address: string): Promise<Route[]> =>
   listed(netns, Route, `ip -j -4 route show table all match ${address}`);

@@ -1,7 +1,11 @@
 # shellcheck shell=sh
-# Verb: vms. Prints whether this host can run virtual machines, as lines `vm.KEY VALUE`: missing
-# programs; `vm.kvm`, which is `works`, `broken`, `missing`, or `untried` without a kernel to test
-# it with; and `vm.disk`, the free space in KiB for their disks. Changes nothing. No variables.
+# The `vms` function prints whether this host can run virtual machines, as `KEY VALUE` lines:
+#   vm.missing  a required package that is not installed
+#   vm.machine  the host's CPU architecture
+#   vm.kvm      `works`, `broken`, `missing`, or `untried` if no kernel image or no QEMU is
+#               available to test KVM with
+#   vm.disk     the free space for VM disks, in KiB
+# The script changes nothing on the host and takes no variables.
 # shellcheck source=components/practice-vm/machines.sh
 . ../../components/practice-vm/machines.sh
 # shellcheck source=components/practice-vm/kvm.sh

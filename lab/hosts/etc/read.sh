@@ -1,11 +1,14 @@
 # shellcheck shell=sh
-# Verbs that print at most BYTES bytes of a file: on_host, in_root and by_exec. Each prints `<`, the
-# text, and `>` with an exit code, so that blank lines at its ends count. Changes nothing.
-# Variables: BYTES; SLOWNESS, the factor of time limits, by default 1.
+# The functions on_host, in_root and by_exec each print the beginning of a file. The output is `<`,
+# the file's text, `>` and the reader's exit code. The markers preserve blank lines at the start and
+# end of the text. The script changes nothing on the host. Variables:
+#   BYTES     the maximum number of bytes to print
+#   SLOWNESS  the factor by which timeouts are multiplied (default: 1)
 
 limited() {
   printf '<'
-  # A reader that head has cut off fails, but then the length already tells the caller.
+  # The reading command fails when `head` truncates its output. That failure is harmless, because
+  # the caller detects an oversized file by the output's length.
   code=$({ {
     "$@" 4>&- 2>/dev/null
     echo $? >&4
@@ -13,15 +16,18 @@ limited() {
   printf '>%s' "$code"
 } 3>&1
 
-# on_host PATH
+# on_host PATH: prints a file from the host's file system.
 on_host() { limited cat "$1"; }
 
-# in_root ID PID NAME [COPY]: /etc/NAME of a container, which must be the engine's COPY if that is
-# given. Fails at any link, because the kernel would resolve it among the host's files.
+# in_root ID PID NAME [COPY]: prints a container's /etc/NAME through /proc/PID/root. If COPY, the
+# path of the engine's copy, is given, /etc/NAME must be that same file. Fails on any symlink,
+# because the kernel would resolve the symlink against the host's file system.
 in_root() {
-  # The process of an engine on another machine is not this host's.
+  # If the engine runs on another machine, PID is an unrelated process on this host, so check that
+  # the process's cgroup names the container.
   grep -qF -e "$1" "/proc/$2/cgroup" || return
-  # The folder is compared after it was entered, so that it cannot be swapped in between.
+  # Enter the directory first and verify its inode afterwards, so that the container cannot swap the
+  # directory for a symlink between the check and the read.
   cd -P "/proc/$2/root/etc" || return
   entered=$(stat -c %d:%i .) && [ "$entered" = "$(stat -c %d:%i "/proc/$2/root/etc")" ] || return
   [ ! -L "$3" ] && [ -f "$3" ] || return
@@ -29,5 +35,6 @@ in_root() {
   limited dd if="${4:-$3}" iflag=nofollow,nonblock bs=65536 status=none
 }
 
-# by_exec ID NAME: the container resolves its own links, with its own rights.
+# by_exec ID NAME: prints a container's /etc/NAME with `docker exec`, so symlinks are resolved
+# inside the container and with the container's permissions.
 by_exec() { limited timeout "$((8 * ${SLOWNESS:-1}))" docker exec "$1" head -c "${BYTES:?}" "/etc/$2"; }

@@ -8,22 +8,26 @@ const SCRIPT = new URL("read.sh", import.meta.url);
 const MAX_MIB = 16;
 export const MAX_BYTES = MAX_MIB * 2 ** 20;
 
-/** The files that an engine writes for each container, and mounts in its /etc. */
+/**
+ * The files that a Docker engine generates for each container and mounts in the container's /etc.
+ */
 export type EtcName = "hosts" | "resolv.conf";
 
 export interface EtcFile {
   readonly name: EtcName;
   readonly text: string;
   /**
-   * Its path on the host, if it is the engine's copy. Any other file is the user's, and no fix may
-   * write to it.
+   * The file's path on the host, if the file is the copy that the engine generated. Undefined for
+   * any other file, which belongs to the user and which a suggested fix must never write to.
    */
   readonly copy: string | undefined;
 }
 
 /**
- * The engine reports the source of a mount in place of its copy, also to a container that has only
- * joined the network of the one with the mount.
+ * Returns the host path of the engine-generated hosts or resolv.conf file, or undefined if the user
+ * mounted a different file. The path itself must be checked, because the engine reports the source
+ * of a user's mount in the same field, even for a container that only shares the network of the
+ * container with the mount.
  */
 function enginesCopy({ details }: Container, name: EtcName): string | undefined {
   const path = name === "hosts" ? details.hostsFile : details.resolverFile;
@@ -32,8 +36,8 @@ function enginesCopy({ details }: Container, name: EtcName): string | undefined 
 }
 
 /**
- * The file that a container sees, or else the host's. Throws a ProbeError if it cannot be read or
- * is too large.
+ * Reads /etc/hosts or /etc/resolv.conf as a container sees the file, or the host's file if no
+ * container is given. Throws a ProbeError if the file is unreadable or too large.
  */
 export async function etcFile(
   session: HostSession,
@@ -65,7 +69,8 @@ async function firstReadable(
   };
   if (!container) return read(sh`on_host /etc/${name}`);
 
-  // Root needs no program in the image.
+  // Try reading through /proc first. That needs root, but works even if the container's image has
+  // no programs.
   const { id, pid, details } = container;
   const copy = enginesCopy(container, name);
   const direct = await read(sh`in_root ${id} ${pid} ${name} ${copy ?? []}`, copy);
@@ -73,15 +78,18 @@ async function firstReadable(
 
   const inside = await read(sh`by_exec ${id} ${name}`);
   if (copy === undefined) return inside;
-  // The engine mounts its copy where a link leads when the container starts. The link may have been
-  // changed since.
-  const engines = await read(sh`on_host ${copy}`, copy);
+  // If the file in /etc is a symlink, the engine mounts its generated copy at the symlink's target
+  // when the container starts. The symlink may have changed since then, so compare the contents.
+  const generated = await read(sh`on_host ${copy}`, copy);
   const hasEtcMounted = details.mounts.includes("/etc");
-  if (!inside) return hasEtcMounted ? undefined : engines;
-  const isCopy = engines ? engines.text === inside.text : !hasEtcMounted;
+  if (!inside) return hasEtcMounted ? undefined : generated;
+  const isCopy = generated ? generated.text === inside.text : !hasEtcMounted;
   return isCopy ? { ...inside, copy } : inside;
 }
 
-/** The fix for a file that is not the engine's copy. */
+/**
+ * Returns the fix for a container whose /etc/hosts or /etc/resolv.conf comes from the user's mount
+ * or symlink instead of from the engine.
+ */
 export const changeMount = ({ name }: EtcFile, container: Container, wanted: Shell): Shell =>
   sh`change the mount or link that gives ${container.name} its /etc/${name}: ${wanted}`;

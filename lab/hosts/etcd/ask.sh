@@ -1,13 +1,13 @@
 # shellcheck shell=sh
-# Single questions to etcd from a member's host, with the certificates of the member there if it has
-# any.
-#   ask_member SEC URL   prints the answer; a URL that begins with a slash is that of the host's own
-#                        member
-#   standing             prints whether the member NAME has a quorum, only data, or is empty;
-#                        nothing if only root could tell
-#   certificates         prints a fact for each certificate that etcd or the engine uses: whose it
-#                        is, the certificate and the CAs
-#                  that it comes with, in base64, and the host's time
+# Read-only queries that run on an etcd member's host. Requests to etcd use the member's TLS
+# certificates if the member has any. Functions:
+#   ask_member SEC URL   Prints etcd's response to a request, waiting up to SEC seconds. A URL that
+#                        begins with a slash goes to the member on this host.
+#   standing             Prints the state of the etcd member NAME: `quorum`, `data` (has data but no
+#                        quorum) or `empty`. Prints nothing if only root could determine the state.
+#   certificates         Prints a line for each certificate that etcd or the Docker engine uses: the
+#                        user (`etcd` or `engine`), the certificate and its CA bundle in base64, and
+#                        the host's current time.
 # shellcheck source=components/etcd-cluster/etcdctl.sh
 . ../../../components/etcd-cluster/etcdctl.sh
 # shellcheck source=components/etcd-cluster/http.sh

@@ -4,16 +4,22 @@ import { type FactScript, type Facts, factsOn } from "../facts.ts";
 import { type Finding, problem } from "../finding.ts";
 import type { HostSession } from "../session.ts";
 
-/** Certificates that expire within this time should be renewed, in days. */
+/** A certificate that expires within this many days causes a warning to renew it. */
 const SOON_DAYS = 30;
 const DAY_MS = 86_400_000;
 
-/** A certificate on a host, and the CAs that it comes with, in PEM. */
+/**
+ * A TLS certificate found on a host, and the CA bundle installed with the certificate, both in PEM
+ * format.
+ */
 export interface HostCertificate {
   readonly whose: "etcd" | "engine";
   readonly certificate: string;
   readonly ca: string;
-  /** The time on the host, whose clock decides whether etcd accepts the certificate. */
+  /**
+   * The current time on the certificate's host. The host's clock decides whether etcd accepts the
+   * certificate.
+   */
   readonly hostTime?: Date;
 }
 
@@ -21,15 +27,15 @@ const RENEW =
   "set {certificates: {rotation: WORD}} to a new word in dockernet:etcd or dockernet:overlay, then npx pulumi up";
 const CORRECT_CLOCKS = `${CLOCK_FIX}; then npx pulumi up replaces certificates that are not valid yet`;
 
-/** Reads the certificates of a host; their facts are `certificate`. */
+/** The script that prints a host's etcd certificates, one `certificate` line each. */
 export const CERTIFICATE_FACTS: FactScript = {
   script: new URL("ask.sh", import.meta.url),
   call: "certificates",
 };
 
 /**
- * The certificates of etcd and the engine on a host; none without TLS, undefined if the host does
- * not answer.
+ * Reads the certificates that etcd and the Docker engine use on a host. Returns an empty list if
+ * TLS is off, and undefined if the host does not respond.
  */
 export async function hostCertificates(
   session: HostSession,
@@ -50,8 +56,9 @@ const text = (base64: string): string => Buffer.from(base64, "base64").toString(
 const day = (date: Date): string => date.toISOString().slice(0, 10);
 
 /**
- * The problems of a host's certificates, or else when the first one expires. `address` is where the
- * others reach the host.
+ * Returns a finding for each invalid certificate of a host. If all certificates are valid, returns
+ * one finding with the earliest expiry date. `address` is the address at which other hosts reach
+ * this host.
  */
 export function judgeCertificates(
   found: readonly HostCertificate[],
@@ -73,7 +80,7 @@ export function judgeCertificates(
       id,
       level: "warning",
       what,
-      why: "etcd and the engines refuse each other afterwards",
+      why: "after that date, etcd and the engines reject each other's connections",
       fix: RENEW,
     },
   ];
@@ -87,21 +94,21 @@ function certificateProblem(
   const name = whose === "etcd" ? "the certificate of etcd" : "the engine's certificate for etcd";
   const invalid = (reason: string, fix = RENEW) =>
     problem("certificates", `${name} ${reason}`, fix);
-  const [own] = certificatesIn(certificate) ?? [];
-  if (!own) return invalid("is damaged");
-  if (own.validToDate < now) return invalid(`expired on ${day(own.validToDate)}`);
+  const [leaf] = certificatesIn(certificate) ?? [];
+  if (!leaf) return invalid("is damaged");
+  if (leaf.validToDate < now) return invalid(`expired on ${day(leaf.validToDate)}`);
   const issuer = certificatesIn(ca)?.find(
-    (each) => own.checkIssued(each) && own.verify(each.publicKey),
+    (each) => leaf.checkIssued(each) && leaf.verify(each.publicKey),
   );
-  const early = [own, issuer].find((each) => each !== undefined && each.validFromDate > now);
-  if (early)
+  const notYetValid = [leaf, issuer].find((each) => each !== undefined && each.validFromDate > now);
+  if (notYetValid)
     return invalid(
-      `is not valid before ${early.validFrom}, by the clock of its host`,
+      `is not valid before ${notYetValid.validFrom}, by the clock of its host`,
       CORRECT_CLOCKS,
     );
   if (!issuer) return invalid("was not issued by the cluster's CA");
-  if (whose === "etcd" && address !== undefined && own.checkIP(address) === undefined) {
-    return invalid(`is valid for ${addressesOf(own.subjectAltName)}, not ${address}`);
+  if (whose === "etcd" && address !== undefined && leaf.checkIP(address) === undefined) {
+    return invalid(`is valid for ${addressesOf(leaf.subjectAltName)}, not ${address}`);
   }
   return undefined;
 }

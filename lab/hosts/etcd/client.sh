@@ -1,6 +1,8 @@
 # shellcheck shell=sh
-# How scripts of the lab command use the etcd member NAME on its host: each call of etcdctl and of
-# the HTTP API is here, with the certificates of the member if it has any. Variable: NAME.
+# Shared etcd client functions for the scripts that the `lab` command runs on an etcd member's host.
+# The functions call etcdctl and etcd's HTTP API, with the member's TLS certificates if the member
+# has any. Variables:
+#   NAME  the name of the etcd member on this host
 # shellcheck source=components/etcd-cluster/common.sh
 . ../../../components/etcd-cluster/common.sh
 # shellcheck source=components/etcd-cluster/http.sh
@@ -9,7 +11,7 @@
 SUBJECT="etcd member $NAME"
 # shellcheck disable=SC2034 # used by common.sh
 SUPERVISOR=$([ -e "$UNIT_FILE" ] && echo systemd || echo nohup)
-# The clusters of labs are cluster stores.
+# Every etcd cluster that a lab creates is a Docker cluster store, so the v2 API is always enabled.
 # shellcheck disable=SC2034 # used by common.sh
 V2=yes
 # shellcheck disable=SC2034 # used by the including scripts
@@ -20,14 +22,14 @@ refuse() {
   exit 1
 }
 
-# The folder of etcd's programs, as the member's script recorded it; without its record those on the
-# path.
+# program_folder: prints the directory of the etcd binaries, as recorded by the script that set up
+# the member. Without that record, prints the directory of the etcd found on PATH.
 program_folder() { tail -n 1 "$STATE/program" 2>/dev/null | grep . || dirname "$(command -v etcd || refuse "etcd is not installed")"; }
 
 version() { version_of "$(program_folder)/etcd"; }
 
-# ctl URL ARGUMENT...: etcdctl, v3 API. It waits for PATIENCE seconds, by default 20, times
-# SLOWNESS.
+# ctl URL ARGUMENT...: runs etcdctl with the v3 API against URL. The command times out after
+# PATIENCE seconds (default: 20) multiplied by SLOWNESS.
 ctl() {
   endpoint=$1
   shift
@@ -35,11 +37,12 @@ ctl() {
     --command-timeout "$((${PATIENCE:-20} * ${SLOWNESS:-1}))s" "$@" </dev/null
 }
 
-# api URL: a question to the API that has the v2 keys
+# api URL: sends a request to etcd's HTTP API, which serves the v2 keys, and prints the response.
 api() { http 20 -f "$1"; }
 
-# Puts hashes in the place of values in a JSON answer, so that a list of keys is small whatever they
-# hold. Without python3 they stay.
+# digested: replaces each value in etcd's JSON response on stdin with the value's SHA-256 hash, so
+# that a key listing stays small however large the values are. Without python3, the response passes
+# through unchanged.
 digested() {
   if ! command -v python3 >/dev/null; then
     cat
@@ -55,8 +58,9 @@ json.dump(json.load(sys.stdin, object_hook=digested), sys.stdout)
 ' 2>/dev/null
 }
 
-# The same from a RangeResponse of etcd's rpc.proto, which etcdctl prints four times as fast as
-# JSON. Nothing, unless it is whole.
+# digested_range: converts a protobuf RangeResponse (etcd's rpc.proto) on stdin to JSON, with each
+# value replaced by its SHA-256 hash. etcdctl prints protobuf four times as fast as JSON. Prints
+# nothing if the response is incomplete.
 digested_range() {
   python3 -I -c '
 import base64, hashlib, io, json, sys
@@ -82,21 +86,22 @@ if HEADER in rest and rest.get(COUNT, 0) == len(kvs):
 ' 2>/dev/null
 }
 
-# Prints all keys as JSON, a line for each API. keys PREFIX URL [local]: `local` asks the member
-# alone, without a quorum.
+# keys PREFIX URL [local]: prints all etcd keys as JSON, on one line for the v2 API and one for the
+# v3 API. With `local`, reads only the member's own data, which needs no quorum.
 keys() { keys_v2 "$@" && keys_v3 "$@"; }
-# printf, since echo of sh resolves the backslashes of JSON.
+# Use printf, because the `echo` of sh would interpret the backslash escapes in the JSON.
 keys_v2() { printf '%s\n' "$1.v2 $(api "$2/v2/keys/?recursive=true$([ -n "${3-}" ] || echo '&quorum=true')" | digested)"; }
 keys_v3() {
   if command -v python3 >/dev/null; then format=protobuf reader=digested_range; else format=json reader='cat'; fi
-  # An answer that ends after its header would be an empty list, so a failure adds a byte with which
-  # no answer ends.
+  # A response that is cut off after its header would look like an empty key list. So if etcdctl
+  # fails, append a byte that no valid response ends with, which makes parsing fail.
   printf '%s\n' "$1.v3 $({ ctl "$2" get '' --prefix ${3:+--consistency=s} -w "$format" || printf '\377'; } | "$reader")"
 }
 
 healthy() { PATIENCE=3 ctl "$1" endpoint health 2>&1 | quorate | grep -q .; }
 
-# await_healthy URL [PID]: waits until a member has a quorum, as long as its process PID lives
+# await_healthy URL [PID]: waits until the etcd member at URL has a quorum. Fails after QUORUM_SEC
+# seconds (default: 30), or as soon as the process PID exits.
 await_healthy() {
   end=$(($(date +%s) + ${QUORUM_SEC:-30}))
   until healthy "$1"; do
@@ -112,8 +117,10 @@ end_etcd() {
   SCRATCH_PID=
 }
 
-# What etcd says now of data that is lost, corrupt or of another cluster. It restarts, or repeats
-# it, every second. What a member that was stopped has said says nothing about its data.
+# complaint: prints etcd's latest log message about data that is lost, corrupt or from another
+# cluster. An affected member restarts or repeats the message every second, so recent log lines are
+# enough. Prints nothing if the member's systemd unit was stopped, because old messages do not
+# describe the current data.
 complaint() {
   if [ "$SUPERVISOR" = systemd ] && [ "$(systemctl is-active "$UNIT")" = inactive ]; then return; fi
   if [ "$SUPERVISOR" = systemd ]; then
@@ -123,7 +130,8 @@ complaint() {
   fi | grep -Eo 'cluster ID mismatch|tocommit\([0-9]+\) is out of range|has already been bootstrapped|Its data is gone|crc mismatch|illegal tag|corrupt|invalid database' | tail -n 1
 }
 
-# Free bytes of the file system with the data, or with the nearest folder that is there.
+# free_bytes: prints the free bytes on the file system that holds etcd's data directory, or that
+# holds the nearest existing parent if the directory is missing.
 free_bytes() {
   place=$(readlink -m "$STATE/data")
   while [ ! -d "$place" ]; do place=$(dirname "$place"); done

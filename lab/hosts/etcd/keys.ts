@@ -4,35 +4,41 @@ import { counted } from "../../../components/lib/util/lists.ts";
 import { parsed } from "../readJson.ts";
 
 /**
- * An index, a revision or a lease of etcd: 64 bits. Those that JavaScript's numbers cannot hold are
- * strings of digits.
+ * A 64-bit etcd integer: an index, a revision or a lease ID. Values too large for a JavaScript
+ * number are kept as strings of digits.
  */
 const Count = z.union([z.int(), z.string().regex(/^-?\d+$/)]);
 type Count = z.infer<typeof Count>;
 
 /**
- * The value of a field with so many digits that JavaScript may round it. In a string there is a
- * backslash before each quote.
+ * Matches a JSON field whose number has so many digits that JavaScript may round it. Text inside a
+ * JSON string never matches, because every quote in a string is preceded by a backslash.
  */
 const LONG = /(\w": ?)(-?\d{16,})/g;
 
-/** Parses JSON of etcd without rounding its numbers; undefined for any other text. */
+/**
+ * Parses an etcd JSON response without rounding 64-bit numbers. Returns undefined if the text is
+ * not JSON.
+ */
 const parsedExactly = (text: string | undefined): unknown =>
   parsed(text?.replaceAll(LONG, '$1"$2"'));
 
-/** A key of an etcd cluster. Keys that expire are excluded: they change all the time. */
+/**
+ * A key stored in an etcd cluster. Keys that expire are never listed, because they change
+ * constantly.
+ */
 export const EtcdKey = z.strictObject({
   api: z.enum(["v2", "v3"]),
-  /** The key; base64 for the v3 API. */
+  /** The key's name, base64-encoded for the v3 API. */
   key: z.string(),
-  /** Index (v2) or revision (v3) of its last change. */
+  /** The etcd index (v2) or revision (v3) at which the key last changed. */
   index: Count,
-  /** SHA-256 of its value. */
+  /** The SHA-256 hash of the key's value. */
   value: z.string(),
 });
 export type EtcdKey = z.infer<typeof EtcdKey>;
 
-/** A key or directory in a response of the v2 API. */
+/** A key or directory in a response of etcd's v2 API. */
 export interface Node {
   readonly key?: string | undefined;
   readonly dir?: boolean | undefined;
@@ -70,17 +76,24 @@ const V3 = z.object({
 
 const sha256 = (text: string): string => createHash("sha256").update(text).digest("hex");
 
-/** The SHA-256 of a value, which a host with python3 sends in place of the value. */
+/**
+ * Returns the SHA-256 hash of a key's value. A host with python3 sends the hash instead of the
+ * value; otherwise the hash is computed locally.
+ */
 const hashOf = (found: {
   readonly value?: string | undefined;
   readonly sha256?: string | undefined;
 }): string => found.sha256 ?? sha256(found.value ?? "");
 
-/** Reads the keys in the responses of both APIs; undefined if one is not a valid response. */
+/**
+ * Parses the key listings of etcd's v2 and v3 APIs into one list. Returns undefined if either
+ * response is invalid.
+ */
 export function readKeys(v2: string | undefined, v3: string | undefined): EtcdKey[] | undefined {
-  const [old, current] = [V2.safeParse(parsedExactly(v2)), V3.safeParse(parsedExactly(v3))];
-  if (!old.success || !current.success) return undefined;
-  const revisions = current.data.kvs
+  const v2Response = V2.safeParse(parsedExactly(v2));
+  const v3Response = V3.safeParse(parsedExactly(v3));
+  if (!v2Response.success || !v3Response.success) return undefined;
+  const v3Keys = v3Response.data.kvs
     .filter(({ lease }) => lease === 0)
     .map(
       (found): EtcdKey => ({
@@ -90,7 +103,7 @@ export function readKeys(v2: string | undefined, v3: string | undefined): EtcdKe
         value: hashOf(found),
       }),
     );
-  const kept = leaves(old.data.node, ({ expiration }) => expiration === undefined).map(
+  const v2Keys = leaves(v2Response.data.node, ({ expiration }) => expiration === undefined).map(
     (found): EtcdKey => ({
       api: "v2",
       key: found.key ?? "",
@@ -98,16 +111,22 @@ export function readKeys(v2: string | undefined, v3: string | undefined): EtcdKe
       value: hashOf(found),
     }),
   );
-  return [...kept, ...revisions];
+  return [...v2Keys, ...v3Keys];
 }
 
-/** Returns the keys below a node. An empty directory is a leftover of something deleted. */
+/**
+ * Returns all keys below a node of etcd's v2 tree. Empty directories are ignored, because they are
+ * only left over from deleted keys.
+ */
 export function leaves(node: Node, isKept: (node: Node) => boolean = () => true): Node[] {
   if (!isKept(node)) return [];
   return node.dir ? (node.nodes ?? []).flatMap((each) => leaves(each, isKept)) : [node];
 }
 
-/** Number of keys of each API, and a hash of them. */
+/**
+ * A summary of an etcd cluster's contents: the number of v2 keys, the number of v3 keys, and one
+ * hash over all keys.
+ */
 export const Digest = z.strictObject({ v2: z.int(), v3: z.int(), sha256: z.string() });
 export type Digest = z.infer<typeof Digest>;
 
@@ -123,26 +142,34 @@ export const digestOf = (keys: readonly EtcdKey[]): Digest => ({
 export const inKeys = ({ v2, v3 }: Digest): string =>
   `${counted(v2, "key")} of the v2 API and ${v3} of the v3 API`;
 
-/** Formats a key for display: those of the v3 API as text. */
+/**
+ * Formats an etcd key's name for display. Names from the v3 API are decoded from base64 and quoted.
+ */
 export const readableKey = ({ api, key }: EtcdKey): string =>
   api === "v2" ? key : JSON.stringify(Buffer.from(key, "base64").toString("utf8"));
 
-/** Returns the keys of `some` that `all` lacks, or has with another value or index. */
+/**
+ * Returns the keys in `some` that are missing from `all`, or that have a different value or index
+ * in `all`.
+ */
 export function differences(some: readonly EtcdKey[], all: readonly EtcdKey[]): EtcdKey[] {
   const known = new Set(all.map(lineOf));
   return some.filter((key) => !known.has(lineOf(key)));
 }
 
-/** Returns the keys of `some` that `all` lacks, or has with another value. */
+/**
+ * Returns the keys in `some` that are missing from `all`, or that have a different value in `all`.
+ * Indexes are ignored.
+ */
 export function changes(some: readonly EtcdKey[], all: readonly EtcdKey[]): EtcdKey[] {
   const known = new Map(all.map((key) => [nameOf(key), key.value]));
   return some.filter((key) => known.get(nameOf(key)) !== key.value);
 }
 
 /**
- * Returns what is wrong with a copy of a cluster's keys; undefined if nothing is. The copy was made
- * between two listings of the cluster: it must have the keys that both list, and none that neither
- * lists.
+ * Verifies a backup copy of an etcd cluster's keys and returns the problem, or undefined if the
+ * copy is correct. The cluster's keys were listed before and after the copy was taken. The copy
+ * must contain every key that is identical in both listings, and no key that is absent from both.
  */
 export function copyProblem(
   copy: readonly EtcdKey[],
@@ -150,10 +177,10 @@ export function copyProblem(
   after: readonly EtcdKey[],
 ): string | undefined {
   const changed = new Set(differences(before, after));
-  const steady = before.filter((key) => !changed.has(key));
-  const [missing] = differences(steady, copy);
+  const unchanged = before.filter((key) => !changed.has(key));
+  const [missing] = differences(unchanged, copy);
   if (missing) return `it lacks the key ${readableKey(missing)}, or has a different value for it`;
   const names = new Set([...before, ...after].map(nameOf));
-  const strange = copy.find((key) => !names.has(nameOf(key)));
-  return strange && `it has the key ${readableKey(strange)}, which the cluster does not have`;
+  const extra = copy.find((key) => !names.has(nameOf(key)));
+  return extra && `it has the key ${readableKey(extra)}, which the cluster does not have`;
 }

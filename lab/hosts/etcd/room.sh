@@ -1,24 +1,31 @@
 # shellcheck shell=sh
-# Finds and fixes what keeps the etcd member NAME on this host from writing. Verbs:
-#   room      prints the folder of its data and the free bytes there, the size of its database and
-#             its quota, and the hash of the
-#             v3 keys of each member at one revision; `alarms`, with nothing behind it if there are
-#             none, and not at all if they cannot be read; of a member that does not answer, its
-#             error about its data; `gone yes` if there is no data. Changes nothing. Variable: URLS,
-#             the client URLs, separated by commas
-#   compact   drops old revisions of v3 keys in the whole cluster
-#   defrag    returns the space of dropped revisions to the disk, on this member, which does not
-#             answer meanwhile
-#   disarm    clears the cluster's NOSPACE alarm
-# Variable: NAME.
+# Diagnoses and fixes problems that stop the etcd member on this host from writing. Functions:
+#   room      Prints the facts listed below and changes nothing.
+#   compact   Drops old revisions of v3 keys in the whole cluster.
+#   defrag    Returns the space of dropped revisions to the disk, on this member only. The member
+#             does not respond during defragmentation.
+#   disarm    Clears the cluster's NOSPACE alarm.
+# Facts that `room` prints:
+#   folder      the member's state directory
+#   free        the free bytes on the file system that holds the member's data
+#   gone        `yes` if the member's data is missing
+#   complaint   etcd's log message about its data, only if the member does not respond
+#   database    the size of the member's database, in bytes
+#   quota       the size limit of the database, in bytes
+#   alarms      the active alarms, if any; the whole line is omitted if alarms cannot be read
+#   hash        one line per member with the hash of the v3 keys, all at the same revision
+# Variables:
+#   NAME  the name of the etcd member on this host
+#   URLS  the client URLs of the cluster's members, separated by commas (only for `room`)
 # shellcheck source=lab/hosts/etcd/client.sh
 . ./client.sh
 
-# Only root sees the folder of a member that systemd runs as a user of its own.
+# is_gone: succeeds if the member's data is missing. Only root can tell, because systemd runs etcd
+# as a dedicated user whose directory is hidden from other users.
 is_gone() { [ "$(id -u)" = 0 ] && [ ! -e "$STATE/data/member" ]; }
 
-# etcdctl knows the paths of the v3 API in its own version; they changed in 3.3 and in 3.4.
-# status FIELD: Revision or DBSize
+# status FIELD: prints the field Revision or DBSize of the member's status. Uses etcdctl instead of
+# HTTP, because the URL paths of the v3 API changed in etcd 3.3 and again in 3.4.
 status() { PATIENCE=3 ctl "$OWN_MEMBER" endpoint status -w fields 2>/dev/null | sed -n "s/^\"$1\" : //p"; }
 
 room() {

@@ -5,33 +5,52 @@ import { etcdText } from "./script.ts";
 
 export const ROOM = new URL("room.sh", import.meta.url);
 
-/** Facts that show whether a member can write. */
+/**
+ * Disk space, alarms and data health of an etcd member, which show whether the member can write.
+ */
 export interface EtcdRoom {
   readonly folder: string;
-  /** Free bytes there; undefined if the folder is missing. */
+  /** Free bytes on the file system that holds the member's data, or undefined if unknown. */
   readonly free: number | undefined;
-  /** Whether there is no data. */
+  /** True if the member's data directory is missing. */
   readonly gone: boolean;
-  /** Log message about its data, of a member that does not answer; empty if there is none. */
+  /**
+   * etcd's log message about lost or corrupt data, if the member does not respond. Otherwise empty.
+   */
   readonly complaint: string;
-  /** Alarms of any member, such as NOSPACE; undefined if they cannot be read. */
+  /**
+   * The alarms raised by any member of the cluster, such as NOSPACE, or undefined if the alarms
+   * cannot be read.
+   */
   readonly alarms: readonly string[] | undefined;
-  /** Size of the v3 database and its quota, in bytes; 0 if the member does not answer. */
+  /**
+   * The size of the member's v3 database and the database's quota, in bytes. Both are 0 if the
+   * member does not respond.
+   */
   readonly database: number;
   readonly quota: number;
-  /** Number of different hashes of the v3 keys among the members, at the same revision. */
+  /**
+   * The number of distinct hashes that the members report for their v3 keys at the same revision.
+   * More than 1 means that the members' data has diverged.
+   */
   readonly hashes: number;
 }
 
 /**
- * Free bytes that etcd needs: its log files have 64 MB each, and it creates the next one in
- * advance.
+ * The minimum free disk space for etcd, in bytes. Each write-ahead log file takes 64 MB, and etcd
+ * preallocates the next file.
  */
 const LEAST_FREE = 128e6;
-/** Share of the quota. At the quota etcd stops writing, and the alarm stays on. */
+/**
+ * The fraction of etcd's database quota above which a problem is reported. At the full quota, etcd
+ * refuses writes and raises an alarm that stays on until it is cleared.
+ */
 const MOST_USED = 0.9;
 
-/** Reads the facts on a member's host; undefined if the host does not answer. */
+/**
+ * Reads the disk space, alarms and data health of an etcd member. Returns undefined if the member's
+ * host does not respond.
+ */
 export async function etcdRoom(
   session: HostSession,
   name: string,
@@ -61,7 +80,10 @@ export function readRoom({ get, all }: Facts): EtcdRoom {
 
 export const megabytes = (bytes: number): string => `${Math.floor(bytes / 1e6)} MB`;
 
-/** Returns the problems that keep a member from writing. Each id names the cure. */
+/**
+ * Returns the problems that stop an etcd member from writing. Each finding's id names the repair,
+ * such as `etcd-compact`.
+ */
 export function roomProblems({
   folder,
   free,

@@ -8,14 +8,16 @@ import { askOverSsh } from "../overSsh.ts";
 import type { HostSession } from "../session.ts";
 import { type EtcdKey, readKeys } from "./keys.ts";
 
-/** Timeout of a script, in seconds, and how much longer its answer may take. */
+/** The timeout of an etcd script on its host, in seconds. */
 const SCRIPT_SEC = 120;
+/** The extra seconds that a timed-out script gets to exit, and again for its output to arrive. */
 const GRACE_SEC = 30;
 const BOUNDED = ["timeout", "-k", String(GRACE_SEC), String(SCRIPT_SEC), "sh", "-s"];
 const LIMIT_MS = (SCRIPT_SEC + 2 * GRACE_SEC) * 1_000;
 
 /**
- * Returns the text that runs a verb of a script about the etcd member of a host; it prints facts.
+ * Returns shell code that sets the variables, includes an etcd script and calls the script's
+ * function `verb`. The function prints its results as `KEY VALUE` lines.
  */
 export const etcdText = (
   script: URL,
@@ -23,8 +25,9 @@ export const etcdText = (
   variables: Readonly<Record<string, string>>,
 ): string => ["set -eu", assignments(variables), readScript(script), verb].join("\n");
 
-// A shell reads all of a subshell before it runs it, so no command in it can swallow the rest of
-// the input.
+// The script reaches the shell on stdin. A shell parses a whole subshell before running it, so
+// wrapping the script in a subshell stops its commands from consuming the rest of the script as
+// input.
 const inputOf = (...verb: Parameters<typeof etcdText>): string =>
   `(\n${etcdText(...verb)}\n) </dev/null`;
 
@@ -35,8 +38,8 @@ const failedOn =
   };
 
 /**
- * Runs a verb of a script about the etcd member of a host; returns the printed facts. Throws a
- * LabError if it fails.
+ * Runs one function of an etcd script on a member's host and returns the `KEY VALUE` facts that the
+ * function printed. Throws a LabError if the script fails.
  */
 export async function etcdScript(
   { name, session }: { readonly name: string; readonly session: HostSession },
@@ -49,7 +52,10 @@ export async function etcdScript(
   );
 }
 
-/** The same for a verb that sends bytes after its facts and a NUL. */
+/**
+ * Runs a function of an etcd script that prints `KEY VALUE` facts, then a NUL byte, then binary
+ * data. Returns the facts and the data, and throws a LabError if the script fails.
+ */
 export async function etcdDownload(
   name: string,
   access: HostAccess,
@@ -63,7 +69,10 @@ export async function etcdDownload(
   return { facts: readFacts(sent.toString("utf8", 0, end)), bytes: sent.subarray(end + 1) };
 }
 
-/** Reads the keys that a script printed under a prefix. */
+/**
+ * Parses the etcd keys that a script printed as the facts `PREFIX.v2` and `PREFIX.v3`. Throws a
+ * LabError if either listing is invalid.
+ */
 export function keysIn(facts: Facts, prefix: string, host: string): EtcdKey[] {
   const keys = readKeys(facts.get(`${prefix}.v2`), facts.get(`${prefix}.v3`));
   if (!keys) throw new LabError(`etcd on ${host} did not list its keys; try again`);

@@ -4,7 +4,8 @@ import { type ChainOwner, firewallCmd, opening } from "./managers.ts";
 import { type NftMatch, nftAccept } from "./nftCommands.ts";
 import type { Chain, Rule } from "./rules.ts";
 
-// Fixes that add an exception to a firewall, and leave all that it blocks otherwise.
+// Builds suggested fixes that add a narrow exception to a firewall. All other traffic that the
+// firewall blocks stays blocked.
 
 export interface Traffic {
   readonly protocol: string;
@@ -13,7 +14,7 @@ export interface Traffic {
   readonly port?: number | undefined;
 }
 
-/** A condition, for iptables and for nftables. */
+/** One match condition of a firewall rule, in iptables syntax and in nftables syntax. */
 type Match = readonly [Shell, NftMatch];
 
 const ESTABLISHED: Match = [sh`-m conntrack --ctstate ESTABLISHED`, ["ct", "state", "established"]];
@@ -49,10 +50,15 @@ function accepting(
       matches.map(([, native]) => native),
       verb,
     );
-  return sh`iptables-${backend} -t ${table} ${verb === "add" ? "-A" : "-I"} ${name} ${matches.map(([options]) => options)} -j ACCEPT`;
+  const flag = verb === "add" ? "-A" : "-I";
+  const options = matches.map(([iptablesOptions]) => iptablesOptions);
+  return sh`iptables-${backend} -t ${table} ${flag} ${name} ${options} -j ACCEPT`;
 }
 
-/** The priority at which the kernel looks up a packet's connection. */
+/**
+ * The netfilter hook priority at which connection tracking runs. Chains that run earlier cannot
+ * match on connection state.
+ */
 const CONNTRACK = -200;
 
 const knowsConnections = ({ table, hook, prio = 0 }: Chain): boolean =>
@@ -61,19 +67,24 @@ const knowsConnections = ({ table, hook, prio = 0 }: Chain): boolean =>
   (prio > CONNTRACK || hook === "forward");
 
 /**
- * Lets this traffic, and no other, through a chain. A manager would refuse or undo a change of its
- * rules, so the manager makes the change.
+ * Returns a command that lets exactly this traffic through a firewall chain. If ufw or firewalld
+ * manages the chain, the command uses that manager, because a manager would refuse or undo a direct
+ * change to its rules.
  */
 export function admitting(owner: ChainOwner | undefined, chain: Chain, traffic: Traffic): Shell {
   const { source = "", destination, port } = traffic;
   if (owner?.manager === "firewalld") return byFirewalld(owner, chain, traffic);
   if (owner?.manager === "ufw" && port !== undefined) return byUfw(chain, traffic, port);
-  const there = accepting(chain, [...between(source, destination), service(traffic)]);
-  if (chain.hook !== "forward" || !knowsConnections(chain)) return there;
-  return chainedWithAnd([there, accepting(chain, [...between(destination, source), ESTABLISHED])]);
+  const acceptRequests = accepting(chain, [...between(source, destination), service(traffic)]);
+  if (chain.hook !== "forward" || !knowsConnections(chain)) return acceptRequests;
+  const acceptReplies = accepting(chain, [...between(destination, source), ESTABLISHED]);
+  return chainedWithAnd([acceptRequests, acceptReplies]);
 }
 
-/** What else the reader of {@link admitting}'s fix must know. */
+/**
+ * Returns a caveat that the user must know about the fix from {@link admitting}, or undefined if
+ * there is none.
+ */
 export function remarkOn(
   owner: ChainOwner | undefined,
   chain: Chain,
@@ -99,8 +110,8 @@ function byUfw(
 }
 
 /**
- * The rules of a zone apply only to packets for the host itself. All others need a policy
- * (firewalld.policies(5)).
+ * True if the exception needs a new firewalld policy. Zone rules apply only to packets addressed to
+ * the host itself, so forwarded and outgoing packets need a policy (firewalld.policies(5)).
  */
 const needsNewPolicy = ({ scope }: ChainOwner, { hook }: Chain): boolean =>
   hook !== "input" && !scope?.startsWith("--policy=");
@@ -112,7 +123,8 @@ function byFirewalld(
 ): Shell {
   const what =
     port === undefined ? `protocol value=${protocol}` : `port port=${port} protocol=${protocol}`;
-  // The lowest priority comes first, also before the user's own rules that reject.
+  // firewalld evaluates the lowest priority number first, so this rule precedes the user's reject
+  // rules.
   const rule = `rule priority=-32768 family=ipv4 source address=${source} destination address=${destination} ${what} accept`;
   const addRule = sh`--add-rich-rule=${rule}`;
   if (!needsNewPolicy(owner, chain)) return firewallCmd(owner.scope ?? [], addRule);
@@ -126,20 +138,24 @@ function byFirewalld(
   ]);
 }
 
-/** Lets this reply through a chain; with `device`, all replies that come in by it. */
+/**
+ * Returns a command that lets a reply packet through a firewall chain. If `device` is given and the
+ * chain can match connection state, the command accepts all replies that arrive on that interface.
+ */
 export function admittingReplies(chain: Chain, reply: Traffic, device?: string): Shell {
   const ends = between(reply.source ?? "", reply.destination);
   if (!knowsConnections(chain)) return accepting(chain, [...ends, service(reply)]);
-  // nft cannot escape a quote, and both programs have wildcards.
-  return accepting(chain, [
-    ...(device !== undefined && /^[\w.-]+$/.test(device) ? [entering(device)] : ends),
-    REPLIES,
-  ]);
+  // Match by interface only if the name has no special characters: nft cannot escape a quote, and
+  // both iptables and nft treat some characters as wildcards.
+  const hasPlainDevice = device !== undefined && /^[\w.-]+$/.test(device);
+  const matches = hasPlainDevice ? [entering(device)] : ends;
+  return accepting(chain, [...matches, REPLIES]);
 }
 
 /**
- * Lets containers open connections through a chain whose policy drops them. Its rules still come
- * first, and nobody else gets in.
+ * Returns commands that let containers open connections through a chain whose default policy is
+ * DROP. The new rules are appended, so the chain's existing rules still take precedence, and new
+ * connections from outside stay blocked.
  */
 export const admittingContainers = (chain: Chain): Shell =>
   chainedWithAnd(
@@ -149,8 +165,8 @@ export const admittingContainers = (chain: Chain): Shell =>
   );
 
 /**
- * Whether a rule picks out single machines, rather than closing a host or a network to all but
- * some.
+ * True if a firewall rule targets one specific IP address or the loopback interface. False for a
+ * general rule that closes a host or network to everyone except a few.
  */
 export const isAimed = ({ conditions }: Rule, { hook }: Chain): boolean =>
   !conditions.some(({ not }) => not) &&

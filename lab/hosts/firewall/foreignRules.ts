@@ -3,14 +3,14 @@ import { placed, type Shell, sh } from "../shell.ts";
 import { admitting, admittingContainers, isAimed } from "./admit.ts";
 import { managerOfRule } from "./managers.ts";
 import { reachIn } from "./reach.ts";
-import type { Firewall, Rule } from "./rules.ts";
+import type { Chain, Firewall, Rule } from "./rules.ts";
 import { mayHold, onBridges, type PacketProperties, type RulePath, rulePathsIn } from "./ways.ts";
 
 /**
- * The iptables rules that Docker engines 20.10 to 29 write (libnetwork, iptables and
- * drivers/bridge), by table.
+ * Patterns of the iptables rules that Docker 20.10 to 29 writes, by table (see the iptables and
+ * drivers/bridge packages of libnetwork).
  */
-const ENGINES: Readonly<Record<string, readonly RegExp[]>> = {
+const DOCKER_RULE_PATTERNS: Readonly<Record<string, readonly RegExp[]>> = {
   filter: [
     /^-A FORWARD -j DOCKER-(USER|FORWARD|INGRESS|ISOLATION-STAGE-1)$/,
     /^-A FORWARD -o \S+ -j DOCKER$/,
@@ -32,21 +32,22 @@ const ENGINES: Readonly<Record<string, readonly RegExp[]>> = {
     /^-A PREROUTING -d \S+\/32 ! -i \S+ -p (tcp|udp|sctp) -m \1 --dport \d+ -j DROP$/,
   ],
 };
-/** The nftables table that only the engine writes, from 29.0 on. */
-const ENGINES_TABLE = "ip docker-bridges";
+/** The nftables table that Docker 29.0 and later uses exclusively for its own rules. */
+const DOCKER_NFTABLES_TABLE = "ip docker-bridges";
 
-/** Whether a rule has a form that the engine writes. */
+/** True if a firewall rule looks like a rule that the Docker engine writes. */
 export const isEngines = ({
   backend,
   table,
   text,
 }: Pick<Rule, "backend" | "table" | "text">): boolean =>
   backend === "nftables"
-    ? table === ENGINES_TABLE
-    : (ENGINES[table] ?? []).some((form) => form.test(text));
+    ? table === DOCKER_NFTABLES_TABLE
+    : (DOCKER_RULE_PATTERNS[table] ?? []).some((form) => form.test(text));
 
 /**
- * What a rule does to matching packets: stops them, changes their addresses, or lets them through.
+ * What a firewall rule does to matching packets: stops the packets, changes their addresses, or
+ * lets them through. `words` describes the effect for users.
  */
 interface Effect {
   readonly kind: "stops" | "changes" | "passes";
@@ -57,72 +58,78 @@ function effectOf({ rule, base, hook }: RulePath): Effect | undefined {
   const { target, backend, table } = rule;
   const isNat = backend !== "nftables" && table === "nat";
   if (target === "DROP" || target === "REJECT")
-    return { kind: "stops", words: "it drops what it matches" };
+    return { kind: "stops", words: "it drops matching packets" };
   if (target === "MASQUERADE" || target === "SNAT" || target === "NETMAP")
     return { kind: "changes", words: "it changes the source address" };
   if (target === "DNAT" || target === "REDIRECT")
     return { kind: "changes", words: "it changes the destination address" };
   if (target === "NOTRACK")
-    return { kind: "changes", words: "what it matches is not tracked, so it gets no NAT" };
-  // In a chain that was jumped to, RETURN continues with the next rules of the calling chain.
-  const leaves = target === "ACCEPT" || (target === "RETURN" && rule.chain === base.name);
-  if (isNat && leaves && hook === "postrouting")
+    return { kind: "changes", words: "matching packets are not tracked, so they get no NAT" };
+  // RETURN ends processing only in a base chain. In a chain that was jumped to, the packet
+  // continues with the next rule of the calling chain.
+  const endsChain = target === "ACCEPT" || (target === "RETURN" && rule.chain === base.name);
+  if (isNat && endsChain && hook === "postrouting")
     return {
       kind: "changes",
-      words: "what it matches keeps its source address, since Docker's MASQUERADE comes after it",
+      words: "a matching packet skips Docker's MASQUERADE rule, so it keeps its source address",
     };
-  if (isNat && leaves)
+  if (isNat && endsChain)
     return {
       kind: "changes",
-      words: "what it matches does not reach a container, since Docker's DNAT comes after it",
+      words: "a matching packet skips Docker's DNAT rule, so it does not reach a container",
     };
-  // A packet that one nftables chain accepts continues with the next chain at the same hook.
-  return target === "ACCEPT" && backend !== "nftables" && (hook === "forward" || table === "raw")
-    ? {
-        kind: "passes",
-        words: "it lets through what Docker's own rules, which come after it, would drop",
-      }
-    : undefined;
+  // A native nftables ACCEPT cannot bypass Docker's rules, because the accepted packet still passes
+  // through the other chains at the same hook.
+  const bypassesDocker =
+    target === "ACCEPT" && backend !== "nftables" && (hook === "forward" || table === "raw");
+  if (!bypassesDocker) return undefined;
+  return { kind: "passes", words: "it accepts packets that Docker's later rules would drop" };
 }
 
-/** What happened to packets: lost, or arrived although they should not; undefined if unknown. */
+/**
+ * The failure being diagnosed: packets were `lost`, or `arrived` although they should have been
+ * blocked. Undefined if the failure is unknown.
+ */
 export type PacketOutcome = "lost" | "arrived" | undefined;
 
-/** Hooks of packets that are neither from this host nor for it. */
+/** The netfilter hooks that a packet passes when the host forwards the packet. */
 const PASSING: readonly string[] = ["ingress", "prerouting", "forward", "postrouting"];
-/** Targets of engine rules after which a packet does not reach later rules. */
+/**
+ * Targets that end a packet's path through a chain when one of Docker's rules matches, so later
+ * rules never see the packet.
+ */
 const DECIDES: readonly string[] = ["ACCEPT", "DROP", "MASQUERADE", "DNAT"];
-const OWN: readonly string[] = ["input", "output"];
+const LOCAL_HOOKS: readonly string[] = ["input", "output"];
 
-/** The effects of a rule that may cause a failure. */
+/** For each kind of failure, the effects of a firewall rule that could cause the failure. */
 const CAUSES: Readonly<Record<NonNullable<PacketOutcome>, readonly Effect["kind"][]>> = {
   lost: ["stops", "changes"],
   arrived: ["changes", "passes"],
 };
 
 /**
- * Returns the rules and policies that are not the engine's and may be why packets are lost or
- * arrive.
+ * Returns a finding for each non-Docker firewall rule or chain policy that could explain why
+ * packets are lost or wrongly let through.
  */
 export const foreignRules = (
   firewall: Firewall,
   packets: PacketProperties,
   failure?: PacketOutcome,
-  own = false,
-): Finding[] => [
-  ...rulesThat(
-    firewall,
-    packets,
-    failure ? CAUSES[failure] : ["stops", "changes", "passes"],
-    own ? [...PASSING, ...OWN] : PASSING,
-  ),
-  ...(failure === "arrived" ? [] : dropping(firewall, packets)),
-];
+  includesLocalHooks = false,
+): Finding[] => {
+  const effects: readonly Effect["kind"][] = failure
+    ? CAUSES[failure]
+    : ["stops", "changes", "passes"];
+  const hooks = includesLocalHooks ? [...PASSING, ...LOCAL_HOOKS] : PASSING;
+  const ruleFindings = rulesThat(firewall, packets, effects, hooks);
+  if (failure === "arrived") return ruleFindings;
+  return [...ruleFindings, ...dropping(firewall, packets)];
+};
 
 /**
- * Returns the rules at these hooks that packets reach, are not the engine's and have one of these
- * effects. Excludes rules after the engine's last rule in the same chain: the engine has already
- * accepted or dropped the packets.
+ * Returns a finding for each non-Docker rule that the packets reach at these hooks and that has one
+ * of these effects. Skips iptables rules that come after Docker's last deciding rule in the same
+ * base chain, because Docker's rules have already accepted or dropped the packets by then.
  */
 export function rulesThat(
   firewall: Firewall,
@@ -135,9 +142,10 @@ export function rulesThat(
   const bases = firewall.chains.filter(({ hook = "" }) => hooks.includes(hook));
   const reached = new Map(bases.map((base) => [base, reachIn(firewall, base, packets).rules]));
   const decides = ({ rule }: RulePath) => isEngines(rule) && DECIDES.includes(rule.target);
-  const last = new Map(
-    all.flatMap((way, index) => (decides(way) ? [[way.base, index] as const] : [])),
-  );
+  const lastDecidingIndex = new Map<Chain, number>();
+  for (const [index, way] of all.entries()) {
+    if (decides(way)) lastDecidingIndex.set(way.base, index);
+  }
   const rules = all.flatMap((way, index) => {
     const { rule, base, conditions } = way;
     const effect = effectOf(way);
@@ -150,12 +158,12 @@ export function rulesThat(
     )
       return [];
     if (!effects.includes(effect.kind)) return [];
-    // It changes nothing for packets that the engine would accept anyway.
+    // An ACCEPT rule matters only for packets between Docker's bridges, because Docker would accept
+    // the other packets anyway.
     if (effect.kind === "passes" && !mayHold(conditions, onBridges(packets))) return [];
-    if (index > (last.get(base) ?? index) && rule.backend !== "nftables") return [];
-    return [
-      foreignRule(rule, effect, effect.kind === "stops" ? passing(way, packets) : rule.removal),
-    ];
+    if (index > (lastDecidingIndex.get(base) ?? index) && rule.backend !== "nftables") return [];
+    const fix = effect.kind === "stops" ? fixForBlockingRule(way, packets) : rule.removal;
+    return [foreignRule(rule, effect, fix)];
   });
   return distinct(rules);
 }
@@ -164,16 +172,20 @@ export const ASK_EXPLAIN: Shell = placed(
   sh`if a connection fails, npx lab explain FROM TO:PORT prints a rule that admits only that one`,
 );
 
-/** The fix for a rule that stops a lab's packets. */
-function passing({ rule, base }: RulePath, packets: PacketProperties): Shell {
+const onlyValue = (values: readonly string[] | undefined): string | undefined =>
+  values?.length === 1 ? values[0] : undefined;
+
+/**
+ * Returns the suggested fix for a firewall rule that blocks a lab's packets: delete the rule, add
+ * an exception, or run `lab explain` to get an exception for one connection.
+ */
+function fixForBlockingRule({ rule, base }: RulePath, packets: PacketProperties): Shell {
   if (managerOfRule(rule)) return ASK_EXPLAIN;
   if (isAimed(rule, base)) return rule.removal;
-  const [protocol, source, destination, port] = [
-    packets.protocol,
-    packets.source,
-    packets.destination,
-    packets.port,
-  ].map((values) => (values?.length === 1 ? values[0] : undefined));
+  const protocol = onlyValue(packets.protocol);
+  const source = onlyValue(packets.source);
+  const destination = onlyValue(packets.destination);
+  const port = onlyValue(packets.port);
   if (!protocol || !source || !destination || !port) return ASK_EXPLAIN;
   return admitting(
     undefined,
@@ -189,16 +201,17 @@ function foreignRule({ program, table, text }: Rule, { words }: Effect, fix: She
 }
 
 /**
- * Returns the chains without engine rules whose policy drops what none of their rules accepts: a
- * packet has to pass all chains, of every backend.
+ * Returns a finding for each forward chain that has a DROP policy, no Docker rules and no rule that
+ * accepts the packets. Such a chain blocks container traffic even if Docker's chains accept the
+ * traffic, because a packet must pass the chains of every firewall backend.
  */
 export function dropping(firewall: Firewall, packets: PacketProperties): Finding[] {
   const all = rulePathsIn(firewall);
   return firewall.chains
     .filter((chain) => chain.hook === "forward" && chain.policy === "DROP")
     .filter((chain) => {
-      const own = all.filter(({ base }) => base === chain);
-      return !own.some(
+      const pathsInChain = all.filter(({ base }) => base === chain);
+      return !pathsInChain.some(
         ({ rule, conditions }) =>
           isEngines(rule) || (rule.target === "ACCEPT" && mayHold(conditions, packets)),
       );

@@ -1,7 +1,7 @@
 import { type Shell, sh } from "../shell.ts";
 import type { Chain, Condition, Firewall, Rule } from "./rules.ts";
 
-/** Hooks of the built-in chains of iptables(8). */
+/** The netfilter hook of each built-in iptables chain (iptables(8)). */
 const HOOKS: Readonly<Record<string, string>> = {
   PREROUTING: "prerouting",
   INPUT: "input",
@@ -26,18 +26,24 @@ const OPTIONS: Readonly<Record<string, Condition["of"]>> = {
   "--state": "state",
 };
 
-/** Modules that match nothing beyond the options above. */
+/**
+ * iptables match modules (`-m NAME`) that add no condition by themselves. A rule that loads only
+ * these modules can still be evaluated exactly.
+ */
 const MODULES = ["tcp", "udp", "icmp", "multiport", "conntrack", "state", "addrtype", "comment"];
 
 /**
- * iptables-save quotes only the values of long options. A quote in the name of a chain or an
- * interface is part of that name.
+ * Matches a quoted value in iptables-save output. iptables-save quotes only the values of long
+ * options, so a quote character in a chain or interface name is a literal part of that name.
  */
 const QUOTED = /"(?<= --[\w-]+ ")((?:\\.|[^"\\])*)"/s;
 const STATEMENT = new RegExp(`(?:${QUOTED.source}|[^\\n])+`, "gs");
 const WORD = new RegExp(`${QUOTED.source}|[^ ]+`, "gs");
 
-/** A comment may have several lines, which may look like rules. */
+/**
+ * Splits iptables-save output into statements. Splitting by line is not enough, because a rule's
+ * quoted comment can span several lines that look like rules.
+ */
 const statementsIn = (lines: readonly string[]): string[] =>
   lines.join("\n").match(STATEMENT) ?? [];
 
@@ -47,7 +53,10 @@ const wordsOf = (rule: string): string[] =>
 export const tablesIn = (lines: readonly string[]): string[] =>
   statementsIn(lines).flatMap((line) => (line.startsWith("*") ? line.slice(1) : []));
 
-/** Reads the output of iptables-save; `command` is the program that changes these rules. */
+/**
+ * Parses the output of iptables-save into chains and rules. `command` is the iptables program to
+ * use in commands that change these rules.
+ */
 export function readIptables(
   lines: readonly string[],
   backend: "nft" | "legacy",
@@ -91,7 +100,9 @@ function readRule(text: string, table: string, backend: "nft" | "legacy", comman
     const values = words[index + 1]?.split(",") ?? [];
     return of === undefined ? [] : [{ of, not: words[index - 1] === "!", values }];
   });
-  const to = words.findIndex((word) => word === "-j" || word === "-g");
+  const jumpIndex = words.findIndex((word) => word === "-j" || word === "-g");
+  const jumpTarget = jumpIndex < 0 ? "" : (words[jumpIndex + 1] ?? "");
+  const matchWords = jumpIndex < 0 ? words : words.slice(0, jumpIndex);
   const isKnown = (word: string, index: number) =>
     !word.startsWith("-") ||
     word === "-A" ||
@@ -103,20 +114,24 @@ function readRule(text: string, table: string, backend: "nft" | "legacy", comman
     conditions,
     text: text.replaceAll("\n", "\\n"),
     program: command,
-    isExact: words.slice(0, to < 0 ? undefined : to).every(isKnown),
+    isExact: matchWords.every(isKnown),
     chain: words[1] ?? "",
-    // -j CT with this option replaces the target NOTRACK.
-    target: words.includes("--notrack") ? "NOTRACK" : to < 0 ? "" : (words[to + 1] ?? ""),
+    // `-j CT --notrack` is the newer spelling of `-j NOTRACK`, so report both as NOTRACK.
+    target: words.includes("--notrack") ? "NOTRACK" : jumpTarget,
     removal: removalOf(command, table, all),
   };
 }
 
 /**
- * The option that names a program to run, in all its spellings. A name with a space is printed like
- * two words, and could smuggle it in.
+ * Matches every spelling of the iptables option --modprobe, which names a program to run.
+ * iptables-save prints a name that contains a space as two words, so a crafted name could inject
+ * the option into a suggested delete command.
  */
 const MODPROBE = /^(-[^-]*M|--modp|--(m|mo|mod)(=|$))/;
-/** Stands for bytes that are not UTF-8, so the rule would not be found. */
+/**
+ * The Unicode character that replaces bytes that are not valid UTF-8. A delete command containing
+ * this character would not match the original rule.
+ */
 const REPLACEMENT = "\ufffd";
 
 const removalOf = (command: string, table: string, words: readonly string[]): Shell =>

@@ -3,23 +3,29 @@ import { managerOf, managerOfRule, opening } from "./managers.ts";
 import { reachIn } from "./reach.ts";
 import type { Firewall, Rule } from "./rules.ts";
 
-/** An SSH connection as its server sees it, after any NAT or jump host. */
+/**
+ * The addresses and port of an SSH connection as the SSH server sees them, after any NAT or jump
+ * host.
+ */
 export interface SshConnection {
   readonly client: string;
   readonly server: string;
   readonly port: string;
 }
 
-/** Whether a rule decides on connections to a port by their rate, as that of `ufw limit` does. */
+/**
+ * True if a firewall rule rate-limits connections to a port, as the rule created by `ufw limit`
+ * does.
+ */
 export const isRateLimit = ({ text, target, conditions }: Rule): boolean =>
   /--hitcount |--limit |--hashlimit-/.test(text) &&
   !["", "LOG", "NFLOG"].includes(target) &&
   conditions.some(({ of }) => of === "port");
 
 /**
- * The limit on the rate of such logins, if there is one. An update cannot stay below it, nor wait:
- * the command provider opens a connection for each step, and retries so often that the refused
- * attempts keep the limit exceeded.
+ * Returns a finding if the firewall rate-limits this SSH connection. A Pulumi update can neither
+ * stay below such a limit nor wait for the limit to reset: the command provider opens a connection
+ * for each step, and retries so often that the refused attempts keep the limit exceeded.
  */
 export function loginLimit(
   firewall: Firewall,
@@ -32,7 +38,8 @@ export function loginLimit(
   const limit = reached.find(isRateLimit);
   if (!limit) return undefined;
   const isUfw = managerOfRule(limit) === "ufw";
-  // The login's interface is not known, and another limit than ufw's may be high enough.
+  // Only warn if the limit might not apply: a rule may exempt the SSH login's interface, which is
+  // unknown, and a limit that is not ufw's may be high enough.
   const mayPass = reached.some(
     ({ chain, conditions }) => chain === limit.chain && conditions.some(({ of }) => of === "in"),
   );
@@ -40,7 +47,8 @@ export function loginLimit(
     ? `ufw limit refuses the sixth SSH connection from ${client} within 30 s`
     : `the firewall limits the rate of SSH connections from ${client}: ${limit.text}`;
   const service = `tcp/${port}`;
-  return (isUfw && !mayPass ? problem : warning)("ssh-limit", what, {
+  const createFinding = isUfw && !mayPass ? problem : warning;
+  return createFinding("ssh-limit", what, {
     why: "Pulumi opens a connection for each step, so an update can fail with `connection refused`",
     fix: String(opening(managerOf(firewall), service, [client])),
   });

@@ -2,43 +2,50 @@ import { chainedWithAnd, type Shell, type ShellWords, sh } from "../shell.ts";
 import type { Chain, Firewall, Rule } from "./rules.ts";
 
 /**
- * A program that writes a host's rules at each boot, and so undoes what iptables or nft change in
- * them.
+ * A program that rewrites a host's firewall rules at each boot, and so undoes changes made directly
+ * with iptables or nft.
  */
 export type FirewallManager = "ufw" | "firewalld";
 
 const managerOfChain = (table: string, chain: string): FirewallManager | undefined => {
   if (chain.startsWith("ufw-")) return "ufw";
-  return table === "inet firewalld" ||
-    /^((INPUT|FORWARD)_(ZONES|POLICIES|direct)|(IN|FWDI?)_)/.test(chain)
-    ? "firewalld"
-    : undefined;
+  if (table === "inet firewalld") return "firewalld";
+  if (/^((INPUT|FORWARD)_(ZONES|POLICIES|direct)|(IN|FWDI?)_)/.test(chain)) return "firewalld";
+  return undefined;
 };
 
 export const managerOfRule = ({ table, chain }: Rule): FirewallManager | undefined =>
   managerOfChain(table, chain);
 
-/** The manager that is active. A disabled one leaves empty chains. */
+/**
+ * Returns the host's active firewall manager, if any. Checks rules instead of chains, because a
+ * disabled manager leaves empty chains behind.
+ */
 export const managerOf = ({ rules }: Firewall): FirewallManager | undefined =>
   rules.map(managerOfRule).find(Boolean);
 
-/** The manager that writes a chain, and where in its settings the packet is dropped. */
+/**
+ * The firewall manager that writes a chain, and the firewalld zone or policy that drops the packet.
+ */
 export interface ChainOwner {
   readonly manager: FirewallManager;
-  /** firewalld's zone or policy, as an option of firewall-cmd; undefined for the default zone. */
+  /**
+   * The firewalld zone or policy as a firewall-cmd option, such as `--zone=public`. Undefined for
+   * the default zone.
+   */
   readonly scope?: string | undefined;
 }
 
 /**
- * firewalld names a chain after its zone or policy: `filter_IN_public`,
+ * Extracts the zone or policy from the name of a firewalld chain, such as `filter_IN_public` or
  * `filter_FWD_policy_NAME_deny`.
  */
 const SCOPED_CHAIN =
   /^(?:filter_)?(?:IN|OUT|FWDI?)_(policy_)?(.+?)(?:_(?:pre|log|deny|allow|post))?$/;
 
 /**
- * The owner of a rule, or of the policy of a chain. A manager does not own a chain in another table
- * or backend.
+ * Returns the firewall manager responsible for a dropping rule, or for the chain's policy if `rule`
+ * is undefined. A manager counts only if it has rules in the same table and backend as the chain.
  */
 export function ownerOfDrop(
   { rules }: Firewall,
@@ -53,7 +60,10 @@ export function ownerOfDrop(
   return { manager, scope: name && `--${policy ? "policy" : "zone"}=${name}` };
 }
 
-/** The engine creates this zone for its bridges if firewalld runs when the engine starts. */
+/**
+ * The firewalld zone that the Docker engine creates for its bridges, if firewalld is running when
+ * the engine starts.
+ */
 export const DOCKER_ZONE = "--zone=docker";
 
 export const hasDockerZone = ({ rules }: Firewall): boolean =>
@@ -62,8 +72,8 @@ export const hasDockerZone = ({ rules }: Firewall): boolean =>
   );
 
 /**
- * Changes the running firewall and its stored settings. A reload would do the same, but would drop
- * some of the engine's rules.
+ * Returns commands that apply a firewalld change to both the running firewall and the permanent
+ * configuration. This avoids `firewall-cmd --reload`, which would drop some of Docker's rules.
  */
 export const firewallCmd = (...options: readonly ShellWords[]): Shell =>
   chainedWithAnd([sh`firewall-cmd ${options}`, sh`firewall-cmd --permanent ${options}`]);
@@ -71,7 +81,10 @@ export const firewallCmd = (...options: readonly ShellWords[]): Shell =>
 export const movingToDockerZone = (bridge: string): Shell =>
   firewallCmd(DOCKER_ZONE, sh`--change-interface=${bridge}`);
 
-/** The command that opens a port, such as `tcp/2379`, for these addresses and no others. */
+/**
+ * Returns the command that opens a firewall port, such as `tcp/2379`, to the addresses in `peers`
+ * only.
+ */
 export function opening(
   manager: FirewallManager | undefined,
   port: string,

@@ -4,19 +4,22 @@ import { isEngines } from "./foreignRules.ts";
 import type { Firewall, Rule } from "./rules.ts";
 import { mayHold, type RulePath, rulePathsIn } from "./ways.ts";
 
-/** An address (RFC 5737) and an interface outside that no engine rule names. */
+/**
+ * A sample external address (RFC 5737) and interface name for simulating outbound packets. No
+ * Docker rule mentions either value.
+ */
 const OUTSIDE = { address: "192.0.2.1", interface: "outside" };
-const HIDES: readonly string[] = ["MASQUERADE", "SNAT"];
+const SOURCE_NAT_TARGETS: readonly string[] = ["MASQUERADE", "SNAT"];
 
 /**
- * Returns the rule that translates the source addresses of a subnet to the host's when packets
- * leave.
+ * Returns the source NAT rule that rewrites a subnet's outbound packets to the host's address, or
+ * undefined if no such rule exists.
  */
 export const masquerade = (firewall: Firewall, subnet: string): Rule | undefined =>
   rulePathsIn(firewall).find(
     ({ hook, rule, conditions }) =>
       hook === "postrouting" &&
-      HIDES.includes(rule.target) &&
+      SOURCE_NAT_TARGETS.includes(rule.target) &&
       conditions.some(({ of }) => of === "source") &&
       mayHold(conditions, {
         source: [subnet],
@@ -26,33 +29,36 @@ export const masquerade = (firewall: Firewall, subnet: string): Rule | undefined
   )?.rule;
 
 /**
- * Returns the engine's rules that drop packets from one bridge to another, and the rules that lead
- * to them.
+ * Returns Docker's rule that drops packets from the bridge `from` to the bridge `to`, preceded by
+ * the interface-specific jump rules that lead to the drop rule.
  */
 export const isolation = (firewall: Firewall, from: string, to: string): Rule[] => {
   const drop = dropsBetween(rulePathsIn(firewall), from, to);
-  return drop
-    ? [...drop.trail, drop.rule].filter((rule) => rule === drop.rule || asksInterface(rule))
-    : [];
+  if (!drop) return [];
+  return [...drop.trail, drop.rule].filter(
+    (rule) => rule === drop.rule || matchesOnInterface(rule),
+  );
 };
 
 /**
- * Returns the engine's rules that drop packets from other bridges to one, and from it to others.
+ * Returns Docker's rules that isolate a bridge by dropping packets between that bridge and other
+ * bridges, in either direction.
  */
 export const isolationOf = (firewall: Firewall, bridge: string): Rule[] => {
-  const names = ({ conditions }: Pick<Rule, "conditions">) =>
+  const namesBridge = ({ conditions }: Pick<Rule, "conditions">) =>
     conditions.some(({ of, values }) => (of === "in" || of === "out") && values.includes(bridge));
   const drops = rulePathsIn(firewall).filter(
-    (way) => isEngines(way.rule) && way.rule.target === "DROP" && names(way),
+    (way) => isEngines(way.rule) && way.rule.target === "DROP" && namesBridge(way),
   );
-  const found = drops.flatMap(({ trail, rule }) => [
-    ...trail.filter(names),
-    ...(names(rule) || !asksInterface(rule) ? [rule] : []),
-  ]);
+  const found: Rule[] = [];
+  for (const { trail, rule } of drops) {
+    found.push(...trail.filter(namesBridge));
+    if (namesBridge(rule) || !matchesOnInterface(rule)) found.push(rule);
+  }
   return firewall.rules.filter((rule) => found.includes(rule));
 };
 
-const asksInterface = ({ conditions }: Rule): boolean =>
+const matchesOnInterface = ({ conditions }: Rule): boolean =>
   conditions.some(({ of }) => of === "in" || of === "out");
 
 const dropsBetween = (all: readonly RulePath[], from: string, to: string): RulePath | undefined =>
@@ -65,7 +71,7 @@ const dropsBetween = (all: readonly RulePath[], from: string, to: string): RuleP
       mayHold(conditions, { in: [from], out: [to] }),
   );
 
-/** Returns the rules that translate a port of the host to a container's address. */
+/** Returns the DNAT rules that forward a published host port to a container's address. */
 export const publishing = ({ rules }: Firewall, port: string): Rule[] =>
   rules.filter(
     ({ target, conditions }) =>
@@ -73,12 +79,12 @@ export const publishing = ({ rules }: Firewall, port: string): Rule[] =>
       conditions.some(({ of, values }) => of === "port" && values.includes(port)),
   );
 
-/** What the engine's rules do for a network. */
+/** A feature that Docker's firewall rules provide for a bridge network. */
 export type EngineRulePurpose = "address translation" | "outbound traffic" | "isolation";
 
 /**
- * The services that a network lacks: the engine's rules for them are missing, or no packet reaches
- * them.
+ * A Docker network and the firewall features (NAT, outbound traffic, isolation) that the network
+ * lacks, because Docker's rules for those features are missing or unreachable.
  */
 export interface MissingEngineRules {
   readonly network: Network;
@@ -86,23 +92,26 @@ export interface MissingEngineRules {
 }
 
 /**
- * Formats what networks lack: `bridge (isolation), counter-net (address translation, outbound
- * traffic)`.
+ * Formats networks with their missing firewall features, for example `bridge (isolation),
+ * counter-net (address translation, outbound traffic)`.
  */
 export const lostInWords = (lost: readonly MissingEngineRules[]): string =>
   lost.map(({ network, services }) => `${network.name} (${services.join(", ")})`).join(", ");
 
-/** Returns an option of a network of driver `bridge` (docs.docker.com, bridge network driver). */
+/**
+ * Returns a `com.docker.network.bridge.*` driver option of a network (see the bridge network driver
+ * on docs.docker.com).
+ */
 const option = ({ options }: Network, name: string): string | undefined =>
   options[`com.docker.network.bridge.${name}`];
 
-/** Returns the networks without all the rules that the engine writes for them. */
+/** Returns the bridge networks for which some of Docker's firewall rules are missing. */
 export function lostBy(firewall: Firewall, networks: readonly Network[]): MissingEngineRules[] {
   const all = rulePathsIn(firewall);
-  // Chains outlive their rules. If there is no engine chain either, the rules may be where they
-  // cannot be read.
+  // Flushing rules leaves their chains in place. If even the DOCKER chain is absent and nftables
+  // cannot be listed, Docker's rules may be in nftables, so report nothing as missing.
   if (!firewall.hasNftables && !firewall.chains.some(({ name }) => name === "DOCKER")) return [];
-  // A routed or internal network has other rules.
+  // Skip routed and internal networks, because Docker writes different rules for those networks.
   const bridges = networks.filter(
     (each) =>
       each.driver === "bridge" &&
@@ -113,31 +122,30 @@ export function lostBy(firewall: Firewall, networks: readonly Network[]): Missin
   return bridges.flatMap((network): MissingEngineRules[] => {
     const { bridge } = network;
     const [subnet = ""] = network.subnets.filter((each) => each.includes("."));
-    const hidden = option(network, "enable_ip_masquerade") !== "false";
+    const usesMasquerade = option(network, "enable_ip_masquerade") !== "false";
     const out = { in: [bridge], out: [OUTSIDE.interface], source: [subnet] };
     const forward = all.filter(({ hook }) => hook === "forward");
-    const leaves = forward.some(
+    const allowsOutbound = forward.some(
       ({ rule, conditions }) =>
         rule.target === "ACCEPT" &&
         conditions.some(({ of }) => of === "in" || of === "out") &&
         mayHold(conditions, { ...out, destination: [OUTSIDE.address] }),
     );
-    const apart = bridges.every(
+    const isIsolated = bridges.every(
       (other) => other === network || dropsBetween(all, other.bridge, bridge),
     );
-    const services: readonly (readonly [EngineRulePurpose, boolean])[] = [
-      ["address translation", !hidden || masquerade(firewall, subnet) !== undefined],
-      ["outbound traffic", leaves],
-      ["isolation", apart],
-    ];
-    const missing = services.flatMap(([service, there]) => (there ? [] : [service]));
+    const missing: EngineRulePurpose[] = [];
+    if (usesMasquerade && masquerade(firewall, subnet) === undefined)
+      missing.push("address translation");
+    if (!allowsOutbound) missing.push("outbound traffic");
+    if (!isIsolated) missing.push("isolation");
     return missing.length > 0 ? [{ network, services: missing }] : [];
   });
 }
 
 /**
- * Returns what a restart of the engine would bring back. An engine that writes no rules has lost
- * none.
+ * Returns the missing firewall rules that a restart of the engine would restore. Returns an empty
+ * list for an engine with `iptables: false`, which never writes rules.
  */
 export const lostByEngine = (firewall: Firewall, settings: EngineSettings): MissingEngineRules[] =>
   settingOf(settings, "iptables") === "false" ? [] : lostBy(firewall, settings.networks ?? []);

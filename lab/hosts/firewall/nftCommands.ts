@@ -1,8 +1,8 @@
 import { type Shell, sh } from "../shell.ts";
 
-// nft joins its arguments and parses them again, so the shell's quotes do not protect a name such
-// as `a; flush ruleset`. Its own syntax cannot quote a table or a chain; its JSON can
-// (libnftables-json(5)).
+// nft joins its arguments and parses them again, so shell quoting does not protect against a table
+// or chain name such as `a; flush ruleset`. nft's normal syntax cannot quote these names, so
+// commands with unusual names use nft's JSON syntax instead (libnftables-json(5)).
 
 const IDENTIFIER = /^[a-z_.][\w./-]*$/i;
 
@@ -35,22 +35,20 @@ export function nftDeleteRule(table: string, chain: string, handle: number): She
   });
 }
 
-/** Such as `tcp dport 80` or `ct state established`. */
+/** One match condition of an nftables rule, such as `tcp dport 80` or `ct state established`. */
 export type NftMatch = readonly [protocol: string, field: string, value: string | number];
 
 function matchInJson([protocol, field, right]: NftMatch): object {
   if (protocol === "ct")
     return { match: { op: "in", left: { ct: { key: field } }, right: String(right).split(",") } };
-  return {
-    match: {
-      op: "==",
-      left: protocol === "meta" ? { meta: { key: field } } : { payload: { protocol, field } },
-      right,
-    },
-  };
+  const left = protocol === "meta" ? { meta: { key: field } } : { payload: { protocol, field } };
+  return { match: { op: "==", left, right } };
 }
 
-/** `insert` puts the rule first, and `add` last. */
+/**
+ * Returns the nft command that adds an accept rule to a chain. The verb `insert` puts the rule
+ * first in the chain, and `add` puts the rule last.
+ */
 export function nftAccept(
   table: string,
   chain: string,
@@ -59,7 +57,7 @@ export function nftAccept(
 ): Shell {
   const place = placeOf(table, chain);
   const expr = [...matches.map(matchInJson), { accept: null }];
-  // An interface may be named like a keyword.
+  // Quote interface names, because an interface may have the same name as an nft keyword.
   const words = matches.map(([protocol, field, value]) => [
     protocol,
     field,

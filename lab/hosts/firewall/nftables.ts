@@ -25,10 +25,10 @@ const Listed = z.object({
 const Counter = z.object({ packets: z.number() });
 const Printed = z.object({ nftables: z.array(Listed).default([]) });
 
-/** Families without IPv4 packets. */
-const OTHERS = ["ip6", "arp"];
+/** The nftables address families that never see IPv4 packets, and are therefore ignored. */
+const NON_IPV4_FAMILIES = ["ip6", "arp"];
 const IPV6_ONLY = / (meta nfproto ipv6|ip6 \w+ (?!!=)|icmpv6 )/;
-/** Statements that end a packet's path through a chain, or change the packet. */
+/** The nftables statements that end a packet's path through a chain or change the packet. */
 const VERDICTS = [
   "accept",
   "drop",
@@ -44,8 +44,8 @@ const VERDICTS = [
 type Sets = ReadonlyMap<string, readonly unknown[]>;
 
 /**
- * Reads the output of `nft -j list ruleset` (libnftables-json(5)), except for tables that are
- * already known.
+ * Parses the output of `nft -j list ruleset` (libnftables-json(5)) into chains and rules. Skips the
+ * tables in `known`, which the caller has already read from iptables-save.
  */
 export function readNftables(
   json: string,
@@ -55,15 +55,14 @@ export function readNftables(
     `${family} ${table}`;
   const backend = "nftables" as const;
   const listed = Printed.parse(JSON.parse(json)).nftables;
-  const sets: Sets = new Map(
-    listed.flatMap(({ set, map }) =>
-      [set, map].flatMap((each) =>
-        each ? [[`${tableOf(each)} @${each.name}`, each.elem ?? []] as const] : [],
-      ),
-    ),
-  );
+  const sets = new Map<string, readonly unknown[]>();
+  for (const { set, map } of listed) {
+    for (const each of [set, map]) {
+      if (each) sets.set(`${tableOf(each)} @${each.name}`, each.elem ?? []);
+    }
+  }
   const wanted = (each: { readonly family: string; readonly table: string }) =>
-    !OTHERS.includes(each.family) && !known.includes(tableOf(each));
+    !NON_IPV4_FAMILIES.includes(each.family) && !known.includes(tableOf(each));
   const chains = listed.flatMap(({ chain }): Chain[] => {
     if (!chain || !wanted(chain)) return [];
     const { name, hook, prio, policy } = chain;
@@ -72,7 +71,7 @@ export function readNftables(
   const rules = listed.flatMap(({ rule }): Rule[] => {
     if (!rule || !wanted(rule)) return [];
     const table = tableOf(rule);
-    const text = [rule.chain, ...rule.expr.map(written)].join(" ");
+    const text = [rule.chain, ...rule.expr.map(formatNft)].join(" ");
     const removal = nftDeleteRule(table, rule.chain, rule.handle);
     if (IPV6_ONLY.test(text)) return [];
     const isExact = rule.expr.every((each) =>
@@ -96,7 +95,10 @@ export function readNftables(
   return { chains, rules };
 }
 
-/** Splits a rule into one per possible verdict: a verdict map (vmap) has many. */
+/**
+ * Splits an nftables rule into one branch per possible verdict. A rule with a verdict map (vmap)
+ * has several branches, and any other rule has one.
+ */
 function branches(expr: readonly z.infer<typeof Expression>[], table: string, sets: Sets) {
   const conditions = expr.flatMap(({ match }) => conditionOf(match, table, sets));
   const dispatch = z
@@ -107,14 +109,15 @@ function branches(expr: readonly z.infer<typeof Expression>[], table: string, se
   const { key, data } = dispatch.data;
   return elements(data, table, sets).flatMap((pair) => {
     if (!Array.isArray(pair)) return [];
-    const own = conditionOf({ op: "==", left: key, right: pair[0] }, table, sets);
-    return [{ conditions: [...conditions, ...own], target: targetOf(Expression.parse(pair[1])) }];
+    const entryConditions = conditionOf({ op: "==", left: key, right: pair[0] }, table, sets);
+    const target = targetOf(Expression.parse(pair[1]));
+    return [{ conditions: [...conditions, ...entryConditions], target }];
   });
 }
 
 /**
- * Returns what an expression does to a packet, in iptables' terms: a verdict in capitals, or the
- * name of a chain.
+ * Converts an nftables expression to an iptables-style target: an uppercase verdict such as `DROP`,
+ * the name of the chain to jump to, or an empty string if the expression has no verdict.
  */
 function targetOf(expression: z.infer<typeof Expression>): string {
   const to = z.object({ target: z.string() }).safeParse(expression.jump ?? expression.goto);
@@ -146,80 +149,79 @@ const KEYS: Readonly<Record<string, Condition["of"]>> = {
 
 function conditionOf(match: unknown, table: string, sets: Sets): Condition[] {
   const { data } = Match.safeParse(match);
-  const key = data ? written(data.left) : "";
-  // firewalld admits published ports by this status, which iptables counts as a state.
+  const key = data ? formatNft(data.left) : "";
+  // firewalld accepts traffic to published ports with `ct status dnat`. iptables treats DNAT as a
+  // connection state, so convert the match to a state condition.
   const of = key === "ct status" && data?.right === "dnat" ? "state" : KEYS[key];
   if (!data || of === undefined) return [];
   const not = data.op === "!=";
-  const values = elements(data.right, table, sets).map(written);
+  const values = elements(data.right, table, sets).map(formatNft);
   const protocol = /^(tcp|udp) dport$/.exec(key)?.[1];
-  return [
-    ...(protocol === undefined
-      ? []
-      : [{ of: "protocol" as const, not: false, values: [protocol] }]),
-    { of, not, values },
-  ];
+  const condition: Condition = { of, not, values };
+  if (protocol === undefined) return [condition];
+  return [{ of: "protocol", not: false, values: [protocol] }, condition];
 }
 
 /**
- * Returns the values on one side of a comparison: a single value, or those of an anonymous or a
- * named set.
+ * Returns the values that an nftables match compares against: a single value, or the elements of an
+ * anonymous or named set.
  */
 function elements(value: unknown, table: string, sets: Sets): readonly unknown[] {
   if (typeof value === "string" && value.startsWith("@"))
     return sets.get(`${table} ${value}`) ?? [];
   if (Array.isArray(value)) return value;
-  return typeof value === "object" && value !== null && "set" in value && Array.isArray(value.set)
-    ? value.set
-    : [value];
+  if (typeof value === "object" && value !== null && "set" in value && Array.isArray(value.set))
+    return value.set;
+  return [value];
 }
 
-/** Formats a part of a rule as nft(8) does, or nearly so. */
-function written(part: unknown): string {
+/**
+ * Formats a part of an nftables JSON rule as text, approximately as nft(8) would print the part.
+ */
+function formatNft(part: unknown): string {
   if (typeof part === "string" || typeof part === "number") return String(part);
-  if (Array.isArray(part)) return part.map(written).join(", ");
-  const [[kind, value] = ["", undefined]] = Object.entries((part ?? {}) as Record<string, unknown>);
-  const fields = (typeof value === "object" && value !== null ? value : {}) as Record<
-    string,
-    unknown
-  >;
+  if (Array.isArray(part)) return part.map(formatNft).join(", ");
+  const [firstEntry] = Object.entries((part ?? {}) as Record<string, unknown>);
+  const [kind, value] = firstEntry ?? ["", undefined];
+  const isObject = typeof value === "object" && value !== null;
+  const fields = (isObject ? value : {}) as Record<string, unknown>;
   switch (kind) {
     case "match":
       return [fields.left, fields.op === "!=" ? "!=" : "", fields.right]
-        .map(written)
+        .map(formatNft)
         .filter(Boolean)
         .join(" ");
     case "meta":
     case "ct":
-      return `${kind} ${written(fields.key)}`;
+      return `${kind} ${formatNft(fields.key)}`;
     case "payload":
-      return `${written(fields.protocol)} ${written(fields.field)}`;
+      return `${formatNft(fields.protocol)} ${formatNft(fields.field)}`;
     case "prefix":
-      return `${written(fields.addr)}/${written(fields.len)}`;
+      return `${formatNft(fields.addr)}/${formatNft(fields.len)}`;
     case "range":
-      return Array.isArray(value) ? value.map(written).join("-") : "";
+      return Array.isArray(value) ? value.map(formatNft).join("-") : "";
     case "set":
-      return `{ ${written(value)} }`;
+      return `{ ${formatNft(value)} }`;
     case "elem":
-      return written(fields.val);
+      return formatNft(fields.val);
     case "fib":
-      return `fib ${written(fields.flags)} ${written(fields.result)}`;
+      return `fib ${formatNft(fields.flags)} ${formatNft(fields.result)}`;
     case "vmap":
-      return `${written(fields.key)} vmap ${written(fields.data)}`;
+      return `${formatNft(fields.key)} vmap ${formatNft(fields.data)}`;
     case "jump":
     case "goto":
-      return `${kind} ${written(fields.target)}`;
+      return `${kind} ${formatNft(fields.target)}`;
     case "mangle":
-      return `${written(fields.key)} set ${written(fields.value)}`;
+      return `${formatNft(fields.key)} set ${formatNft(fields.value)}`;
     case "tcp option":
-      return `${kind} ${written(fields.name)} ${written(fields.field)}`;
+      return `${kind} ${formatNft(fields.name)} ${formatNft(fields.field)}`;
     case "xt":
-      return written(fields.name);
+      return formatNft(fields.name);
     case "dnat":
-    case "snat":
-      return [kind, "to", [fields.addr, fields.port].map(written).filter(Boolean).join(":")].join(
-        " ",
-      );
+    case "snat": {
+      const address = [fields.addr, fields.port].map(formatNft).filter(Boolean).join(":");
+      return `${kind} to ${address}`;
+    }
     default:
       return kind;
   }

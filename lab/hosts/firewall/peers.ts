@@ -5,29 +5,33 @@ import { reachIn } from "./reach.ts";
 import type { Firewall } from "./rules.ts";
 import type { PacketProperties } from "./ways.ts";
 
-/** A host's end of the traffic with another one. */
+/**
+ * The traffic between two cluster hosts on one port, as seen from the host whose firewall is
+ * inspected.
+ */
 export interface PeerTraffic {
   readonly own: string;
-  /** The interface with that address; undefined if it is not known. */
+  /**
+   * The inspected host's interface that has the address `own`, or undefined if the interface is
+   * unknown.
+   */
   readonly device: string | undefined;
   readonly peer: string;
-  /** Such as `tcp/2379`, on both hosts. */
+  /** The protocol and port that both hosts listen on, such as `tcp/2379`. */
   readonly port: string;
 }
 
 /**
- * Returns what keeps another host from a port of this one, or this one from the same port of the
- * other.
+ * Returns findings for the firewall rules and policies on this host that block a cluster port
+ * between this host and a peer, in either direction.
  */
 export function peerFaults(
   firewall: Firewall,
   { own, device, peer, port }: PeerTraffic,
 ): Finding[] {
   const [protocol = "", number = ""] = port.split("/");
-  const [kind, devices] = [
-    { protocol: [protocol], port: [number] },
-    device === undefined ? undefined : [device],
-  ];
+  const kind = { protocol: [protocol], port: [number] };
+  const devices = device === undefined ? undefined : [device];
   const incoming: PacketProperties = { ...kind, source: [peer], destination: [own], in: devices };
   const outgoing: PacketProperties = { ...kind, source: [own], destination: [peer], out: devices };
   const effects = ["stops", "changes"] as const;
@@ -40,24 +44,27 @@ export function peerFaults(
     (rule) => !managerOfRule(rule),
   );
   const what = `${manager ?? "the firewall's policy"} blocks ${port} from ${peer}`;
-  return distinct([
+  const findings = [
     ...unmanaged,
     ...rulesThat(firewall, outgoing, effects, ["output", "postrouting"]),
-    ...(isClosed(firewall, incoming)
-      ? [problem("firewall-port", what, opening(manager, port, [peer]))]
-      : []),
-  ]);
+  ];
+  if (isClosed(firewall, incoming))
+    findings.push(problem("firewall-port", what, opening(manager, port, [peer])));
+  return distinct(findings);
 }
 
-/** Whether incoming packets end at a policy that drops them, or at a manager's rule that does. */
+/**
+ * True if the incoming packets are dropped by an input chain's policy, or by a rule of ufw or
+ * firewalld.
+ */
 const isClosed = (firewall: Firewall, packets: PacketProperties): boolean =>
   firewall.chains
     .filter(({ hook }) => hook === "input")
     .some((chain) => {
       const { rules, isOpenEnded } = reachIn(firewall, chain, packets);
       const reached = [...rules];
-      // A rule with conditions that cannot be read, such as a set of addresses, may be the one that
-      // lets them in.
+      // Assume that the port is open if a conditional ACCEPT rule may match. A condition that
+      // cannot be evaluated, such as an address set, may be what admits the packets.
       if (reached.some(({ target, conditions }) => target === "ACCEPT" && conditions.length > 0))
         return false;
       const refuses = reached.some(

@@ -1,24 +1,33 @@
 import type { Chain, Firewall, Rule } from "./rules.ts";
 import { mayHold, mustHold, type PacketProperties } from "./ways.ts";
 
-/** What packets meet in a chain at a hook. */
+/**
+ * The result of tracing a set of packets through a firewall base chain and the chains that it jumps
+ * to.
+ */
 export interface ReachableRules {
-  /** The rules that may match some of them. */
+  /** The rules that at least some of the traced packets may reach and match. */
   readonly rules: ReadonlySet<Rule>;
-  /** Whether some may come to the chain's policy. */
+  /**
+   * True if some packets may pass all rules without a verdict, so that the chain's default policy
+   * applies.
+   */
   readonly isOpenEnded: boolean;
 }
 
 const FINAL: readonly string[] = ["ACCEPT", "DROP", "REJECT"];
-/** What the kernel has decided about the destination when a packet comes to a hook. */
+/**
+ * The destination address type that routing has already determined when a packet reaches the input
+ * or forward hook.
+ */
 const ROUTED: Readonly<Record<string, readonly string[]>> = {
   input: ["local"],
   forward: ["unicast"],
 };
 
 /**
- * Follows packets through a chain and those that it jumps to. A rule after one that certainly takes
- * all of them is not reached.
+ * Traces packets through a base chain and every chain that it jumps to. Once a rule is certain to
+ * decide on all of the packets, the rules after that rule count as unreachable.
  */
 export function reachIn(
   { rules: all }: Firewall,
@@ -26,25 +35,30 @@ export function reachIn(
   known: PacketProperties,
 ): ReachableRules {
   const packets = { ...known, destinationType: ROUTED[base.hook ?? ""] ?? known.destinationType };
-  const own = all.filter(({ backend, table }) => backend === base.backend && table === base.table);
-  const chains = new Map(own.map(({ chain }) => [chain, [] as Rule[]]));
-  for (const rule of own) chains.get(rule.chain)?.push(rule);
+  const tableRules = all.filter(
+    ({ backend, table }) => backend === base.backend && table === base.table,
+  );
+  const chains = new Map(tableRules.map(({ chain }) => [chain, [] as Rule[]]));
+  for (const rule of tableRules) chains.get(rule.chain)?.push(rule);
   const rules = new Set<Rule>();
 
-  /** Whether no packet comes back from the chain. */
-  const ends = (trail: readonly string[]): boolean => {
+  /**
+   * True if the last chain in `trail` gives every packet a final verdict, so that no packet returns
+   * to the calling chain. Also records each matching rule in `rules`.
+   */
+  const decidesAll = (trail: readonly string[]): boolean => {
     let mayReturn = false;
     for (const rule of chains.get(trail.at(-1) ?? "") ?? []) {
       const { conditions, target, isExact } = rule;
       if (!mayHold(conditions, packets)) continue;
       rules.add(rule);
       const isJump = chains.has(target) && !trail.includes(target);
-      const takes = isJump ? ends([...trail, target]) : FINAL.includes(target);
+      const isFinal = isJump ? decidesAll([...trail, target]) : FINAL.includes(target);
       mayReturn ||= target === "RETURN";
-      if ((takes || target === "RETURN") && isExact && mustHold(conditions, packets))
+      if ((isFinal || target === "RETURN") && isExact && mustHold(conditions, packets))
         return !mayReturn;
     }
     return false;
   };
-  return { isOpenEnded: !ends([base.name]), rules };
+  return { isOpenEnded: !decidesAll([base.name]), rules };
 }

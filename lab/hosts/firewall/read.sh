@@ -1,9 +1,11 @@
 # shellcheck shell=sh
-# Verb: firewall. Prints the rules of a host's firewall, a line `KEY VALUE` for each: the rules of
-# both backends of iptables, and the nftables ruleset as JSON, which repeats the rules of
-# iptables-nft. Only root can list them. Changes nothing. No variables.
+# The `firewall` function prints a host's firewall rules as `KEY VALUE` lines: the rules of both
+# iptables backends (nft and legacy), and the nftables ruleset as JSON, which repeats the rules of
+# iptables-nft. Only root can list the rules, so other users get no output. The script changes
+# nothing on the host and takes no variables.
 
-# Listing a table of the legacy backend creates it, so only existing tables are listed.
+# Listing a table of the legacy iptables backend would create the table, so run iptables-legacy-save
+# only if legacy tables already exist.
 firewall() {
   [ "$(id -u)" -eq 0 ] || return 0
   echo "iptables $(iptables --version 2>/dev/null || echo none)"
@@ -14,7 +16,7 @@ firewall() {
     iptables-legacy-save --counters 2>/dev/null | sed 's/^/rules.legacy /'
   fi
   if command -v nft >/dev/null; then
-    # An nft that is older than the rules may fail to list them.
+    # nft may fail to list rules that a newer version of nftables wrote.
     if rules=$(nft -j list ruleset 2>/dev/null); then
       echo "rules.nftables $(printf %s "$rules" | tr -d '\n')"
     else

@@ -6,13 +6,18 @@ import { readIptables, tablesIn } from "./iptables.ts";
 import { readNftables } from "./nftables.ts";
 import type { Firewall } from "./rules.ts";
 
-/** Script that lists the firewall rules of a host; {@link readFirewall} reads its output. */
+/**
+ * The script that prints a host's firewall rules. {@link readFirewall} parses the script's output.
+ */
 export const FIREWALL_FACTS: FactScript = {
   script: new URL("read.sh", import.meta.url),
   call: "firewall",
 };
 
-/** Reads the output of read.sh; undefined if only root can list the rules. */
+/**
+ * Parses the firewall rules that read.sh printed. Returns undefined if the script did not run as
+ * root and so could not list the rules.
+ */
 export function readFirewall(facts: Facts): Firewall | undefined {
   const version = facts.get("iptables");
   if (version === undefined) return undefined;
@@ -24,7 +29,7 @@ export function readFirewall(facts: Facts): Firewall | undefined {
       backend === used ? "iptables" : `iptables-${backend}`,
     ),
   );
-  // nftables also lists the rules of iptables-nft.
+  // nft also lists the tables of iptables-nft, so skip those tables to avoid duplicate rules.
   const listed = tablesIn(facts.all("rules.nft")).map((table) => `ip ${table}`);
   const native = readNftables(facts.get("rules.nftables") || "{}", listed);
   return {
@@ -34,13 +39,19 @@ export function readFirewall(facts: Facts): Firewall | undefined {
   };
 }
 
-/** Returns all rules of a host; undefined without permission to list them. */
+/**
+ * Reads all firewall rules of a host. Returns undefined if the user is not allowed to list the
+ * rules.
+ */
 export async function firewallOf(session: HostSession): Promise<Firewall | undefined> {
   const facts = await factsOn(session, FIREWALL_FACTS);
   return facts && readFirewall(facts);
 }
 
-/** The rules of a network namespace, with their current counters; undefined without root. */
+/**
+ * Reads the firewall rules of a network namespace with up-to-date packet counters, bypassing the
+ * cache. Returns undefined if the user is not root.
+ */
 export async function currentFirewallIn({
   host,
   enter,
@@ -61,7 +72,9 @@ export async function currentFirewallIn({
 
 const known = new WeakMap<Netns, Promise<Firewall | undefined>>();
 
-/** The same, read once. */
+/**
+ * Returns the firewall rules of a network namespace, read on the first call and cached afterwards.
+ */
 export function firewallIn(netns: Netns): Promise<Firewall | undefined> {
   const firewall = known.get(netns) ?? currentFirewallIn(netns);
   known.set(netns, firewall);

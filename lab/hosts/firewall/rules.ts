@@ -1,6 +1,9 @@
 import type { Shell } from "../shell.ts";
 
-/** Where a rule is stored: a backend of iptables(8), or nftables itself. */
+/**
+ * Where a firewall rule is stored: in the `nft` or `legacy` backend of iptables(8), or natively in
+ * `nftables`.
+ */
 export type Backend = "nft" | "legacy" | "nftables";
 
 export interface Condition {
@@ -16,30 +19,42 @@ export interface Condition {
     | "originalPort"
     | "direction"
     | "state";
-  /** Whether the packet must match none of the values. */
+  /** True if the condition is negated, so the packet must match none of the values. */
   readonly not: boolean;
   readonly values: readonly string[];
 }
 
 export interface Rule {
   readonly backend: Backend;
-  /** `filter`, `nat`, `raw`; for nftables, family and name: `ip docker-bridges`. */
+  /**
+   * The rule's table: `filter`, `nat` or `raw` for iptables, or the family and name for nftables,
+   * such as `ip docker-bridges`.
+   */
   readonly table: string;
   readonly chain: string;
-  /** In its program's syntax: `-A CHAIN …` for iptables, `CHAIN …` for nftables. */
+  /** The rule as text: `-A CHAIN …` for iptables, `CHAIN …` for nftables. */
   readonly text: string;
-  /** Its known conditions; other kinds are omitted. */
+  /**
+   * The rule's match conditions that the parser understands. Unsupported conditions are omitted.
+   */
   readonly conditions: readonly Condition[];
-  /** Whether it has no other conditions. */
+  /** True if `conditions` is complete, meaning that the rule has no unsupported conditions. */
   readonly isExact: boolean;
   /**
-   * Verdict in capitals, or the chain to go to; empty if the packet continues with the next rule.
+   * The rule's verdict in uppercase, or the chain that the rule jumps to. Empty if the packet
+   * simply continues with the next rule.
    */
   readonly target: string;
-  /** What people call it by: `iptables`, `iptables-legacy`, `nftables`. */
+  /**
+   * The name of the firewall program to show in messages about the rule, such as `iptables`,
+   * `iptables-legacy` or `nftables`.
+   */
   readonly program: string;
   readonly removal: Shell;
-  /** How many packets it has matched. In nftables a counter is optional. */
+  /**
+   * The number of packets that the rule has matched. Undefined for an nftables rule without a
+   * counter.
+   */
   readonly packets?: number;
 }
 
@@ -48,15 +63,18 @@ export interface Chain {
   readonly table: string;
   readonly name: string;
   /**
-   * Hook where packets enter it: `forward`, `postrouting`; undefined for a chain that only rules
-   * lead to.
+   * The netfilter hook at which packets enter the chain, such as `forward` or `postrouting`.
+   * Undefined for a chain that packets reach only through jumps from other rules.
    */
   readonly hook: string | undefined;
-  /** Verdict for packets that no rule decides on: `ACCEPT` or `DROP`. */
+  /** The chain's default verdict for packets that no rule decides on: `ACCEPT` or `DROP`. */
   readonly policy: string | undefined;
-  /** The priority of an nftables chain that has a hook. */
+  /** The chain's hook priority. Set only for an nftables chain that is attached to a hook. */
   readonly prio?: number | undefined;
-  /** How many packets its policy has decided on; only iptables counts them. */
+  /**
+   * The number of packets that the chain's default policy has been applied to. Only iptables counts
+   * these packets.
+   */
   readonly packets?: number;
 }
 
@@ -64,8 +82,8 @@ export interface Firewall {
   readonly chains: readonly Chain[];
   readonly rules: readonly Rule[];
   /**
-   * Whether native nftables rules are included; they cannot be listed without the command nft, or
-   * if it fails.
+   * True if native nftables rules are included. False if the `nft` command is missing or failed, in
+   * which case the host may have more rules than are listed.
    */
   readonly hasNftables: boolean;
 }

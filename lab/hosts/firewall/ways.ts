@@ -1,18 +1,21 @@
 import { overlap, parseCidr } from "../../../components/lib/cidr.ts";
 import type { Chain, Condition, Firewall, Rule } from "./rules.ts";
 
-/** A rule, and the rules that lead to it from the chain where packets enter. */
+/** A firewall rule, together with the jumps that lead a packet to the rule from a base chain. */
 export interface RulePath {
   readonly hook: string;
   readonly base: Chain;
   readonly rule: Rule;
-  /** The rules whose jumps lead to it. */
+  /** The jump rules that lead from the base chain to `rule`, in order. */
   readonly trail: readonly Rule[];
-  /** Conditions of all these rules. */
+  /** The combined match conditions of the rule and of every jump rule that leads to the rule. */
   readonly conditions: readonly Condition[];
 }
 
-/** Returns the paths of packets through the rules, in the order of the rules. */
+/**
+ * Returns every path from a base chain to a firewall rule, in the order in which the kernel
+ * evaluates the rules.
+ */
 export function rulePathsIn({ chains, rules }: Firewall): RulePath[] {
   const keyOf = ({ backend, table }: Rule | Chain, name: string) => `${backend} ${table} ${name}`;
   const byChain = new Map<string, Rule[]>();
@@ -31,50 +34,54 @@ export function rulePathsIn({ chains, rules }: Firewall): RulePath[] {
       const conditions = [...before, ...rule.conditions];
       const deeper = [...trail, rule];
       const isJump = byChain.has(keyOf(rule, rule.target)) && !trail.includes(rule);
-      return [
-        { hook, base, rule, trail, conditions },
-        ...(isJump ? walk(base, hook, rule.target, deeper, conditions) : []),
-      ];
+      const path = { hook, base, rule, trail, conditions };
+      if (!isJump) return [path];
+      return [path, ...walk(base, hook, rule.target, deeper, conditions)];
     });
   return chains.flatMap((base) =>
     base.hook === undefined ? [] : walk(base, base.hook, base.name, [], []),
   );
 }
 
-/** Known properties of packets. A condition on an unknown property may hold. */
+/**
+ * What is known about a set of packets that is traced through a firewall. If a property is
+ * undefined, any rule condition on that property is assumed to possibly match.
+ */
 export interface PacketProperties {
-  /** Source addresses or subnets. */
+  /** The packets' source addresses or subnets. */
   readonly source?: readonly string[] | undefined;
   readonly destination?: readonly string[] | undefined;
-  /** What the destination is to this host: `local`, `unicast`, `broadcast`. */
+  /**
+   * The type of the destination address as this host sees it: `local`, `unicast` or `broadcast`.
+   */
   readonly destinationType?: readonly string[] | undefined;
   readonly sourceType?: readonly string[] | undefined;
   /**
-   * A packet may be in several states, such as `new dnat`.
-   * @default - `new`: they open a connection
+   * The packets' connection tracking states. One entry can hold several states, such as `new dnat`.
+   * @default - `new`: the packets open a connection
    */
   readonly state?: readonly string[] | undefined;
-  /** Interfaces by which they enter. */
+  /** The interfaces on which the packets arrive. */
   readonly in?: readonly string[] | undefined;
   readonly out?: readonly string[] | undefined;
   /**
-   * Which of these interfaces are bridges of the engine, which drops packets from one of them to
-   * another, and never those that leave by another interface.
-   * @default - all of them
+   * The interfaces among `in` and `out` that are Docker bridges. Docker drops packets from one of
+   * its bridges to another, but never packets that leave by any other interface.
+   * @default - all interfaces in `in` and `out`
    */
   readonly bridges?: readonly string[] | undefined;
   readonly protocol?: readonly string[] | undefined;
-  /** Destination ports. */
+  /** The packets' destination ports. */
   readonly port?: readonly string[] | undefined;
-  /** Those of their connections before NAT. */
+  /** The destination ports of the packets' connections before NAT rewrote the ports. */
   readonly originalPort?: readonly string[] | undefined;
-  /** `original` or `reply`. */
+  /** The packets' direction within their connection: `original` or `reply`. */
   readonly direction?: readonly string[] | undefined;
 }
 
 /**
- * Returns the packets of a connection between these addresses, in both directions, by these bridges
- * and other interfaces.
+ * Describes the packets that travel in either direction between these addresses, through the given
+ * Docker bridges and other interfaces.
  */
 export const between = (
   addresses: readonly string[],
@@ -85,14 +92,17 @@ export const between = (
   return { source: addresses, destination: addresses, in: interfaces, out: interfaces, bridges };
 };
 
-/** Restricts packets to those that enter and leave by the engine's bridges, if these are known. */
+/**
+ * Narrows a description of packets to the packets that enter and leave through Docker bridges. Has
+ * no effect if the bridges are unknown.
+ */
 export const onBridges = ({ bridges, ...packets }: PacketProperties): PacketProperties => ({
   ...packets,
   in: packets.in && (bridges ?? packets.in),
   out: packets.out && (bridges ?? packets.out),
 });
 
-/** Whether conditions may hold for some of the packets. */
+/** True if at least some of the packets may satisfy all of a firewall rule's conditions. */
 export const mayHold = (conditions: readonly Condition[], packets: PacketProperties): boolean =>
   conditions.every(({ of, not, values }) => {
     const known = of === "state" ? (packets.state ?? ["new"]) : packets[of];
@@ -102,7 +112,7 @@ export const mayHold = (conditions: readonly Condition[], packets: PacketPropert
     );
   });
 
-/** Whether conditions hold for all of the packets. */
+/** True if all of the packets are certain to satisfy all of a firewall rule's conditions. */
 export const mustHold = (conditions: readonly Condition[], packets: PacketProperties): boolean =>
   conditions.every(({ of, not, values }) => {
     const known = of === "state" ? (packets.state ?? ["new"]) : packets[of];
@@ -113,7 +123,10 @@ export const mustHold = (conditions: readonly Condition[], packets: PacketProper
     return known !== undefined && known.length > 0 && known.every(holds);
   });
 
-/** As {@link fits}, but false for a part of a subnet, and for a value that cannot be read. */
+/**
+ * True if a rule's value matches every packet with the `known` value. Unlike {@link fits}, returns
+ * false if the rule covers only part of a subnet or if the rule's value cannot be parsed.
+ */
 function covers(of: Condition["of"], value: string, known: string): boolean {
   if (of === "port") return /^\d/.test(value) && fits(of, value, known);
   if (of !== "source" && of !== "destination") return fits(of, value, known);
@@ -137,12 +150,11 @@ function fits(of: Condition["of"], value: string, known: string): boolean {
   return value.toLowerCase() === known.toLowerCase();
 }
 
-/** Whether two subnets overlap; true if one cannot be parsed. */
+/** True if two subnets or addresses overlap, or if either of the two cannot be parsed. */
 function sharesAddress(a: string, b: string): boolean {
-  const [one, other] = [a, b].map((each) => (each.includes("/") ? each : `${each}/32`)) as [
-    string,
-    string,
-  ];
+  const toCidr = (address: string): string => (address.includes("/") ? address : `${address}/32`);
+  const one = toCidr(a);
+  const other = toCidr(b);
   try {
     return parseCidr(one) && overlap(one, other);
   } catch {
