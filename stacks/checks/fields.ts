@@ -1,12 +1,14 @@
 import * as z from "zod";
 
-/** Name of the host of an object. Defaults to the host that runs `lab`. */
+/**
+ * The name of the host that has the container, network or namespace. Defaults to the workstation.
+ */
 export const on = z.string().optional();
 export const InContainer = z.strictObject({ container: z.string(), on });
 
 /**
- * A container in whose network namespace a probe runs. `owner` is the container that it has joined,
- * on the same host.
+ * A container in whose network namespace a probe runs. If the container shares the network
+ * namespace of another container on the same host, `owner` names that other container.
  */
 export const Probed = InContainer.extend({
   owner: z.strictObject({ container: z.string() }).optional(),
@@ -14,12 +16,12 @@ export const Probed = InContainer.extend({
 export type Probed = z.infer<typeof Probed>;
 
 /**
- * The id of the image for the temporary containers of probes, by the name of the host; `local` is
- * the host that runs `lab`.
+ * Maps each host name to the id of the image that the probes' temporary containers run on that
+ * host. The key `local` stands for the workstation.
  */
 export const ProbeImages = z.record(z.string(), z.string());
 
-/** Where a probe starts: a host, inside a container, or inside a network namespace. */
+/** The place from which a probe sends its traffic: a host, a container or a network namespace. */
 export const Source = z.union([
   z.literal("host"),
   z.strictObject({ host: z.string() }),
@@ -28,30 +30,30 @@ export const Source = z.union([
 ]);
 export type Source = z.infer<typeof Source>;
 
-/** Whether a probe starts on a host itself, outside its containers and namespaces. */
+/** True if a probe starts directly on a host, and not inside a container or network namespace. */
 export const isHost = (source: Source): source is "host" | { host: string } =>
   source === "host" || "host" in source;
 
-/** The name of the host on which a probe starts; undefined for the one that runs `lab`. */
+/** Returns the name of the host on which a probe starts, or undefined for the workstation. */
 export function hostOfSource(source: Source): string | undefined {
   if (source === "host") return undefined;
   return "host" in source ? source.host : source.on;
 }
 
-/** A host itself, as the start of a probe. */
+/** Returns the `Source` for a probe that starts directly on the host named `on`. */
 export const fromHost = (on: string | undefined): Source =>
   on === undefined ? "host" : { host: on };
 
 /**
- * What a probe is aimed at: a container or the bridge of a network, by the address it has at that
- * moment, or a fixed address or name.
+ * The destination of a probe: a container, the bridge of a network, or a fixed address or DNS name.
+ * The address of a container or bridge is looked up when the probe runs.
  */
 export const Target = z.union([
   InContainer,
   z.strictObject({ gateway: z.string(), on }),
   /**
-   * `of` names the container that holds the address. If it is stopped, the probe would reach an
-   * unrelated host.
+   * `of` names the container that holds the fixed address. The container must be running, because
+   * otherwise the probe could reach an unrelated host with the same address.
    */
   z.strictObject({ address: z.string(), of: z.string().optional(), on }),
 ]);

@@ -3,82 +3,100 @@ import { InContainer, on, Probed, ProbeImages, Source, Target } from "./fields.t
 
 const kind = <K extends string, F extends z.ZodRawShape>(name: K, fields: F) =>
   z.strictObject({
-    /** The row and a word, unique within the environment, for example `8.3-dns`. */
+    /**
+     * The check's id, unique within the environment: a tutorial row and a word, such as `8.3-dns`.
+     */
     id: z.string(),
     /** Row of the tutorial that the check proves, for example `8.3`. */
     row: z.string(),
-    /** The lab that it belongs to. */
+    /** The name of the lab that declares the check. */
     lab: z.string(),
-    /** What is true when it passes, in a sentence without a full stop. */
+    /** The check's title: a sentence, without a full stop, that is true when the check passes. */
     title: z.string(),
     kind: z.literal(name),
     ...fields,
   });
 
-const Placed = z.strictObject({ container: z.string(), on: z.string() });
+const ContainerWithHost = z.strictObject({ container: z.string(), on: z.string() });
 
 /**
- * A fact about a running environment that `lab verify` can prove from outside, or find broken. Each
- * kind has a probe in lab/verify/checks/kinds.
+ * A statement about a running environment, which `lab verify` tests from outside. Each kind of
+ * check is implemented by a probe in lab/verify/checks/kinds.
  */
 export const Check = z.discriminatedUnion("kind", [
   kind("answers", {
     container: z.string(),
     on,
-    /** A TCP port of the container, which must answer wherever its host publishes it. */
+    /**
+     * The container's TCP port, which must respond at the host address and port that publish it.
+     */
     port: z.int(),
-    /** Where the host reaches that port, unless the engine chooses. */
+    /**
+     * The host address and port that publish the container's port. Omitted if Docker picks the host
+     * port.
+     */
     outside: z.strictObject({ address: z.string(), port: z.int() }).optional(),
   }),
   kind("attached", {
     container: z.string(),
     on,
-    /** The network that lists the container, and the only one. */
+    /**
+     * The network that the container must be attached to. The container must have no other network.
+     */
     network: z.string(),
     expect: z.enum(["address", "no address"]),
   }),
   kind("bridged", {
     container: z.string(),
     on,
-    /** The network whose bridge has the other end of the container's eth0 among its ports. */
+    /** The network whose bridge must have the veth peer of the container's eth0 as a port. */
     network: z.string(),
   }),
   kind("certificates", {
     on: z.string(),
-    /** The address at which the others reach the host's etcd: its certificate must be for it. */
+    /**
+     * The address at which other hosts reach this host's etcd member. The member's certificate must
+     * be valid for this address.
+     */
     address: z.string(),
   }),
   kind("counts", {
-    /** By default the host that runs `lab`. */
+    /** The place from which the HTTP requests are sent. Defaults to the workstation. */
     from: Source.optional(),
     to: Target,
     port: z.int(),
     /**
-     * How many GETs are made at once; the numbers answered must be that many, without a gap unless
-     * others visit, too.
+     * The number of concurrent GET requests. Every response must contain a different hit count, and
+     * the counts must be consecutive unless other clients visit at the same time.
      */
     requests: z.int(),
   }),
   kind("dns", {
     from: InContainer,
     name: z.string(),
-    /** The container whose address the name must give, or `unknown`: the name must not resolve. */
+    /**
+     * The container whose address the name must resolve to, or `unknown` if the name must not
+     * resolve.
+     */
     expect: z.union([InContainer, z.literal("unknown")]),
   }),
   kind("driver", {
     at: InContainer,
-    /** Driver of the container's network: `bridge`, `host`, `null`, `overlay` or `macvlan`. */
+    /**
+     * The expected driver of the container's network: `bridge`, `host`, `null`, `overlay` or
+     * `macvlan`.
+     */
     expect: z.string(),
   }),
   kind("duplicate", {
     on: z.string(),
     network: z.string(),
     /**
-     * A container of another host: one of the same name must be refused here, and leave nothing
-     * behind.
+     * The name of a container on another host. The engine on host `on` must refuse a second
+     * container with this name, and the attempt must leave nothing behind.
      */
     container: z.string(),
-    /** That host. */
+    /** The name of the host that runs the original container. */
     holder: z.string(),
   }),
   kind("environment", { container: z.string(), on, variable: z.string(), expect: z.string() }),
@@ -86,15 +104,16 @@ export const Check = z.discriminatedUnion("kind", [
     from: Source,
     to: Target,
     port: z.int(),
-    /** Regular expression that the body of the 200 answer to `GET /` matches. */
+    /** `GET /` must return status 200 and a body that matches this regular expression. */
     expect: z.string(),
   }),
   kind("interface", {
     at: Source,
     interface: z.string(),
     /**
-     * `absent`: there is no such interface. `up`: so is its other end; the address, with prefix
-     * length, is its only IPv4 one.
+     * With `absent`, the interface must not exist. With `up`, the interface and its veth peer (if
+     * any) must be up, and `address` (with prefix length) must be the interface's only IPv4
+     * address.
      */
     expect: z.union([
       z.strictObject({ state: z.literal("absent") }),
@@ -103,29 +122,36 @@ export const Check = z.discriminatedUnion("kind", [
   }),
   kind("interfaces", {
     at: Source,
-    /** The names of all interfaces, or `host`: the same as those of the host. */
+    /**
+     * The expected names of all interfaces, or `host` if the interfaces must be the same as the
+     * host's.
+     */
     expect: z.union([z.array(z.string()), z.literal("host")]),
   }),
   kind("macvlan", {
     container: z.string(),
     on,
-    /** The interface of the host that is the parent of the container's eth0. */
+    /** The host interface that must be the macvlan parent of the container's eth0. */
     parent: z.string(),
-    /** The mode of eth0 (ip-link(8)). Its MAC address must differ from the parent's. */
+    /**
+     * The expected macvlan mode of the container's eth0 (see ip-link(8)). The check also requires
+     * that eth0 and the parent interface have different MAC addresses.
+     */
     expect: z.enum(["bridge", "private", "vepa"]),
   }),
   kind("namesake", {
     on: z.string(),
     network: z.string(),
     /**
-     * A container of another host: one of the same name must be let in here, and is removed again.
+     * The name of a container on another host. The engine on host `on` must accept a second
+     * container with this name, which the check then removes.
      */
     container: z.string(),
-    /** That host. */
+    /** The name of the host that runs the original container. */
     holder: z.string(),
     /**
-     * A container on `on` and on the network. It supplies the duplicate's image and looks up the
-     * name.
+     * An existing container on host `on` that is attached to the network. The check creates the
+     * duplicate from this container's image, and runs the DNS lookup inside this container.
      */
     like: z.string(),
   }),
@@ -133,13 +159,13 @@ export const Check = z.discriminatedUnion("kind", [
     from: Source,
     to: Target,
     /**
-     * Bytes of data in the packet.
-     * @default - ping's own, 56
+     * The size of the ping's payload, in bytes.
+     * @default - ping's default, 56
      */
     size: z.int().optional(),
     /**
-     * For containers of an overlay network, the address of each one's host. The packet then fills
-     * the network's MTU, whatever `size` says.
+     * The address of each container's host, by host name, for a ping across an overlay network. If
+     * set, the packet is sized to fill the network's MTU, and `size` is ignored.
      * @default - none
      */
     between: z.record(z.string(), z.string()).optional(),
@@ -147,8 +173,8 @@ export const Check = z.discriminatedUnion("kind", [
   }),
   kind("private", {
     /**
-     * The container whose address must be in a private range (RFC 1918), and which leaves through
-     * NAT.
+     * The container whose address must be in a private range (RFC 1918). Outbound traffic from a
+     * private address goes through NAT.
      */
     container: z.string(),
     on,
@@ -156,92 +182,109 @@ export const Check = z.discriminatedUnion("kind", [
   kind("process", {
     on: z.string(),
     program: z.string(),
-    /** Arguments that the running program must have been given, each a word. */
+    /** Arguments that must be on the running program's command line, one argument per element. */
     expect: z.array(z.string()),
   }),
   kind("published", {
     container: z.string(),
     on,
-    /** Every port that the host answers on for the container, as `ADDRESS:PORT->PORT/tcp`. */
+    /** The complete list of the container's published ports, each as `ADDRESS:PORT->PORT/tcp`. */
     expect: z.array(z.string()),
   }),
   kind("quorum", {
     on: z.string(),
     /**
-     * Client URL of every member, by name. As the host sees it, all of them are members and a
-     * quorum answers.
+     * The client URL of every etcd member, by member name. Seen from host `on`, the cluster must
+     * list all these members, and a quorum of the members must respond.
      */
     members: z.record(z.string(), z.string()),
   }),
   kind("reach", {
     from: Probed,
-    /** A container, or an address or a name that the user has given. */
+    /** The connection's target: a container, or an address or DNS name from the user's settings. */
     to: z.union([Probed, z.strictObject({ address: z.string() })]),
     port: z.int(),
     expect: z.enum(["open", "blocked"]),
-    /** The name by which the sender's programs connect to a container. */
+    /** The DNS name that programs in the sending container use for the target container. */
     name: z.string().optional(),
-    /** The address of the target's host, if that is not the sender's host. */
+    /**
+     * The address of the target's host. Set only if the sender and the target are on different
+     * hosts.
+     */
     targetHost: z.string().optional(),
-    /** Not in a stack's outputs: `lab` adds the ids from the state. */
+    /**
+     * The image ids for the probe containers. The stack's outputs omit this field; the `lab`
+     * command fills it in from the Pulumi state.
+     */
     images: ProbeImages.optional(),
   }),
   kind("ready", {
     container: z.string(),
     on,
-    /** True if the container also passes once it has exited with code 0. */
+    /** True if the check also passes when the container has exited with code 0. */
     isOneOff: z.boolean(),
   }),
   kind("shared", {
     network: z.string(),
-    /** Hosts whose engines must show the network with one id. */
+    /** The hosts whose engines must all report the same id for the network. */
     hosts: z.array(z.string()),
   }),
   kind("stack", {
     at: InContainer,
-    /** Whether the container's network namespace is its own, or the host's. */
+    /**
+     * `own` if the container must have a separate network namespace, `host` if it must use the
+     * host's.
+     */
     expect: z.enum(["own", "host"]),
   }),
   kind("store", {
     on: z.string(),
-    /** The cluster store of the host's engine, and the address that it advertises. */
+    /**
+     * The cluster store URL and the advertised address that the host's engine must be configured
+     * with.
+     */
     expect: z.strictObject({ store: z.string(), advertise: z.string() }),
   }),
   kind("stored", {
     on: z.string(),
-    /** The network whose key in etcd must hold the id that the host's engine shows. */
+    /**
+     * The network to look up in etcd. The stored id must equal the id that the host's engine
+     * reports.
+     */
     network: z.string(),
   }),
   kind("swarmNetwork", {
-    /** The manager to query. */
+    /** The host name of the swarm manager that the check queries. */
     on: z.string(),
     network: z.string(),
     expect: z.strictObject({ subnet: z.string(), attachable: z.boolean() }),
   }),
   kind("swarmNodes", {
-    /** The manager to query. */
+    /** The host name of the swarm manager that the check queries. */
     on: z.string(),
     /**
-     * The role of every node, by its host's name. All are ready and active, and the managers reach
-     * each other.
+     * The expected role of every swarm node, by host name. All nodes must also be ready and active,
+     * and the managers must reach each other.
      */
     expect: z.record(z.string(), z.enum(["manager", "worker"])),
-    /** The labels that nodes have, by their hosts' names. */
+    /** The labels that the swarm nodes must have, by host name. */
     labels: z.record(z.string(), z.record(z.string(), z.string())).optional(),
   }),
   kind("swarmService", {
-    /** The manager to query. */
+    /** The host name of the swarm manager that the check queries. */
     on: z.string(),
     service: z.string(),
-    /** The hosts that each run one task of the service, and no others do. */
+    /** The hosts that must each run one task of the swarm service. No other host may run a task. */
     expect: z.array(z.string()),
   }),
   kind("tcp", { from: Source, to: Target, port: z.int(), expect: z.enum(["open", "closed"]) }),
   kind("versions", {
-    /** Hosts whose etcd must be of one version, which has the v2 API. */
+    /**
+     * The hosts that must all run the same etcd version. That version must support etcd's v2 API.
+     */
     hosts: z.array(z.string()),
   }),
-  kind("vxlan", { from: Placed, to: Placed, network: z.string() }),
+  kind("vxlan", { from: ContainerWithHost, to: ContainerWithHost, network: z.string() }),
 ]);
 export type Check = z.output<typeof Check>;
 

@@ -1,9 +1,10 @@
 import type { Source, Target } from "./fields.ts";
 import type { LabCheck } from "./schema.ts";
 
-// One-line constructors for common checks. Each takes an id, a title that states what is true on
-// success, and the endpoints. A bare name is a container on the lab's host, and `host` is that host
-// (onHost.ts).
+// Shorthand constructors for common checks. Each constructor takes the check's id, a title that
+// states what is true when the check passes, and the endpoints. An endpoint given as a string names
+// a container on the lab's host, except that the source `host` means the lab's host itself (see
+// onHost.ts).
 
 type In = Extract<Source, { container: string }>;
 type From = Source | string;
@@ -14,22 +15,22 @@ const container = <T extends object>(at: T | string): T | In =>
 const source = (at: From): Source =>
   at === "host" ? at : container(at as Exclude<Source, "host"> | string);
 
-type Sized = Pick<Extract<LabCheck, { kind: "ping" }>, "size" | "between">;
+type PingSize = Pick<Extract<LabCheck, { kind: "ping" }>, "size" | "between">;
 
-/** A ping gets a reply. */
-export function ping(id: string, title: string, from: From, to: To, sized: Sized = {}): LabCheck {
+/** Returns a check that a ping gets a reply. */
+export function ping(id: string, title: string, from: From, to: To, size: PingSize = {}): LabCheck {
   return {
     id,
     title,
     kind: "ping",
     from: source(from),
     to: container(to),
-    ...sized,
+    ...size,
     expect: "reply",
   };
 }
 
-/** A ping gets no reply. */
+/** Returns a check that a ping gets no reply. */
 export function silence(id: string, title: string, from: From, to: To): LabCheck {
   return { id, title, kind: "ping", from: source(from), to: container(to), expect: "silence" };
 }
@@ -45,7 +46,7 @@ export function tcp(
   return { id, title, kind: "tcp", from: source(from), to: container(to), port, expect };
 }
 
-/** A page has a line that matches a regular expression. */
+/** Returns a check that the body of an HTTP response matches the regular expression `expect`. */
 export function page(
   id: string,
   title: string,
@@ -57,7 +58,7 @@ export function page(
   return { id, title, kind: "http", from: source(from), to: container(to), port, expect };
 }
 
-/** A name resolves to a container's address. */
+/** Returns a check that a DNS name resolves to the address of the container `expect`. */
 export function knows(
   id: string,
   title: string,
@@ -72,7 +73,9 @@ export function knowsNot(id: string, title: string, from: string, name: string):
   return { id, title, kind: "dns", from: { container: from }, name, expect: "unknown" };
 }
 
-/** A container publishes exactly these ports, as `ADDRESS:PORT->PORT/tcp`. */
+/**
+ * Returns a check that a container publishes exactly the given ports (`ADDRESS:PORT->PORT/tcp`).
+ */
 export function published(
   id: string,
   title: string,
@@ -82,17 +85,20 @@ export function published(
   return { id, title, kind: "published", ...container(at), expect };
 }
 
-/** The driver of a container's network. */
+/** Returns a check that a container's network uses the driver `expect`. */
 export function driver(id: string, title: string, at: In | string, expect: string): LabCheck {
   return { id, title, kind: "driver", at: container(at), expect };
 }
 
-/** Whether a container has its own network namespace or the host's. */
+/** Returns a check that a container has a separate network namespace (`own`) or uses the host's. */
 export function stack(id: string, title: string, name: string, expect: "own" | "host"): LabCheck {
   return { id, title, kind: "stack", at: { container: name }, expect };
 }
 
-/** The interfaces of a container, by name, or `host`: those of its host. */
+/**
+ * Returns a check that a container has exactly the named interfaces. If `expect` is `host`, the
+ * container must have the same interfaces as its host.
+ */
 export function interfaces(
   id: string,
   title: string,
@@ -102,7 +108,7 @@ export function interfaces(
   return { id, title, kind: "interfaces", at: { container: name }, expect };
 }
 
-/** An interface that is up, with its address. */
+/** Returns a check that an interface is up and has the address `expect`. */
 export function up(id: string, title: string, at: From, name: string, expect: string): LabCheck {
   return {
     id,
@@ -114,7 +120,7 @@ export function up(id: string, title: string, at: From, name: string, expect: st
   };
 }
 
-/** There is no such interface. */
+/** Returns a check that no interface with the given name exists. */
 export function absent(id: string, title: string, at: From, name: string): LabCheck {
   return {
     id,
@@ -126,7 +132,7 @@ export function absent(id: string, title: string, at: From, name: string): LabCh
   };
 }
 
-/** The only network of a container. */
+/** Returns a check that a container is attached to `network` and to no other network. */
 export function attached(
   id: string,
   title: string,

@@ -3,26 +3,31 @@ import type { Source, Target } from "./fields.ts";
 import type { LabCheck } from "./schema.ts";
 
 /**
- * Moves the check of a single-host lab to that lab's host. Labs write their checks as if they ran
- * locally; what already names a host keeps it.
+ * Returns a copy of a check whose endpoints are on the host `on`. A single-host lab declares its
+ * checks as if the lab ran on the workstation, so the real host is filled in afterwards. An
+ * endpoint that already names a host is left unchanged.
  */
 export function checkOn(on: HostName, check: LabCheck): LabCheck {
   if (on === undefined) return check;
   const moved = {
     ...("container" in check && { on }),
     ...check,
-    ...("to" in check && { from: endOn(on, check.from ?? "host"), to: endOn(on, check.to) }),
-    ...("at" in check && { at: endOn(on, check.at) }),
+    ...("to" in check && {
+      from: endpointOn(on, check.from ?? "host"),
+      to: endpointOn(on, check.to),
+    }),
+    ...("at" in check && { at: endpointOn(on, check.at) }),
     ...(check.kind === "dns" && {
-      from: endOn(on, check.from),
-      expect: check.expect === "unknown" ? check.expect : endOn(on, check.expect),
+      from: endpointOn(on, check.from),
+      expect: check.expect === "unknown" ? check.expect : endpointOn(on, check.expect),
     }),
   };
   return moved as LabCheck;
 }
 
-function endOn(on: string, end: Source | Target): Source | Target {
-  if (end === "host") return { host: on };
-  const isObject = "address" in end ? end.of !== undefined : !("host" in end);
-  return isObject ? { on, ...end } : end;
+function endpointOn(on: string, endpoint: Source | Target): Source | Target {
+  if (endpoint === "host") return { host: on };
+  const namesObjectOnHost =
+    "address" in endpoint ? endpoint.of !== undefined : !("host" in endpoint);
+  return namesObjectOnHost ? { on, ...endpoint } : endpoint;
 }

@@ -1,14 +1,16 @@
-/** The tutorial's name of the overlay network. */
+/** The name that the tutorial gives to the overlay network. */
 export const DEMO = "demo";
-/** The container that is not on the network. */
+/** The name of the container that is deliberately not attached to the overlay network. */
 export const OUTSIDER = "outsider";
-/** The tutorial's name of the first container; the one on the second host is test13, and so on. */
+/**
+ * The tutorial names the overlay containers test12 (first host), test13 (second host), and so on.
+ */
 const FIRST_CONTAINER = 12;
 
-/** The name of the container on the network, on the host with this number. */
+/** Returns the name of the overlay container that runs on the host with the given number. */
 export const overlayContainer = (index: number): string => `test${FIRST_CONTAINER + index}`;
 
-/** The objects that the overlay labs create on the host with this index. */
+/** Returns the names of the containers and networks that an overlay lab creates on one host. */
 export const overlayObjects = (
   index: number,
   isFirst: boolean,
@@ -17,7 +19,7 @@ export const overlayObjects = (
   network: [DEMO],
 });
 
-/** A container on a host, by their names. */
+/** The name of a container, and the name of the host that runs the container. */
 export interface ContainerOnHost {
   readonly container: string;
   readonly on: string;

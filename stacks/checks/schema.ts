@@ -3,29 +3,33 @@ import type { Directions } from "../environment/directions.ts";
 import type { Overlay } from "../environment/lab.ts";
 import type { Check } from "./kinds.ts";
 
-/** A check as a lab declares it; `checksOf` fills in `row` and `lab`. */
+/** A check as a lab declares it, without the fields `row` and `lab`, which `checksOf` adds. */
 export type LabCheck = Check extends infer C
   ? C extends Check
     ? Omit<C, "row" | "lab">
     : never
   : never;
 
-/** A lab's outputs. Its resources are recorded in the topology automatically. */
+/**
+ * The result of building a lab. The topology is not included, because `Lab` records it separately.
+ */
 export interface LabOutputs extends Directions {
   /**
-   * A network that containers of other labs may join.
+   * The lab's overlay network, which containers of other labs may join.
    * @default - none
    */
   readonly overlay?: Overlay;
   readonly checks: readonly LabCheck[];
   /**
-   * Members, quorum and tolerated failures of its etcd cluster, in words: a preview shows what a
-   * change does to them.
-   * @default - it has no cluster
+   * A text that gives the size, quorum and failure tolerance of the lab's etcd cluster. The text is
+   * a stack output, so that a preview shows how a change affects these numbers.
+   * @default - the lab has no etcd cluster
    */
   readonly quorum?: pulumi.Input<string>;
 }
 
-/** A lab's checks, with its name and their rows. */
+/**
+ * Adds the lab's name and the tutorial row (taken from the check's id) to each of a lab's checks.
+ */
 export const checksOf = (lab: string, checks: readonly LabCheck[]): Check[] =>
   checks.map((check) => ({ ...check, lab, row: check.id.replace(/-.*/, "") }));

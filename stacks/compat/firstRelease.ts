@@ -2,15 +2,18 @@ import * as pulumi from "@pulumi/pulumi";
 import * as z from "zod";
 import { type ExistingResource, lastOutputs } from "../settings/lastOutputs.ts";
 
-// Needed by: states of the first 0.1.0 release (81c5658).
+// Needed by: Pulumi states written by the first 0.1.0 release (commit 81c5658).
 
-/** Adds the aliases of a lab's resource: in the first release it is a direct child of the stack. */
+/**
+ * Adds aliases so that Pulumi recognizes a lab's resource in a state from the first release, where
+ * the resource is a direct child of the stack and not of a `Lab` component.
+ */
 export const withAliasesOutsideLab = (opts: pulumi.ResourceOptions): pulumi.ResourceOptions => ({
   ...opts,
-  aliases: [{}, ...(opts.aliases ?? [])].map(outside),
+  aliases: [{}, ...(opts.aliases ?? [])].map(withStackAsParent),
 });
 
-const outside = (alias: pulumi.Input<pulumi.URN | pulumi.Alias>) =>
+const withStackAsParent = (alias: pulumi.Input<pulumi.URN | pulumi.Alias>) =>
   pulumi
     .output(alias)
     .apply((known) =>
@@ -19,7 +22,10 @@ const outside = (alias: pulumi.Input<pulumi.URN | pulumi.Alias>) =>
 
 const Checks = z.array(z.object({ lab: z.string() })).default([]);
 
-/** A state of the first release has no component per lab. */
+/**
+ * Returns the names of the labs that have checks in the recorded outputs. A state from the first
+ * release has no `Lab` components, so only the checks show which labs exist.
+ */
 export function checkedLabs(state: readonly ExistingResource[]): string[] {
   const checks = Checks.parse(lastOutputs(state)?.checks);
   return [...new Set(checks.map(({ lab }) => lab))];

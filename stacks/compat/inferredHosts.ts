@@ -4,8 +4,8 @@ import { OUTSIDER, overlayContainer } from "../checks/overlayNames.ts";
 import { MOST_HOSTS } from "../settings/fields.ts";
 import type { HostRecord, RecordedHost } from "../settings/hostRecord.ts";
 
-// Needed by: states of 1.0.0 and of all 0.1.0 releases. They have no record of their hosts, so it
-// is inferred from their outputs.
+// Needed by: Pulumi states written by 1.0.0 and by all 0.1.0 releases. These states have no
+// `HostRecord`, so this file infers the record from the stack's outputs.
 
 const Node = z.object({
   id: z.string(),
@@ -26,21 +26,20 @@ const OlderOutputs = z.object({
   topology: z.object({ nodes: z.array(Node) }),
 });
 
-/** Reads the outputs of an older state as a record of its hosts. */
+/** A schema that converts the stack outputs of an older release into a `HostRecord`. */
 export const InferredHostRecord = OlderOutputs.transform(
   ({ hosts: logins, topology: { nodes } }): HostRecord => {
-    const hosts = nodes.flatMap((node): RecordedHost[] => {
+    const hosts: RecordedHost[] = [];
+    for (const node of nodes) {
       const name = hostNameOf(node);
-      if (name === undefined) return [];
-      return [
-        {
-          name,
-          number: numberOf(name, nodes),
-          login: logins[name],
-          practiceNode: practiceNodeOf(node, nodes),
-        },
-      ];
-    });
+      if (name === undefined) continue;
+      hosts.push({
+        name,
+        number: numberOf(name, nodes),
+        login: logins[name],
+        practiceNode: practiceNodeOf(node, nodes),
+      });
+    }
     const hasOutsider = (host: string) =>
       nodes.some(({ id, lab }) => lab === "swarm" && id === nodeId("container", OUTSIDER, host));
     return { hosts, swarmFirstHost: hosts.find(({ name }) => hasOutsider(name))?.name };
@@ -48,8 +47,8 @@ export const InferredHostRecord = OlderOutputs.transform(
 );
 
 /**
- * Undefined for other nodes, and for the host that runs Pulumi. The first release calls a host a
- * machine.
+ * Returns the host name of a topology node, or undefined if the node is the workstation or is not a
+ * host. In the first release, host nodes have the kind `machine`.
  */
 function hostNameOf({ id }: Node): string | undefined {
   const { kind, name } = parseNodeId(id);
@@ -57,7 +56,7 @@ function hostNameOf({ id }: Node): string | undefined {
   return kind === "host" ? hostOf(id) : undefined;
 }
 
-/** The number is part of the name of the host's container on the overlay. */
+/** Infers a host's number from the name of the host's overlay container (test12 means number 0). */
 function numberOf(host: string, nodes: readonly Node[]): number | undefined {
   const numbers = Array.from({ length: MOST_HOSTS }, (_, number) => number);
   return numbers.find((number) =>

@@ -45,12 +45,12 @@ const BUILDS: { readonly [L in LabName]: Build<L> } = {
   app: buildApp,
 };
 
-interface Built extends LabOutputs {
+interface BuiltLab extends LabOutputs {
   readonly name: LabName;
   readonly parts: readonly TopologyPart[];
 }
 
-function build<L extends LabName>(name: L, config: Config, shared: SharedResources): Built {
+function build<L extends LabName>(name: L, config: Config, shared: SharedResources): BuiltLab {
   const on = homeOf(config, name);
   const lab = new Lab(name, name, shared, shared.siteOf(on));
   const outputs = BUILDS[name](lab, config.settings[name], shared);
@@ -63,22 +63,23 @@ function build<L extends LabName>(name: L, config: Config, shared: SharedResourc
 }
 
 /**
- * Labs across hosts come first: they restart the engines, and have the network that others join.
+ * Builds all configured labs. Multi-host labs are built first, because they restart the engines and
+ * supply the overlay network that single-host labs may join.
  */
-function buildAll(config: Config, shared: SharedResources): Built[] {
+function buildAll(config: Config, shared: SharedResources): BuiltLab[] {
   const { labs } = config;
-  const isAcross = (name: LabName) => hostsOf(config, name) === "all";
-  const across = labs.filter(isAcross).map((name) => build(name, config, shared));
-  const [overlay] = across.flatMap((each) => each.overlay ?? []);
-  const single = labs
-    .filter((name) => !isAcross(name) && !isLost(config, name))
+  const isMultiHost = (name: LabName) => hostsOf(config, name) === "all";
+  const multiHost = labs.filter(isMultiHost).map((name) => build(name, config, shared));
+  const [overlay] = multiHost.flatMap((each) => each.overlay ?? []);
+  const singleHost = labs
+    .filter((name) => !isMultiHost(name) && !isLost(config, name))
     .map((name) => build(name, config, { ...shared, overlay }));
-  return [...across, ...single].sort((a, b) => labs.indexOf(a.name) - labs.indexOf(b.name));
+  return [...multiHost, ...singleHost].sort((a, b) => labs.indexOf(a.name) - labs.indexOf(b.name));
 }
 
 /**
- * The images of a host that is gone stay in the program when their lab leaves it, or Pulumi would
- * delete them there.
+ * Keeps declaring the image resources of hosts marked `gone`, even after a lab has moved to another
+ * host. Otherwise Pulumi would try to delete the images on a host that no longer exists.
  */
 function keepLostImages(config: Config, shared: SharedResources): void {
   const placed = config.labs.filter((name) => homeOf(config, name) !== undefined);
@@ -89,7 +90,7 @@ function keepLostImages(config: Config, shared: SharedResources): void {
   }
 }
 
-/** The outputs of a stack. */
+/** The outputs of an environment's Pulumi stack. */
 export interface Outputs extends Directions {
   readonly hosts: Record<string, pulumi.Input<HostAccess>>;
   readonly checks: Check[];
@@ -118,5 +119,8 @@ export function buildLabs(config: Config): Outputs {
   };
 }
 
-/** Sorts by tutorial row; checks within a row keep the lab's order. */
+/**
+ * Compares checks by tutorial row. Checks of the same row keep the order in which they were
+ * declared.
+ */
 const byRow = (a: Check, b: Check): number => a.row.localeCompare(b.row, "en", { numeric: true });

@@ -9,21 +9,24 @@ import { nodeAddresses } from "../settings/practiceNodes.ts";
 import type { Config } from "../settings/resolved.ts";
 import type { HostName } from "../topology/parts.ts";
 
-/** How the user gets to a lab's services. */
+/** URLs and instructions that tell the user how to reach a lab's services. */
 export interface Directions {
-  /** URLs by service name. */
+  /** The URL of each service, by service name. */
   readonly urls: Readonly<Record<string, string>>;
   /**
-   * What a URL cannot say, in a sentence each.
+   * Instructions for cases where a URL is not enough, such as the command for an SSH tunnel.
    * @default - nothing
    */
   readonly notes?: readonly string[];
 }
 
-/** Below this port only root may listen, so a tunnel begins at another one. */
+/** Only root may listen on ports below 1024, so a suggested SSH tunnel uses a higher local port. */
 const FIRST_USER_PORT = 1024;
 
-/** How to open a page that a host publishes on a port, from the host that runs Pulumi. */
+/**
+ * Returns the URL or the instructions for opening, from the workstation, a web page that a host
+ * publishes on a port.
+ */
 export function directionsTo(
   config: Config,
   service: string,
@@ -32,18 +35,18 @@ export function directionsTo(
   publishAddress = publishAddressOn(config, on),
 ): Directions {
   const { hosts, nodes } = config;
-  const at = (address = "") => ({ [service]: `http://${bracketed(address)}:${port}/` });
-  if (on === undefined) return { urls: at(reachableAddress(publishAddress)) };
+  const urlsAt = (address = "") => ({ [service]: `http://${bracketed(address)}:${port}/` });
+  if (on === undefined) return { urls: urlsAt(reachableAddress(publishAddress)) };
   const host = hosts.find(({ name }) => name === on);
   if (!host && isLoopback(publishAddress))
     return { urls: {}, notes: [`${service}: port ${port} is on the loopback of ${on}`] };
-  if (!host) return { urls: at(nodeAddresses(nodes)[on]) };
+  if (!host) return { urls: urlsAt(nodeAddresses(nodes)[on]) };
 
-  const near = port < FIRST_USER_PORT ? 8000 + port : port;
-  const forward = `${near}:${reachableAddress(publishAddress)}:${port}`;
-  const tunnel = `run ssh -N -L ${forward} ${destinationOf(host)} and open http://127.0.0.1:${near}/`;
+  const localPort = port < FIRST_USER_PORT ? 8000 + port : port;
+  const forward = `${localPort}:${reachableAddress(publishAddress)}:${port}`;
+  const tunnel = `run ssh -N -L ${forward} ${sshDestination(host)} and open http://127.0.0.1:${localPort}/`;
   if (isLoopback(publishAddress)) {
-    // A Compose file may name the address itself.
+    // The loopback address comes from either dockernet:publishAddress or a port in a Compose file.
     const setting =
       publishAddress === config.publishAddress
         ? "Set dockernet:publishAddress"
@@ -55,14 +58,13 @@ export function directionsTo(
       ],
     };
   }
-  // A login at the loopback is a forwarded port of a local virtual machine, which forwards no
-  // other.
+  // An SSH login at a loopback address goes through a forwarded port of a local VM. The VM's other
+  // ports are not forwarded, so the SSH address cannot be used in the URL.
   const isDirect = !host.jump && !isLoopback(host.ssh.address);
-  const own = isDirect ? host.ssh.address : host.address;
-  const urls = at(publishAddress === EVERY_ADDRESS ? own : publishAddress);
-  return isDirect
-    ? { urls }
-    : { urls, notes: [`${service}: if you have no route to ${on}, ${tunnel}`] };
+  const addressOfHost = isDirect ? host.ssh.address : host.address;
+  const urls = urlsAt(publishAddress === EVERY_ADDRESS ? addressOfHost : publishAddress);
+  if (isDirect) return { urls };
+  return { urls, notes: [`${service}: if you have no route to ${on}, ${tunnel}`] };
 }
 
 const isLoopback = (address: string): boolean =>
@@ -70,12 +72,14 @@ const isLoopback = (address: string): boolean =>
 
 const bracketed = (address: string): string => (address.includes(":") ? `[${address}]` : address);
 
-/** Without a key file, which differs between the users of an environment. */
-const destinationOf = ({ ssh: { user, address, port }, jump }: OwnHost): string =>
-  [
-    ...(jump ? ["-J", `${jump.user}@${bracketed(jump.address)}:${jump.port}`] : []),
-    ...(port === 22 ? [] : ["-p", String(port)]),
-    `${user}@${address}`,
-  ]
-    .map(word)
-    .join(" ");
+/**
+ * Returns the `ssh` arguments that select a host. The key file is omitted, because each user of an
+ * environment may have a different key file.
+ */
+function sshDestination({ ssh: { user, address, port }, jump }: OwnHost): string {
+  const args: string[] = [];
+  if (jump) args.push("-J", `${jump.user}@${bracketed(jump.address)}:${jump.port}`);
+  if (port !== 22) args.push("-p", String(port));
+  args.push(`${user}@${address}`);
+  return args.map(word).join(" ");
+}

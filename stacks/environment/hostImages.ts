@@ -14,11 +14,13 @@ export function hostImages(
   config: Config,
   { image, reservation }: Pick<LabDependencies, "image" | "reservation">,
 ): HostImages {
-  // The reservation comes after the installation of the hosts' engines.
+  // The reservation resources wait for Docker to be installed on the hosts, so an image that
+  // depends on the reservation also waits for Docker.
   const options = { dependsOn: reservation };
 
   const copy = (name: string, service: ServiceName, { ssh: host }: LabHost): ImageCopy => {
-    // Practice nodes all have the same image store, and so the same ids.
+    // A copy on a practice node needs no repository name: all practice nodes use the same type of
+    // image store, so an image has the same id on every node.
     const repository = config.hosts.length > 0 ? `${service}-copy` : undefined;
     const inLab = pulumi.createUrn(name, `${LAB_TYPE}$dockernet:index:ImageCopy`);
     return new ImageCopy(
@@ -32,19 +34,19 @@ export function hostImages(
     return new HostImage(name, { host, repository: service, ...source, advice: ADVICE }, options);
   };
 
-  const brought = new Map<string, ImageCopy | HostImage>();
-  const bring = (service: ServiceName, host: LabHost): ImageCopy | HostImage => {
+  const declared = new Map<string, ImageCopy | HostImage>();
+  const imageResource = (service: ServiceName, host: LabHost): ImageCopy | HostImage => {
     const name = `${service}-${host.name}`;
-    const made =
-      brought.get(name) ?? (config.copiesImages ? copy : pullOrBuild)(name, service, host);
-    brought.set(name, made);
-    return made;
+    const declare = config.copiesImages ? copy : pullOrBuild;
+    const resource = declared.get(name) ?? declare(name, service, host);
+    declared.set(name, resource);
+    return resource;
   };
   return {
-    imageOn: (service, host) => bring(service, host).imageId,
+    imageOn: (service, host) => imageResource(service, host).imageId,
     imageOnAll: (service, hosts) =>
       pulumi
-        .all(hosts.map((host) => bring(service, host).reference))
+        .all(hosts.map((host) => imageResource(service, host).reference))
         .apply(([first = ""]) => first),
   };
 }

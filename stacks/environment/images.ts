@@ -6,7 +6,7 @@ import { DEBIAN } from "../../components/packagedImage.ts";
 import { type BuiltImage, tagOf } from "../../components/service-image/builtImage.ts";
 import { contentHash } from "../../components/service-image/contentHash.ts";
 
-/** The services whose images the labs need. */
+/** The short names of the Docker images that the labs use. */
 export type ServiceName =
   | "nginx"
   | "redis"
@@ -18,10 +18,13 @@ export type ServiceName =
   | "vm13"
   | "tiny";
 
-/** Where images come from: a registry, or Debian packages if no registry is reachable. */
+/**
+ * The source of base images: `official` pulls them from a registry, and `debian` builds them from
+ * Debian packages, for machines that reach no registry.
+ */
 export type ImageOrigin = "official" | "debian";
 
-/** An image that a registry serves, by tag and digest. */
+/** An image that is pulled from a registry. The reference includes both a tag and a digest. */
 export interface OfficialImage {
   readonly reference: string;
 }
@@ -36,20 +39,26 @@ const OFFICIAL = {
 const folderOf = (image: string): string =>
   fileURLToPath(new URL(`../../images/${image}`, import.meta.url));
 
-/** The Debian base image that images/base/base.sh makes. Its tag changes with that script. */
+/**
+ * Returns the name and tag of the Debian base image that images/base/base.sh builds. The tag is a
+ * content hash, so editing the script changes the tag.
+ */
 export const baseImage = (): string => `dockernet/debian:bookworm-${contentHash(folderOf("base"))}`;
 
-/** The Debian image that the project's own images are built on. */
+/** Returns the Debian image on which dockernet's images are built. */
 export const debianImage = (origin: ImageOrigin): string =>
   origin === "official" ? OFFICIAL.debian : baseImage();
 
-/** Practice nodes with a current engine: the same Dockerfile on Debian 13. */
+/** The image for practice nodes with a current Docker version: images/node, built on Debian 13. */
 const NODE13 = { repository: "dockernet/node", context: "images/node", release: "trixie" };
 
-/** The VM variant, built on top of that image. */
+/** The image for Debian 13 practice VMs, which is built on top of the `node13` image. */
 const VM13 = { repository: "dockernet/vm", context: "images/vm" };
 
-/** The source of a service's image. The project's own images are always built. */
+/**
+ * Returns how to pull or build a service's image. Only nginx and redis can be pulled; dockernet's
+ * other images are always built.
+ */
 export function imageSource(service: ServiceName, origin: ImageOrigin): OfficialImage | BuiltImage {
   if (origin === "official" && (service === "nginx" || service === "redis"))
     return { reference: OFFICIAL[service] };
@@ -57,14 +66,14 @@ export function imageSource(service: ServiceName, origin: ImageOrigin): Official
   if (service === "vm13") return { ...VM13, base: builtImage("node13", origin) ?? "" };
   return {
     repository: `dockernet/${service}`,
-    // Relative to the project's folder, where Pulumi runs programs and providers, so the state also
-    // works in another clone.
+    // The path is relative to the project folder, where Pulumi runs the program and the providers.
+    // An absolute path would tie the Pulumi state to one clone of the repository.
     context: `images/${service}`,
     base: (service === "vm" && builtImage("node", origin)) || debianImage(origin),
   };
 }
 
-/** The name and tag of a locally built image; undefined if it comes from a registry. */
+/** Returns the name and tag of a locally built image, or undefined if the image is pulled. */
 export function builtImage(service: ServiceName, origin: ImageOrigin): string | undefined {
   const source = imageSource(service, origin);
   if ("reference" in source) return undefined;
@@ -72,12 +81,12 @@ export function builtImage(service: ServiceName, origin: ImageOrigin): string | 
   return `${repository}:${tagOf({ ...source, context: folderOf(basename(context)) })}`;
 }
 
-/** Images to pull in place of the usual sources. */
+/** Image references that replace the default sources, from the setting `hostImages`. */
 type References = Partial<Record<ServiceName | "debian", string>>;
 
 /**
- * How one of the user's hosts gets a service's image. It is the same on every workstation, whatever
- * its own images come from.
+ * Returns how one of the user's hosts pulls or builds a service's image. The result ignores the
+ * workstation's `ImageOrigin`, so every workstation declares the same image for the host.
  */
 export function sourceOnHost(
   service: ServiceName,
@@ -91,8 +100,9 @@ export function sourceOnHost(
 }
 
 /**
- * Leaves out what differs between clones: hidden files, editors' backups, folders of caches, and
- * Git's line endings.
+ * Reads the files of a build context, by file name. To get the same result in every clone, skips
+ * hidden files, editor backups and subfolders (such as caches), and converts CRLF line endings to
+ * LF.
  */
 export const filesIn = (folder: string): Record<string, string> =>
   Object.fromEntries(

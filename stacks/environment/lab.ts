@@ -19,40 +19,44 @@ import {
 import type { ServiceName } from "./images.ts";
 import type { LabDependencies, Site } from "./labDependencies.ts";
 
-/** A network that containers of a lab join. */
+/** A Docker network that a lab's containers can join. */
 export interface Network {
-  /** Its name on the engine. */
+  /** The network's name on the Docker engine. */
   readonly name: string;
-  /** The name as an input; for a user-defined network it resolves once the network exists. */
+  /**
+   * The network's name as a Pulumi input. For a user-defined network, the input resolves only after
+   * the network has been created.
+   */
   readonly networkName: pulumi.Input<string>;
   /**
-   * A built-in network that the engine also attaches these containers to.
+   * A built-in network, such as docker_gwbridge, to which Docker also attaches this network's
+   * containers.
    * @default - none
    */
   readonly beside?: string;
   /**
-   * The kind of interface that connects containers to it.
+   * The kind of interface that connects a container to the network.
    * @default "veth"
    */
   readonly by?: ContainerPart["by"];
 }
 
-/** The network across all hosts, which the lab `overlay` or `swarm` supplies. */
+/** The overlay network that spans all hosts. The lab `overlay` or the lab `swarm` creates it. */
 export interface Overlay extends Network {
   /**
-   * Fixed addresses for other labs, counted from 0. Neither the engines nor the supplying lab use
-   * them.
+   * Returns a static address for a container of another lab; `index` counts from 0. Neither Docker
+   * nor the lab that created the network uses these addresses.
    * @default - containers need no fixed address on this network
    */
   readonly spareAddress?: (index: number) => string;
   /**
-   * The container on a host that a newcomer must depend on, so that a destroy does not remove both
-   * at once.
+   * Returns the container that most recently joined the overlay network on a host. A new container
+   * must depend on the returned container, so that `pulumi destroy` does not remove both at once.
    */
   readonly lastJoinedOn: (host: string) => Container | undefined;
   /**
-   * Declares another network across the same hosts, and returns its name.
-   * @default - the supplying lab has only this network
+   * Declares an additional overlay network across the same hosts, and returns the network's name.
+   * @default - the lab that created this network cannot add more networks
    */
   readonly addNetwork?: (
     name: string,
@@ -61,11 +65,14 @@ export interface Overlay extends Network {
   ) => pulumi.Output<string>;
 }
 
-/** The names of all networks that a container on this one is attached to. */
+/**
+ * Returns the names of all networks that a container is attached to when it joins the given
+ * network.
+ */
 export const attachedNames = ({ name, beside }: Network): string[] =>
   beside === undefined ? [name] : [name, beside];
 
-/** The engine's networks that containers join by name. */
+/** The built-in networks of every Docker engine. */
 export const ENGINE = {
   bridge: { name: "bridge", networkName: "bridge" },
   none: { name: "none", networkName: "none" },
@@ -74,66 +81,75 @@ export const ENGINE = {
 
 /** A remote engine to run a container on. */
 export interface ContainerHost {
-  /** The host's name in the settings. */
+  /** The host's name, as given in the settings. */
   readonly on: string;
   readonly options: RemoteEngine["options"];
-  /** Id of the container's image there. */
+  /** The id of the container's image on the remote engine. */
   readonly image: pulumi.Input<string>;
 }
 
-type Own = "containerName" | "image" | "network" | "address" | "publish" | "labels";
+type ArgsSetByLab = "containerName" | "image" | "network" | "address" | "publish" | "labels";
 
-export interface ContainerSettings extends Omit<ContainerArgs, Own> {
+export interface ContainerSettings extends Omit<ContainerArgs, ArgsSetByLab> {
   readonly image: ServiceName;
   readonly network: Network;
   /**
-   * Its IPv4 address on a user-defined network.
-   * @default - the engine chooses one
+   * The container's static IPv4 address on a user-defined network.
+   * @default - the engine chooses the address
    */
   readonly address?: string;
   /**
-   * TCP port that it listens on.
+   * The TCP port that the container listens on.
    * @default - the published host port, if any
    */
   readonly listens?: number;
   /**
-   * The host address and port to publish it on.
+   * The host address and host port on which the container's port is published.
    * @default - not published
    */
   readonly publish?: { readonly address: string; readonly port: number };
 }
 
-/** A container that only sleeps, and can ping. */
+/**
+ * Settings for a minimal container that only sleeps. NET_RAW lets checks run ping in the container.
+ */
 export const TINY = {
   image: "tiny",
   capabilities: ["NET_RAW"],
 } satisfies Partial<ContainerSettings>;
 
-/** A container of a lab. */
+/** A container that `Lab.container` has declared. */
 export interface CreatedContainer {
-  /** Its name in the tutorial. */
+  /** The container's name in the tutorial, without the environment's prefix. */
   readonly base: string;
-  /** Its name on the engine. */
+  /** The container's actual name on the Docker engine. */
   readonly name: string;
   readonly container: Container;
 }
 
 /**
- * The parent of a lab's resources, or of the shared practice nodes. It records everything it
- * creates in the topology, so nothing is declared twice.
+ * The parent component of one lab's resources, or of the practice nodes that labs share. The
+ * methods that create a network or container also add it to the topology, so a lab need not
+ * describe the object twice.
  */
 export class Lab extends pulumi.ComponentResource {
-  /** Topology parts, in creation order. */
+  /** The topology parts of the lab's objects, in the order in which the objects were declared. */
   readonly parts: TopologyPart[] = [];
-  /** Labels for everything it creates. */
+  /** The Docker labels to put on every object that the lab creates. */
   readonly labels: Record<string, string>;
-  /** Where its networks and containers are. */
+  /** The host and engine on which the lab creates its networks and containers. */
   readonly site: Site;
   protected readonly dependencies: LabDependencies;
-  /** The last container that has joined each user-defined network, by {@link networkOnHost}. */
+  /**
+   * The most recently declared container on each user-defined network, keyed by
+   * {@link networkOnHost}.
+   */
   private readonly lastJoined = new Map<string, Container>();
 
-  /** `lab` goes into the labels of its objects; `type` is the Pulumi type token. */
+  /**
+   * `lab` is the lab name for the objects' Docker labels. `type` is the component's Pulumi type
+   * token.
+   */
   constructor(
     name: string,
     lab: LabName,
@@ -141,7 +157,8 @@ export class Lab extends pulumi.ComponentResource {
     site: Site,
     type = LAB_TYPE,
   ) {
-    // Children wait until the engine is verified and the addresses are reserved.
+    // The lab's resources must wait until the engine's identity is verified and the lab's subnets
+    // and ports are reserved.
     super(
       type,
       name,
@@ -153,12 +170,12 @@ export class Lab extends pulumi.ComponentResource {
     this.labels = { ...ownerLabels(dependencies.identity, lab), ...site.labels };
   }
 
-  /** The name on the engine of what the tutorial calls `base`. */
+  /** Returns the name that the tutorial's object `base` has on the engine in this environment. */
   named(base: string): string {
     return objectName(this.dependencies.identity, base);
   }
 
-  /** Options for a child on the engine of its site. */
+  /** Returns the Pulumi options that create a child resource on the lab's Docker engine. */
   onEngine(): pulumi.ComponentResourceOptions {
     return { parent: this, ...this.site.engine() };
   }
@@ -167,7 +184,10 @@ export class Lab extends pulumi.ComponentResource {
     this.parts.push(...parts);
   }
 
-  /** A user-defined bridge, whose name in the tutorial is `base`. */
+  /**
+   * Creates a user-defined bridge network. `name` is the Pulumi resource name, and `base` is the
+   * network's name in the tutorial.
+   */
   network(
     name: string,
     base: string,
@@ -177,25 +197,27 @@ export class Lab extends pulumi.ComponentResource {
       options,
     }: { readonly subnet: string; readonly gateway: string } & Pick<BridgeNetworkArgs, "options">,
   ): Network {
-    const own = this.named(base);
+    const nameOnEngine = this.named(base);
     const { networkName } = new BridgeNetwork(
       name,
-      { networkName: own, subnet, gateway, options, labels: this.labels },
+      { networkName: nameOnEngine, subnet, gateway, options, labels: this.labels },
       this.onEngine(),
     );
-    this.record(networkPart(own, { driver: "bridge", subnet, gateway }, this.site.on));
-    return withKnownName({ name: own, networkName });
+    this.record(networkPart(nameOnEngine, { driver: "bridge", subnet, gateway }, this.site.on));
+    return withKnownName({ name: nameOnEngine, networkName });
   }
 
-  /** Offers a network of this lab to the containers of other labs. */
+  /**
+   * Wraps one of this lab's networks as an `Overlay`, so that containers of other labs can join it.
+   */
   offer(network: Network, spareAddress?: Overlay["spareAddress"]): Overlay {
     const lastJoinedOn = (host: string) => this.lastJoined.get(networkOnHost(network, host));
     return withKnownName({ ...network, spareAddress, lastJoinedOn });
   }
 
   /**
-   * Creates the container that the tutorial calls `base`. A lab across hosts says where, and the
-   * name is then used unchanged.
+   * Creates the container that the tutorial calls `base`. A multi-host lab passes `remote` to
+   * choose the host; the container is then named `base`, without the environment's prefix.
    */
   container(base: string, settings: ContainerSettings, remote?: ContainerHost): CreatedContainer {
     const { image, network, address, publish, listens = publish?.port, ...args } = settings;
@@ -205,8 +227,8 @@ export class Lab extends pulumi.ComponentResource {
     // Engines up to 28.0 can miscount a network's endpoints if two containers leave at once, and
     // then refuse to remove the network. Each container therefore depends on the previous container
     // of its network, and a destroy removes them one by one.
-    const further = (args.networks ?? []).map(furtherNetwork);
-    const userDefined = [withKnownName(network), ...further].filter(
+    const extraNetworks = (args.networks ?? []).map(lookUpNetwork);
+    const userDefined = [withKnownName(network), ...extraNetworks].filter(
       (each) => !isEngineNetwork(each.name),
     );
     const previous = userDefined.flatMap(
@@ -215,7 +237,8 @@ export class Lab extends pulumi.ComponentResource {
     const container = new Container(
       base,
       {
-        // Containers without a health check only sleep.
+        // Don't wait to see whether the container stays up: lab containers without a health check
+        // only sleep, so they cannot crash.
         stayUpSec: 0,
         ...args,
         containerName: name,
@@ -230,11 +253,13 @@ export class Lab extends pulumi.ComponentResource {
     );
     for (const each of userDefined) this.lastJoined.set(networkOnHost(each, on), container);
     const connected = {
-      // A further network is a bridge, so the engine does not add its gateway bridge.
+      // An extra network is always a bridge, so Docker does not also attach the container to
+      // docker_gwbridge.
       networks:
-        further.length === 0 ? attachedNames(network) : userDefined.map((each) => each.name),
-      // The provider connects several networks in any order.
-      hasKnownInterfaces: further.length === 0,
+        extraNetworks.length === 0 ? attachedNames(network) : userDefined.map((each) => each.name),
+      // The Docker provider connects several networks in no fixed order, so interface names are
+      // predictable only with a single network.
+      hasKnownInterfaces: extraNetworks.length === 0,
       by: network.by,
       ...(address !== undefined && { address }),
     };
@@ -246,8 +271,8 @@ export class Lab extends pulumi.ComponentResource {
 }
 
 /**
- * The networks of the labs, by their `networkName`. The topology needs a network's name before that
- * output resolves.
+ * Maps each `networkName` output to the lab network that the output belongs to. The topology needs
+ * the network's plain name before the output resolves.
  */
 const NETWORKS = new WeakMap<object, Network>();
 
@@ -256,7 +281,7 @@ function withKnownName<N extends Network>(network: N): N {
   return network;
 }
 
-function furtherNetwork({ name }: NetworkPlace): Network {
+function lookUpNetwork({ name }: NetworkPlace): Network {
   if (typeof name === "string") return { name, networkName: name };
   const known = NETWORKS.get(name);
   if (known) return known;

@@ -5,47 +5,62 @@ import type { RemoteEngine } from "../../components/RemoteEngine.ts";
 import type { HostName } from "../topology/parts.ts";
 import type { ServiceName } from "./images.ts";
 
-/** A host that labs reach over SSH. Practice nodes and the user's hosts are treated alike. */
+/** A host that labs reach over SSH: either a practice node or one of the user's hosts. */
 export interface LabHost {
   readonly name: string;
-  /** Picks the name and the address of its container on an overlay. It never changes. */
+  /**
+   * The host's number, which determines the name and address of the host's overlay container. A
+   * host keeps its number across updates.
+   */
   readonly number: number;
-  /** The address at which the other hosts reach it. */
+  /** The address at which the other hosts reach this host. */
   readonly address: string;
   readonly ssh: SshHost;
 }
 
 /**
- * Images on the engines of hosts. Each gets to a host once, however many labs use it, so it belongs
- * to no lab.
+ * Provides images on the hosts' Docker engines. Each image is copied, pulled or built once per
+ * host, however many labs use the image, so the image resources belong to no lab.
  */
 export interface HostImages {
-  /** The id of a service's image on a host. */
+  /** Returns the id of a service's image on a host. */
   readonly imageOn: (service: ServiceName, host: LabHost) => pulumi.Output<string>;
-  /** One reference to a service's image that is valid on all these hosts, for a swarm. */
+  /**
+   * Puts a service's image on all the given hosts, and returns one image reference that is valid on
+   * every host, as a swarm service requires.
+   */
   readonly imageOnAll: (service: ServiceName, hosts: readonly LabHost[]) => pulumi.Output<string>;
 }
 
 /** What every lab of an environment depends on. */
 export interface LabDependencies extends HostImages {
   readonly identity: Identity;
-  /** Resources that use a subnet or a host port depend on this. */
+  /**
+   * The resources that reserve subnets and host ports. Every resource that uses a subnet or a host
+   * port must depend on the reservation.
+   */
   readonly reservation: pulumi.Resource[];
-  /** The id of a service's image. Each is pulled or built once, however many labs use it. */
+  /**
+   * Returns the id of a service's image on the workstation's engine. Each image is pulled or built
+   * once, however many labs use the image.
+   */
   readonly image: (service: ServiceName) => pulumi.Output<string>;
 }
 
-/** Where a single-host lab runs. */
+/** The host and Docker engine on which a single-host lab runs. */
 export interface Site {
   readonly on: HostName;
-  /** For its scripts. */
+  /** The host on which the lab's scripts run. */
   readonly host: Host;
   readonly publishAddress: string;
-  /** Labels of what is on its engine. */
+  /** Extra Docker labels for the objects that labs create on this site's engine. */
   readonly labels: Readonly<Record<string, string>>;
-  /** The id of a service's image there. */
+  /** Returns the id of a service's image on this site's engine. */
   readonly image: (service: ServiceName) => pulumi.Output<string>;
-  /** Options for what is on its engine. Only a call needs an engine there. */
+  /**
+   * Returns the Pulumi options for resources on this site's engine. The Docker provider is declared
+   * on the first call, so a lab that never calls this function works on a host without Docker.
+   */
   readonly engine: () => Partial<RemoteEngine["options"]> & {
     readonly dependsOn: pulumi.Resource[];
   };

@@ -20,23 +20,24 @@ import { type ContainerHost, Lab, type Network } from "./lab.ts";
 import type { LabDependencies, LabHost, Site } from "./labDependencies.ts";
 import { userKeyFile, vmInterface, vmName } from "./unlabelled.ts";
 
-/** All hosts of an environment, with their topology parts. */
+/** All hosts of an environment, and the topology parts that describe the hosts. */
 export interface LabHosts {
   readonly hosts: readonly LabHost[];
   readonly parts: readonly TopologyPart[];
 }
 
-/** The configured hosts, or practice nodes if there are none. */
+/** Returns the hosts from the settings, or creates practice nodes if the settings list no hosts. */
 export const labHosts = (config: Config, dependencies: LabDependencies, here: Site): LabHosts =>
   config.hosts.length > 0 ? ownLabHosts(config.hosts) : practiceNodes(config, dependencies, here);
 
 /**
- * A host that is gone keeps its scripts, which then do nothing and can be deleted without it. It
- * has no containers or checks.
+ * True unless the host is marked `gone`. A gone host has no containers or checks. The host's script
+ * resources stay declared but do nothing, so Pulumi can later delete them without contacting the
+ * host.
  */
 export const isAlive = ({ ssh }: LabHost): boolean => !ssh.gone;
 
-/** How the lab command logs in to the hosts. */
+/** Returns the SSH login that the `lab` command uses for each host, by host name. */
 export const accessToAll = (hosts: readonly LabHost[]): Record<string, pulumi.Output<HostAccess>> =>
   Object.fromEntries(hosts.map((host) => [host.name, accessTo(host)]));
 
@@ -64,8 +65,8 @@ const accessTo = ({ ssh: host }: LabHost): pulumi.Output<HostAccess> =>
     }));
 
 /**
- * The engine of a host. Connections wait for `ready`, because the engine is installed or restarts
- * before that.
+ * Declares the connection to a host's Docker engine. The connection waits for `ready`, because
+ * until then the engine may still be installing or restarting.
  */
 export function remoteEngine(
   { name, ssh }: LabHost,
@@ -77,7 +78,10 @@ export function remoteEngine(
   return new RemoteEngine(name, { host, address }, opts);
 }
 
-/** A host on which a lab across hosts runs an image, once its network is `ready`. */
+/**
+ * Returns the `ContainerHost` with which a multi-host lab runs `image` on a host. Containers on the
+ * host wait for `ready`, which resolves when the lab's network exists.
+ */
 export const containerHost = (
   lab: Lab,
   host: LabHost,
@@ -129,7 +133,10 @@ const ownLabHosts = (hosts: readonly OwnHost[]): LabHosts => ({
   parts: hosts.map(({ name, address }) => hostPart(name, address)),
 });
 
-/** Practice nodes get their own LAN, because several labs may share them. */
+/**
+ * Creates the practice nodes and their LAN. The LAN is a separate network outside any lab's
+ * component, because several labs may share the nodes.
+ */
 function practiceNodes(
   { identity, nodes: { lab, subnet, count, kind, image, slowness } }: Config,
   dependencies: LabDependencies,
@@ -140,33 +147,34 @@ function practiceNodes(
   const userKey = new SshKey("user-key", { file: userKeyFile(identity) }, { parent: nodes });
   const addresses = nodeAddresses({ subnet, count });
   const common = { identity, dependencies, nodes, lab, lan, userKey, addresses, image, slowness };
-  const make = (kind === "vm" ? machines : containers)(common);
+  const factory = kind === "vm" ? vmNodeFactory : containerNodeFactory;
+  const createNode = factory(common);
 
   const hosts = Object.entries(addresses).map(([name, address], index): LabHost => {
-    const host = make({ name, address, index });
+    const host = createNode({ name, address, index });
     return { name, number: index, address, ssh: { ...host, keyFile: userKey.file } };
   });
   return { hosts, parts: nodes.parts };
 }
 
-/** What practice nodes of an environment have in common. */
-interface Common {
+/** The settings and resources that all practice nodes of an environment share. */
+interface PracticeNodeContext {
   readonly identity: Identity;
   readonly dependencies: LabDependencies;
   readonly nodes: Lab;
-  /** The lab that they are for. */
+  /** The lab whose settings configure the practice nodes. */
   readonly lab: LabName;
   readonly lan: Network;
   readonly userKey: SshKey;
-  /** Their addresses, by name. */
+  /** The address of each practice node, by node name. */
   readonly addresses: Readonly<Record<string, string>>;
-  /** The image for container nodes. */
+  /** The image of practice nodes that run as containers. */
   readonly image: "node" | "node13";
-  /** Factor for the time limits of container nodes. */
+  /** The timeout multiplier for practice nodes that run as containers. */
   readonly slowness: number;
 }
 
-/** One practice node. */
+/** The values that differ from one practice node to the next. */
 interface NodeSetting {
   readonly name: string;
   readonly address: string;
@@ -174,9 +182,9 @@ interface NodeSetting {
 }
 
 /** Returns a function that creates one practice node. */
-type Maker = (common: Common) => (place: NodeSetting) => SshHost;
+type NodeFactory = (context: PracticeNodeContext) => (node: NodeSetting) => SshHost;
 
-const containers: Maker =
+const containerNodeFactory: NodeFactory =
   ({ dependencies, nodes, lab, lan, userKey, image, slowness }) =>
   ({ name, address }) => {
     const container = nodes.named(name);
@@ -191,20 +199,22 @@ const containers: Maker =
         volumeName: nodes.named(nodeVolume(name)),
         userKey,
         slowness,
-        // A node keeps its image until it is replaced; changing this label forces that.
+        // A practice node keeps its image until the node is replaced. The dockernet.debian label
+        // forces a replacement when the setting swarm.debian changes.
         labels: {
           ...nodes.labels,
           ...(lab === "swarm" && image === "node" && { "dockernet.debian": "12" }),
         },
       },
-      // Switching labs also replaces the node's volume.
+      // Switching between the labs `overlay` and `swarm` must replace the node, including its
+      // volume.
       { parent: nodes, dependsOn: dependencies.reservation, replacementTrigger: lab },
     );
     nodes.record(...practiceNodeParts(name, container, lan.name, address));
     return node.host;
   };
 
-const machines: Maker = ({ identity, dependencies, nodes, lan, userKey, addresses }) => {
+const vmNodeFactory: NodeFactory = ({ identity, dependencies, nodes, lan, userKey, addresses }) => {
   const { folder, acceleration } = new VmDisk(
     "vm-disk",
     { image: dependencies.image("vm") },

@@ -5,18 +5,21 @@ import type { HostRecord } from "../settings/hostRecord.ts";
 import { RECORD_TYPE, stackOutputs } from "../settings/lastOutputs.ts";
 import type { Outputs } from "./buildLabs.ts";
 
-// Pulumi prints the stack's outputs after every preview and update, below any error. `checks` and
-// `topology` have over 1000 lines.
+// Pulumi prints the stack's outputs after every preview and update, below any error message. The
+// outputs `checks` and `topology` have over 1000 lines and would push the error off the screen, so
+// this file limits what Pulumi prints.
 
-/** The stack's outputs, some of which a preview does not know. */
+/**
+ * The stack's outputs as returned to Pulumi. In a preview, some are replaced with unknown values.
+ */
 export type ShownOutputs = {
   readonly [Name in keyof Outputs]: Outputs[Name] | pulumi.Output<unknown>;
 };
 
 /**
- * A copy of the outputs that Pulumi does not print. A failed first `up` leaves the stack without
- * outputs, but the guards against data loss and the lab command must still know its hosts and
- * objects. The copy also has the record of the hosts.
+ * Stores a copy of the stack's outputs, plus the `HostRecord`, in a resource that Pulumi does not
+ * print. A failed first `up` leaves the stack without outputs, but the data-loss guards and the
+ * `lab` command still need to know the environment's hosts and objects.
  */
 class OutputRecord extends pulumi.ComponentResource {
   constructor(name: string, outputs: Outputs, hostRecord: HostRecord) {
@@ -35,8 +38,9 @@ export async function publishOutputs(
   const isFirstUp = stackOutputs(await recordedState()) === undefined;
   if (isFirstUp) await untilReady(resources);
   if (!pulumi.runtime.isDryRun()) return outputs;
-  // Pulumi prints one line for an unknown output, or none if the stack has that output already. An
-  // update plan accepts any value for it.
+  // Hide long outputs from the preview by marking them unknown. Pulumi prints one line for an
+  // unknown output, or nothing if the stack already has that output, and an update plan accepts any
+  // value for an unknown output.
   const hidden = isFirstUp ? Object.keys(outputs) : ["checks", "topology"];
   return {
     ...outputs,
@@ -44,7 +48,7 @@ export async function publishOutputs(
   };
 }
 
-/** A live list of the resources that the program declares from now on. */
+/** Returns a list to which every resource that the program declares after this call is appended. */
 export function collectResources(): readonly pulumi.Resource[] {
   const resources: pulumi.Resource[] = [];
   pulumi.runtime.registerStackTransformation(({ resource }) => {
@@ -55,17 +59,17 @@ export function collectResources(): readonly pulumi.Resource[] {
 }
 
 /**
- * Waits for all resources, and rejects if a resource fails. A resource with `dependsOn` could wait
- * too, but the state would then list it as a dependent of everything, which gets in the way of
- * `destroy --target` and `state delete`.
+ * Waits for all resources, and rejects if a resource fails. A resource with `dependsOn` could do
+ * the waiting too, but the Pulumi state would then list that resource as a dependent of every other
+ * resource, which would block `destroy --target` and `state delete`.
  */
 async function untilReady(resources: readonly pulumi.Resource[]): Promise<void> {
   const waits = new Map(resources.map((resource) => [resource, whenReady(resource)]));
-  // Node.js prints a warning for a rejection that gets its first handler late, as that of a
-  // component that refuses its arguments.
+  // Attach a handler to every promise now, because Node.js prints a warning when a rejected promise
+  // gets its first handler late. A component that rejects its arguments would cause that warning.
   for (const wait of waits.values()) wait.catch(() => undefined);
-  // A component may declare its children late, but always before its outputs resolve. The loop also
-  // reaches those children.
+  // A component may declare children late, but always before the component's outputs resolve.
+  // `resources` grows as children are declared, so this loop also waits for the late children.
   for (const resource of resources) await (waits.get(resource) ?? whenReady(resource));
 }
 

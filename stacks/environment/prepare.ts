@@ -12,26 +12,26 @@ import type { HostName } from "../topology/parts.ts";
 import { ownLabHost } from "./labHosts.ts";
 import { hostInterfaces } from "./unlabelled.ts";
 
-/** What comes before all labs. */
+/** The resources that must exist before any lab is built. */
 export interface Prerequisites {
-  /** The engines on the user's hosts, by the names of the hosts. */
+  /** The `DockerEngine` resource of each of the user's hosts, by host name. */
   readonly engines: ReadonlyMap<string, DockerEngine>;
   /**
-   * A lab depends on each of these directly, so that it is deleted before those that leave in the
-   * same update.
+   * The engine and reservation resources. Every lab depends on each of them directly, so that when
+   * one update removes both a lab and a prerequisite, Pulumi deletes the lab first.
    */
   readonly resources: pulumi.Resource[];
 }
 
 /**
- * Installs missing engines on the user's hosts, and refuses names, subnets and ports that are taken
- * there or on this host.
+ * Declares the resources that install Docker on the user's hosts where needed, and that reject
+ * names, subnets and ports already in use on those hosts or on the workstation.
  */
 export function prepare(config: Config, after: pulumi.Resource[]): Prerequisites {
   const engines = new Map<string, DockerEngine>();
   const onHosts = config.hosts.map(ownLabHost).flatMap(({ name, ssh: host }) => {
-    // A host that is gone may have had labs that are now elsewhere. Its scripts must stay, or
-    // Pulumi would delete them there.
+    // A host marked `gone` may have run labs that have since moved elsewhere. Keep declaring the
+    // host's script resources, or Pulumi would try to run their delete scripts on the missing host.
     const source = hostEngine(config, name) ?? (host.gone ? {} : undefined);
     const archive = source?.archive && archiveInput(config, source.archive);
     const args = {
@@ -44,16 +44,15 @@ export function prepare(config: Config, after: pulumi.Resource[]): Prerequisites
     const engine = source && new DockerEngine(`engine-${name}`, args, { dependsOn: after });
     if (engine) engines.set(name, engine);
     const installed = engine ? [engine] : [];
-    const reserves = host.gone || reservationsOn(config, name).names.length > 0;
-    return reserves
-      ? [...installed, reserve(config, name, host, [...after, ...installed])]
-      : installed;
+    const needsReservation = host.gone || reservationsOn(config, name).names.length > 0;
+    if (!needsReservation) return installed;
+    return [...installed, reserve(config, name, host, [...after, ...installed])];
   });
   const before = [...after, ...onHosts];
-  const here = usesThisHost(config)
+  const onWorkstation = usesThisHost(config)
     ? [reserve(config, undefined, { kind: "local" }, before)]
     : after;
-  return { engines, resources: [...here, ...onHosts] };
+  return { engines, resources: [...onWorkstation, ...onHosts] };
 }
 
 function reserve(

@@ -2,8 +2,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { PROBE_IMAGES_TYPE } from "../settings/lastOutputs.ts";
 
 /**
- * Records the id of the image in which checks run their probes, for each host. The ids are not in
- * the record of the outputs, because that record must be written even if an image fails.
+ * Records in the Pulumi state, for each host, the id of the image in which checks run their probes.
+ * The ids are kept out of `OutputRecord`, because `OutputRecord` must be written even if an image
+ * fails to build or pull.
  */
 export class ProbeImageRecord extends pulumi.ComponentResource {
   constructor(

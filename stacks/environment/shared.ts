@@ -12,16 +12,18 @@ import { type LabHosts, labHosts } from "./labHosts.ts";
 import { prepare } from "./prepare.ts";
 import { localSite, remoteSite } from "./sites.ts";
 
-/** What the labs of an environment share. */
+/** The resources and settings that all labs of an environment share. */
 export interface SharedResources
   extends LabDependencies,
     Pick<Config, "publishAddress" | "secret" | "continueFrom" | "copiesImages" | "application"> {
-  /** The hosts in the settings, or practice nodes; created once. */
+  /**
+   * Returns the hosts from the settings, or else the practice nodes, which the first call creates.
+   */
   readonly hosts: () => readonly LabHost[];
   readonly siteOf: (on: HostName) => Site;
   /**
-   * How the user opens the page of a service that a host publishes on a port, by default at
-   * `publishAddress`.
+   * Returns the URL or the instructions for opening a web page that a host publishes on a port.
+   * `address` is the address that the port is published on, and defaults to `publishAddress`.
    */
   readonly directionsTo: (
     service: string,
@@ -29,34 +31,37 @@ export interface SharedResources
     port: number,
     address?: string,
   ) => Directions;
-  /** The network across the hosts, if a lab supplies one. */
+  /**
+   * The overlay network that spans the hosts. Undefined unless a lab has created an overlay
+   * network.
+   */
   readonly overlay?: Overlay;
-  /** Topology parts of the hosts created so far. */
+  /** Returns the topology parts of the hosts. The list is empty until `hosts` has been called. */
   readonly parts: () => readonly TopologyPart[];
 }
 
-/** Creates what the labs share. */
+/** Creates the resources that all labs of an environment share. */
 export function share(config: Config): SharedResources {
   const { identity, images, publishAddress, secret = false, continueFrom } = config;
   const engine = usesLocalEngine(config)
     ? new EngineIdentity("engine", { identity, address: config.engine })
     : undefined;
   const { engines, resources: reservation } = prepare(config, engine ? [engine] : []);
-  const brought = new Map<ServiceName, ServiceImage>();
-  const bring = (service: ServiceName): ServiceImage => {
-    const known = brought.get(service);
+  const declaredImages = new Map<ServiceName, ServiceImage>();
+  const imageResource = (service: ServiceName): ServiceImage => {
+    const known = declaredImages.get(service);
     if (known) return known;
     const source = imageSource(service, images);
-    // The VM image is built on the container image.
-    const made = new ServiceImage(
+    // The `vm` image is built on top of the `node` image, so the `node` image must exist first.
+    const resource = new ServiceImage(
       service,
       { source },
-      { dependsOn: service === "vm" ? bring("node") : engine },
+      { dependsOn: service === "vm" ? imageResource("node") : engine },
     );
-    brought.set(service, made);
-    return made;
+    declaredImages.set(service, resource);
+    return resource;
   };
-  const image = (service: ServiceName) => bring(service).imageId;
+  const image = (service: ServiceName) => imageResource(service).imageId;
   const dependencies = {
     identity,
     reservation,
@@ -64,10 +69,10 @@ export function share(config: Config): SharedResources {
     ...hostImages(config, { image, reservation }),
   };
   const here = localSite(config, dependencies);
-  let made: LabHosts | undefined;
+  let declaredHosts: LabHosts | undefined;
   const hosts = () => {
-    made ??= labHosts(config, dependencies, here);
-    return made.hosts;
+    declaredHosts ??= labHosts(config, dependencies, here);
+    return declaredHosts.hosts;
   };
   let sites: readonly Site[] | undefined;
   const siteOf = (on: HostName): Site => {
@@ -88,7 +93,7 @@ export function share(config: Config): SharedResources {
     application: config.application,
     hosts,
     siteOf,
-    directionsTo: (...wanted) => directionsTo(config, ...wanted),
-    parts: () => made?.parts ?? [],
+    directionsTo: (...args) => directionsTo(config, ...args),
+    parts: () => declaredHosts?.parts ?? [],
   };
 }

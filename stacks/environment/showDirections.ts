@@ -1,7 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Directions } from "./directions.ts";
 
-/** Prints the URLs when an update has nothing left to do, for a CLI that shows no outputs. */
+/**
+ * Logs the services' URLs and notes at the end of a successful update. This is needed when the
+ * Pulumi CLI is set to suppress the stack's outputs.
+ */
 export function showDirections({ urls, notes = [] }: Directions): void {
   const lines = Object.entries(urls)
     .map(([name, url]) => `${name}: ${url}`)

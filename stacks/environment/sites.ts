@@ -19,9 +19,11 @@ export const localSite = (
 });
 
 /**
- * A host as a site; `installed` is known once it has an engine. Its provider is not that of the
- * overlay's containers, whose address depends on their network: a new network must not take a
- * volume with it.
+ * Returns the `Site` for a remote host. `installed` resolves once Docker is installed on the host.
+ *
+ * The site has a separate Docker provider from the overlay containers. Their provider's address
+ * depends on the overlay network, so with a shared provider, replacing the network would also
+ * replace the site's volumes.
  */
 export function remoteSite(
   config: Config,

@@ -1,39 +1,39 @@
 import { type Identity, interfaceName, objectName } from "../../components/lib/util/identity.ts";
 import { describedLab, LAB_NAMES } from "../labs/index.ts";
 
-// Objects of labs that cannot have labels. `lab sweep` identifies them by exactly these names and
-// an owner mark.
+// Names of the lab objects that cannot carry Docker labels, such as network namespaces and
+// interfaces. `lab sweep` identifies these objects by their exact names and an owner mark.
 
-/** Names of the two network namespaces of the lab `namespaces`. */
+/** Returns the names of the two network namespaces that the lab `namespaces` creates. */
 export const namespaceNames = (identity: Identity): readonly [string, string] => [
   objectName(identity, "test1"),
   objectName(identity, "test2"),
 ];
 
 /**
- * Names of the ends of their veth pair. The ends are inside the namespaces, so they need no prefix
- * per environment.
+ * The interface names of the veth pair in the lab `namespaces`. The interfaces are inside the
+ * namespaces, so the names cannot collide between environments and need no prefix.
  */
 export const CABLE_ENDS: readonly [string, string] = ["veth-test1", "veth-test2"];
 
-/** Interfaces on the host that all labs together declare. */
+/** Returns the names of all host interfaces that any lab may create in this environment. */
 export const hostInterfaces = (identity: Identity): string[] =>
   LAB_NAMES.flatMap((lab) => describedLab(lab).objects?.interface ?? []).map((base) =>
     interfaceName(identity, base),
   );
 
-/** Name on this host of the virtual machine that is the practice node `name`. */
+/** Returns the name that the VM of the practice node `name` has on the workstation. */
 export const vmName = (identity: Identity, name: string): string => objectName(identity, name);
 
 /**
- * Name of a practice VM's interface on this host, on the bridge of the nodes' LAN. Nodes count from
- * 0.
+ * Returns the name of a practice VM's tap interface on the workstation. The interface is attached
+ * to the bridge of the practice nodes' LAN. `index` counts the nodes from 0.
  */
 export const vmInterface = (identity: Identity, index: number): string =>
   interfaceName(identity, `vm-node${index + 1}`);
 
 /**
- * File of the key for SSH logins to practice nodes, relative to the project's folder: each clone
- * has its own.
+ * Returns the path of the private key for SSH logins to practice nodes. The path is relative to the
+ * project folder, so each clone of the repository has a separate key.
  */
 export const userKeyFile = ({ stack }: Identity): string => `.dockernet/keys/${stack}/id_ed25519`;

@@ -7,9 +7,9 @@ import type { Config } from "../settings/resolved.ts";
 import { unusedSettings } from "../settings/unused.ts";
 
 /**
- * Completes the settings with what the state knows, and refuses those that would lose data. This
- * happens in the program, before any resource, so that it works with any Pulumi CLI and without a
- * preview.
+ * Completes the settings with values recorded in the Pulumi state, and throws if the settings would
+ * lose data. The program runs these guards before it declares any resource, so the guards work with
+ * any Pulumi CLI, even when the preview is skipped.
  */
 export async function withState(given: StackConfig): Promise<Config> {
   for (const warning of unusedSettings(given)) void pulumi.log.warn(warning);

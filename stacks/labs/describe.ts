@@ -5,55 +5,59 @@ import type { Identity } from "../../components/lib/util/identity.ts";
 import type { ServiceName } from "../environment/images.ts";
 import { LOCAL, text } from "../settings/fields.ts";
 
-/** What a lab requires of its host. */
+/** The kernel modules, images, Docker version and privileges that a lab needs on its host. */
 export interface HostRequirements {
-  /** Kernel modules. */
+  /** The kernel modules that the lab requires. */
   readonly modules: readonly string[];
   /**
-   * Optional kernel modules, each with what the lab loses without it.
+   * Optional kernel modules. Each module maps to a text that says what the lab cannot do if the
+   * module is missing.
    * @default - none
    */
   readonly without?: Readonly<Record<string, string>>;
-  /** Images of its containers, excluding practice nodes. */
+  /** The images of the lab's containers. The images of practice nodes are not listed. */
   readonly images: readonly ServiceName[];
   /**
-   * Whether it runs images that the user names.
+   * True if the lab runs images that the user chooses, for example in a Compose file.
    * @default false
    */
   readonly hasUserImages?: boolean;
-  /** Whether it needs a Docker engine, whose containers reach out through the host. */
+  /**
+   * True if the lab needs a Docker engine. The host must then forward the containers' outbound
+   * traffic.
+   */
   readonly engine: boolean;
   /**
-   * The first major version of the engine that the lab does not work with, and why.
-   * @default - every engine will do
+   * The first major Docker version on which the lab no longer works, and the reason.
+   * @default - the lab works with every Docker version
    */
   readonly before?: { readonly major: number; readonly because: string };
   /**
-   * Settings of dockerd(8) that make its checks fail.
+   * The dockerd(8) options that make the lab's checks fail if they are changed from their defaults.
    * @default - none
    */
   readonly spoiledBy?: readonly EngineSetting[];
   /**
-   * What its scripts need root for.
-   * @default - nothing
+   * The reason why the lab's scripts need root, as a phrase for messages.
+   * @default - the lab does not need root
    */
   readonly root?: string;
 }
 
-/** What a lab with a bridge needs. */
+/** The host requirements common to all labs that use a bridge network. */
 export const BRIDGED = { modules: ["veth", "bridge", "br_netfilter"], engine: true };
 
-/** A lab's share of the environment's addresses and ports. */
+/** The default subnet and host port that an environment allocates to one lab. */
 export interface LabAllocation {
   readonly identity: Identity;
   readonly subnet: string;
-  /** Port of this host. */
+  /** The host port that the lab uses unless the settings choose another port. */
   readonly port: number;
 }
 
 /**
- * Names of objects on a host and its engine, by their kind. Interfaces are those outside of all
- * namespaces.
+ * The names of objects on a host and on the host's Docker engine, grouped by kind. `interface`
+ * lists only interfaces in the host's root network namespace.
  */
 export type HostObjects = {
   readonly [kind in
@@ -65,22 +69,27 @@ export type HostObjects = {
     | "namespace"]?: readonly string[];
 };
 
-/** The built-in environments. */
+/** The names of the built-in environments. */
 export type PresetName = "practice" | "basics" | "swarm";
 
 /**
- * A lab's metadata. Its resources and checks are in a separate build.ts that only the Pulumi
+ * A lab's metadata. The lab's resources and checks are in a separate build.ts that only the Pulumi
  * program loads, because loading Pulumi's SDK takes longer than most `lab` commands.
  */
 export interface LabDescription<S extends z.ZodObject = z.ZodObject, R = unknown> {
-  /** Its first tutorial row. Labs beyond the tutorial continue the numbering. */
+  /**
+   * The first tutorial row that the lab covers. Labs beyond the tutorial continue the numbering.
+   */
   readonly row: number;
-  /** Schema of its settings, all of which have a default or are optional. */
+  /** The schema of the lab's settings. Every setting must be optional or have a default. */
   readonly settings: S;
-  /** Fills in what the settings leave out. */
+  /**
+   * Returns the lab's settings with omitted values filled in, for example from the lab's
+   * allocation.
+   */
   resolve(settings: z.output<S>, share: LabAllocation): R;
   /**
-   * Subnets and ports that it reserves on its host, keyed by setting.
+   * Returns the subnets and ports that the lab reserves on its host, keyed by setting name.
    * @default - none
    */
   reserves?(settings: NoInfer<R>): {
@@ -88,42 +97,45 @@ export interface LabDescription<S extends z.ZodObject = z.ZodObject, R = unknown
     readonly ports?: Readonly<Record<string, number>>;
   };
   /**
-   * Other addresses and subnets that it uses, keyed by setting.
+   * Returns the addresses and subnets that the lab uses without reserving them, keyed by setting
+   * name.
    * @default - none
    */
   uses?(settings: NoInfer<R>): Readonly<Record<string, readonly string[]>>;
   /**
-   * Validates the settings as a whole, given the number of hosts. Each problem has the form
-   * `SETTING: message`.
-   * @default - nothing
+   * Validates the lab's settings as a whole, given the number of hosts. Returns error messages of
+   * the form `SETTING: message`.
+   * @default - no validation beyond the schema
    */
   problems?(settings: NoInfer<R>, hosts: number): string[];
   /**
-   * The hosts that it is on: all of them, or some by name. The first of those has its subnets and
-   * ports.
-   * @default - only the host that runs Pulumi
+   * Returns the hosts that the lab runs on: `all`, or a list of host names. The lab's subnets and
+   * ports are reserved on the first host in the list.
+   * @default - the lab runs only on the workstation
    */
   hosts?(settings: NoInfer<R>): "all" | readonly string[] | undefined;
   /**
-   * The engine to install on the user's hosts if they have none.
-   * @default - any, if it needs one
+   * Returns the Docker version to install on a user's host that has no engine yet.
+   * @default - any version, if the lab needs an engine
    */
   hostEngine?(settings: NoInfer<R>): EngineSource;
   readonly needs: HostRequirements;
   /**
-   * What it creates on this host, or on the one that its settings name, by the names in `practice`:
-   * other environments have names derived from these. Each has the owner's labels, or the owner
-   * mark as its alias.
+   * The objects that the lab creates on its host. These are the names in the environment
+   * `practice`; other environments derive their names from these names. Each object carries the
+   * environment's labels, or has the owner mark as its interface alias.
    * @default - nothing
    */
   readonly objects?: HostObjects;
   /**
-   * What it creates on the engine of the host with this number; the names are the same in all
-   * environments.
+   * Returns the objects that a multi-host lab creates on the engine of the host with the given
+   * number. These objects have the same names in all environments.
    * @default - nothing
    */
   hostObjects?(settings: NoInfer<R>, host: number, isFirst: boolean): HostObjects;
-  /** The built-in environments that include it, with their settings for it. */
+  /**
+   * The built-in environments that include the lab, each with the settings that the lab gets there.
+   */
   readonly presets: { readonly [P in PresetName]?: z.input<S> };
 }
 
@@ -140,7 +152,9 @@ type WithHost<Shape extends z.ZodRawShape> = z.ZodObject<
   z.core.$strict
 >;
 
-/** Describes a lab that runs on one host, and gives it the setting `host`. */
+/**
+ * Describes a lab that runs on a single host, and adds the setting `host` to the lab's settings.
+ */
 export function describeSingleHostLab<Shape extends z.ZodRawShape, R>(
   description: Omit<LabDescription<WithHost<NoInfer<Shape>>, R>, "settings"> & {
     readonly settings: z.ZodObject<Shape>;

@@ -12,8 +12,8 @@ import { ports } from "./ports/description.ts";
 import { swarm } from "./swarm/description.ts";
 
 /**
- * The labs. The place of a lab in this list picks its share of an environment's subnets and ports:
- * append only.
+ * The descriptions of all labs. A lab's position in this list determines the lab's default subnet
+ * and port, so add new labs only at the end.
  */
 export const LABS = {
   ports,
@@ -32,14 +32,14 @@ export type LabName = keyof typeof LABS;
 
 export const LAB_NAMES = Object.keys(LABS) as LabName[];
 
-/** The labs in the order of the tutorial. */
+/** The lab names, sorted by tutorial row. */
 export const LABS_BY_ROW = LAB_NAMES.toSorted((a, b) => LABS[a].row - LABS[b].row);
 
-/** A lab's description, widened to the common type. */
+/** Returns a lab's description, typed as the general `LabDescription`. */
 export const describedLab = (name: LabName): LabDescription => LABS[name];
 
 /** The settings of each lab, with every default filled in. */
 export type LabSettings = { readonly [L in LabName]: ReturnType<(typeof LABS)[L]["resolve"]> };
 
-/** Type token of the component that is the parent of a lab's resources. */
+/** The Pulumi type token of the component that is the parent of a lab's resources. */
 export const LAB_TYPE = "dockernet:index:Lab";

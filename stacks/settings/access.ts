@@ -1,28 +1,31 @@
 import * as z from "zod";
 
-/** An SSH server, its pinned host key, and the login. */
+/** The fields of an SSH login: the server's address and port, the user, and the pinned host key. */
 const access = {
   address: z.string(),
   port: z.int(),
   user: z.string(),
-  /** If omitted, the ssh agent at SSH_AUTH_SOCK is used. */
+  /** The path of the private key. If omitted, the SSH agent at SSH_AUTH_SOCK is used. */
   keyFile: z.string().optional(),
   hostKey: z.string(),
 };
 
-/** How the lab command logs in to a jump host. */
+/** The SSH login that the `lab` command uses for a jump host. */
 export const JumpAccess = z.strictObject(access);
 export type JumpAccess = z.infer<typeof JumpAccess>;
 
-/** How the lab command logs in to a host. */
+/** The SSH login that the `lab` command uses for a host. */
 export const HostAccess = z.strictObject({
   ...access,
-  /** The host's original address, if it has changed. */
+  /**
+   * The host's original SSH address, which still identifies the host. Set only if the address has
+   * changed.
+   */
   identity: z.string().optional(),
-  /** If omitted, the connection is direct. */
+  /** The jump host to connect through. If omitted, SSH connects directly to the host. */
   jump: JumpAccess.optional(),
   sudo: z.boolean(),
-  /** Multiplier for timeouts; 1 by default. */
+  /** The multiplier for timeouts on this host. Defaults to 1. */
   slowness: z.number().min(1).optional(),
 });
 export type HostAccess = z.infer<typeof HostAccess>;

@@ -18,8 +18,8 @@ import { hostsOf, machineOf } from "./placement.ts";
 import type { Config } from "./resolved.ts";
 
 /**
- * Adds the Compose project of the lab `app`. Throws a RunError for all that can be refused without
- * asking an engine.
+ * Reads the Compose project of the lab `app` and adds the project to the config. Throws a RunError
+ * for every problem that can be detected without contacting a Docker engine.
  */
 export function withApplication(config: Config, state: readonly ExistingResource[]): Config {
   if (!config.labs.includes("app")) return config;
@@ -45,7 +45,8 @@ function checkedProject(config: Config, state: readonly ExistingResource[]): Pro
 
   const services = runningServices(project.model).map(([name]) => name);
   for (const host of hostsOf(config, "app") ?? []) {
-    // Throws if the files are too large.
+    // Called only to validate: readMountedFiles throws if the mounted files are too large to copy
+    // to the host.
     readMountedFiles(
       project,
       services.filter((service) => hostOfService(settings, service) === host),

@@ -14,12 +14,16 @@ import { reservationProblems } from "./reservations.ts";
 import type { Config } from "./resolved.ts";
 import { keysAt, parseSettings, type Settings } from "./schema.ts";
 
-/** Keys whose values are YAML lists, maps or booleans, which reach the program as JSON. */
+/**
+ * The settings whose values are YAML lists, maps or booleans. Pulumi passes these values to the
+ * program as JSON strings.
+ */
 const STRUCTURED = new Set<string>(["labs", "hosts", "hostImages", "probes", ...LAB_NAMES]);
 
 /**
- * Checks the settings of a stack and fills in its defaults; throws one error that lists everything
- * wrong with them. The values are as Pulumi hands them over: strings, with lists and maps in JSON.
+ * Validates a stack's settings and fills in the defaults. Throws a single error that lists every
+ * problem. `raw` has the values as Pulumi passes them: strings, with lists and maps encoded as
+ * JSON.
  */
 export function parseConfig(
   identity: Identity,
@@ -28,17 +32,21 @@ export function parseConfig(
   engine = DEFAULT_ENGINE,
 ): Config {
   const result = parseSettings(Object.fromEntries(Object.entries(raw).map(decode)));
-  if (!result.success) throw refusal(identity, result.error.issues.map(describe));
+  if (!result.success) throw settingsError(identity, result.error.issues.map(describeIssue));
   if (images !== "official" && images !== "debian") {
-    throw refusal(identity, [
+    throw settingsError(identity, [
       `environment variable DOCKERNET_IMAGES: expected official or debian, got ${images}`,
     ]);
   }
 
   const { labs, publishAddress, hostImages } = result.data;
-  const settings = withOneHitCounter({ labs, settings: resolved(identity, result.data) });
-  const found = result.data.hosts.map(attemptHost);
-  const hosts = found.flatMap((each) => ("host" in each ? each.host : []));
+  const settings = withOneHitCounter({ labs, settings: resolveLabSettings(identity, result.data) });
+  const hosts: OwnHost[] = [];
+  const hostProblems: string[] = [];
+  for (const attempt of result.data.hosts.map(attemptHost)) {
+    if ("host" in attempt) hosts.push(attempt.host);
+    else hostProblems.push(attempt.problem);
+  }
   const nodes = practiceNodes(labs, settings);
   const copiesImages = hosts.length === 0 || hostImages.copy === true;
   const config: Config = {
@@ -56,35 +64,31 @@ export function parseConfig(
 
   const listed = result.data.hosts;
   const named = listed.length > 0 ? listed : nodeNames(nodes.count).map((name) => ({ name }));
-  const problems = [
-    ...placementProblems(config, named),
-    ...found.flatMap((each) => ("problem" in each ? [each.problem] : [])),
-    ...(labs.some((lab) => hostsOf(config, lab) === "all") ? listed.flatMap(loopbackProblem) : []),
-    ...LAB_NAMES.filter((lab) => labs.includes(lab)).flatMap((lab) =>
-      (describedLab(lab).problems?.(settings[lab], named.length) ?? []).map(
-        (each) => `${lab}.${each}`,
-      ),
-    ),
-    ...(labs.includes("overlay") && labs.includes("swarm") ? [TWO_GENERATIONS] : []),
-    ...(labs.includes("overlay") && labs.includes("etcd") ? [TWO_CLUSTERS] : []),
-    ...twoCountersProblems(config),
-    ...reservationProblems(config),
-  ];
-  if (problems.length > 0) throw refusal(identity, problems);
+  const problems = [...placementProblems(config, named), ...hostProblems];
+  const hasMultiHostLab = labs.some((lab) => hostsOf(config, lab) === "all");
+  if (hasMultiHostLab) problems.push(...listed.flatMap(loopbackProblem));
+  for (const lab of LAB_NAMES.filter((name) => labs.includes(name))) {
+    const labProblems = describedLab(lab).problems?.(settings[lab], named.length) ?? [];
+    for (const problem of labProblems) problems.push(`${lab}.${problem}`);
+  }
+  if (labs.includes("overlay") && labs.includes("swarm")) problems.push(OVERLAY_WITH_SWARM);
+  if (labs.includes("overlay") && labs.includes("etcd")) problems.push(OVERLAY_WITH_ETCD);
+  problems.push(...twoCountersProblems(config), ...reservationProblems(config));
+  if (problems.length > 0) throw settingsError(identity, problems);
   return config;
 }
 
-const TWO_GENERATIONS =
+const OVERLAY_WITH_SWARM =
   "labs: expected overlay or swarm, got both; an engine cannot use both a cluster store and a swarm";
 
-const TWO_CLUSTERS =
+const OVERLAY_WITH_ETCD =
   "labs: expected etcd or overlay, got both; overlay already includes the etcd cluster";
 
 /**
- * The settings of all labs with their defaults filled in: each lab has its share of the
- * environment's subnets and ports.
+ * Returns the settings of all labs with the defaults filled in. Each lab's default subnet and port
+ * are derived from the environment's name and the lab's position in `LABS`.
  */
-const resolved = (identity: Identity, settings: z.output<typeof Settings>): LabSettings =>
+const resolveLabSettings = (identity: Identity, settings: z.output<typeof Settings>): LabSettings =>
   Object.fromEntries(
     LAB_NAMES.map((name, number) => {
       const share = {
@@ -96,15 +100,18 @@ const resolved = (identity: Identity, settings: z.output<typeof Settings>): LabS
     }),
   ) as unknown as LabSettings;
 
-/** An address at which the host itself reaches what it publishes on `publishAddress`. */
+/**
+ * Returns the address at which a host can connect to the ports that it publishes on
+ * `publishAddress`.
+ */
 export const reachableAddress = (publishAddress: string): string =>
   publishAddress === EVERY_ADDRESS ? "127.0.0.1" : publishAddress;
 
-/** Parses only the setting `hosts`; throws if it is invalid. */
+/** Parses only the setting `hosts`. Throws a RunError if the setting is invalid. */
 export function parseHosts(raw = "[]"): HostSettings[] {
   const [, value] = decode(["hosts", raw]);
   const result = parseSettings({ hosts: value });
-  if (!result.success) throw new RunError(result.error.issues.map(describe).join("\n  "));
+  if (!result.success) throw new RunError(result.error.issues.map(describeIssue).join("\n  "));
   return result.data.hosts;
 }
 
@@ -133,7 +140,7 @@ const loopbackProblem = ({ address }: HostSettings, index: number): string[] =>
     ? [`hosts.${index}.address: expected an address that the other hosts can reach, got ${address}`]
     : [];
 
-function describe(issue: z.core.$ZodIssue): string {
+function describeIssue(issue: z.core.$ZodIssue): string {
   if (issue.code === "unrecognized_keys") {
     const before = issue.path.map((part) => `${String(part)}.`).join("");
     const known = keysAt(issue.path).join(", ");
@@ -144,7 +151,7 @@ function describe(issue: z.core.$ZodIssue): string {
   return `${issue.path.join(".")}: ${issue.message}`;
 }
 
-const refusal = ({ stack }: Identity, problems: readonly string[]) =>
+const settingsError = ({ stack }: Identity, problems: readonly string[]) =>
   new RunError(
     `settings of stack ${stack} (stacks/Pulumi.${stack}.yaml):\n  ${problems.join("\n  ")}`,
   );

@@ -5,19 +5,25 @@ import type { ExistingResource } from "./lastOutputs.ts";
 import { nodeNames } from "./practiceNodes.ts";
 import type { Config } from "./resolved.ts";
 
-/** A stack's settings, and which of them are its own. */
+/** A stack's resolved settings, plus the names of the settings that the user has set explicitly. */
 export interface StackConfig extends Config {
-  /** The top-level settings that come from neither a preset nor a default. */
+  /**
+   * The names of the top-level settings that the user has set, as opposed to presets and defaults.
+   */
   readonly given: readonly string[];
 }
 
 /**
- * Whether the settings may have been lost. Pulumi passes no settings for a file that is missing,
- * empty or a dangling link, and a program cannot tell that from a wish for the defaults.
+ * True if `labs` is not set, which may mean that the settings file was lost. If the file is
+ * missing, empty or a dangling symlink, Pulumi passes no settings, and the program cannot
+ * distinguish that case from a user who wants the defaults.
  */
 const reliesOnDefaults = ({ given }: StackConfig): boolean => !given.includes("labs");
 
-/** Says what the defaults would delete from a running environment; undefined if nothing. */
+/**
+ * Returns an error message if the settings file may be lost and the default settings would delete
+ * parts of a running environment. Returns undefined otherwise.
+ */
 export function displacementProblem(
   config: StackConfig,
   state: readonly ExistingResource[],
@@ -60,7 +66,7 @@ function displacedHosts(
     const ownHosts = namesOf(state, "command:remote:Command").flatMap(
       (name) => name.split("@")[1] ?? [],
     );
-    return [...new Set(ownHosts)].map((name) => `what is on the host ${name}`);
+    return [...new Set(ownHosts)].map((name) => `the resources on the host ${name}`);
   }
   if (given.includes(nodes.lab)) return [];
   const kept = nodeNames(nodes.count);
@@ -69,7 +75,10 @@ function displacedHosts(
     .map((name) => `the practice node ${name}`);
 }
 
-/** Another address pool means another swarm. */
+/**
+ * Reports the running swarm if its address pool differs from the default pool, because changing the
+ * pool recreates the swarm.
+ */
 function displacedSwarm(
   { given, labs, settings }: StackConfig,
   state: readonly ExistingResource[],

@@ -7,24 +7,26 @@ import type { Config } from "./resolved.ts";
 const DEBIAN_12_ENGINE = 20;
 
 /**
- * An error message if the settings would start an older Docker on the volume of a practice node;
- * undefined otherwise.
+ * Returns an error message if the settings would start an older Docker version on a practice node
+ * whose volume has data from a newer version. Returns undefined otherwise.
  */
 export function downgradeProblem(
   { hosts, nodes }: Config,
   state: readonly ExistingResource[],
 ): string | undefined {
   if (hosts.length > 0 || nodes.lab !== "swarm" || nodes.image !== "node") return undefined;
-  // The script that waits for a node prints its engine's version. A refresh keeps it even if the
-  // container is gone.
-  for (const { urn, outputs } of state.filter(({ urn }) =>
+  // The script that waits for a practice node prints the node's Docker version. That output stays
+  // in the Pulumi state after a refresh, even if the node's container no longer exists.
+  const nodeScripts = state.filter(({ urn }) =>
     urn.includes(":PracticeNode$command:local:Command::"),
-  )) {
-    const [version, major] = /^(\d+)\.\d+/.exec(unframed(String(outputs?.stdout)) ?? "") ?? [];
+  );
+  for (const { urn, outputs } of nodeScripts) {
+    const printed = unframed(String(outputs?.stdout)) ?? "";
+    const [version, major] = /^(\d+)\.\d+/.exec(printed) ?? [];
     if (version === undefined || Number(major) <= DEBIAN_12_ENGINE) continue;
     return (
       `swarm.debian: 12 would start Docker 20.10 on the data of Docker ${version} on ${nameIn(urn)}. ` +
-      "Set it back to 13, or discard the data first: npx pulumi destroy"
+      "Set swarm.debian back to 13, or discard the data first: npx pulumi destroy"
     );
   }
   return undefined;

@@ -12,11 +12,11 @@ import {
 import { LOOPBACK, reservedProblem } from "../../components/lib/util/ranges.ts";
 import { expected } from "./words.ts";
 
-/** Maximum number of practice nodes or user's hosts. */
+/** The maximum number of hosts in an environment, whether practice nodes or the user's hosts. */
 export const MOST_HOSTS = 7;
-/** The wildcard listen address. */
+/** The wildcard address, which listens on all of a host's IPv4 addresses. */
 export const EVERY_ADDRESS = "0.0.0.0";
-/** The name in settings for the host that runs Pulumi. */
+/** The host name that stands for the workstation in the settings. */
 export const LOCAL = "local";
 
 export const block = (least: number, most: number) =>
@@ -34,7 +34,10 @@ export const block = (least: number, most: number) =>
     }
   });
 
-/** Rejects a reserved host address. Loopback is allowed, since every host has it. */
+/**
+ * Returns an error message if a host's address is in a reserved range. Loopback addresses are
+ * allowed, because every host has them.
+ */
 export const hostAddressProblem = (address: string): string | undefined =>
   isAddress(address) && !isInside(LOOPBACK, address) ? reservedProblem(address) : undefined;
 
@@ -45,19 +48,28 @@ export const usable =
     if (problem) context.addIssue(problem);
   };
 
-/** At least a /28: Docker needs room for a bridge and a few containers. */
+/**
+ * The settings of a lab's bridge network. The subnet must be a /28 or larger, because Docker needs
+ * addresses for the bridge and a few containers.
+ */
 export const network = {
   subnet: block(8, 28).optional().describe("Subnet of the lab's network"),
-  gateway: z.ipv4(expected("an IPv4 address")).optional().describe("Address of its bridge"),
+  gateway: z
+    .ipv4(expected("an IPv4 address"))
+    .optional()
+    .describe("Address of the bridge of the lab's network"),
 };
 
 interface NetworkSettings {
   readonly subnet: string;
-  /** The address of its bridge. */
+  /** The address of the network's bridge interface. */
   readonly gateway: string;
 }
 
-/** Fills in a network's defaults: `share` as the subnet, and its first address as the gateway. */
+/**
+ * Fills in a network's defaults: the subnet defaults to `share`, the lab's allocated subnet, and
+ * the gateway defaults to the subnet's first host address.
+ */
 export function withNetwork(own: Partial<NetworkSettings>, share: string): NetworkSettings {
   const subnet = own.subnet ?? share;
   return { subnet, gateway: own.gateway ?? hostAddress(subnet, 1) };
@@ -96,7 +108,9 @@ export const mtu = z
     "MTU of the path between the hosts; containers get 50 bytes less. Defaults to the MTU of the hosts' interfaces",
   );
 
-/** A non-empty string. */
+/**
+ * Returns the schema of a non-empty string. `what` describes the expected value in error messages.
+ */
 export const text = (what: string) => z.string(expected(what)).min(1, expected(what));
 
 export const checksums = z.strictObject({
@@ -104,7 +118,10 @@ export const checksums = z.strictObject({
   arm64: text("a checksum").optional(),
 });
 
-/** The archive to install Docker from, on a host with no engine and no suitable package. */
+/**
+ * Settings for installing Docker from an archive, on a host that has no engine and no suitable
+ * package.
+ */
 export const engineArchive = z.strictObject({
   version: text("a version")
     .optional()
@@ -112,11 +129,12 @@ export const engineArchive = z.strictObject({
   url: text("a URL")
     .optional()
     .describe(
-      "URL of its archive, such as a mirror's, which may be a secret; by default Docker's download site",
+      "URL of the Docker archive, for example on a mirror, which may be a secret; " +
+        "by default Docker's download site",
     ),
   sha256: checksums
     .optional()
-    .describe("Its checksums, `amd64` and `arm64`; built in for 20.10.24 and 28.5.2"),
+    .describe("Checksums of the archive for `amd64` and `arm64`; built in for 20.10.24 and 28.5.2"),
 });
 
 const user = z
@@ -129,7 +147,10 @@ const keyFile = text("the path of a private key").refine(
 
 const hostName = expected("a name of 1 to 63 letters, digits and hyphens");
 
-/** Only ed25519 host keys can be pinned. */
+/**
+ * Returns the error message for a missing SSH host key. The message asks for ed25519, because no
+ * other key type can be pinned.
+ */
 export const expectedHostKey = (whose: string): string =>
   `expected the ${whose}'s ed25519 host key, as ssh-keyscan -t ed25519 shows it`;
 const hostKey = (whose: string) =>
@@ -137,7 +158,10 @@ const hostKey = (whose: string) =>
     .string({ error: expectedHostKey(whose) })
     .refine(isHostKey, expected("ssh-ed25519 and the key"));
 
-/** A jump host. Omitted values come from the `ProxyJump` in `sshConfig`, if any. */
+/**
+ * The settings of a jump host. Omitted values come from the host's `ProxyJump` in `sshConfig`, if
+ * present.
+ */
 const jump = z.strictObject({
   address: z
     .string(expected("an address or name"))
@@ -157,13 +181,14 @@ export const nodeSlowness = slowness.describe(
 );
 
 /**
- * One of the user's hosts. Omitted values come from `sshConfig`, an optional ssh_config(5) file.
+ * The settings of one of the user's hosts. Omitted values come from the ssh_config(5) file that the
+ * optional setting `sshConfig` names.
  */
 export const host = z.strictObject({
   name: z
     .string(hostName)
     .regex(/^[A-Za-z0-9][A-Za-z0-9-]{0,62}$/, hostName)
-    .describe("Host name, also used to look it up in `sshConfig`"),
+    .describe("Name of the host, also used to look up the host in `sshConfig`"),
   address: z
     .ipv4(
       expected(
@@ -171,18 +196,18 @@ export const host = z.strictObject({
       ),
     )
     .superRefine(usable(hostAddressProblem))
-    .describe("Address at which the other hosts reach it"),
+    .describe("Address at which the other hosts reach this host"),
   hostKey: hostKey("host")
     .optional()
     .describe(
-      "Its ed25519 host key: `ssh-ed25519 AAAA…`; by default the one in your `known_hosts`",
+      "The host's ed25519 key: `ssh-ed25519 AAAA…`; by default the key in your `known_hosts`",
     ),
   user: user
     .optional()
     .describe(
-      "User to log in as; by default `root`, or with `sshConfig` the user that ssh would take",
+      "User to log in as; by default `root`, or with `sshConfig` the user that ssh would use",
     ),
-  port: port.describe("Port of its SSH server; by default 22"),
+  port: port.describe("Port of the host's SSH server; by default 22"),
   keyFile: keyFile
     .optional()
     .describe(

@@ -9,9 +9,9 @@ import { redisMoveProblem } from "./redisHome.ts";
 import type { Config } from "./resolved.ts";
 
 /**
- * Completes the settings with what the state knows, and throws a RunError for a change that would
- * lose data. The program and the doctor both call this function, so the doctor refuses what `up`
- * would refuse.
+ * Completes the settings with values recorded in the Pulumi state, and throws a RunError for a
+ * change that would lose data. The Pulumi program and `lab doctor` both call this function, so
+ * `lab doctor` reports the same changes that `up` would refuse.
  */
 export function fitToState(given: Config, state: readonly ExistingResource[]): Config {
   const config = withKnownHosts(withRecordedImages(given, state), state);

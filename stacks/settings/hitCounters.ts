@@ -5,15 +5,16 @@ import { HITS } from "../labs/swarm/description.ts";
 import type { ExistingResource } from "./lastOutputs.ts";
 import { isCounterAcrossHosts, type Labs } from "./placement.ts";
 
-// The lab `swarm` has a hit counter of its own, and the lab `counter` can join the swarm's network.
-// Only one of the two counters may be on that network: the name `redis` would resolve to both
-// databases.
+// The lab `swarm` includes a hit counter, and the hit counter of the lab `counter` can also join
+// the swarm's overlay network. Only one of the two counters may be on that network, because
+// otherwise the name `redis` would resolve to both databases.
 
 const isCounterOnSwarm = (config: Labs): boolean =>
   config.labs.includes("swarm") && isCounterAcrossHosts(config);
 
 /**
- * The lab that takes the place of the swarm's own counter, unless `swarm.services` is set. An
+ * Returns the lab that replaces the swarm's built-in hit counter, or undefined if no lab does or if
+ * `swarm.services` is set explicitly. The lab `app` replaces the counter because the user's
  * application may need the counter's port.
  */
 function successorOfSwarmCounter(config: Labs): "counter" | "app" | undefined {
@@ -22,14 +23,20 @@ function successorOfSwarmCounter(config: Labs): "counter" | "app" | undefined {
   return config.labs.includes("app") ? "app" : undefined;
 }
 
-/** Turns the swarm's own counter off if another lab takes its place. */
+/**
+ * Returns the lab settings with the swarm's built-in hit counter turned off if another lab replaces
+ * that counter.
+ */
 export function withOneHitCounter(config: Labs): LabSettings {
   const { settings } = config;
   if (successorOfSwarmCounter(config) === undefined) return settings;
   return { ...settings, swarm: { ...settings.swarm, services: false } };
 }
 
-/** Refuses settings that ask for both counters, as `SETTING: message`. */
+/**
+ * Returns an error message (`SETTING: message`) if the settings put both the swarm's built-in hit
+ * counter and the lab `counter` on the swarm's network.
+ */
 export function twoCountersProblems(config: Labs): string[] {
   if (!isCounterOnSwarm(config) || !config.settings.swarm.services) return [];
   return [
@@ -39,8 +46,9 @@ export function twoCountersProblems(config: Labs): string[] {
 }
 
 /**
- * An error message if the swarm's own counter is running, and only a default would delete its
- * volume.
+ * Returns an error message if the swarm's built-in hit counter is running and would be removed only
+ * because another lab changes the default of `swarm.services`. The counter's volume must not be
+ * deleted without an explicit setting.
  */
 export function swarmCounterProblem(
   config: Labs,

@@ -10,21 +10,22 @@ const reference = z
   )
   .optional();
 
-/** The setting `hostImages`: how the user's hosts get their images. */
+/** The schema of the setting `hostImages`, which chooses how the user's hosts get their images. */
 export const hostImages = z
   .strictObject({
     copy: z
       .boolean(expected("true or false"))
       .optional()
       .describe(
-        "Whether your hosts get images from the local engine; by default only if they already do",
+        "Whether images are copied to your hosts from the local engine; " +
+          "by default only if the previous update copied them",
       ),
     debian: reference.describe("Debian 12 image that your hosts build on; by default Docker Hub's"),
-    nginx: reference.describe("nginx image that they pull; by default Docker Hub's"),
-    redis: reference.describe("redis image that they pull; by default Docker Hub's"),
-    tiny: reference.describe("Image that they pull instead of building `images/tiny`"),
-    box: reference.describe("Image that they pull instead of building `images/box`"),
-    web: reference.describe("Image that they pull instead of building `images/web`"),
+    nginx: reference.describe("nginx image that your hosts pull; by default Docker Hub's"),
+    redis: reference.describe("redis image that your hosts pull; by default Docker Hub's"),
+    tiny: reference.describe("Image that your hosts pull instead of building `images/tiny`"),
+    box: reference.describe("Image that your hosts pull instead of building `images/box`"),
+    web: reference.describe("Image that your hosts pull instead of building `images/web`"),
   })
   .refine(({ copy, ...references }) => !copy || Object.keys(references).length === 0, {
     error: "expected copy: true or images to pull, got both",

@@ -4,31 +4,38 @@ import { pathOf, SSH_MS, type SshConfig } from "./sshConfig.ts";
 import { fileProblem, isRegular } from "./userFile.ts";
 
 const DEFAULT_PORT = 22;
-/** Size limit for known_hosts; a large site's file has a few MiB. */
+/**
+ * The size limit for a known_hosts file, in KiB. Even a large organization's file is only a few
+ * MiB.
+ */
 const MOST_KNOWN_KIB = 16 * 1024;
 /**
- * An optional marker, host names and an ed25519 key (sshd(8)). Like ssh, this skips a damaged key.
+ * Matches a known_hosts line: an optional marker, host names and an ed25519 key (see sshd(8)). A
+ * line with a malformed key does not match, so the line is skipped, as ssh would skip it.
  */
 const ENTRY =
   /^[ \t]*(?:(@\S+)[ \t]+)?[^\s@#]\S*[ \t]+ssh-ed25519[ \t]+(AAAAC3NzaC1lZDI1NTE5AAAAI[A-P][A-Za-z\d+/]{42})(?!\S)/;
 const SINGLE_SPACED = /^\S+ ssh-ed25519 \S/;
 
-/** What ssh-keygen finds in one file, and its complaint if it cannot read all of it. */
+/**
+ * The result of searching one known_hosts file with `ssh-keygen -F`: the matching lines, and the
+ * first error message if ssh-keygen could not parse the whole file.
+ */
 interface Search {
   readonly lines: readonly string[];
   readonly complaint: string | undefined;
 }
 
-/** The known_hosts files of a host without a configuration. */
+/** The known_hosts files that are searched for a host that has no `sshConfig` setting. */
 export const USUAL_FILES: SshConfig = {
   userknownhostsfile: ["~/.ssh/known_hosts"],
   globalknownhostsfile: ["/etc/ssh/ssh_known_hosts"],
 };
 
 /**
- * The ed25519 key of a host from the known_hosts files in its configuration. Like ssh, looks up
- * HostKeyAlias, else the address with its port, and ignores revoked keys. Throws unless there is
- * exactly one; `setting` is for that message.
+ * Returns a host's ed25519 key from the known_hosts files that the host's SSH configuration lists.
+ * Like ssh, looks up the HostKeyAlias if set, otherwise the address and port, and ignores revoked
+ * keys. Throws unless exactly one key is found; the error message tells the user to set `setting`.
  */
 export function knownHostKey(
   config: SshConfig,
@@ -60,8 +67,9 @@ function trustedKeys(lines: readonly string[]): string[] {
     entries.filter(({ marker }) => marker === "@revoked").map(({ key }) => key),
   );
   const trusted = entries.filter(({ marker, key }) => marker === undefined && !revoked.has(key));
-  // ssh trusts them all. Earlier releases saw only these lines, and the key that they chose must
-  // stay.
+  // ssh accepts all trusted entries, but prefer entries whose fields are separated by single
+  // spaces. Earlier dockernet releases parsed only such entries, and an upgrade must not change the
+  // pinned key.
   const preferred = trusted.filter(({ line }) => SINGLE_SPACED.test(line));
   return [...new Set((preferred.length > 0 ? preferred : trusted).map(({ key }) => key))];
 }
@@ -69,7 +77,7 @@ function trustedKeys(lines: readonly string[]): string[] {
 function search(name: string, file: string): Search {
   const problem = fileProblem(file, MOST_KNOWN_KIB);
   if (problem !== undefined) throw new Error(`sshConfig: ${problem}`);
-  // ssh hashes names in lower case.
+  // ssh lowercases a host name before hashing it, so search for the lowercase name.
   const args = ["-F", name.toLowerCase(), "-f", file];
   const { error, stdout, stderr } = spawnSync("ssh-keygen", args, {
     encoding: "utf8",
@@ -80,8 +88,8 @@ function search(name: string, file: string): Search {
 }
 
 /**
- * Existing files of a list that `ssh -G` prints with spaces between them. Paths may contain spaces,
- * so every run of words is tried.
+ * Returns the existing files in a space-separated list of paths from `ssh -G`. A path may itself
+ * contain spaces, so every sequence of consecutive words is tried as a path.
  */
 function filesIn(config: SshConfig, list: string): string[] {
   const words = list.split(" ");

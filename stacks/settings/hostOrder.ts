@@ -3,14 +3,15 @@ import type { HostRecord } from "./hostRecord.ts";
 import type { OwnHost } from "./hosts.ts";
 import type { Config } from "./resolved.ts";
 
-// The order of the setting `hosts` matters only for new hosts. The first creates the overlay
-// network, and the first ones manage a swarm.
+// Host order matters: the first host creates the overlay network, and the first hosts become a
+// swarm's managers. Known hosts therefore keep the order recorded in the Pulumi state, and the
+// order in the setting `hosts` applies only to new hosts.
 
 const NUMBERS = Array.from({ length: MOST_HOSTS }, (_, number) => number);
 
 /**
- * The hosts in the order of the last `up`, with the numbers that they had. New ones follow, with
- * the lowest free numbers.
+ * Returns the hosts in the order of the previous update, each with its recorded number. New hosts
+ * come last and get the lowest unused numbers.
  */
 export function inRecordedOrder(hosts: readonly OwnHost[], record: HostRecord): OwnHost[] {
   const order = [...record.hosts, ...hosts].map(({ name }) => name);
@@ -23,8 +24,9 @@ export function inRecordedOrder(hosts: readonly OwnHost[], record: HostRecord): 
 }
 
 /**
- * In a swarm the next hosts take the roles of one that is gone. The order is recorded, so they keep
- * them if it is rebuilt.
+ * Moves hosts marked `gone` to the end of a swarm's host list, so that the following hosts take
+ * over their roles. The new order is recorded in the Pulumi state, so the roles do not move back
+ * when a gone host is rebuilt.
  */
 export const withGoneLast = (config: Config): Config =>
   config.labs.includes("swarm")
@@ -32,7 +34,8 @@ export const withGoneLast = (config: Config): Config =>
     : config;
 
 /**
- * An error message if a swarm would lose the host that has its volume and has created its network.
+ * Returns an error message if the settings remove the swarm's first host, which created the swarm's
+ * network and holds the redis volume.
  */
 export function firstHostProblem(
   { labs, hosts }: Pick<Config, "labs" | "hosts">,
@@ -42,7 +45,8 @@ export function firstHostProblem(
   if (!labs.includes("swarm") || first === undefined || hosts.some(({ name }) => name === first))
     return undefined;
   return (
-    `hosts: ${first} has the swarm's network and the data of its redis. Keep it in the list, with gone: true if it no longer exists, ` +
-    "or discard the swarm first: npm start without swarm in labs"
+    `hosts: ${first} cannot be removed: it created the swarm's network and holds redis's data. ` +
+    "Keep the host in the list, with gone: true if it no longer exists, " +
+    "or delete the swarm first: run npm start without swarm in labs"
   );
 }

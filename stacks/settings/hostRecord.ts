@@ -5,13 +5,22 @@ import type { Config } from "./resolved.ts";
 
 const RecordedHost = z.object({
   name: z.string(),
-  /** See `OwnHost`. Only a record that was inferred from an older state may lack the number. */
+  /**
+   * The host's number (see `OwnHost`). Missing only in a record that was inferred from the state of
+   * an older release.
+   */
   number: z.int().nonnegative().optional(),
-  /** Of one of the user's hosts, while a lab is on that host. */
+  /**
+   * The host's SSH address and host key. Recorded only for the user's hosts, and only while a lab
+   * runs on the host.
+   */
   login: z
     .object({ address: z.string(), hostKey: z.string(), identity: z.string().optional() })
     .optional(),
-  /** Of a practice node. `lab` is the lab that the node was made for, if that is known. */
+  /**
+   * Set only if the host is a practice node. `lab` is the lab that the node was created for, if
+   * known.
+   */
   practiceNode: z
     .object({ kind: z.enum(["container", "vm"]), lab: z.string().optional(), address: z.string() })
     .optional(),
@@ -19,18 +28,21 @@ const RecordedHost = z.object({
 export type RecordedHost = z.infer<typeof RecordedHost>;
 
 /**
- * What an `up` stores about its hosts, for the next `up`. Unknown keys are ignored, because a later
- * release may add some.
+ * The information about the hosts that an update stores in the Pulumi state for the next update.
+ * Parsing ignores unknown keys, because a later release may add keys.
  */
 export const HostRecord = z.object({
-  /** In their order, which the order of the setting `hosts` does not change. */
+  /**
+   * The hosts in their established order. Reordering the setting `hosts` does not change this
+   * order.
+   */
   hosts: z.array(RecordedHost),
-  /** The host that has created the swarm's network, and has the volume of its redis. */
+  /** The name of the host that created the swarm's network and holds the redis volume. */
   swarmFirstHost: z.string().optional(),
 });
 export type HostRecord = z.infer<typeof HostRecord>;
 
-/** The record of the hosts that these settings use. */
+/** Returns the `HostRecord` to store in the Pulumi state for the given settings. */
 export function hostRecordOf(config: Config): HostRecord {
   if (!usesHosts(config)) return { hosts: [] };
   const hosts = config.hosts.length > 0 ? recordOwnHosts(config) : recordPracticeNodes(config);

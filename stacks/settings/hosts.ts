@@ -17,46 +17,50 @@ import {
 import { configuredKey, keyFileOf, keyOfAgent, keyOfFile, type UserKey } from "./userKey.ts";
 
 /**
- * One of the user's hosts, resolved: its settings, completed from its SSH configuration and from
- * the record of the last `up`.
+ * One of the user's hosts, with its settings completed from the user's SSH configuration and from
+ * the `HostRecord` of the previous update.
  */
 export interface OwnHost {
   readonly name: string;
   /**
-   * Picks the name and the address of its container on an overlay. It stays when the list of hosts
-   * changes.
+   * The host's number, which determines the name and address of the host's overlay container. A
+   * host keeps its number when other hosts are added or removed.
    */
   readonly number: number;
-  /** The address at which the other hosts reach it. */
+  /** The address at which the other hosts reach this host. */
   readonly address: string;
   /**
-   * The SSH login. Its address may differ from the host's, for example with a VM's forwarded port.
+   * The host's SSH login. The SSH address may differ from `address`, for example if SSH goes
+   * through a VM's forwarded port.
    */
   readonly ssh: {
     readonly address: string;
     readonly user: string;
     readonly port: number;
-    /** If omitted, the ssh agent is used. */
+    /** The path of the private key. If omitted, the SSH agent is used. */
     readonly keyFile?: string;
   };
   readonly hostKey: string;
-  /** The host's original address, if it has changed. */
+  /**
+   * The host's original SSH address, which still identifies the host. Set only if the address has
+   * changed.
+   */
   readonly identity?: string;
-  /** If omitted, the ssh agent is used. */
+  /** The contents of the private key file. If omitted, the SSH agent is used. */
   readonly privateKey?: string;
-  /** The jump host through which it is reached. */
+  /** The jump host through which SSH connects to this host. */
   readonly jump?: OwnJump;
   readonly sudo: boolean;
   readonly slowness: number;
   readonly gone: boolean;
 }
 
-/** A jump host whose values are all known. */
+/** A jump host whose fields are plain values instead of Pulumi inputs. */
 export type OwnJump = pulumi.Unwrap<JumpHost>;
 
 /**
- * Fills in a host's settings from its ssh_config(5) and reads its key. Throws a message for the
- * user.
+ * Completes a host's settings from the host's ssh_config(5) entry, and reads the private key.
+ * Throws an error whose message is written for the user.
  */
 export function ownHost(settings: HostSettings, number = 0): OwnHost {
   const { name, address, sudo, slowness, gone } = settings;
@@ -72,23 +76,26 @@ export function ownHost(settings: HostSettings, number = 0): OwnHost {
   const hostKey =
     settings.hostKey?.replace(/[ \t]+/, " ") ??
     withAdvice(settings, "hostKeyLookup", lookUpHostKey);
-  const own = { name, number, address, hostKey, sudo, slowness, gone };
+  const common = { name, number, address, hostKey, sudo, slowness, gone };
   if (gone) {
     const keyFile = keyFileOf(settings.keyFile, config);
-    return { ...own, ssh: { ...ssh, ...(keyFile && { keyFile }) }, privateKey: "" };
+    return { ...common, ssh: { ...ssh, ...(keyFile && { keyFile }) }, privateKey: "" };
   }
   const key = withAdvice(settings, "authentication", () => userKey(settings.keyFile, config, name));
   const { keyFile, privateKey } = key;
   const jump = jumpHost(settings, config, key);
   return {
-    ...own,
+    ...common,
     ssh: { ...ssh, ...(keyFile !== undefined && { keyFile }) },
     ...(privateKey !== undefined && { privateKey }),
     ...(jump && { jump }),
   };
 }
 
-/** Runs a step, and adds to its error the settings that the user's SSH configuration suggests. */
+/**
+ * Runs one step of preparing an SSH login. If the step throws, appends advice to the error: which
+ * settings to add, based on the user's SSH configuration.
+ */
 function withAdvice<T>(settings: HostSettings, step: LoginStep, run: () => T): T {
   try {
     return run();
@@ -100,7 +107,7 @@ function withAdvice<T>(settings: HostSettings, step: LoginStep, run: () => T): T
   }
 }
 
-/** How the lab command logs in to the host. */
+/** Returns the SSH login that the `lab` command uses for one of the user's hosts. */
 export const accessToOwn = ({ ssh, hostKey, jump, sudo, slowness }: OwnHost): HostAccess => ({
   ...ssh,
   hostKey,
@@ -109,15 +116,19 @@ export const accessToOwn = ({ ssh, hostKey, jump, sudo, slowness }: OwnHost): Ho
   ...(slowness !== 1 && { slowness }),
 });
 
-/** The key of the settings, else that of sshConfig, else the ssh agent's. */
-const userKey = (file: string | undefined, config: SshConfig | undefined, who: string): UserKey =>
-  file !== undefined
-    ? keyOfFile(file)
-    : ((config && configuredKey(config, who)) ?? keyOfAgent(who, config));
+/**
+ * Returns the key for logging in to a host: the `keyFile` setting if given, otherwise a key from
+ * `sshConfig`, otherwise the SSH agent.
+ */
+function userKey(file: string | undefined, config: SshConfig | undefined, who: string): UserKey {
+  if (file !== undefined) return keyOfFile(file);
+  const fromSshConfig = config && configuredKey(config, who);
+  return fromSshConfig ?? keyOfAgent(who, config);
+}
 
 /**
- * The configured jump host, completed from sshConfig's ProxyJump. Uses `fallback` if it has no key
- * of its own.
+ * Returns a host's jump host from the setting `jump`, completed from the ProxyJump in `sshConfig`.
+ * If no key is configured for the jump host, the login uses `fallback`.
  */
 function jumpHost(
   { name: host, jump, sshConfig = "" }: HostSettings,
@@ -126,25 +137,26 @@ function jumpHost(
 ): OwnJump | undefined {
   const named = jump?.address === undefined && config ? namedJump(config, host) : undefined;
   if (!jump && !named) return undefined;
-  const own = named && readJumpConfig(inHome(sshConfig), named, host);
-  const address = jump?.address ?? own?.hostname?.[0];
+  const jumpConfig = named && readJumpConfig(inHome(sshConfig), named, host);
+  const address = jump?.address ?? jumpConfig?.hostname?.[0];
   if (address === undefined) {
     throw new Error(
       `jump.address: expected an address or name, or an sshConfig that has a ProxyJump for ${host}`,
     );
   }
-  const port = jump?.port ?? named?.port ?? Number(own?.port?.[0] ?? 22);
-  const hostKey = jump?.hostKey ?? (own && knownHostKey(own, address, port, "jump.hostKey"));
+  const port = jump?.port ?? named?.port ?? Number(jumpConfig?.port?.[0] ?? 22);
+  const hostKey =
+    jump?.hostKey ?? (jumpConfig && knownHostKey(jumpConfig, address, port, "jump.hostKey"));
   if (hostKey === undefined) {
     throw new Error(`jump.hostKey: ${expectedHostKey("jump host")}`);
   }
-  const user = jump?.user ?? named?.user ?? own?.user?.[0] ?? "root";
+  const user = jump?.user ?? named?.user ?? jumpConfig?.user?.[0] ?? "root";
   return {
     address,
     user,
     port,
     hostKey,
-    ...jumpKey(jump?.keyFile, own, `jump host ${address}`, fallback),
+    ...jumpKey(jump?.keyFile, jumpConfig, `jump host ${address}`, fallback),
   };
 }
 
@@ -155,9 +167,9 @@ function jumpKey(
   fallback: UserKey,
 ): UserKey {
   try {
-    return file !== undefined
-      ? keyOfFile(file)
-      : ((config && configuredKey(config, who)) ?? fallback);
+    if (file !== undefined) return keyOfFile(file);
+    const fromSshConfig = config && configuredKey(config, who);
+    return fromSshConfig ?? fallback;
   } catch (error) {
     const { message } = error as Error;
     throw message.startsWith("keyFile:") ? new Error(`jump.${message}`) : error;

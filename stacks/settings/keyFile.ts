@@ -2,17 +2,20 @@ import { statSync } from "node:fs";
 import { word } from "../../components/lib/util/quote.ts";
 import { readUserFile } from "./userFile.ts";
 
-/** Why ssh cannot use a key file non-interactively; undefined if it can. */
+/**
+ * Returns the reason why ssh cannot use a key file without prompting, and a fix. Returns undefined
+ * if the key file is usable.
+ */
 export function keyFileProblem(
   path: string,
 ): { readonly what: string; readonly fix: string } | undefined {
-  const another = "set keyFile to a private key";
+  const chooseAnotherKey = "set keyFile to a private key";
   let key: string;
   try {
     key = readUserFile(path).toString();
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    return { what: code === "ENOENT" ? `${path} does not exist` : message, fix: another };
+    return { what: code === "ENOENT" ? `${path} does not exist` : message, fix: chooseAnotherKey };
   }
   if (isPublic(key))
     return {
@@ -20,11 +23,14 @@ export function keyFileProblem(
       fix: `use the private key, usually ${path.replace(/\.pub$/, "")}`,
     };
   if (isLocked(key)) {
-    const fix = `load it into an ssh agent (ssh-add ${word(path)}) and leave keyFile out, or use a key without one`;
+    const fix =
+      `load the key into an ssh agent (ssh-add ${word(path)}) and leave keyFile out, ` +
+      "or use a key without a passphrase";
     return { what: `${path} is protected by a passphrase`, fix };
   }
   const { mode, uid } = statSync(path);
-  // ssh ignores such a file, and then reports only that the login failed.
+  // ssh ignores a private key that other users can access, and then reports only that the login
+  // failed.
   if (uid === process.getuid?.() && (mode & 0o077) !== 0) {
     const what = `${path} is accessible to other users (mode ${(mode & 0o777).toString(8).padStart(4, "0")})`;
     return { what, fix: `chmod 600 ${word(path)}` };
@@ -36,8 +42,8 @@ export const isPublic = (key: string): boolean =>
   /^(ssh-|ecdsa-|sk-|-----BEGIN PUBLIC KEY)/.test(key);
 
 /**
- * Whether a private key is encrypted: OpenSSH's format names the cipher first (PROTOCOL.key), PEM
- * has a header.
+ * True if a private key is protected by a passphrase. An unencrypted key in OpenSSH's format starts
+ * with the cipher name `none` (see PROTOCOL.key); an encrypted PEM key has a header that says so.
  */
 export function isLocked(key: string): boolean {
   const body = /-----BEGIN OPENSSH PRIVATE KEY-----([^-]+)/.exec(key)?.[1];

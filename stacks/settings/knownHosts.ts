@@ -9,8 +9,8 @@ import { nodeAddresses, type PracticeNodes } from "./practiceNodes.ts";
 import type { Config } from "./resolved.ts";
 
 /**
- * Adds what the last `up` recorded about the hosts. Rejects settings that would replace practice
- * nodes and lose their data.
+ * Applies the host order, numbers and identities that the previous update recorded. Throws if the
+ * settings would lose data, by replacing a practice node or by removing a swarm's first host.
  */
 export function withKnownHosts(config: Config, state: readonly ExistingResource[]): Config {
   if (!usesHosts(config)) return config;
@@ -24,8 +24,8 @@ export function withKnownHosts(config: Config, state: readonly ExistingResource[
 }
 
 /**
- * Throws if the record is unreadable: without the record, hosts would be renumbered and no guard
- * would protect their data.
+ * Reads the `HostRecord` from the Pulumi state. Throws if the record is unreadable, because without
+ * the record the hosts would be renumbered and no guard would protect the hosts' data.
  */
 export function readHostRecord(stack: string, state: readonly ExistingResource[]): HostRecord {
   const outputs = lastOutputs(state);
@@ -60,8 +60,9 @@ export function nodesProblem(now: PracticeNodes, record: HostRecord): string | u
 }
 
 /**
- * Sets `identity` on hosts whose address has changed. A host with the same host key is the same
- * machine and keeps its resources. If both the key and the address changed, it is a new machine.
+ * Sets `identity` on each host whose SSH address has changed since the previous update. A host that
+ * still has the same host key is the same machine and keeps its resources. If both the host key and
+ * the address have changed, the host counts as a new machine.
  */
 export const knownHosts = (
   { labs, hosts }: Pick<Config, "labs" | "hosts">,

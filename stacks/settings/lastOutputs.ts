@@ -1,38 +1,48 @@
 /**
- * The type of the resource that has a copy of the stack's outputs (stacks/environment/outputs.ts).
+ * The type token of the resource that stores a copy of the stack's outputs (see
+ * stacks/environment/outputs.ts).
  */
 export const RECORD_TYPE = "dockernet:index:OutputRecord";
 
 /**
- * The type of the resource that has the ids of the probes' images
- * (stacks/environment/probeImages.ts).
+ * The type token of the resource that stores the ids of the probe images (see
+ * stacks/environment/probeImages.ts).
  */
 export const PROBE_IMAGES_TYPE = "dockernet:index:ProbeImageRecord";
 
 type Outputs = Readonly<Record<string, unknown>>;
 type State = readonly Pick<ExistingResource, "type" | "outputs">[];
 
-/** Undefined if the resource is missing, or has no outputs yet. */
+/**
+ * Returns the outputs of the first resource of a type, or undefined if the state has no such
+ * resource or the resource has no outputs yet.
+ */
 function outputsOf(state: State, type: string): Outputs | undefined {
   const { outputs = {} } = state.find((resource) => resource.type === type) ?? {};
   return Object.keys(outputs).length > 0 ? outputs : undefined;
 }
 
-/** What `pulumi stack output` prints; undefined until an `up` has succeeded. */
+/**
+ * Returns the outputs that `pulumi stack output` prints, or undefined if no update has succeeded
+ * yet.
+ */
 export const stackOutputs = (state: State): Outputs | undefined =>
   outputsOf(state, "pulumi:pulumi:Stack");
 
 /**
- * The outputs that the last `up` has declared, even if that `up` failed. The states of older
- * releases have only the stack's outputs.
+ * Returns the outputs that the previous update declared, even if that update failed. Falls back to
+ * the stack's outputs, because a state from an older release has no `OutputRecord`.
  */
 export const lastOutputs = (state: State): Outputs | undefined =>
   outputsOf(state, RECORD_TYPE) ?? stackOutputs(state);
 
-/** The ids of the probes' images, by host; undefined unless an `up` has brought the images. */
+/**
+ * Returns the ids of the probe images by host name, or undefined if no update has provided the
+ * images yet.
+ */
 export const probeImagesIn = (state: State): unknown => outputsOf(state, PROBE_IMAGES_TYPE)?.images;
 
-/** A resource in the state of an environment. */
+/** A resource recorded in an environment's Pulumi state. */
 export interface ExistingResource {
   readonly urn: string;
   readonly type: string;

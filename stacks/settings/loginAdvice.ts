@@ -5,9 +5,9 @@ import { inHome, pathOf, readSshConfig, sshDefaults } from "./sshConfig.ts";
 import { readUserFile } from "./userFile.ts";
 import { isInAgent } from "./userKey.ts";
 
-// dockernet reads an SSH configuration only if `sshConfig` names the file, and only under the
-// host's `name`. So the user's own ssh may log in where dockernet fails. After such a failure, this
-// file finds the settings that are missing.
+// dockernet reads an SSH configuration only if the setting `sshConfig` names the file, and reads
+// only the entry for the host's `name`. So the user's `ssh` command may log in to a host where
+// dockernet fails. After a failed login, this file works out which settings the user needs to add.
 
 const USER_CONFIG = "~/.ssh/config";
 
@@ -24,61 +24,69 @@ const KEYWORDS = [
 type Keyword = (typeof KEYWORDS)[number];
 type Values = Partial<Record<Keyword, string>>;
 
-/** The step of a login that has failed. */
+/** The step at which an SSH login failed. */
 export type LoginStep = "hostKeyLookup" | "connection" | "authentication";
 
-/** The keywords that can explain the failure of each step. */
+/**
+ * For each login step, the ssh_config keywords whose absence can explain a failure of that step.
+ */
 const CAUSES: Readonly<Record<LoginStep, readonly Keyword[]>> = {
   hostKeyLookup: ["HostName", "Port", "HostKeyAlias", "UserKnownHostsFile"],
   connection: ["HostName", "Port", "ProxyJump", "ProxyCommand"],
   authentication: ["User", "IdentityFile"],
 };
 
-/** The settings that can stand in for a keyword. */
+/**
+ * Maps each ssh_config keyword to the equivalent dockernet setting, for keywords that have an
+ * equivalent.
+ */
 const HOST_SETTINGS = { Port: "port", User: "user", IdentityFile: "keyFile" } as const;
 const JUMP_SETTINGS = { HostName: "address", ...HOST_SETTINGS } as const;
 
 export interface LoginAdvice {
-  /** What the SSH configuration has and the settings lack. */
+  /**
+   * Describes the values that the user's SSH configuration has and that dockernet's settings lack.
+   */
   readonly cause: string;
   readonly fix: string;
 }
 
-/** What ssh would use for `ssh HOST`, without its built-in defaults. */
+/**
+ * The ssh_config values that apply to `ssh HOST`, excluding values that equal ssh's built-in
+ * defaults.
+ */
 interface Entry {
   readonly host: string;
   readonly values: Values;
 }
 
 /**
- * Advice for a host whose login has failed; undefined if the SSH configuration does not explain the
- * failure.
+ * Returns advice for a host whose SSH login failed, or undefined if the user's SSH configuration
+ * does not explain the failure.
  */
 export function hostLoginAdvice(settings: HostSettings, step: LoginStep): LoginAdvice | undefined {
   const { name, address, sshConfig } = settings;
   const file = sshConfig ?? USER_CONFIG;
   const entries = readEntries(file, [name, address]);
-  const entry = fullest(entries);
+  const entry = entryWithMostValues(entries);
   if (!entry) return undefined;
   const underName = entries[0]?.values ?? {};
 
-  const applied = [
-    ...keywordsSetIn(settings),
-    ...(sshConfig === undefined ? [] : keywordsOf(underName)),
-  ];
+  const applied = keywordsSetIn(settings);
+  if (sshConfig !== undefined) applied.push(...keywordsOf(underName));
   if (settings.jump) applied.push("ProxyJump", "ProxyCommand");
   if (settings.hostKey !== undefined) applied.push("HostKeyAlias", "UserKnownHostsFile");
   if (sshConfig === undefined && entry.values.HostName === address) applied.push("HostName");
   const missing = without(entry.values, applied);
 
-  // With an sshConfig that has no HostName for the host, ssh connects to the host's name instead of
-  // its address.
+  // If `sshConfig` is set but has no HostName for the host, ssh connects to the host's name instead
+  // of the host's address.
   const hostName = underName.HostName === undefined ? { HostName: address } : {};
   const dialsName = sshConfig !== undefined && hostName.HostName !== undefined;
   const isExplained = CAUSES[step].some((keyword) => keyword in missing);
   if (!isExplained && !(dialsName && step !== "authentication")) return undefined;
 
-  // The connection works if only the authentication fails.
+  // If authentication failed, the connection itself worked, so suggest only the user and the key.
   const needed = step === "authentication" ? only(missing, CAUSES.authentication) : missing;
   const cause = isExplained
     ? unusedEntry(file, entry.host, needed)
@@ -102,14 +110,15 @@ export function hostLoginAdvice(settings: HostSettings, step: LoginStep): LoginA
   const lines = asLines({ ...hostName, ...without(needed, keywordsOf(underName)) });
   if (lines.length > 0)
     steps.push(`add the entry "Host ${name}" to ${file}, with ${lines.join(", ")}`);
-  const added = [...(sshConfig === undefined ? [`sshConfig: ${USER_CONFIG}`] : []), ...sudo];
+  const added = sshConfig === undefined ? [`sshConfig: ${USER_CONFIG}`, ...sudo] : sudo;
   if (added.length > 0) steps.push(`set {${added.join(", ")}} ${where}`);
   return { cause, fix: steps.join("; then ") };
 }
 
 /**
- * The same for the setting `jump` with an address. The entry of a `ProxyJump` in `sshConfig` is in
- * use already.
+ * Returns advice for a failed SSH login to a jump host that is configured with `jump.address`. A
+ * jump host that comes from a `ProxyJump` in `sshConfig` needs no advice, because dockernet already
+ * uses that jump host's ssh_config entry.
  */
 export function jumpLoginAdvice(
   { name, jump, sshConfig }: HostSettings,
@@ -117,7 +126,7 @@ export function jumpLoginAdvice(
 ): LoginAdvice | undefined {
   if (jump?.address === undefined) return undefined;
   const file = sshConfig ?? USER_CONFIG;
-  const entry = fullest(readEntries(file, [jump.address]));
+  const entry = entryWithMostValues(readEntries(file, [jump.address]));
   if (!entry) return undefined;
 
   const applied = keywordsSetIn(jump);
@@ -135,8 +144,8 @@ const unusedEntry = (file: string, host: string, values: Values): string =>
   `${file} has ${asLines(values).join(", ")} for ${host}, which these settings do not use`;
 
 /**
- * The entries of these hosts in their order, then those of aliases that have one of the hosts as
- * their HostName.
+ * Reads the ssh_config entries of the given hosts, in the given order, followed by the entries of
+ * aliases whose HostName is one of the given hosts.
  */
 function readEntries(file: string, hosts: readonly string[]): Entry[] {
   const path = inHome(file);
@@ -144,7 +153,8 @@ function readEntries(file: string, hosts: readonly string[]): Entry[] {
     const aliases = aliasesOf(hosts, readUserFile(path).toString());
     return [...new Set([...hosts, ...aliases])].map((host) => readEntry(path, host));
   } catch {
-    // The caller reports the failed login, which a missing or invalid file must not hide.
+    // Ignore a missing or invalid SSH configuration, so that this error does not hide the failed
+    // login that the caller is reporting.
     return [];
   }
 }
@@ -176,8 +186,9 @@ function readEntry(path: string, host: string): Entry {
 }
 
 /**
- * The first file that could be a `keyFile`. A key that the agent has is in use already, and need
- * not be stored in the state.
+ * Returns the first key file that would work as the setting `keyFile`. Returns undefined if the SSH
+ * agent already holds that key: dockernet then uses the key already, and `keyFile` would needlessly
+ * store the key in the Pulumi state.
  */
 function unloadedKey(files: readonly string[]): string | undefined {
   const file = files.find((each) => existsSync(each) && keyFileProblem(each) === undefined);
@@ -185,15 +196,15 @@ function unloadedKey(files: readonly string[]): string | undefined {
 }
 
 /**
- * `Host *` matches every name, so the entry with the most values is the one that was written for
- * the host.
+ * Returns the entry that sets the most keywords. `Host *` gives values to every name, so the entry
+ * with the most values is the entry that the user wrote for this host.
  */
-const fullest = (entries: readonly Entry[]): Entry | undefined =>
+const entryWithMostValues = (entries: readonly Entry[]): Entry | undefined =>
   entries.toSorted((a, b) => keywordsOf(b.values).length - keywordsOf(a.values).length)[0];
 
 const keywordsOf = (values: Values): Keyword[] => KEYWORDS.filter((keyword) => keyword in values);
 
-/** The keywords that settings override. */
+/** Returns the ssh_config keywords that the given dockernet settings override. */
 function keywordsSetIn(settings: Pick<HostSettings, "port" | "user" | "keyFile">): Keyword[] {
   const overridden = Object.entries(HOST_SETTINGS).filter(
     ([, setting]) => settings[setting] !== undefined,
@@ -224,10 +235,16 @@ const asSettings = (values: Values, names: Values): string[] =>
     return `${names[keyword]}: ${keyword === "Port" ? value : asYamlString(value)}`;
   });
 
-/** Also quotes a plain word that YAML would read as another type, such as the user `1000`. */
+/**
+ * Formats a value as a YAML string. Also quotes a plain word that YAML would read as another type,
+ * such as the user name `1000`.
+ */
 const asYamlString = (value: string): string =>
   /^(\d|(true|false|null)$)/i.test(value) ? JSON.stringify(value) : quoted(value);
 
-/** YAML and ssh_config(5) both accept double quotes. */
+/**
+ * Wraps a value in double quotes if it has special characters. YAML and ssh_config(5) both accept
+ * double quotes.
+ */
 const quoted = (value: string): string =>
   /^[\w/][\w./@-]*$/.test(value) ? value : JSON.stringify(value);

@@ -4,67 +4,81 @@ import { EVERY_ADDRESS, LOCAL } from "./fields.ts";
 import type { Config } from "./resolved.ts";
 
 /**
- * The labs that can supply the network across the hosts. An environment has at most one of them.
+ * The labs that create an overlay network across all hosts. An environment has at most one of these
+ * labs.
  */
 const OVERLAY_LABS = ["overlay", "swarm"] as const;
 export type OverlayLab = (typeof OVERLAY_LABS)[number];
 
 export type Labs = Pick<Config, "labs" | "settings">;
 
-/** The hosts of a lab; undefined if it is on the host that runs Pulumi. */
+/** Returns the hosts that a lab runs on, or undefined if the lab runs on the workstation. */
 export const hostsOf = ({ settings }: Labs, lab: LabName): "all" | readonly string[] | undefined =>
   describedLab(lab).hosts?.(settings[lab]);
 
-/** The host that has the networks and ports of a single-host lab. */
+/**
+ * Returns the host on which a single-host lab has its networks and ports. Returns undefined for the
+ * workstation, and for a lab that runs on all hosts.
+ */
 export function homeOf(config: Labs, lab: LabName): HostName {
   const hosts = hostsOf(config, lab);
   return hosts === "all" ? undefined : hosts?.[0];
 }
 
-/** The labs that have something on a host. */
+/** Returns the labs that create objects on the given host. */
 export const labsOn = (config: Labs, on: HostName): LabName[] =>
   config.labs.filter((lab) => {
     const hosts = hostsOf(config, lab);
     return on === undefined ? hosts === undefined : hosts === "all" || hosts?.includes(on);
   });
 
-/** The lab that supplies the network across the hosts; undefined if none of these labs does. */
+/**
+ * Returns the lab that creates the overlay network, or undefined if `labs` includes no such lab.
+ */
 export const overlayOf = (labs: readonly LabName[]): OverlayLab | undefined =>
   OVERLAY_LABS.find((lab) => labs.includes(lab));
 
-/** Whether any lab needs the user's hosts, or practice nodes. */
+/**
+ * True if any lab runs on the user's hosts or on practice nodes, rather than only on the
+ * workstation.
+ */
 export const usesHosts = (config: Labs): boolean =>
   config.labs.some((lab) => hostsOf(config, lab) !== undefined);
 
 export const hasPracticeNodes = (config: Labs & Pick<Config, "hosts">): boolean =>
   config.hosts.length === 0 && usesHosts(config);
 
-/** Whether a lab or a practice node is on the host that runs Pulumi. */
+/** True if a lab or a practice node runs on the workstation. */
 export const usesThisHost = (config: Config): boolean =>
   hasPracticeNodes(config) || labsOn(config, undefined).length > 0;
 
 /**
- * The address on which a host publishes ports. Only the host that runs Pulumi reaches practice
- * nodes, so they use all of theirs.
+ * Returns the address on which a host publishes ports. Practice nodes publish on all their
+ * addresses, which is safe because only the workstation can reach practice nodes.
  */
 export const publishAddressOn = ({ hosts, publishAddress }: Config, on: HostName): string =>
   on !== undefined && hosts.length === 0 ? EVERY_ADDRESS : publishAddress;
 
 /**
- * The label that has the {@link machineOf} a single-host lab's object; a local one has none. Pulumi
- * would keep a resource whose provider changes, although it is not on that engine, but another
- * label replaces it.
+ * The Docker label that records which machine (see {@link machineOf}) has an object of a
+ * single-host lab. Objects on the workstation do not get the label. When a lab moves to another
+ * host, the changed label makes Pulumi replace the object. A changed provider alone would not:
+ * Pulumi would keep the resource although the object does not exist on the new engine.
  */
 export const MACHINE_LABEL = "dockernet.host";
 
-/** Identifies the machine behind a host's name, which another machine may take over. */
+/**
+ * Returns an id for the machine behind a host name. The id includes the machine's original SSH
+ * address, because a different machine may later take over the host name.
+ */
 export function machineOf({ hosts }: Config, host: string): string {
   const own = hosts.find(({ name }) => name === host);
   return own ? `${host}@${own.identity ?? own.ssh.address}` : host;
 }
 
 /**
- * Whether the containers of a single-host lab have gone with their host. The lab is then left out.
+ * True if a single-host lab needs Docker and the lab's host is marked `gone`, so that the lab's
+ * containers no longer exist. The program then skips the lab.
  */
 export const isLost = (config: Config, lab: LabName): boolean =>
   describedLab(lab).needs.engine &&
@@ -75,15 +89,18 @@ interface NamedHost {
   readonly gone?: boolean;
 }
 
-/** What is wrong with the hosts that labs name, as `SETTING: message`. */
+/**
+ * Returns an error message (`SETTING: message`) for each invalid choice of host in the labs'
+ * settings.
+ */
 export function placementProblems({ labs, settings }: Labs, hosts: readonly NamedHost[]): string[] {
   const names = hosts.map(({ name }) => name);
-  const unknown = labs.flatMap((lab) => {
+  const unknown: string[] = [];
+  for (const lab of labs) {
     const home = homeOf({ labs, settings }, lab);
-    return home === undefined || names.includes(home)
-      ? []
-      : `${lab}.host: expected ${[LOCAL, ...names].join(", ")}, got ${home.slice(0, 63)}`;
-  });
+    if (home === undefined || names.includes(home)) continue;
+    unknown.push(`${lab}.host: expected ${[LOCAL, ...names].join(", ")}, got ${home.slice(0, 63)}`);
+  }
   return [
     ...unknown,
     ...redisHostProblems({ labs, settings }, hosts),
@@ -92,8 +109,8 @@ export function placementProblems({ labs, settings }: Labs, hosts: readonly Name
 }
 
 /**
- * Whether the lab `counter` has redis on another host than flask, and so needs the network across
- * the hosts.
+ * True if the lab `counter` runs redis and Flask on different hosts, and therefore needs the
+ * overlay network.
  */
 export const isCounterAcrossHosts = ({ labs, settings: { counter } }: Labs): boolean =>
   labs.includes("counter") && counter.redisHost !== counter.host;
@@ -119,8 +136,9 @@ function redisHostProblems(config: Labs, hosts: readonly NamedHost[]): string[] 
   const onGoneHosts = Object.entries({ host, redisHost }).filter(([, name]) =>
     goneNames.includes(name),
   );
-  // If both hosts are gone, the lab is left out. With one host gone, that would also delete the
-  // half that still exists.
+  // If both hosts are gone, the program skips the lab, so there is no error. If only one host is
+  // gone, skipping the lab would also delete the container on the surviving host, so report an
+  // error.
   if (onGoneHosts.length !== 1) return [];
   return onGoneHosts.map(
     ([setting, name]) => `counter.${setting}: ${name} is gone; choose another host`,
@@ -147,8 +165,9 @@ function appHostProblems({ labs, settings: { app } }: Labs, hosts: readonly Name
   const onGoneHosts = all.filter(([, name]) =>
     hosts.some((host) => host.gone && host.name === name),
   );
-  // If all of its hosts are gone, the lab is left out. Otherwise that would also delete the
-  // services that still run.
+  // If all of the application's hosts are gone, the program skips the lab, so there is no error. If
+  // only some are gone, skipping the lab would also delete the services that still run, so report
+  // an error.
   if (onGoneHosts.length === all.length) return [];
   return onGoneHosts.map(
     ([setting, name]) => `app.${setting}: ${name} is gone; choose another host`,

@@ -2,27 +2,30 @@ import { hostAddress } from "../../components/lib/cidr.ts";
 import type { HostObjects } from "../labs/describe.ts";
 import type { LabName, LabSettings } from "../labs/index.ts";
 
-/** The practice nodes' settings, taken from the lab that owns them. */
+/** The settings of the practice nodes, taken from the settings of the lab `swarm` or `overlay`. */
 export interface PracticeNodes {
   readonly lab: "overlay" | "swarm";
-  /** Subnet of their LAN. */
+  /** The subnet of the LAN that connects the practice nodes. */
   readonly subnet: string;
   readonly count: number;
   readonly kind: "container" | "vm";
-  /** The image for container nodes. */
+  /** The image of practice nodes that run as containers. */
   readonly image: "node" | "node13";
-  /** Factor for the time limits of container nodes. */
+  /** The timeout multiplier for practice nodes that run as containers. */
   readonly slowness: number;
 }
 
-/** The names of practice nodes, which are the tutorial's. */
+/**
+ * Returns the names of the practice nodes, which follow the tutorial: docker-node1, docker-node2,
+ * and so on.
+ */
 export const nodeNames = (count: number): string[] =>
   Array.from({ length: count }, (_, i) => `docker-node${i + 1}`);
 
-/** Host number of the first practice node, as in the tutorial's 192.168.174.141. */
+/** The host part of the first practice node's address, as in the tutorial's 192.168.174.141. */
 const FIRST_PLACE = 141;
 
-/** The addresses of practice nodes, by their names. */
+/** Returns the address of each practice node, by node name. */
 export const nodeAddresses = ({
   subnet,
   count,
@@ -31,29 +34,34 @@ export const nodeAddresses = ({
     nodeNames(count).map((name, index) => [name, hostAddress(subnet, FIRST_PLACE + index)]),
   );
 
-export const practiceNodes = (
+export function practiceNodes(
   labs: readonly LabName[],
   { overlay, swarm }: LabSettings,
-): PracticeNodes =>
-  labs.includes("swarm")
-    ? {
-        lab: "swarm",
-        subnet: swarm.subnet,
-        count: swarm.nodes,
-        kind: "container",
-        image: swarm.debian === 13 ? "node13" : "node",
-        slowness: swarm.slowness,
-      }
-    : {
-        lab: "overlay",
-        subnet: overlay.subnet,
-        count: overlay.nodes,
-        kind: overlay.practiceNodes,
-        image: "node",
-        slowness: overlay.slowness,
-      };
+): PracticeNodes {
+  if (labs.includes("swarm")) {
+    return {
+      lab: "swarm",
+      subnet: swarm.subnet,
+      count: swarm.nodes,
+      kind: "container",
+      image: swarm.debian === 13 ? "node13" : "node",
+      slowness: swarm.slowness,
+    };
+  }
+  return {
+    lab: "overlay",
+    subnet: overlay.subnet,
+    count: overlay.nodes,
+    kind: overlay.practiceNodes,
+    image: "node",
+    slowness: overlay.slowness,
+  };
+}
 
-/** The objects that practice nodes create on this host and its engine. */
+/**
+ * Returns the names of the networks, containers, volumes and interfaces that are created on the
+ * workstation for the practice nodes.
+ */
 export function practiceObjects({ lab, kind, count }: PracticeNodes): HostObjects {
   const names = nodeNames(count);
   return {
@@ -64,5 +72,5 @@ export function practiceObjects({ lab, kind, count }: PracticeNodes): HostObject
   };
 }
 
-/** The volume of the engine on a practice node. */
+/** Returns the name of the volume that holds the data of a practice node's Docker engine. */
 export const nodeVolume = (node: string): string => `${node}-docker`;

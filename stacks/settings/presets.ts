@@ -1,18 +1,21 @@
 import type { PresetName } from "../labs/describe.ts";
 import { describedLab, LABS_BY_ROW } from "../labs/index.ts";
 
-/** The settings of one environment, by key. */
+/** The built-in settings of one environment, by top-level setting name. */
 type Preset = Readonly<Record<string, unknown>>;
 
 /**
- * The built-in environments. `practice` has every lab of the tutorial, with its names, addresses
- * and ports, and two practice nodes instead of its VMs. `basics` has the single-host labs on the
- * local engine, with derived names, subnets and ports, so it can run beside any other environment.
- * `swarm` has the Swarm overlay, on its own practice nodes.
+ * The settings of the built-in environments.
  *
- * Their settings live in the labs' descriptions, not in stacks/Pulumi.ENV.yaml, because Pulumi
- * writes a checkout-specific `encryptionsalt` into that file. Settings in that file take
- * precedence.
+ * - `practice` has every lab of the tutorial, with the tutorial's names, addresses and ports. Two
+ *   practice nodes replace the tutorial's VMs.
+ * - `basics` has the single-host labs on the workstation's engine. Names, subnets and ports are
+ *   derived from the environment's name, so `basics` can run alongside any other environment.
+ * - `swarm` has the Swarm overlay network, on a separate set of practice nodes.
+ *
+ * The presets are defined in the labs' descriptions and not in stacks/Pulumi.ENV.yaml, because
+ * Pulumi writes a checkout-specific `encryptionsalt` into that file. Settings in that file override
+ * the presets.
  */
 export const PRESETS: Readonly<Record<string, Preset>> = {
   practice: presetOf("practice"),
@@ -25,12 +28,13 @@ function presetOf(environment: PresetName): Preset {
   const settings = labs.map(
     (name) => [name, describedLab(name).presets[environment] ?? {}] as const,
   );
-  return { labs, ...Object.fromEntries(settings.filter(([, own]) => Object.keys(own).length > 0)) };
+  const nonEmpty = settings.filter(([, values]) => Object.keys(values).length > 0);
+  return { labs, ...Object.fromEntries(nonEmpty) };
 }
 
 /**
- * Merges a stack's settings over the preset of the same name; maps are merged key by key. Values
- * are as Pulumi passes them: strings, with lists and maps in JSON.
+ * Merges a stack's settings over the preset that has the stack's name. Maps are merged key by key.
+ * Values are in the form that Pulumi passes: strings, with lists and maps encoded as JSON.
  */
 export function withPreset(
   stack: string,
@@ -50,7 +54,10 @@ function merge(preset: unknown, own: string | undefined): string {
 const isMap = (value: unknown): value is object =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** Invalid JSON is left for the settings' validation to reject. */
+/**
+ * Parses JSON, and returns undefined for invalid JSON. The settings validation reports the invalid
+ * value later.
+ */
 function parse(text: string): unknown {
   try {
     return JSON.parse(text);

@@ -5,7 +5,10 @@ import { hostsOf } from "./placement.ts";
 import { allReservations } from "./reservations.ts";
 import type { Config } from "./resolved.ts";
 
-/** Warnings about settings with public addresses, one sentence each. */
+/**
+ * Returns a one-sentence warning for each setting that uses a public IP address or subnet, and for
+ * a swarm port that is left unpublished.
+ */
 export function publicAddresses(config: Config): string[] {
   const { labs, settings, hosts, publishAddress } = config;
   const reservations = allReservations(config);
@@ -15,47 +18,57 @@ export function publicAddresses(config: Config): string[] {
     ),
   );
   const onAllHosts = labs.some((lab) => hostsOf(config, lab) === "all");
-  return [
-    ...[...reservations.flatMap(({ subnets }) => subnets), ...used]
-      .filter(({ value }) => isPublic(value))
-      .map(
-        ({ setting, value }) =>
-          `${setting}: ${value} is public, and would hide Internet hosts with the same addresses; the private ranges are ${PRIVATE.join(", ")}`,
-      ),
-    ...(onAllHosts ? hosts : [])
-      .filter(({ address, gone }) => isPublic(address) && !gone)
-      .map(
-        ({ name, address }) =>
-          `hosts.${name}.address: ${address} is public, and overlay networks and etcd without TLS neither encrypt nor authenticate; let only the other hosts through its firewall`,
-      ),
-    ...(reservations.some(({ ports }) => ports.length > 0) && isPublic(publishAddress)
-      ? [
-          `publishAddress: ${publishAddress} is public, and every host that reaches it can use the published ports`,
-        ]
-      : []),
-    ...swarmPort({ labs, settings, hosts, publishAddress }),
-  ];
+
+  const warnings: string[] = [];
+  const reservedSubnets = reservations.flatMap(({ subnets }) => subnets);
+  for (const { setting, value } of [...reservedSubnets, ...used]) {
+    if (!isPublic(value)) continue;
+    warnings.push(
+      `${setting}: ${value} is public, and would hide Internet hosts with the same addresses; ` +
+        `the private ranges are ${PRIVATE.join(", ")}`,
+    );
+  }
+  for (const { name, address, gone } of onAllHosts ? hosts : []) {
+    if (!isPublic(address) || gone) continue;
+    warnings.push(
+      `hosts.${name}.address: ${address} is public, and overlay networks and etcd without TLS ` +
+        "neither encrypt nor authenticate; let only the other hosts through this host's firewall",
+    );
+  }
+  const publishesPorts = reservations.some(({ ports }) => ports.length > 0);
+  if (publishesPorts && isPublic(publishAddress)) {
+    warnings.push(
+      `publishAddress: ${publishAddress} is public, ` +
+        "and every host that reaches it can use the published ports",
+    );
+  }
+  warnings.push(...swarmPortWarnings({ labs, settings, hosts, publishAddress }));
+  return warnings;
 }
 
 /**
- * Whether the lab `swarm` publishes its port: Swarm mode does that on all addresses of a host
- * (moby: PortConfig has no address). Practice nodes are reached only from this host.
+ * True if the lab `swarm` publishes the hit counter's port. Swarm mode can publish a port only on
+ * all addresses of a host (moby's PortConfig has no address field), so the user must opt in with
+ * `publishAddress: 0.0.0.0`. Practice nodes always publish the port, because only the workstation
+ * can reach them.
  */
 export const isSwarmPublished = (publishAddress: string, onPracticeNodes: boolean): boolean =>
   onPracticeNodes || publishAddress === EVERY_ADDRESS;
 
-function swarmPort({
+function swarmPortWarnings({
   labs,
   settings,
   hosts,
   publishAddress,
-}: Pick<Config, "labs" | "settings" | "hosts" | "publishAddress">) {
+}: Pick<Config, "labs" | "settings" | "hosts" | "publishAddress">): string[] {
   const { port, services } = settings.swarm;
-  const names = hosts.flatMap(({ name, gone }) => (gone ? [] : [name]));
+  const names = hosts.filter(({ gone }) => !gone).map(({ name }) => name);
   if (!labs.includes("swarm") || !services || isSwarmPublished(publishAddress, names.length === 0))
     return [];
   return [
-    `swarm.port: ${port} of ${names.join(", ")} is not published, because Swarm mode would do that on all addresses and publishAddress ` +
-      `is ${publishAddress}; set publishAddress: ${EVERY_ADDRESS}, and let only trusted clients through the hosts' DOCKER-USER chain`,
+    `swarm.port: ${port} of ${names.join(", ")} is not published, because Swarm mode can only ` +
+      `publish on all addresses and publishAddress is ${publishAddress}; ` +
+      `set publishAddress: ${EVERY_ADDRESS}, ` +
+      "and let only trusted clients through the hosts' DOCKER-USER chain",
   ];
 }

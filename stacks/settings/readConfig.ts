@@ -9,21 +9,25 @@ import { usesLocalEngine } from "./hostNeeds.ts";
 import { withPreset } from "./presets.ts";
 
 /**
- * Reads the stack's settings. The only place in the program that reads Pulumi configuration or the
- * environment.
+ * Reads the stack's settings from the Pulumi configuration and from environment variables, and
+ * validates the settings. The labs get their settings from the returned object.
+ *
+ * The components do not use this function. Code in components/lib/pulumi reads some Pulumi
+ * configuration directly (`dockernet:probes`, the `docker:` provider settings and
+ * `pulumi:disable-default-providers`), and some components also read environment variables.
  */
 export function readConfig(): StackConfig {
   const identity = ownIdentity();
-  const own = `${identity.project}:`;
+  const prefix = `${identity.project}:`;
   const all = pulumi.runtime.allConfig();
   const engine = process.env.DOCKER_HOST || DEFAULT_ENGINE;
   const problem = engineSettingProblem(all, engine);
   if (problem !== undefined) throw new pulumi.RunError(problem);
   const raw = Object.entries(all)
-    .filter(([key]) => key.startsWith(own))
-    .map(([key, value]) => [key.slice(own.length), value] as const);
+    .filter(([key]) => key.startsWith(prefix))
+    .map(([key, value]) => [key.slice(prefix.length), value] as const);
   const settings = withPreset(identity.stack, Object.fromEntries(raw));
-  const secret = process.env.PULUMI_CONFIG_SECRET_KEYS?.includes(`"${own}`) === true;
+  const secret = process.env.PULUMI_CONFIG_SECRET_KEYS?.includes(`"${prefix}`) === true;
   const origin = chosenOrigin();
   const config = parseConfig(identity, settings, origin, engine);
   if (origin === undefined && usesLocalEngine(config)) void pulumi.log.info(NO_ORIGIN);
@@ -36,8 +40,8 @@ export function readConfig(): StackConfig {
 }
 
 /**
- * Whether the CLI leaves out the stack's outputs, of which `checks` and `topology` have over 1000
- * lines.
+ * True if the Pulumi CLI is set to suppress the stack's outputs. Suppressing them is useful because
+ * the outputs `checks` and `topology` have over 1000 lines.
  */
 export const hidesOutputs = (): boolean =>
   /^(true|1)$/i.test(process.env.PULUMI_OPTION_SUPPRESS_OUTPUTS ?? "");

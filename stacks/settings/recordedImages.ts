@@ -1,13 +1,17 @@
 import type { ExistingResource } from "./lastOutputs.ts";
 import type { Config } from "./resolved.ts";
 
-/** Whether only the state can tell how the hosts get their images. */
+/**
+ * True if the user has hosts but has not set `hostImages`. The Pulumi state then decides whether
+ * images are copied to the hosts.
+ */
 export const mayStillCopy = ({ hosts, hostImages }: Config): boolean =>
   hosts.length > 0 && Object.keys(hostImages).length === 0;
 
 /**
- * Hosts that have copied images go on copying until the settings say otherwise, because they may
- * reach no registry.
+ * Sets `copiesImages` from the Pulumi state if `hostImages` is not set. Hosts that received copied
+ * images in the previous update keep receiving copies, because these hosts may be unable to reach a
+ * registry.
  */
 export function withRecordedImages<C extends Config>(
   config: C,

@@ -7,7 +7,10 @@ import type { Config } from "./resolved.ts";
 
 const Labels = z.array(z.object({ label: z.string(), value: z.string() })).nullish();
 
-/** An error message if the settings would move redis away from its volume. */
+/**
+ * Returns an error message if the settings would move the redis container of the lab `counter` to
+ * another machine, leaving the redis volume behind.
+ */
 export function redisMoveProblem(
   config: Config,
   state: readonly ExistingResource[],
@@ -16,14 +19,14 @@ export function redisMoveProblem(
     ({ type, urn }) => type === "docker:index/volume:Volume" && nameIn(urn) === "hit-counter-hits",
   );
   if (!volume || !config.labs.includes("counter")) return undefined;
-  const was =
-    Labels.parse(volume.outputs?.labels)?.find(({ label }) => label === MACHINE_LABEL)?.value ??
-    LOCAL;
+  const labels = Labels.parse(volume.outputs?.labels);
+  const was = labels?.find(({ label }) => label === MACHINE_LABEL)?.value ?? LOCAL;
   const { redisHost } = config.settings.counter;
   const now = redisHost === LOCAL ? LOCAL : machineOf(config, redisHost);
   if (was === now) return undefined;
   return (
-    `counter: redis would move from ${was} to ${now} without its data. Keep it there with counter.host or counter.redisHost, ` +
-    "or take the count along as in docs/guides/own-hosts.md"
+    `counter: redis would move from ${was} to ${now} without its data. ` +
+    "Keep redis on its current host with counter.host or counter.redisHost, " +
+    "or move the hit count as described in docs/guides/own-hosts.md"
   );
 }

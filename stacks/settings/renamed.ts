@@ -4,15 +4,19 @@ import { word } from "../../components/lib/util/quote.ts";
 import type { ExistingResource } from "./lastOutputs.ts";
 
 /**
- * The owner mark of what a state has made, `project/stack`, which a rename of the stack does not
- * change.
+ * Returns the owner mark (`project/stack`) that the scripts in a Pulumi state were run with.
+ * Renaming the stack does not change the recorded mark.
  */
 export const recordedOwner = (state: readonly ExistingResource[]): string | undefined =>
   state
     .map(({ outputs }) => assignedIn(String(outputs?.stdin)).OWNER)
     .find((owner) => owner?.includes("/"));
 
-/** Names and owner marks are derived from the stack's name. Undefined unless that has changed. */
+/**
+ * Returns an error and a fix if the stack has been renamed, or undefined otherwise. Object names
+ * and owner marks are derived from the stack's name, so an update after a rename would replace
+ * every object.
+ */
 export function renameProblem(
   identity: Identity,
   state: readonly ExistingResource[],
@@ -21,8 +25,8 @@ export function renameProblem(
   if (owner === undefined || owner === ownerOf(identity)) return undefined;
   return {
     what:
-      `environment ${ownerOf(identity)}: the stack was renamed, and what it has made belongs to ${owner}, ` +
-      "so an update would replace everything, data too",
+      `environment ${ownerOf(identity)}: the stack was renamed, but its objects still belong to ${owner}, ` +
+      "so an update would replace all objects and lose their data",
     fix: `undo the rename: npx pulumi stack rename ${word(owner.replace(/.*\//, ""))} --stack ${identity.stack}`,
   };
 }

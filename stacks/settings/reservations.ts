@@ -7,17 +7,17 @@ import { hasPracticeNodes, homeOf, labsOn } from "./placement.ts";
 import { practiceObjects } from "./practiceNodes.ts";
 import type { Config } from "./resolved.ts";
 
-/** A value and the setting that chooses it, for example `ports.port`. */
+/** A reserved subnet or port, and the name of the setting that chooses it, such as `ports.port`. */
 export interface Reservation<T> {
   readonly setting: string;
   readonly value: T;
 }
 
-/** What an environment needs for itself on one host. */
+/** The subnets, ports and names that an environment needs exclusively on one host. */
 export interface Reservations {
   readonly subnets: readonly Reservation<string>[];
   readonly ports: readonly Reservation<number>[];
-  /** Names on the host and its engine, as `KIND/NAME`. */
+  /** The names of objects on the host and on the host's Docker engine, each as `KIND/NAME`. */
   readonly names: readonly string[];
 }
 
@@ -28,15 +28,12 @@ export function reservationsOn(config: Config, on: HostName): Reservations {
   const atHome = labs.filter((lab) => homeOf(config, lab) === on);
   const reservedBy = (lab: LabName) => describedLab(lab).reserves?.(settings[lab]);
   const hasNodes = on === undefined && hasPracticeNodes(config);
-  const objects = [
-    ...labs.map((lab) => describedLab(lab).objects),
-    ...(hasNodes ? [practiceObjects(nodes)] : []),
-  ];
+  const objects = labs.map((lab) => describedLab(lab).objects);
+  if (hasNodes) objects.push(practiceObjects(nodes));
+  const subnets = atHome.flatMap((lab) => bySetting(lab, reservedBy(lab)?.subnets));
+  if (hasNodes) subnets.push(...bySetting(nodes.lab, { subnet: nodes.subnet }));
   return {
-    subnets: [
-      ...atHome.flatMap((lab) => bySetting(lab, reservedBy(lab)?.subnets)),
-      ...(hasNodes ? bySetting(nodes.lab, { subnet: nodes.subnet }) : []),
-    ],
+    subnets,
     ports: atHome.flatMap((lab) => bySetting(lab, reservedBy(lab)?.ports)),
     names: [
       ...objects.flatMap((each) => objectNames(identity, each)),
@@ -45,13 +42,17 @@ export function reservationsOn(config: Config, on: HostName): Reservations {
   };
 }
 
-/** The reservations of each host that has a single-host lab, and of the one that runs Pulumi. */
-export const allReservations = (config: Config): Reservations[] =>
-  [...new Set([undefined, ...config.labs.map((lab) => homeOf(config, lab))])].map((on) =>
-    reservationsOn(config, on),
-  );
+/** Returns the reservations of the workstation and of each host that runs a single-host lab. */
+export function allReservations(config: Config): Reservations[] {
+  const homes = config.labs.map((lab) => homeOf(config, lab));
+  const hosts = new Set<HostName>([undefined, ...homes]);
+  return [...hosts].map((on) => reservationsOn(config, on));
+}
 
-/** The reservations that cannot both be met on their host, as `SETTING: message`. */
+/**
+ * Returns an error message (`SETTING: message`) for each pair of settings that reserve the same
+ * port or overlapping subnets on one host.
+ */
 export const reservationProblems = (config: Config): string[] =>
   allReservations(config).flatMap(({ ports, subnets }) => [
     ...clashes(ports, (a, b) => a === b).map(
@@ -66,13 +67,15 @@ const bySetting = <T>(lab: LabName, values: Readonly<Record<string, T>> = {}): R
   Object.entries(values).map(([key, value]) => ({ setting: `${lab}.${key}`, value }));
 
 const objectNames = (identity: Identity, objects: HostObjects = {}): string[] =>
-  Object.entries(objects).flatMap(([kind, bases]) =>
-    bases.map(
-      (base) => `${kind}/${(kind === "interface" ? interfaceName : objectName)(identity, base)}`,
-    ),
-  );
+  Object.entries(objects).flatMap(([kind, bases]) => {
+    const nameOf = kind === "interface" ? interfaceName : objectName;
+    return bases.map((base) => `${kind}/${nameOf(identity, base)}`);
+  });
 
-/** The names on one of the user's hosts that are the same in all environments. */
+/**
+ * Returns the names (`KIND/NAME`) of the objects that a multi-host lab creates on one of the user's
+ * hosts. These names have no environment prefix.
+ */
 function fixedNames({ hosts, settings }: Config, lab: LabName, on: HostName): string[] {
   const host = hosts.find(({ name }) => name === on);
   const isFirst = host === hosts.find(({ gone }) => !gone);
@@ -81,7 +84,16 @@ function fixedNames({ hosts, settings }: Config, lab: LabName, on: HostName): st
   return Object.entries(objects).flatMap(([kind, names]) => names.map((name) => `${kind}/${name}`));
 }
 
-const clashes = <T>(reservations: readonly Reservation<T>[], clash: (a: T, b: T) => boolean) =>
-  reservations.flatMap((b, index) =>
-    reservations.slice(0, index).flatMap((a) => (clash(a.value, b.value) ? [[a, b] as const] : [])),
-  );
+/** Returns every pair of reservations whose values conflict, with the earlier reservation first. */
+function clashes<T>(
+  reservations: readonly Reservation<T>[],
+  clash: (a: T, b: T) => boolean,
+): [Reservation<T>, Reservation<T>][] {
+  const pairs: [Reservation<T>, Reservation<T>][] = [];
+  for (const [index, later] of reservations.entries()) {
+    for (const earlier of reservations.slice(0, index)) {
+      if (clash(earlier.value, later.value)) pairs.push([earlier, later]);
+    }
+  }
+  return pairs;
+}

@@ -9,32 +9,34 @@ import type { PracticeNodes } from "./practiceNodes.ts";
 /** A stack's settings with every default filled in. */
 export interface Config {
   readonly identity: Identity;
-  /** The labs that are built. */
+  /** The names of the labs that the environment builds. */
   readonly labs: readonly LabName[];
-  /** Includes the labs that are not built. */
+  /** The settings of every lab, including labs that the environment does not build. */
   readonly settings: LabSettings;
   readonly publishAddress: string;
   /**
-   * Whether a setting is a secret. Pulumi does not say which value of a map it is, so all that can
-   * be one are then treated as secrets: the variables of the swarm's front end, and the URLs of
-   * archives.
+   * True if any dockernet setting is a Pulumi secret. Pulumi does not report which value inside a
+   * map is the secret, so every value that could be secret is then treated as a secret: the
+   * environment variables of the swarm's front end, and the archive URLs.
    */
   readonly secret?: boolean;
-  /** The member from which the etcd cluster continues in this update: `lab recover --from`. */
+  /**
+   * The etcd member whose data this update recovers the cluster from. Set by `lab recover --from`.
+   */
   readonly continueFrom?: string;
   readonly images: ImageOrigin;
   readonly hostImages: HostImageSettings;
   /**
-   * Whether hosts get their images from the local engine, as practice nodes always do. See also
-   * `withRecordedImages`.
+   * True if images are copied to the hosts from the workstation's engine, which is always the case
+   * for practice nodes. See also `withRecordedImages`.
    */
   readonly copiesImages: boolean;
-  /** The address of this host's engine, in DOCKER_HOST format. */
+  /** The address of the workstation's Docker engine, in DOCKER_HOST format. */
   readonly engine: string;
-  /** The user's hosts; without any, labs that need hosts get practice nodes. */
+  /** The user's hosts. If the list is empty, labs that need hosts run on practice nodes. */
   readonly hosts: readonly OwnHost[];
-  /** Applies only if the environment uses practice nodes. */
+  /** The practice nodes' settings, which apply only if the environment uses practice nodes. */
   readonly nodes: PracticeNodes;
-  /** The Compose project of the lab `app`, once `fitToState` has read it. */
+  /** The Compose project of the lab `app`. Undefined until `fitToState` has read the project. */
   readonly application?: Project;
 }

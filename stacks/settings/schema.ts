@@ -4,20 +4,23 @@ import { EVERY_ADDRESS, host, hostAddressProblem, MOST_HOSTS, usable } from "./f
 import { hostImages } from "./hostImages.ts";
 import { expected, valueProblem } from "./words.ts";
 
-/** Labs that are built by default: those of `basics` that do not need root. */
+/**
+ * The labs that are built if `labs` is not set: all labs of the environment `basics` that do not
+ * need root.
+ */
 const DEFAULT_LABS: readonly LabName[] = LABS_BY_ROW.filter((name) => {
   const { needs, presets } = describedLab(name);
   return presets.basics !== undefined && needs.root === undefined;
 });
 
-/** Schema of each lab's settings. */
+/** The schema of each lab's settings, by lab name. */
 const LAB_SHAPE = Object.fromEntries(
   LAB_NAMES.map((name) => [name, describedLab(name).settings.prefault({})]),
 ) as unknown as {
   readonly [L in LabName]: z.ZodPrefault<(typeof LABS)[L]["settings"]>;
 };
 
-/** All settings of a stack. */
+/** The schema of all dockernet settings of a stack. */
 export const Settings = z.strictObject({
   labs: z
     .array(z.enum(LAB_NAMES), expected(`a list of labs such as [${LAB_NAMES[0]}]`))
@@ -31,12 +34,15 @@ export const Settings = z.strictObject({
       usable((address) => (address === EVERY_ADDRESS ? undefined : hostAddressProblem(address))),
     )
     .default("127.0.0.1")
-    .describe("Address of a lab's host on which its ports are published; `0.0.0.0` is all of them"),
+    .describe(
+      "Host address on which a lab's ports are published; `0.0.0.0` means all addresses of the host",
+    ),
   probes: z
     .literal([true, false, "strict"], expected("true, false or strict"))
     .default(true)
     .describe(
-      "Whether a preview and an update probe the hosts for drift; with `strict` they fail if a probe cannot tell",
+      "Whether previews and updates probe the hosts for drift; " +
+        "with `strict`, an inconclusive probe fails the run",
     ),
   ...LAB_SHAPE,
   hosts: z
@@ -53,7 +59,10 @@ export const Settings = z.strictObject({
   hostImages: hostImages.prefault({}),
 });
 
-/** Validates settings. Accepts quoted numbers and booleans, which are common in generated YAML. */
+/**
+ * Validates a stack's settings. Accepts quoted numbers and booleans, which are common in generated
+ * YAML.
+ */
 export function parseSettings(
   given: Readonly<Record<string, unknown>>,
 ): z.ZodSafeParseResult<z.output<typeof Settings>> {
@@ -76,14 +85,17 @@ function isQuoted(issue: z.core.$ZodIssue): boolean {
   return issue.code === "invalid_type" && issue.expected === typeof value;
 }
 
-/** Names of the settings at a path, such as `hosts.1`. */
+/** Returns the names of the settings that are allowed at a path, such as `hosts.1`. */
 export function keysAt(path: readonly PropertyKey[]): string[] {
   const parts = path.filter((part) => typeof part === "string");
   const schema = parts.reduce<unknown>((within, part) => shapeOf(within)[part], Settings);
   return Object.keys(shapeOf(schema));
 }
 
-/** Keys and schemas of a map, or of the maps in a list; empty for other schemas. */
+/**
+ * Returns the keys and value schemas of an object schema, or of a list's element schema. Returns an
+ * empty object for any other schema.
+ */
 function shapeOf(schema: unknown): Readonly<Record<string, unknown>> {
   if (schema instanceof z.ZodObject) return schema.shape;
   if (schema instanceof z.ZodArray) return shapeOf(schema.element);

@@ -3,11 +3,17 @@ import type { Config } from "./resolved.ts";
 
 type Secrecy = Pick<Config, "secret">;
 
-/** The value of a setting that may be a secret, as an input. */
+/**
+ * Returns a setting's value as a Pulumi input, marked as a secret if the stack has any secret
+ * dockernet setting.
+ */
 export const settingInput = ({ secret }: Secrecy, value: string): pulumi.Input<string> =>
   secret ? pulumi.secret(value) : value;
 
-/** The settings of an archive, as the argument of a component. */
+/**
+ * Converts the settings of a download archive into a component argument. The URL is marked as a
+ * secret if the stack has any secret dockernet setting.
+ */
 export const archiveInput = <T extends { readonly url?: string }>(
   secrecy: Secrecy,
   { url, ...rest }: T,

@@ -3,7 +3,10 @@ import { homedir } from "node:os";
 import { resolve } from "node:path";
 import { readUserFile } from "./userFile.ts";
 
-/** Values of each keyword of ssh_config(5), in lower case. */
+/**
+ * A host's SSH configuration: maps each ssh_config(5) keyword, in lower case, to the keyword's
+ * values.
+ */
 export type SshConfig = Readonly<Partial<Record<string, readonly string[]>>>;
 
 /** A jump host as written in `ProxyJump`. */
@@ -14,13 +17,14 @@ export interface NamedJump {
 }
 
 /**
- * Time limit of ssh and its tools, in milliseconds; a configuration may include pipes and run
- * commands.
+ * The timeout for ssh, ssh-add and ssh-keygen, in milliseconds. Even reading an SSH configuration
+ * can hang, because the configuration may include a pipe or run a command.
  */
 export const SSH_MS = 5_000;
 /**
- * Keywords that the command provider does not support, and why: it dials an address, and takes a
- * private key or asks an ssh agent.
+ * The ssh_config keywords that Pulumi's command provider does not support, with the words for the
+ * error message. The provider can only connect to an address, and authenticate with a private key
+ * or an SSH agent.
  */
 const UNSUPPORTED: readonly (readonly [keywords: readonly string[], is: string, why: string])[] = [
   [
@@ -35,21 +39,27 @@ const UNSUPPORTED: readonly (readonly [keywords: readonly string[], is: string, 
   ],
 ];
 
-/** Reads a host's configuration from a file, through `ssh -G`: ssh knows the format best. */
+/**
+ * Reads a host's SSH configuration from a file. Runs `ssh -G`, so that ssh itself parses the file.
+ */
 export function readSshConfig(file: string, name: string): SshConfig {
   try {
     readUserFile(file);
     return evaluate(file, name);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    const late = `ssh -G -F ${file} takes too long; remove any Include of a pipe or slow Match exec`;
-    throw new Error(
-      `sshConfig: ${code === "ETIMEDOUT" ? late : message.split("\n").slice(0, 2).join(" ")}`,
-    );
+    const reason =
+      code === "ETIMEDOUT"
+        ? `ssh -G -F ${file} takes too long; remove any Include of a pipe or slow Match exec`
+        : message.split("\n").slice(0, 2).join(" ");
+    throw new Error(`sshConfig: ${reason}`);
   }
 }
 
-/** What ssh uses for a host without any configuration. */
+/**
+ * Returns ssh's built-in defaults for a host: the values that apply with an empty configuration
+ * file.
+ */
 export const sshDefaults = (name: string): SshConfig => evaluate("/dev/null", name);
 
 function evaluate(file: string, name: string): SshConfig {
@@ -66,8 +76,8 @@ function evaluate(file: string, name: string): SshConfig {
 }
 
 /**
- * Throws for a keyword that Pulumi's command provider does not support. `who` is the host, for the
- * message.
+ * Throws if an SSH configuration uses a keyword that Pulumi's command provider does not support.
+ * `who` names the host in the error message.
  */
 export function refuseUnsupported(config: SshConfig, who: string): void {
   for (const [keywords, is, why] of UNSUPPORTED) {
@@ -80,13 +90,13 @@ export function refuseUnsupported(config: SshConfig, who: string): void {
 }
 
 /**
- * The jump host of a host, if it has one. Throws for a chain of jump hosts: the command provider
- * supports one.
+ * Returns the jump host that a host's `ProxyJump` names, or undefined without `ProxyJump`. Throws
+ * for a chain of jump hosts, because Pulumi's command provider supports only a single jump host.
  */
 export function namedJump(config: SshConfig, host: string): NamedJump | undefined {
   const value = settingOf(config, "ProxyJump");
   if (value === undefined) return undefined;
-  if (value.includes(",")) throw chain(host, value);
+  if (value.includes(",")) throw jumpChainError(host, value);
   const [, user, bracketed, plain, port] =
     /^(?:(.+)@)?(?:\[(.+)\]|([^[\]]+?))(?::(\d+))?$/.exec(value) ?? [];
   return {
@@ -97,18 +107,18 @@ export function namedJump(config: SshConfig, host: string): NamedJump | undefine
 }
 
 /**
- * Reads the configuration of a jump host from the same file. Throws if it is reached through
- * another jump host.
+ * Reads a jump host's SSH configuration from `file`. Throws if the jump host is itself reached
+ * through another jump host.
  */
 export function readJumpConfig(file: string, jump: NamedJump, host: string): SshConfig {
   const config = readSshConfig(file, jump.name);
   const next = settingOf(config, "ProxyJump");
-  if (next !== undefined) throw chain(host, `${jump.name}, and that one by ${next}`);
+  if (next !== undefined) throw jumpChainError(host, `${jump.name}, and that host by ${next}`);
   refuseUnsupported(config, `${jump.name}, the jump host of ${host},`);
   return config;
 }
 
-const chain = (host: string, value: string) =>
+const jumpChainError = (host: string, value: string) =>
   new Error(
     `sshConfig: ${host} is reached by ProxyJump ${value}, a chain of jump hosts, but Pulumi supports only one; expected a single host`,
   );
@@ -118,13 +128,13 @@ function settingOf(config: SshConfig, keyword: string): string | undefined {
   return value === "none" ? undefined : value;
 }
 
-/** Expands a path in a configuration, with the tokens of ssh_config(5). */
+/** Expands `~` and the ssh_config(5) tokens, such as `%h`, in a path from an SSH configuration. */
 export function pathOf(config: SshConfig, path: string): string {
   const { hostname: h, host: n, port: p, user: r } = config;
   const tokens: SshConfig = { "%": ["%"], d: [homedir()], h, n, p, r };
   return inHome(path.replaceAll(/%(.)/g, (token, letter) => tokens[letter]?.[0] ?? token));
 }
 
-/** Resolves a path as ssh does: `~` is the home folder. */
+/** Returns an absolute path, with a leading `~` expanded to the home folder, as ssh does. */
 export const inHome = (path: string): string =>
   resolve(path.replace(/^~(?=\/)/, homedir()).replaceAll('"', ""));

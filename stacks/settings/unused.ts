@@ -2,9 +2,10 @@ import { LAB_NAMES } from "../labs/index.ts";
 import type { StackConfig } from "./displaced.ts";
 import { hasPracticeNodes } from "./placement.ts";
 
-/** A warning for each lab that has settings although it is not built. */
+/** Returns a warning for each lab that the user has configured but has not listed in `labs`. */
 export function unusedSettings(config: StackConfig): string[] {
-  // Practice nodes take their settings from `overlay` also if that lab is not built.
+  // The practice nodes use the settings of the lab `overlay` even if that lab is not built, so
+  // don't warn about those settings.
   const used = hasPracticeNodes(config) ? [...config.labs, config.nodes.lab] : config.labs;
   return LAB_NAMES.filter((lab) => config.given.includes(lab) && !used.includes(lab)).map(
     (lab) =>

@@ -1,8 +1,8 @@
 import { readFileSync, statSync } from "node:fs";
 
 /**
- * Reads a file that a user names, such as a key. Refuses a pipe or a device, which may have no end,
- * and a large file.
+ * Reads a file that the user has named, such as a private key. Throws for a file that is too large,
+ * and for a pipe or device, because reading a pipe or device may never end.
  */
 export function readUserFile(path: string, mostKiB = 1024): Buffer {
   const problem = fileProblem(path, mostKiB);
@@ -10,15 +10,18 @@ export function readUserFile(path: string, mostKiB = 1024): Buffer {
   return readFileSync(path);
 }
 
-/** Why a file would take long to read, or never end; undefined if it is fine. */
+/**
+ * Returns an error message if a path is not a regular file or if the file exceeds the size limit.
+ * Returns undefined if the file is safe to read.
+ */
 export function fileProblem(path: string, mostKiB: number): string | undefined {
   const stats = statSync(path);
   if (!stats.isFile()) return `${path} is not a regular file`;
-  return stats.size > mostKiB * 1024
-    ? `${path} has ${stats.size} bytes; expected at most ${mostKiB} KiB`
-    : undefined;
+  if (stats.size > mostKiB * 1024)
+    return `${path} has ${stats.size} bytes; expected at most ${mostKiB} KiB`;
+  return undefined;
 }
 
-/** Whether there is a regular file at a path. */
+/** True if a regular file exists at the path. */
 export const isRegular = (path: string): boolean =>
   statSync(path, { throwIfNoEntry: false })?.isFile() ?? false;

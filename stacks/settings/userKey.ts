@@ -7,15 +7,18 @@ import { inHome, pathOf, SSH_MS, type SshConfig } from "./sshConfig.ts";
 import { readUserFile } from "./userFile.ts";
 
 /**
- * How a user authenticates: with a private key and its file, or, if undefined, with the ssh agent
- * at SSH_AUTH_SOCK.
+ * The private key for an SSH login: the key file's path and contents. If both fields are undefined,
+ * the login uses the SSH agent at SSH_AUTH_SOCK.
  */
 export interface UserKey {
   readonly keyFile?: string;
   readonly privateKey?: string;
 }
 
-/** The key in a file that the settings name. Throws if ssh could not use it without a terminal. */
+/**
+ * Reads the private key that the setting `keyFile` names. Throws if ssh could not use the key
+ * without prompting.
+ */
 export const keyOfFile = (file: string): UserKey => ({
   ...keyAt(inHome(file)),
   keyFile: portable(file),
@@ -28,9 +31,9 @@ function keyAt(path: string): UserKey {
 }
 
 /**
- * The key of a host in its ssh_config(5): the first IdentityFile that exists, is private and has no
- * passphrase; if those that exist are all public or encrypted, the ssh agent's key. Undefined if
- * none exists.
+ * Returns the key that a host's ssh_config(5) entry selects: the first IdentityFile that exists, is
+ * a private key and has no passphrase. If all existing IdentityFiles are public or encrypted, falls
+ * back to the SSH agent. Returns undefined if no IdentityFile exists.
  */
 export function configuredKey(config: SshConfig, who: string): UserKey | undefined {
   const files = filesOf(config).filter((file) => existsSync(file));
@@ -42,7 +45,10 @@ export function configuredKey(config: SshConfig, who: string): UserKey | undefin
   return files.length > 0 ? keyOfAgent(who, config) : undefined;
 }
 
-/** The ssh agent's key. Throws if there is no agent at SSH_AUTH_SOCK, or it holds no key. */
+/**
+ * Returns an empty `UserKey`, which selects the SSH agent. Throws if no agent runs at
+ * SSH_AUTH_SOCK, or if the agent holds no key.
+ */
 export function keyOfAgent(who: string, config?: SshConfig): UserKey {
   const [socket = "SSH_AUTH_SOCK"] = config?.identityagent ?? [];
   if (socket !== "SSH_AUTH_SOCK") {
@@ -50,22 +56,25 @@ export function keyOfAgent(who: string, config?: SshConfig): UserKey {
       `sshConfig: ${who} has IdentityAgent ${socket}, but only the ssh agent at SSH_AUTH_SOCK is supported; remove IdentityAgent and set SSH_AUTH_SOCK, or set keyFile`,
     );
   }
-  const missing = agentProblem();
-  if (missing === undefined) return {};
-  const none =
+  const problem = agentProblem();
+  if (problem === undefined) return {};
+  const configHint =
     config &&
     `; sshConfig has no key without a passphrase for ${who}: ${filesOf(config).join(", ")}`;
   throw new Error(
-    `keyFile: expected the path of a private key, or one in the ssh agent (ssh-add FILE); ssh-add -l: ${missing}${none ?? ""}`,
+    `keyFile: expected the path of a private key, or one in the ssh agent (ssh-add FILE); ssh-add -l: ${problem}${configHint ?? ""}`,
   );
 }
 
-/** Why the ssh agent cannot be used, as printed by ssh-add(1); undefined if it holds a key. */
+/**
+ * Returns the error from ssh-add(1) if the SSH agent cannot be used, or undefined if the agent
+ * holds a key.
+ */
 export function agentProblem(): string | undefined {
   const { status, stdout, stderr, error } = listAgentKeys();
   if (status === 0) return undefined;
-  const said = error?.message ?? (stderr.trim() || stdout.trim());
-  return said.replace(/\.$/, "");
+  const message = error?.message ?? (stderr.trim() || stdout.trim());
+  return message.replace(/\.$/, "");
 }
 
 const listAgentKeys = () => spawnSync("ssh-add", ["-l"], { encoding: "utf8", timeout: SSH_MS });
@@ -73,10 +82,13 @@ const listAgentKeys = () => spawnSync("ssh-add", ["-l"], { encoding: "utf8", tim
 const fingerprintsIn = (printed: string | null): string[] =>
   printed?.match(/(?<=^\d+ )SHA256:\S+/gm) ?? [];
 
-/** The fingerprints of the ssh agent's keys, in the order in which they are offered to a host. */
+/**
+ * Returns the fingerprints of the SSH agent's keys, in the order in which the keys are offered to a
+ * host.
+ */
 export const agentKeys = (): string[] => fingerprintsIn(listAgentKeys().stdout);
 
-/** True if the ssh agent has the key that is in this file. */
+/** True if the SSH agent holds the key that is stored in `file`. */
 export function isInAgent(file: string): boolean {
   const { stdout } = spawnSync("ssh-keygen", ["-l", "-f", file], {
     encoding: "utf8",
@@ -87,8 +99,8 @@ export function isInAgent(file: string): boolean {
 }
 
 /**
- * Key file of a host that is gone; not read. The file in the settings, else the first existing one
- * of sshConfig.
+ * Returns the path of the key file for a host marked `gone`, without reading the key: the `keyFile`
+ * setting if given, otherwise the first existing IdentityFile in `sshConfig`.
  */
 export function keyFileOf(file: string | undefined, config: SshConfig = {}): string | undefined {
   if (file !== undefined) return portable(file);
@@ -108,8 +120,9 @@ function read(path: string): string {
 }
 
 /**
- * Keeps the `~` of a path, because a colleague has another home. ssh expands it to the account's
- * home, whatever HOME says.
+ * Returns a key file's path in a form that also works for colleagues who share the Pulumi state. A
+ * leading `~` is kept, but only if it means the account's home folder, because ssh expands `~` to
+ * that folder and ignores HOME.
  */
 function portable(file: string): string {
   const path = inProject(inHome(file));
@@ -117,8 +130,8 @@ function portable(file: string): string {
 }
 
 /**
- * Makes a path in the project's folder, where Pulumi runs the program, relative: another clone may
- * use the state.
+ * Returns a relative path for a file inside the project folder, where Pulumi runs the program, so
+ * that another clone can use the same Pulumi state. Other paths are returned unchanged.
  */
 function inProject(path: string): string {
   const from = relative(".", path);

@@ -1,6 +1,6 @@
 import type * as z from "zod";
 
-/** Types of a schema, as messages call them. */
+/** Maps each zod type name to the words that error messages use for the type. */
 const TYPES: Readonly<Record<string, string>> = {
   array: "a list",
   tuple: "a list",
@@ -11,21 +11,21 @@ const TYPES: Readonly<Record<string, string>> = {
   int: "a whole number",
   boolean: "true or false",
 };
-/** Maximum length of a wrong value in a message, in characters. */
+/** The maximum number of characters of an invalid value that an error message shows. */
 const SHOWN = 60;
 
-/** A value as shown in a message. */
+/** Formats a value as JSON for an error message, and truncates long values. */
 export function shown(value: unknown): string {
   const text = JSON.stringify(value) ?? "nothing";
   return text.length > SHOWN ? `${text.slice(0, SHOWN)}…` : text;
 }
 
-/** The error option of a schema: what it expects, and the actual value. */
+/** Returns the zod `error` option that produces the message "expected WHAT, got VALUE". */
 export const expected = (what: string) => ({
   error: ({ input }: { readonly input?: unknown }) => `expected ${what}, got ${shown(input)}`,
 });
 
-/** What is wrong with a value if its schema has no message. */
+/** Returns the error message for an invalid value whose schema defines no message. */
 export function valueProblem(issue: z.core.$ZodRawIssue): string {
   const got = shown(issue.input);
   if (issue.code === "invalid_type")

@@ -14,25 +14,26 @@ import {
   type TopologyPart,
 } from "./parts.ts";
 
-/** One end of a veth pair in a topology. */
+/** One end of a veth pair, with the name of the network namespace that contains that end. */
 export interface NamespaceEnd extends CableEnd {
   readonly namespace: string;
 }
 
-/** The topology of a veth pair and its two namespaces on a host. */
+/**
+ * Returns the topology part for two network namespaces on a host and the veth pair between them.
+ */
 export function vethPairPart(
   [from, to]: readonly [NamespaceEnd, NamespaceEnd],
   on: HostName,
 ): TopologyPart {
-  const [a, b] = [
-    node("namespace", from.namespace, on, {}),
-    node("namespace", to.namespace, on, {}),
-  ];
-  return { nodes: [a, b], links: [cable(a.id, from, b.id, to)] };
+  const fromNode = node("namespace", from.namespace, on, {});
+  const toNode = node("namespace", to.namespace, on, {});
+  return { nodes: [fromNode, toNode], links: [cable(fromNode.id, from, toNode.id, to)] };
 }
 
 /**
- * The outside host in a topology: its keeper container, its namespace, and the veth pair from its
+ * Returns the topology parts for a simulated outside host: its network namespace, the `keeper`
+ * container that keeps the namespace alive, and the veth pair between the namespace and the real
  * host.
  */
 export function outsideHostParts(
@@ -44,17 +45,17 @@ export function outsideHostParts(
 ): TopologyPart[] {
   const { subnetMask: prefix } = parseCidr(subnet);
   const { in: _, ...outside } = node("namespace", keeper, on, { listens: `${port}/tcp`, keeper });
-  const here = { ...end, address: `${hostAddress(subnet, 1)}/${prefix}` };
-  const there = { interface: "eth0", address: `${hostAddress(subnet, 2)}/${prefix}` };
+  const hostEnd = { ...end, address: `${hostAddress(subnet, 1)}/${prefix}` };
+  const outsideEnd = { interface: "eth0", address: `${hostAddress(subnet, 2)}/${prefix}` };
   return [
     containerPart({ name: keeper, image, networks: ["host"], on }),
-    { nodes: [outside], links: [cable(hostId(on), here, outside.id, there)] },
+    { nodes: [outside], links: [cable(hostId(on), hostEnd, outside.id, outsideEnd)] },
   ];
 }
 
 /**
- * A linked container in a topology, on its host's default bridge; `target` is the name of the
- * linked container.
+ * Returns the topology parts for a container on the default bridge that has a legacy link. `target`
+ * is the name of the container that the link points to.
  */
 export const linkedContainerParts = (
   name: string,
@@ -76,7 +77,10 @@ export const linkedContainerParts = (
   },
 ];
 
-/** A practice node in a topology: a container on this host, and the host in it. */
+/**
+ * Returns the topology parts for a practice node, which appears twice: as a container on the
+ * workstation, and as a host inside that container.
+ */
 export const practiceNodeParts = (
   name: string,
   container: string,
@@ -87,7 +91,10 @@ export const practiceNodeParts = (
   hostPart(name, address, { container }),
 ];
 
-/** An etcd cluster in a topology. Each member is on the host of its name. */
+/**
+ * Returns the topology parts for an etcd cluster. Each member is placed on the host that has the
+ * same name as the member.
+ */
 export const etcdClusterParts = (members: readonly MemberIdentity[]): TopologyPart[] => [
   ...members.map(memberPart),
   meshPart(
@@ -106,8 +113,8 @@ function memberPart(member: MemberIdentity): TopologyPart {
 }
 
 /**
- * The cluster stores in a topology: the engine of each host keeps its networks in the member on
- * that host.
+ * Returns the topology links from each host to the etcd member on that host, which the host's
+ * Docker engine uses as its cluster store.
  */
 export const clusterStorePart = (members: readonly MemberIdentity[]): TopologyPart => ({
   links: members.map((member) => ({
@@ -118,7 +125,10 @@ export const clusterStorePart = (members: readonly MemberIdentity[]): TopologyPa
   })),
 });
 
-/** An overlay network in a topology: a bridge on each host, and the tunnels between them. */
+/**
+ * Returns the topology parts for an overlay network: a bridge on each host, and a VXLAN tunnel
+ * between each pair of hosts.
+ */
 export const overlayNetworkParts = (
   name: string,
   subnet: string | undefined,

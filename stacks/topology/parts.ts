@@ -1,9 +1,11 @@
 import { GWBRIDGE, PARENT_DRIVERS } from "../../components/lib/util/dockerNames.ts";
 import { hostId, nodeId } from "../../components/lib/util/nodeId.ts";
 
-/** Described in stacks/topology/topology.ts. */
+/**
+ * The kinds of topology nodes. `TopologyNode` in stacks/topology/topology.ts explains each kind.
+ */
 export const NODE_KINDS = ["host", "container", "namespace", "network", "port", "member"] as const;
-/** The links that are an interface of the node where they start. */
+/** The kinds of topology links that represent a network interface of the link's `from` node. */
 export const INTERFACE_LINKS = ["veth", ...PARENT_DRIVERS] as const;
 export const LINK_KINDS = [
   ...INTERFACE_LINKS,
@@ -32,8 +34,9 @@ interface PartLink {
 }
 
 /**
- * A part of a topology. It holds only plain values, so it is known before anything is created.
- * `shared` lists the nodes that other labs may also have.
+ * A fragment of an environment's topology. A fragment contains only plain values and no Pulumi
+ * outputs, so the topology is known before any resource is created. `shared` lists the nodes that
+ * other labs may declare too, such as hosts.
  */
 export interface TopologyPart {
   readonly nodes?: readonly PartNode[];
@@ -41,17 +44,17 @@ export interface TopologyPart {
   readonly links?: readonly PartLink[];
 }
 
-/** A host by its name; undefined is the one that runs Pulumi. */
+/** The name of a host. Undefined stands for the workstation. */
 export type HostName = string | undefined;
 
-/** An engine's built-in networks. */
+/** The topology facts of each built-in Docker network. */
 const ENGINE_NETWORKS = {
   bridge: { driver: "bridge", interface: "docker0" },
   none: { driver: "null" },
   host: { driver: "host" },
   /**
-   * Carries outbound traffic of overlay containers. The engine creates it for the first such
-   * container.
+   * docker_gwbridge carries the outbound traffic of overlay containers. Docker creates this network
+   * when the first overlay container starts on a host.
    */
   [GWBRIDGE]: { driver: "bridge", interface: GWBRIDGE },
 };
@@ -72,18 +75,26 @@ export const node = (
 
 export const HERE: PartNode = { id: hostId(undefined), kind: "host", name: "this host", facts: {} };
 
-/** The local container or VM that runs a practice node. */
-type Made = { readonly container: string } | { readonly machine: string };
+/** The container or VM on the workstation that runs a practice node. */
+type PracticeNodeRuntime = { readonly container: string } | { readonly machine: string };
 
-/** A host of the environment; `made` is set for a practice node. */
-export const hostPart = (name: string, address: string, made?: Made): TopologyPart => ({
+/**
+ * Returns the topology part for one of the environment's hosts. `runsIn` is set only for a practice
+ * node.
+ */
+export const hostPart = (
+  name: string,
+  address: string,
+  runsIn?: PracticeNodeRuntime,
+): TopologyPart => ({
   shared: [
     {
       id: hostId(name),
       kind: "host",
       name,
-      ...(made && "container" in made && { in: nodeId("container", made.container, undefined) }),
-      facts: { address, ...(made && "machine" in made && { machine: made.machine }) },
+      ...(runsIn &&
+        "container" in runsIn && { in: nodeId("container", runsIn.container, undefined) }),
+      facts: { address, ...(runsIn && "machine" in runsIn && { machine: runsIn.machine }) },
     },
   ],
 });
@@ -96,7 +107,10 @@ export const networkPart = (
   nodes: [node("network", name, on, facts)],
 });
 
-/** A network whose parent is its host's end of the veth pair to the outside namespace `lan`. */
+/**
+ * Returns the topology part for a network with a parent interface, such as a macvlan network. The
+ * parent is the host-side end of a veth pair that leads to the outside namespace `lan`.
+ */
 export const parentNetworkPart = (
   driver: (typeof PARENT_DRIVERS)[number],
   name: string,
@@ -117,28 +131,32 @@ export const parentNetworkPart = (
 
 export interface ContainerPart {
   readonly name: string;
-  /** The service name of its image. */
+  /** The short name of the container's image, such as `box`. */
   readonly image: string;
   /**
-   * The networks it is on: one of the engine's own, or a user-defined one. The first is its eth0.
+   * The names of the container's networks, built-in or user-defined. The first network is on eth0.
    */
   readonly networks: readonly string[];
-  /** The address that the settings give it on the first network. */
+  /** The container's static address on the first network. */
   readonly address?: string;
   /**
-   * How it connects to a user-defined network: a veth pair to the bridge, or an interface on the
-   * parent.
+   * The kind of interface that connects the container to a user-defined network: a veth pair to the
+   * bridge, or a subinterface (such as macvlan) of the network's parent interface.
    * @default "veth"
    */
   readonly by?: (typeof INTERFACE_LINKS)[number];
   readonly listens?: number;
   readonly on?: HostName;
-  /** The container on the same host whose network namespace it has. It then has no networks. */
+  /**
+   * The name of another container on the same host whose network namespace this container shares.
+   * If set, `networks` is empty.
+   */
   readonly joins?: string | undefined;
-  /** Further facts of its node. */
+  /** Additional facts for the container's topology node. */
   readonly facts?: Readonly<Record<string, string>>;
   /**
-   * False if the order of `networks` does not give the names of its interfaces.
+   * True if the container's interfaces are numbered in the order of `networks` (eth0, eth1, and so
+   * on).
    * @default true
    */
   readonly hasKnownInterfaces?: boolean;
@@ -161,7 +179,9 @@ export function containerPart({
     ...(listens !== undefined && { listens: `${listens}/tcp` }),
     ...furtherFacts,
   };
-  const own = networks.filter((network): network is EngineNetwork => network in ENGINE_NETWORKS);
+  const builtIn = networks.filter(
+    (network): network is EngineNetwork => network in ENGINE_NETWORKS,
+  );
   const from = nodeId("container", name, on);
   const links = networks.flatMap((network, index): PartLink[] => {
     const attached: PartLink = {
@@ -182,12 +202,12 @@ export function containerPart({
     links.push({ kind: "shares", from, to: nodeId("container", joins, on), facts: {} });
   return {
     nodes: [node("container", name, on, facts)],
-    shared: own.map((network) => node("network", network, on, ENGINE_NETWORKS[network])),
+    shared: builtIn.map((network) => node("network", network, on, ENGINE_NETWORKS[network])),
     links,
   };
 }
 
-/** A published port, on this host by default. */
+/** Returns the topology part for a published port. The host `on` defaults to the workstation. */
 export function publishPart(
   address: string,
   port: number,
@@ -204,7 +224,7 @@ export function publishPart(
   };
 }
 
-/** One end of a veth pair: the interface and its address, with prefix length. */
+/** One end of a veth pair: the interface's name, and the interface's address with prefix length. */
 export interface CableEnd {
   readonly interface: string;
   readonly address: string;
@@ -222,7 +242,10 @@ export const cable = (from: string, a: CableEnd, to: string, b: CableEnd): PartL
   },
 });
 
-/** A full mesh: links the `end` nodes of every pair of hosts. */
+/**
+ * Returns a full mesh with one topology link for every pair of hosts. `end` returns the name of the
+ * node that the links connect on each host.
+ */
 export const meshPart = <T extends { readonly name: string }>(
   kind: "vxlan" | "peer",
   hosts: readonly T[],

@@ -2,60 +2,69 @@ import * as z from "zod";
 import { HERE, LINK_KINDS, NODE_KINDS, type TopologyPart } from "./parts.ts";
 
 /**
- * Facts about an object or connection, for display: the name of a field and its value, such as
- * `subnet` and `10.1.0.0/24`.
+ * The displayed properties of a topology node or link, as names and values, such as `subnet` and
+ * `10.1.0.0/24`.
  *
- * - of a container: `image` (its service), `listens` (port and protocol, inside); in the lab `app`
- *   also `service`; `oneOff`, if it may have completed; and `anyPorts`, its ports for which the
- *   engine chooses the host's port
- * - of a host: `address`, at which the other hosts reach it; `machine`, the name of a practice node
- *   that is a virtual machine
- * - of a namespace of the outside world: `listens`, and `keeper`, the container that it disappears
- *   with
- * - of a network: `driver`, `subnet`, `gateway`, and `interface`, the name of its bridge if known;
- *   of a macvlan network `parent`, an interface of its host
- * - of a port: `address`, `port`
- * - of a member: `client` and `peer`, the URLs that it advertises
- * - of a `veth`: `fromInterface`, `fromAddress`, `toInterface`, `toAddress`, each if known;
- *   addresses of a veth pair between two namespaces have their prefix length
- * - of a `macvlan`: `fromInterface`, and of a container's `fromAddress`
- * - of a `publish`: `port`, of the container
- * - of a `vxlan`: `fromAddress`, `toAddress` (of the hosts), `port`
- * - of a `peer` or `store`: `url`
- * - of a `link`: `alias`, the name that `from` knows
+ * Facts of nodes:
+ * - container: `image` (the image's short name) and `listens` (the port and protocol inside the
+ *   container). Containers of the lab `app` also have `service` (the Compose service), `oneOff`
+ *   (set if the container may have exited normally) and `anyPorts` (the ports for which Docker
+ *   picks the host port).
+ * - host: `address` (at which the other hosts reach this host) and `machine` (the VM's name, if the
+ *   host is a practice VM).
+ * - namespace of a simulated outside host: `listens` and `keeper` (the container that keeps the
+ *   namespace alive).
+ * - network: `driver`, `subnet`, `gateway` and `interface` (the bridge's name, if known). A macvlan
+ *   network also has `parent` (an interface of the host).
+ * - port: `address` and `port`.
+ * - etcd member: `client` and `peer` (the URLs that the member advertises).
+ *
+ * Facts of links:
+ * - `veth`: `fromInterface`, `fromAddress`, `toInterface` and `toAddress`, each only if known. The
+ *   addresses of a veth pair between two namespaces include the prefix length.
+ * - `macvlan`: `fromInterface`, and also `fromAddress` if the link starts at a container.
+ * - `publish`: `port` (the container's port).
+ * - `vxlan`: `fromAddress` and `toAddress` (the hosts' addresses), and `port`.
+ * - `peer` and `store`: `url`.
+ * - `link`: `alias` (the name under which the `from` container resolves the `to` container).
  */
 const Facts = z.record(z.string(), z.string());
 
 /**
- * An object in the topology of an environment.
+ * An object in the topology of an environment. The kinds are:
  *
- * - `host`: this host (id `host:`), another one, or a practice node (id `host:docker-node1`)
- * - `container`: in a host
- * - `namespace`: a network namespace without a container; one of the outside world is not `in` any
- *   host
- * - `network`: the bridge of a network on one host; an overlay network has one for each host, a
- *   macvlan network has none. The engine's `host` is the host's own network namespace, and its
- *   `none` has no object at all
- * - `port`: an address and a port of a host, on which it forwards to a container
- * - `member`: a member of an etcd cluster
+ * - `host`: the workstation (id `host:`), one of the user's hosts, or a practice node (id
+ *   `host:docker-node1`).
+ * - `container`: a container on a host.
+ * - `namespace`: a network namespace that belongs to no container. The namespace of a simulated
+ *   outside host has no `in` field.
+ * - `network`: a network's bridge on one host. An overlay network has one node for each host, and a
+ *   macvlan network has a node but no bridge. Docker's network `host` stands for the host's network
+ *   namespace, and the network `none` has no kernel object at all.
+ * - `port`: a host address and port that forward to a container.
+ * - `member`: a member of an etcd cluster.
  *
- * A practice node has two nodes: `container:docker-node1`, which this host's engine runs and a veth
- * pair connects to the LAN, and `host:docker-node1`, which is `in` that container.
+ * A practice node appears as two nodes. `container:docker-node1` is the container that the
+ * workstation's engine runs and that a veth pair connects to the LAN. `host:docker-node1` is the
+ * host `in` that container.
  */
 export const TopologyNode = z.strictObject({
   /**
-   * Unique in the environment: `KIND:NAME`, followed by `@HOST` if it is on a host
-   * (components/lib/util/nodeId.ts).
+   * The node's id, unique in the environment: `KIND:NAME`, followed by `@HOST` unless the object is
+   * on the workstation or is itself a host (see components/lib/util/nodeId.ts).
    */
   id: z.string(),
   kind: z.enum(NODE_KINDS),
-  /** Its name on the engine or in the kernel. */
+  /** The object's name on the Docker engine or in the kernel. */
   name: z.string(),
-  /** Undefined for nodes that labs share: hosts, and the predefined networks of an engine. */
+  /**
+   * The lab that created the object. Undefined for nodes that labs share: hosts and Docker's
+   * built-in networks.
+   */
   lab: z.string().optional(),
   /**
-   * Id of the node that contains it; undefined for hosts, except a practice node in a container,
-   * and for nodes outside all hosts.
+   * The id of the node that contains this node. Undefined for a node outside all hosts, and for a
+   * host, unless the host is a practice node that runs in a container.
    */
   in: z.string().optional(),
   facts: Facts,
@@ -63,19 +72,19 @@ export const TopologyNode = z.strictObject({
 export type TopologyNode = z.infer<typeof TopologyNode>;
 
 /**
- * A connection between two nodes.
+ * A connection between two topology nodes. The kinds are:
  *
  * - `veth`: a veth pair, from a container to the bridge of its network, or between two namespaces
  *   or hosts
- * - `macvlan`: from a container to its macvlan network, and from a macvlan network to the other end
- *   of its parent's veth pair
+ * - `macvlan`: from a container to its macvlan network, or from a macvlan network to the namespace
+ *   at the far end of the parent interface's veth pair
  * - `shares`: from a container to the host or the container whose network namespace it uses
- * - `attached`: from a container to its engine's network `none`, without a veth pair
- * - `publish`: from a port to the container that it forwards to
+ * - `attached`: from a container to Docker's network `none`, which involves no veth pair
+ * - `publish`: from a host port to the container that the port forwards to
  * - `vxlan`: a tunnel between the bridges of an overlay network on two hosts
  * - `peer`: between two members of an etcd cluster
- * - `store`: from a host, whose engine stores its networks there, to a member
- * - `link`: a legacy link of containers; `from` knows the name of `to`
+ * - `store`: from a host to the etcd member in which the host's engine stores its networks
+ * - `link`: a legacy container link, which lets the `from` container resolve the name of `to`
  */
 export const TopologyLink = z.strictObject({
   kind: z.enum(LINK_KINDS),
@@ -85,7 +94,10 @@ export const TopologyLink = z.strictObject({
 });
 export type TopologyLink = z.infer<typeof TopologyLink>;
 
-/** The topology of an environment according to its settings; no host is contacted. */
+/**
+ * The topology that an environment should have, computed from the settings without contacting any
+ * host.
+ */
 export const Topology = z
   .strictObject({ nodes: z.array(TopologyNode), links: z.array(TopologyLink) })
   .superRefine(({ nodes, links }, context) => {
@@ -98,8 +110,8 @@ export const Topology = z
 export type Topology = z.infer<typeof Topology>;
 
 /**
- * Joins the topology parts of all labs. Nodes get the lab's name, except shared ones, which appear
- * once.
+ * Merges the topology parts of all labs into one topology. Each node is tagged with the name of its
+ * lab, except shared nodes, which have no lab and appear only once.
  */
 export function joinParts(
   labs: readonly { readonly name: string; readonly parts: readonly TopologyPart[] }[],

@@ -19,8 +19,8 @@ import { type AppSettings, hostOfService, overlayName, placedNetworks } from "./
 import { type AppContainer, appContainers, appParts } from "./topology.ts";
 
 /**
- * The user's Compose project. A network whose services are on several hosts is an overlay of the
- * lab `swarm`.
+ * Builds the lab `app`, which runs the user's Compose project. A Compose network whose services run
+ * on several hosts becomes an overlay network, which the lab `swarm` provides.
  */
 export function buildApp(lab: Lab, settings: AppSettings, shared: SharedResources): LabOutputs {
   const project = shared.application;
@@ -71,7 +71,7 @@ export function buildApp(lab: Lab, settings: AppSettings, shared: SharedResource
   return { ...directionsToAll(containers, shared), checks };
 }
 
-/** Brings the probes' image to the hosts of the services that the expectations name. */
+/** Provides the probe image on every host that runs a service named in the setting `app.expect`. */
 function declareProbeImages(
   lab: Lab,
   shared: SharedResources,
@@ -98,7 +98,8 @@ function composeSite(lab: Lab, shared: SharedResources, on: HostName): ComposeSi
     opts: pulumi.ComponentResourceOptions,
   ) => {
     if (!ssh) return image;
-    // Practice nodes all have the same image store, so the copies need no name there.
+    // A copy on a practice node needs no repository name: all practice nodes use the same type of
+    // image store, so the image id is enough.
     const repository = ssh.resource ? undefined : `app-${digest(name)}`;
     return new ImageCopy(name, { image, host: ssh, repository }, opts).imageId;
   };
@@ -113,7 +114,10 @@ function composeSite(lab: Lab, shared: SharedResources, on: HostName): ComposeSi
   };
 }
 
-/** The usual ports of SSH, mail, DNS, MQTT, databases and queues, which a browser cannot open. */
+/**
+ * Well-known ports of SSH, mail, DNS, MQTT, databases and message queues. A browser cannot open
+ * these ports, so they get no URL in the outputs.
+ */
 const NOT_HTTP = [22, 25, 53, 1433, 1883, 3306, 5432, 5672, 6379, 9092, 11_211, 27_017];
 
 function directionsToAll(containers: readonly AppContainer[], shared: SharedResources): Directions {

@@ -6,7 +6,9 @@ import type { HostName } from "../../topology/parts.ts";
 import { type Expectation, isService } from "./expectations.ts";
 import type { AppContainer } from "./topology.ts";
 
-/** A container is ready, and its published TCP ports answer. */
+/**
+ * Returns the checks that a container is ready and that each of its published TCP ports responds.
+ */
 export function checksOfContainer({ name, on, ports, isOneOff }: AppContainer): LabCheck[] {
   const place = { container: name, ...(on !== undefined && { on }) };
   const tcpPorts = new Map(
@@ -28,7 +30,10 @@ export function checksOfContainer({ name, on, ports, isOneOff }: AppContainer): 
   ];
 }
 
-/** A check for each pair of a sender's container and a target's container. */
+/**
+ * Returns the checks for one entry of `app.expect`: one check for each pair of a container of the
+ * sending service and a container of the target service.
+ */
 export function checksOfExpectation(
   { from, verb, to, port }: Expectation,
   model: ComposeModel,

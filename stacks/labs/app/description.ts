@@ -6,7 +6,7 @@ import { expectSetting } from "./expectations.ts";
 
 const list = (what: string) => z.array(text(what), expected(`a list such as [${what}]`));
 
-/** The user's own application, from a Compose file. */
+/** The lab `app`, which runs the user's application from a Compose file. */
 export const app = describeSingleHostLab({
   row: 12,
   settings: z.strictObject({
@@ -16,13 +16,15 @@ export const app = describeSingleHostLab({
     projectName: text("a name such as shop")
       .optional()
       .describe(
-        "Name of the project, which begins the names of its volumes; by default as in Compose",
+        "Name of the Compose project, which is the prefix of its volume names; " +
+          "by default the name that Compose would choose",
       ),
-    profiles: list("debug").default([]).describe("Profiles whose services also run"),
+    profiles: list("debug").default([]).describe("Compose profiles to activate"),
     envFiles: list("../shop/prod.env")
       .default([])
       .describe(
-        "Files with the variables of the Compose files; by default `.env` beside the first file",
+        "Files that define variables for the Compose files; " +
+          "by default `.env` next to the first Compose file",
       ),
     placement: z
       .record(z.string(), text("the name of a host"), expected("a map such as {db: node2}"))

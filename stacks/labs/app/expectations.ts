@@ -11,9 +11,13 @@ import { isAddress } from "../../../components/lib/cidr.ts";
 import { text } from "../../settings/fields.ts";
 import { expected } from "../../settings/words.ts";
 
-// The setting `app.expect`: which service must reach which port, and which must not.
+// Parses and validates the setting `app.expect`, which lists the ports that each service must be
+// able to reach, or must be blocked from.
 
-/** Each check starts two temporary containers. */
+/**
+ * The maximum number of checks that `app.expect` may produce. The number is limited because each
+ * check starts two temporary containers.
+ */
 const MOST_CHECKS = 200;
 
 const A_TARGET = expected("a service or an address with its port, such as db:5432");
@@ -34,10 +38,11 @@ export const expectSetting = z
       .strictObject({
         from: text("the name of a service").describe("The service that connects"),
         reaches: target.describe(
-          "`SERVICE:PORT` that it must reach; or an address or a DNS name, with a port",
+          "Target that the service must reach: `SERVICE:PORT`, " +
+            "or an address or DNS name with a port",
         ),
         blocked: target.describe(
-          "`SERVICE:PORT` that it must not reach; or an address, with a port",
+          "Target that the service must not reach: `SERVICE:PORT`, or an address with a port",
         ),
       })
       .refine(({ reaches, blocked }) => (reaches === undefined) !== (blocked === undefined), {
@@ -52,9 +57,9 @@ type ExpectSetting = z.output<typeof expectSetting>;
 
 export interface Expectation {
   readonly from: string;
-  /** The key that has the target in the settings. */
+  /** The key under which the `app.expect` entry names its target. */
   readonly verb: "reaches" | "blocked";
-  /** A service, an IPv4 address or a DNS name. */
+  /** The connection's target: a service name, an IPv4 address or a DNS name. */
   readonly to: string;
   readonly port: number;
 }
@@ -69,16 +74,19 @@ export const expectationsIn = (setting: ExpectSetting): Expectation[] =>
 export const isService = ({ services }: ComposeModel, name: string): boolean =>
   Object.hasOwn(services, name);
 
-/** Why expectations cannot be checked. Each problem begins with its key. */
+/**
+ * Returns an error message for each entry of `app.expect` that cannot be checked. Each message
+ * starts with the key of the offending setting.
+ */
 export function expectationProblems(model: ComposeModel, setting: ExpectSetting): string[] {
   const expectations = expectationsIn(setting);
   const problems: string[] = [];
   for (const [index, expectation] of expectations.entries()) {
     const key = `expect[${index}]`;
-    const ofSender = serviceProblem(model, expectation.from);
-    if (ofSender) problems.push(`${key}.from: ${ofSender}`);
-    const ofTarget = targetProblem(model, expectation);
-    if (ofTarget) problems.push(`${key}.${expectation.verb}: ${ofTarget}`);
+    const fromProblem = serviceProblem(model, expectation.from);
+    if (fromProblem) problems.push(`${key}.from: ${fromProblem}`);
+    const toProblem = targetProblem(model, expectation);
+    if (toProblem) problems.push(`${key}.${expectation.verb}: ${toProblem}`);
     const first = expectations.findIndex(
       ({ from, to, port }) =>
         from === expectation.from && to === expectation.to && port === expectation.port,
@@ -89,9 +97,9 @@ export function expectationProblems(model: ComposeModel, setting: ExpectSetting)
       );
   }
 
-  const containersOf = (name: string) => replicasOf(model.services[name] ?? {});
+  const replicaCount = (name: string) => replicasOf(model.services[name] ?? {});
   const checks = expectations.reduce(
-    (sum, { from, to }) => sum + containersOf(from) * containersOf(to),
+    (sum, { from, to }) => sum + replicaCount(from) * replicaCount(to),
     0,
   );
   if (checks > MOST_CHECKS) {
@@ -110,14 +118,15 @@ function serviceProblem(model: ComposeModel, name: string): string | undefined {
     return `the project has no service ${name} in its active profiles${hint}`;
   }
   if (replicasOf(model.services[name] ?? {}) === 0)
-    return `${name} has no replica, so nothing can be probed`;
-  if (isJob(model, name)) return `${name} is a job, which has ended when the checks run`;
+    return `${name} has no replica, so there is no container to probe`;
+  if (isJob(model, name)) return `${name} is a job, so its container exits before the checks run`;
   return undefined;
 }
 
 /**
- * The edit distance counts two swapped letters as two edits. Comparing the sorted letters too keeps
- * `wbe` nearer to `web` than to `db`.
+ * Returns how different a typed name is from a service name, for "Did you mean" hints. Edit
+ * distance counts two swapped letters as two edits, so the distance between the sorted letters is
+ * added, which keeps `wbe` closer to `web` than to `db`.
  */
 function typingDistance(typed: string, name: string): number {
   const sorted = (word: string) => [...word].sort().join("");
@@ -125,18 +134,23 @@ function typingDistance(typed: string, name: string): number {
 }
 
 function targetProblem(model: ComposeModel, { verb, to }: Expectation): string | undefined {
-  // A name without a dot is taken for a service, so that a typing error never sends a packet
-  // outside.
+  // Treat a name without a dot as a service name, so that a misspelled service is reported as an
+  // error and never probed as an external host.
   if (!isService(model, to) && to.includes(".")) {
     if (isAddress(to)) return undefined;
-    if (/^[\d.]+$/.test(to)) return `${to} is no IPv4 address`;
-    return verb === "blocked"
-      ? `a name that does not resolve proves nothing. Give the address of ${to}`
-      : undefined;
+    if (/^[\d.]+$/.test(to)) return `${to} is not a valid IPv4 address`;
+    if (verb !== "blocked") return undefined;
+    return (
+      "expected an address, because a failed DNS lookup does not prove that traffic is blocked. " +
+      `Give the address of ${to}`
+    );
   }
   const problem = serviceProblem(model, to);
   if (problem) return problem;
   const mode = model.services[networkOwnerOf(model, to)]?.network_mode;
   if (mode === undefined || mode === "bridge") return undefined;
-  return `${to} has network_mode ${mode}, and so no address of its own. Give the address at which ${to} listens`;
+  return (
+    `${to} has network_mode ${mode}, so its container has no separate address. ` +
+    `Give the address at which ${to} listens`
+  );
 }

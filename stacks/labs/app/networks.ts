@@ -6,23 +6,26 @@ import type { LabSettings } from "../index.ts";
 
 export type AppSettings = LabSettings["app"];
 
-/** The host of a service; undefined for the host that runs Pulumi. */
+/** Returns the name of the host that runs a Compose service, or undefined for the workstation. */
 export function hostOfService({ host, placement }: AppSettings, service: string): HostName {
   const name = Object.hasOwn(placement, service) ? placement[service] : host;
   return name === LOCAL ? undefined : name;
 }
 
 /**
- * Not the bridge's name: when a network becomes an overlay, Pulumi creates the overlay before it
- * deletes the bridge.
+ * Returns the name that a Compose network has as an overlay. The name must differ from the bridge
+ * network's name, because when a bridge network becomes an overlay, Pulumi creates the overlay
+ * before it deletes the bridge.
  */
 export const overlayName = ({ name }: Network): string => `${name}-overlay`;
 
-/** A network of the application that has containers. */
+/**
+ * A Compose network that at least one service uses, with the hosts on which the network is needed.
+ */
 export interface PlacedNetwork {
   readonly key: string;
   readonly declared: Network;
-  /** Its name on the engines. */
+  /** The network's actual name on the Docker engines. */
   readonly name: string;
   readonly driver: "bridge" | "overlay" | "external";
   readonly hosts: readonly HostName[];

@@ -11,8 +11,8 @@ import { labelLinesProblem } from "../../../components/lib/util/labelLines.ts";
 import { type AppSettings, hostOfService, type PlacedNetwork, placedNetworks } from "./networks.ts";
 
 /**
- * Why the services of a project cannot run on the hosts that the settings name. Each problem begins
- * with its key.
+ * Returns an error message for each reason why the Compose services cannot run on the hosts that
+ * the settings assign to them. Each message starts with the key of the offending setting.
  */
 export function spreadProblems(
   project: Project,
@@ -48,18 +48,15 @@ function overlayProblems({ key, declared, hosts }: PlacedNetwork, hasSwarm: bool
     ip_range: ipRange,
     enable_ipv6: ipv6,
   };
-  const unsupported = Object.entries(given).flatMap(([name, value]) =>
-    value === undefined ? [] : name,
-  );
-  const problems = unsupported.map(
-    (name) => `${subject}, which does not support ${name}. Remove the key`,
-  );
+  const problems = Object.entries(given)
+    .filter(([, value]) => value !== undefined)
+    .map(([name]) => `${subject}, which does not support ${name}. Remove the key`);
   const labelProblem = labelLinesProblem(declared.labels ?? {});
   if (labelProblem !== undefined) problems.push(`${subject}: ${labelProblem}`);
   return problems;
 }
 
-/** Each two services on different hosts, once. */
+/** Returns every pair of services that run on different hosts. Each pair is listed once. */
 function pairsAcrossHosts({ model }: Project, settings: AppSettings): [string, string][] {
   const names = runningServices(model).map(([name]) => name);
   return names.flatMap((one, index) =>
@@ -70,10 +67,15 @@ function pairsAcrossHosts({ model }: Project, settings: AppSettings): [string, s
   );
 }
 
-/** On two hosts, two services would each get a volume, a folder or a namespace of their own. */
+/**
+ * Returns an error message for each volume, writable folder or namespace that two services on
+ * different hosts are meant to share. Each host would have a separate copy, so nothing would be
+ * shared.
+ */
 function sharingProblems(project: Project, one: string, other: string): string[] {
   const { model } = project;
-  const [first = {}, second = {}] = [model.services[one], model.services[other]];
+  const first = model.services[one] ?? {};
+  const second = model.services[other] ?? {};
   const shared: string[] = [];
   for (const [key, name] of namedVolumesOf(model, first)) {
     if (namedVolumesOf(model, second).has(key)) shared.push(`the volume ${name}`);

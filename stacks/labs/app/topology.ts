@@ -27,13 +27,13 @@ import { type AppSettings, hostOfService, type PlacedNetwork } from "./networks.
 /** A port that a container publishes. */
 export interface AppPort {
   readonly address: string;
-  /** 0 if the engine chooses the port. */
+  /** The port on the host, or 0 if Docker picks a free port. */
   readonly hostPort: number;
   readonly containerPort: number;
   readonly protocol: string;
 }
 
-/** A container of the application. */
+/** A container of the user's Compose application. */
 export interface AppContainer {
   readonly name: string;
   readonly serviceName: string;
@@ -41,10 +41,11 @@ export interface AppContainer {
   readonly on: HostName;
   readonly ports: readonly AppPort[];
   /**
-   * The container whose network namespace it has, if that is another container of the application.
+   * The name of another container of the application whose network namespace this container shares,
+   * or undefined if there is no such container.
    */
   readonly joins: string | undefined;
-  /** True if an exit with code 0 is no fault. */
+  /** True if the container may be a one-off task, so that exiting with code 0 is not a failure. */
   readonly isOneOff: boolean;
 }
 
@@ -80,8 +81,8 @@ export function appContainers(
 }
 
 /**
- * Whether a service may be a one-off task: nothing restarts it after a success, and nothing shows
- * that it is a server.
+ * True if a service may be a one-off task: either the service is a job, or Docker does not restart
+ * it after a successful exit and nothing (ports, health check, dependents) marks it as a server.
  */
 function mayComplete(model: ComposeModel, name: string, service: Service): boolean {
   if (isJob(model, name)) return true;
@@ -92,7 +93,7 @@ function mayComplete(model: ComposeModel, name: string, service: Service): boole
   return !isServer && ["no", "on-failure"].includes(restartOf(service).policy);
 }
 
-/** The application's networks, containers and ports. */
+/** Returns the topology parts for the application's networks, containers and published ports. */
 export function appParts(
   containers: readonly AppContainer[],
   networks: readonly PlacedNetwork[],
@@ -115,7 +116,8 @@ function networkParts(
     return overlayNetworkParts(name, subnet, hosts.flatMap(hostNamed), isolation);
   if (driver === "external")
     return [{ shared: hosts.map((on) => node("network", name, on, { driver })) }];
-  // The fact is compared with all subnets of the network.
+  // Omit the `subnet` fact for a network with IPv6: the fact is compared with the full list of the
+  // network's subnets, so the IPv4 subnet alone would not match.
   const facts = {
     driver,
     ...(subnet !== undefined && ipv6 === undefined && { subnet }),
@@ -149,7 +151,8 @@ function servicePart(
       ...(isOneOff && { oneOff: "true" }),
       ...(anyPorts.length > 0 && { anyPorts: anyPorts.join(" ") }),
     },
-    // The provider connects several networks in any order.
+    // The Docker provider connects several networks in no fixed order, so interface names are
+    // predictable only with a single network.
     hasKnownInterfaces: networkKeysOf(service).length <= 1,
   });
 }
@@ -157,16 +160,23 @@ function servicePart(
 function attachedNetworks(service: Service, networks: readonly PlacedNetwork[]): string[] {
   const { network_mode: mode } = service;
   if (mode !== undefined) return isEngineNetwork(mode) ? [mode] : [];
-  const own = networkKeysOf(service).flatMap((key) =>
+  const joined = networkKeysOf(service).flatMap((key) =>
     networks.filter((network) => network.key === key),
   );
-  // The engine adds its gateway bridge if only overlays lead outside.
-  const waysOut = own.filter(({ declared }) => !declared.internal);
-  const needsGateway = waysOut.length > 0 && waysOut.every(({ driver }) => driver === "overlay");
-  return [...own.map(({ name }) => name), ...(needsGateway ? [GWBRIDGE] : [])];
+  // Docker also attaches a container to docker_gwbridge if all of the container's non-internal
+  // networks are overlays.
+  const nonInternal = joined.filter(({ declared }) => !declared.internal);
+  const needsGateway =
+    nonInternal.length > 0 && nonInternal.every(({ driver }) => driver === "overlay");
+  const names = joined.map(({ name }) => name);
+  if (needsGateway) names.push(GWBRIDGE);
+  return names;
 }
 
-/** TCP and UDP share the node of a port. */
+/**
+ * Returns the topology part for all published ports. A host port that is published for both TCP and
+ * UDP gets a single topology node.
+ */
 function portsPart(containers: readonly AppContainer[]): TopologyPart {
   const parts = containers.flatMap(({ name, on, ports }) =>
     ports

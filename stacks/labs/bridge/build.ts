@@ -20,23 +20,30 @@ import { outsideHostParts } from "../../topology/ofComponents.ts";
 import type { LabSettings } from "../index.ts";
 import { OUTSIDE_INTERFACE } from "./description.ts";
 
-/** An outside host: its address, and the container that holds its namespace. */
+/**
+ * The simulated outside host: `address` is its address, and `of` names the container that keeps its
+ * network namespace alive.
+ */
 interface Outside {
   readonly address: string;
   readonly of: string;
 }
 
-/** Port of the outside host's web server, and a port without a listener. */
-const [OPEN, CLOSED] = [8080, 8081];
+/** The port on which the outside host's web server listens. */
+const OPEN = 8080;
+/** A port of the outside host on which nothing listens. */
+const CLOSED = 8081;
 
 /**
- * A container: its name in the tutorial (which has no peer5 and peer6), and its name on the engine.
+ * A container's name in the tutorial (`base`) and on the engine (`name`). The containers peer5 and
+ * peer6 are additions that the tutorial does not have.
  */
 type Named = Pick<CreatedContainer, "base" | "name">;
 
 /**
- * Rows 1 to 4 of the tutorial: two containers on the engine's default bridge, two on a user-defined
- * one, and an outside host that returns each client's source address.
+ * Builds rows 1 to 4 of the tutorial: two containers on Docker's default bridge, two containers on
+ * a user-defined bridge, and a simulated outside host whose web server responds with the client's
+ * source address.
  */
 export function buildBridge(
   lab: Lab,
@@ -45,9 +52,11 @@ export function buildBridge(
 ): LabOutputs {
   const box = (base: string, on: Network) =>
     lab.container(base, { image: "box", hostname: base, network: on });
-  const [test5, test6] = [box("test5", ENGINE.bridge), box("test6", ENGINE.bridge)];
-  const own = lab.network("bridge", "bridge-net", settings);
-  const [peer5, peer6] = [box("peer5", own), box("peer6", own)];
+  const test5 = box("test5", ENGINE.bridge);
+  const test6 = box("test6", ENGINE.bridge);
+  const userDefined = lab.network("bridge", "bridge-net", settings);
+  const peer5 = box("peer5", userDefined);
+  const peer6 = box("peer6", userDefined);
   const outside = outsideHost(lab, settings.outside, shared);
 
   const host = hostAddress(settings.outside, 1);
@@ -68,19 +77,22 @@ export function buildBridge(
           container: name,
         }),
       ),
-      ...twoKindsOfCheck(outside),
+      ...pingAndTcpChecks(outside),
       ...[test5, test6].map(({ base, name }) =>
         stack(`3.1-stack-${base}`, `${name} has a network namespace of its own`, name, "own"),
       ),
       ...[test5, test6].flatMap((container) => portChecks(container, ENGINE.bridge.name)),
-      ...[peer5, peer6].flatMap((container) => portChecks(container, own.name)),
+      ...[peer5, peer6].flatMap((container) => portChecks(container, userDefined.name)),
       ...nameChecks(test5.name, test6.name, peer5.name, peer6.name),
       ...[test5, peer5].flatMap((container) => outsideChecks(container, host, outside)),
     ],
   };
 }
 
-/** Creates the outside host: a web server behind a veth pair to the lab's host. */
+/**
+ * Creates the simulated outside host: a web server in a network namespace that a veth pair connects
+ * to the lab's host.
+ */
 function outsideHost(lab: Lab, subnet: string, { identity }: SharedResources): Outside {
   const containerName = lab.named("outside");
   const cable = { interface: interfaceName(identity, OUTSIDE_INTERFACE), subnet };
@@ -100,7 +112,7 @@ function outsideHost(lab: Lab, subnet: string, { identity }: SharedResources): O
   return { address: hostAddress(subnet, 2), of: containerName };
 }
 
-const twoKindsOfCheck = (to: Outside): LabCheck[] => [
+const pingAndTcpChecks = (to: Outside): LabCheck[] => [
   ping("2.2-reach", "the outside host is reachable, as ping shows", "host", to),
   tcp(
     "2.2-service",
@@ -140,8 +152,8 @@ function portChecks({ base, name }: Named, network: string): LabCheck[] {
 }
 
 /**
- * Only a user-defined bridge resolves names. Neither bridge accepts packets from the other's
- * containers.
+ * Returns the checks that container names resolve only on a user-defined bridge, and that
+ * containers reach each other on the same bridge but not across bridges.
  */
 const nameChecks = (test5: string, test6: string, peer5: string, peer6: string): LabCheck[] => [
   ping("4.2-reach", `${test5} reaches ${test6} by its address`, test5, test6),

@@ -4,10 +4,16 @@ import { defaultSubnet } from "../../../components/lib/util/identity.ts";
 import { block, network, networkProblems, withNetwork } from "../../settings/fields.ts";
 import { BRIDGED, describeSingleHostLab } from "../describe.ts";
 
-/** Name in `practice` of the host's end of the veth pair to the outside host. */
+/**
+ * The host-side interface of the veth pair to the outside host. This is the name in the environment
+ * `practice`; other environments derive a name from it.
+ */
 export const OUTSIDE_INTERFACE = "veth-outside";
 
-/** Index of the default /24 that contains the outside host's subnet; labs use lower indexes. */
+/**
+ * The outside host's default subnet is taken from the environment's /24 block with this index. The
+ * labs use the blocks with lower indexes.
+ */
 const OUTSIDE_SHARE = 15;
 
 export const bridge = describeSingleHostLab({

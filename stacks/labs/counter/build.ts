@@ -11,8 +11,8 @@ import { containerPart, publishPart } from "../../topology/parts.ts";
 import type { LabSettings } from "../index.ts";
 
 /**
- * Row 8 of the tutorial: a Flask application that counts visits in redis. Only the application is
- * published.
+ * Builds row 8 of the tutorial: a Flask application that counts visits in redis. Only the Flask
+ * container publishes a port.
  */
 export function buildCounter(
   lab: Lab,
@@ -20,9 +20,11 @@ export function buildCounter(
   shared: SharedResources,
 ): LabOutputs {
   const { port, host, redisHost } = settings;
-  // On one host the two share a bridge, and on two hosts the overlay.
+  // Flask and redis share a bridge network if they run on the same host, and the overlay network if
+  // they run on different hosts.
   const overlay = redisHost === host ? undefined : shared.overlay;
-  const [front, back] = [lab.site, overlay ? shared.siteOf(redisHost) : lab.site];
+  const webSite = lab.site;
+  const redisSite = overlay ? shared.siteOf(redisHost) : lab.site;
   const network = overlay ?? lab.network("counter", "counter-net", settings);
   const addresses = { redis: overlay?.spareAddress?.(0), web: overlay?.spareAddress?.(1) };
 
@@ -31,18 +33,18 @@ export function buildCounter(
     web: lab.named("flask-redis"),
     volume: lab.named("redis-hits"),
   };
-  const publish = { address: front.publishAddress, port };
-  const images = { redis: back.image("redis"), web: front.image("web") };
-  const labels = { ...lab.labels, ...back.labels };
+  const publish = { address: webSite.publishAddress, port };
+  const images = { redis: redisSite.image("redis"), web: webSite.image("web") };
+  const labels = { ...lab.labels, ...redisSite.labels };
   const acrossHosts = overlay && {
     redisAfter: overlay.lastJoinedOn(redisHost),
     webLabels: lab.labels,
-    webOptions: pulumi.mergeOptions(front.engine(), { dependsOn: overlay.lastJoinedOn(host) }),
+    webOptions: pulumi.mergeOptions(webSite.engine(), { dependsOn: overlay.lastJoinedOn(host) }),
   };
   new HitCounter(
     "hit-counter",
     { network: network.networkName, images, names, publish, labels, addresses, acrossHosts },
-    { parent: lab, ...back.engine() },
+    { parent: lab, ...redisSite.engine() },
   );
   const networks = attachedNames(network);
   lab.record(
@@ -52,7 +54,7 @@ export function buildCounter(
       networks,
       address: addresses.redis,
       listens: REDIS.port,
-      on: back.on,
+      on: redisSite.on,
     }),
     containerPart({
       name: names.web,
@@ -60,31 +62,34 @@ export function buildCounter(
       networks,
       address: addresses.web,
       listens: WEB.port,
-      on: front.on,
+      on: webSite.on,
     }),
-    publishPart(publish.address, port, names.web, WEB.port, front.on),
+    publishPart(publish.address, port, names.web, WEB.port, webSite.on),
   );
 
   const redis = { container: names.redis, ...(overlay && { on: redisHost }) };
-  // A host has no route into an overlay.
+  // A host has no route into an overlay network, so on an overlay the checks connect from the Flask
+  // container instead.
   const neighbour = overlay ? names.web : "host";
   return {
-    ...shared.directionsTo("counter", front.on, port),
+    ...shared.directionsTo("counter", webSite.on, port),
     checks: [
-      ...ownChecks(redis, names.web, neighbour),
+      ...serviceChecks(redis, names.web, neighbour),
       ...linkChecks(redis, names.web),
       ...portChecks(names.web, publish),
     ],
   };
 }
 
-/** The container of redis, and its host if that is not the lab's. */
+/**
+ * Identifies the redis container. `on` is set only if redis runs on a different host from Flask.
+ */
 interface Redis {
   readonly container: string;
   readonly on?: string;
 }
 
-const ownChecks = (redis: Redis, web: string, neighbour: string): LabCheck[] => [
+const serviceChecks = (redis: Redis, web: string, neighbour: string): LabCheck[] => [
   published("8.1-unpublished", `no host port forwards to ${redis.container}`, redis),
   tcp(
     "8.1-tcp",
@@ -105,12 +110,12 @@ const ownChecks = (redis: Redis, web: string, neighbour: string): LabCheck[] => 
 ];
 
 function linkChecks(redis: Redis, web: string): LabCheck[] {
-  const told = `${web} gets redis's hostname from REDIS_HOST`;
-  const greets = `inside ${web} the application answers on 127.0.0.1:${WEB.port}`;
+  const envTitle = `${web} gets redis's hostname from REDIS_HOST`;
+  const httpTitle = `inside ${web} the application answers on 127.0.0.1:${WEB.port}`;
   return [
     {
       id: "8.3-env",
-      title: told,
+      title: envTitle,
       kind: "environment",
       container: web,
       variable: "REDIS_HOST",
@@ -124,14 +129,14 @@ function linkChecks(redis: Redis, web: string): LabCheck[] {
       redis,
     ),
     ping("8.3-ping", `${web} reaches ${redis.container}`, web, redis),
-    page("8.3-http", greets, web, { address: "127.0.0.1" }, WEB.port, GREETING),
+    page("8.3-http", httpTitle, web, { address: "127.0.0.1" }, WEB.port, GREETING),
   ];
 }
 
 function portChecks(web: string, { address, port }: { address: string; port: number }): LabCheck[] {
-  const leads = `port ${port} of ${address} forwards to ${web}, and no other port does`;
+  const title = `port ${port} of ${address} forwards to ${web}, and no other port does`;
   return [
-    published("8.4-published", leads, web, `${address}:${port}->${WEB.port}/tcp`),
+    published("8.4-published", title, web, `${address}:${port}->${WEB.port}/tcp`),
     counts("8.4-counts", `port ${port}`, reachableAddress(address), port),
   ];
 }

@@ -9,7 +9,7 @@ import { etcdClusterParts } from "../../topology/ofComponents.ts";
 import type { LabSettings } from "../index.ts";
 import { etcdChecks } from "./checks.ts";
 
-/** Rows 9.1 to 9.3 of the tutorial: an etcd cluster, on hosts with or without Docker. */
+/** Builds rows 9.1 to 9.3 of the tutorial: an etcd cluster. The hosts do not need Docker. */
 export function buildEtcd(
   lab: Lab,
   settings: LabSettings["etcd"],
@@ -39,13 +39,13 @@ function howToConnect(
 }
 
 /**
- * One member on each host. The resource has the same name in both labs, so a change between them
- * keeps the data.
+ * Creates an etcd cluster with one member on each host. The labs `etcd` and `overlay` give the
+ * cluster the same resource name, so switching between the two labs keeps etcd's data.
  */
 export function clusterOf(lab: Lab, settings: LabSettings["etcd"], shared: SharedResources) {
   const { supervisor, archive, certificates } = settings;
   const hosts = shared.hosts();
-  // On practice nodes etcd has no TLS by default, as in the tutorial.
+  // By default etcd uses TLS on the user's hosts, and no TLS on practice nodes, as in the tutorial.
   const tls = settings.tls ?? hosts.every(({ ssh }) => ssh.resource === undefined);
   const members = hosts.map(({ name, address, ssh }) => ({
     memberName: name,

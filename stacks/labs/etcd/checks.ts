@@ -6,7 +6,7 @@ import {
 } from "../../../components/etcd-cluster/settings.ts";
 import type { LabCheck } from "../../checks/schema.ts";
 
-/** What must be true of an etcd cluster: rows 9.1 to 9.3 of the tutorial. */
+/** Returns the checks of an etcd cluster, which cover rows 9.1 to 9.3 of the tutorial. */
 export function etcdChecks(members: readonly MemberIdentity[]): LabCheck[] {
   const names = members.map(({ memberName }) => memberName);
   return [
@@ -23,8 +23,8 @@ export function etcdChecks(members: readonly MemberIdentity[]): LabCheck[] {
 /** Flags that make etcd reject clients and peers without a certificate from its CA. */
 const TLS_FLAGS = ["--client-cert-auth", "--peer-client-cert-auth"];
 
-function memberChecks(own: MemberIdentity, members: readonly MemberIdentity[]): LabCheck[] {
-  const { memberName: name, address, tls = false } = own;
+function memberChecks(self: MemberIdentity, members: readonly MemberIdentity[]): LabCheck[] {
+  const { memberName: name, address, tls = false } = self;
   return [
     {
       id: `9.2-member-${name}`,
@@ -34,10 +34,10 @@ function memberChecks(own: MemberIdentity, members: readonly MemberIdentity[]): 
       program: "etcd",
       expect: [
         `--name=${name}`,
-        `--initial-advertise-peer-urls=${peerUrl(own)}`,
-        `--listen-peer-urls=${peerUrl(own)}`,
-        `--listen-client-urls=${clientUrl(own)},${ownUrl(own)}`,
-        `--advertise-client-urls=${clientUrl(own)}`,
+        `--initial-advertise-peer-urls=${peerUrl(self)}`,
+        `--listen-peer-urls=${peerUrl(self)}`,
+        `--listen-client-urls=${clientUrl(self)},${ownUrl(self)}`,
+        `--advertise-client-urls=${clientUrl(self)}`,
         ...(tls ? TLS_FLAGS : []),
       ],
     },

@@ -3,7 +3,7 @@ import { checksums, text } from "../../settings/fields.ts";
 import { expected } from "../../settings/words.ts";
 import { describeLab } from "../describe.ts";
 
-/** An etcd release archive, as an alternative to the distribution's package. */
+/** Settings for installing etcd from a release archive instead of the distribution's package. */
 const archive = z.strictObject({
   version: text("a version").describe(
     "etcd version to install from an archive, instead of Debian's package",
@@ -11,10 +11,12 @@ const archive = z.strictObject({
   url: text("a URL")
     .optional()
     .describe("URL of the archive, which may be a secret; by default etcd's releases on GitHub"),
-  sha256: checksums.optional().describe("Its checksums, `amd64` and `arm64`; built in for 3.5.21"),
+  sha256: checksums
+    .optional()
+    .describe("Checksums of the archive for `amd64` and `arm64`; built in for 3.5.21"),
 });
 
-/** The certificates of the etcd cluster, with TLS. */
+/** Settings for the etcd cluster's certificates. They apply only if TLS is enabled. */
 const certificates = z.strictObject({
   rotation: text("a word").default("").describe("Any word; change it to renew the certificates"),
   days: z
@@ -25,7 +27,7 @@ const certificates = z.strictObject({
     .describe("Validity of the certificates, in days"),
 });
 
-/** The settings of an etcd cluster, in this lab and in `overlay`. */
+/** The etcd cluster settings that the labs `etcd` and `overlay` have in common. */
 export const CLUSTER_SETTINGS = {
   supervisor: z
     .enum(["systemd", "nohup"], expected("systemd or nohup"))
@@ -40,8 +42,8 @@ export const CLUSTER_SETTINGS = {
 };
 
 /**
- * Just the etcd cluster of the lab `overlay`. Uses the practice nodes of `swarm` if that lab is
- * built, else those of `overlay`.
+ * The lab `etcd`, which builds only the etcd cluster of the lab `overlay`. The practice nodes take
+ * their settings from the lab `swarm` if that lab is built, and otherwise from the lab `overlay`.
  */
 export const etcd = describeLab({
   row: 9,

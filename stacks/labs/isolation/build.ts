@@ -13,7 +13,10 @@ import { ENGINE, type Lab } from "../../environment/lab.ts";
 import { reachableAddress } from "../../settings/config.ts";
 import type { LabSettings } from "../index.ts";
 
-/** Row 7 of the tutorial: a container with only a loopback, and one on the host's network. */
+/**
+ * Builds row 7 of the tutorial: one container that has only a loopback interface, and one container
+ * that uses the host's network.
+ */
 export function buildIsolation(lab: Lab, { port }: LabSettings["isolation"]): LabOutputs {
   const { publishAddress } = lab.site;
   const address = reachableAddress(publishAddress);
@@ -27,7 +30,7 @@ export function buildIsolation(lab: Lab, { port }: LabSettings["isolation"]): La
     network: ENGINE.host,
     listens: port,
     command: ["listen.sh", String(port), publishAddress],
-    // Allows a port below 1024; on the host's network that requires this capability.
+    // On the host's network, a container needs this capability to listen on a port below 1024.
     capabilities: ["NET_BIND_SERVICE"],
     healthcheck: `curl -fsS -o /dev/null http://${address}:${port}/`,
   });

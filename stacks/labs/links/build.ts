@@ -11,7 +11,7 @@ import {
 import { linkedContainerParts } from "../../topology/ofComponents.ts";
 import type { LabSettings } from "../index.ts";
 
-/** Port of MySQL, the service that the tutorial suggests behind the name. */
+/** MySQL's port. The tutorial uses a MySQL server as its example of a linked service. */
 const PORT = 3306;
 
 interface Names {
@@ -22,8 +22,8 @@ interface Names {
 }
 
 /**
- * Row 5 of the tutorial: a legacy link resolves names in one direction, a user-defined network in
- * both.
+ * Builds row 5 of the tutorial, which shows that a legacy link resolves container names in one
+ * direction only, while a user-defined network resolves names in both directions.
  */
 export function buildLinks(lab: Lab, settings: LabSettings["links"]): LabOutputs {
   const listening = {
@@ -33,21 +33,21 @@ export function buildLinks(lab: Lab, settings: LabSettings["links"]): LabOutputs
     healthcheck: `curl -fsS -o /dev/null http://127.0.0.1:${PORT}/`,
   } satisfies Partial<ContainerSettings>;
   const test7 = lab.container("test7", { ...listening, hostname: "test7", network: ENGINE.bridge });
-  const test8 = linked(lab, lab.site.image("box"), "test8", test7, "test7");
+  const test8 = createLinkedContainer(lab, lab.site.image("box"), "test8", test7, "test7");
 
-  const own = lab.network("links", "links-net", settings);
-  const peer7 = lab.container("peer7", { ...listening, hostname: "peer7", network: own });
-  const peer8 = lab.container("peer8", { image: "box", hostname: "peer8", network: own });
+  const network = lab.network("links", "links-net", settings);
+  const peer7 = lab.container("peer7", { ...listening, hostname: "peer7", network });
+  const peer8 = lab.container("peer8", { image: "box", hostname: "peer8", network });
 
   const names: Names = { test7: test7.name, test8, peer7: peer7.name, peer8: peer8.name };
   return { urls: {}, checks: [...linkChecks(names), ...networkChecks(names)] };
 }
 
 /**
- * Creates a container on the default bridge with a legacy link to another one there, which it knows
- * by `alias`.
+ * Creates a container on the default bridge with a legacy link to the container `to`, and returns
+ * the new container's name. Inside the new container, `alias` resolves to the linked container.
  */
-function linked(
+function createLinkedContainer(
   lab: Lab,
   image: pulumi.Input<string>,
   hostname: string,

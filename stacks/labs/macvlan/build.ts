@@ -11,31 +11,38 @@ import { parentNetworkPart } from "../../topology/parts.ts";
 import type { LabSettings } from "../index.ts";
 import { PARENT } from "./description.ts";
 
-/** Port of the web server of the machine on the LAN, which returns each client's source address. */
+/**
+ * The port of the web server on the simulated LAN. The server responds with the client's source
+ * address.
+ */
 const PORT = 8080;
 
-/** An address, and the container that holds its namespace. */
-interface Kept {
+/**
+ * An address on the simulated LAN. `of` names the container that keeps the LAN's network namespace
+ * alive.
+ */
+interface LanAddress {
   readonly address: string;
   readonly of: string;
 }
 
-/** A container on the LAN. */
+/** A container on the macvlan network, with the container's address on the simulated LAN. */
 interface OnLan extends Pick<CreatedContainer, "base" | "name"> {
   readonly address: string;
 }
 
 /**
- * Row 10: two containers directly on a LAN. The LAN is the lab's own veth pair, so that no network
- * card of the host is touched: one end is the parent of a macvlan network, at the other end is a
- * machine with a web server.
+ * Builds row 10: two containers that a macvlan network attaches directly to a LAN. The LAN is
+ * simulated with a veth pair, so the lab touches none of the host's network cards. One end of the
+ * veth pair is the macvlan parent, and the other end leads to a simulated machine with a web
+ * server.
  */
 export function buildMacvlan(
   lab: Lab,
   { subnet, ipRange, addresses }: LabSettings["macvlan"],
   shared: SharedResources,
 ): LabOutputs {
-  const { parent, output, machine } = lanOf(lab, subnet, shared);
+  const { parent, output, machine } = createLan(lab, subnet, shared);
   const lan = { address: addresses.machine, of: machine };
   const name = lab.named("macvlan-net");
   const block = { subnet, gateway: lan.address };
@@ -50,7 +57,8 @@ export function buildMacvlan(
     const address = addresses[base];
     return { ...lab.container(base, { image: "box", hostname: base, network, address }), address };
   };
-  const [mac1, mac2] = [box("mac1"), box("mac2")];
+  const mac1 = box("mac1");
+  const mac2 = box("mac2");
   const host = { address: addresses.host, of: machine };
   const prefix = parseCidr(subnet).subnetMask;
   return {
@@ -62,8 +70,9 @@ export function buildMacvlan(
         mac1.name,
         "macvlan",
       ),
-      ...[mac1, mac2].flatMap((each) => ownChecks(each, parent, prefix)),
-      ...[reachChecks(mac1, mac2), reachChecks(mac2, mac1)].flat(),
+      ...[mac1, mac2].flatMap((each) => interfaceChecks(each, parent, prefix)),
+      ...reachChecks(mac1, mac2),
+      ...reachChecks(mac2, mac1),
       ...[mac1, mac2].flatMap((each) => lanChecks(each, lan)),
       ping(
         "10.4-host",
@@ -71,7 +80,7 @@ export function buildMacvlan(
         "host",
         lan,
       ),
-      ...[mac1, mac2].flatMap((each) => apartChecks(each, host)),
+      ...[mac1, mac2].flatMap((each) => hostIsolationChecks(each, host)),
       ...[mac1, mac2].map(({ base, name }) =>
         published(
           `10.5-unpublished-${base}`,
@@ -84,10 +93,11 @@ export function buildMacvlan(
 }
 
 /**
- * Creates the veth pair. Returns its end on the lab's host, and the name of the container that
- * keeps the machine at the other end.
+ * Creates the simulated LAN. Returns the name of the veth pair's host-side interface, as a string
+ * (`parent`) and as a Pulumi output (`output`), and the name of the container that keeps the
+ * machine at the other end alive (`machine`).
  */
-function lanOf(lab: Lab, subnet: string, { identity }: SharedResources) {
+function createLan(lab: Lab, subnet: string, { identity }: SharedResources) {
   const machine = lab.named("lan");
   const cable = { interface: interfaceName(identity, PARENT), subnet };
   const { interface: output } = new OutsideHost(
@@ -106,7 +116,11 @@ function lanOf(lab: Lab, subnet: string, { identity }: SharedResources) {
   return { machine, parent: cable.interface, output };
 }
 
-const ownChecks = ({ base, name, address }: OnLan, parent: string, prefix: number): LabCheck[] => [
+const interfaceChecks = (
+  { base, name, address }: OnLan,
+  parent: string,
+  prefix: number,
+): LabCheck[] => [
   {
     id: `10.1-mac-${base}`,
     title: `${name} has a MAC address of its own, on an interface whose parent is ${parent}`,
@@ -132,7 +146,7 @@ function reachChecks({ base, name }: OnLan, to: OnLan): LabCheck[] {
   ];
 }
 
-function lanChecks({ base, name, address }: OnLan, to: Kept): LabCheck[] {
+function lanChecks({ base, name, address }: OnLan, to: LanAddress): LabCheck[] {
   const title = `that machine sees ${name} with its own address ${address}: there is no NAT`;
   return [
     ping(`10.3-ping-${base}`, `${name} reaches the machine on the LAN, ${to.address}`, name, to),
@@ -140,7 +154,7 @@ function lanChecks({ base, name, address }: OnLan, to: Kept): LabCheck[] {
   ];
 }
 
-function apartChecks({ base, name }: OnLan, host: Kept): LabCheck[] {
+function hostIsolationChecks({ base, name }: OnLan, host: LanAddress): LabCheck[] {
   const title = `the host does not reach ${name}: a parent cannot talk to its own macvlan interfaces`;
   return [
     silence(`10.4-apart-${base}`, title, "host", name),

@@ -3,13 +3,18 @@ import { hostAddress, parseCidr, subBlock } from "../../../components/lib/cidr.t
 import { block } from "../../settings/fields.ts";
 import { describeSingleHostLab } from "../describe.ts";
 
-/** Name in `practice` of the host's end of the veth pair to the LAN. */
+/**
+ * The macvlan parent: the host-side interface of the veth pair to the simulated LAN. This is the
+ * name in the environment `practice`; other environments derive a name from it.
+ */
 export const PARENT = "veth-lan";
 
 export const macvlan = describeSingleHostLab({
   row: 10,
   settings: z.strictObject({
-    subnet: block(8, 28).optional().describe("Subnet of the LAN; containers are in its upper half"),
+    subnet: block(8, 28)
+      .optional()
+      .describe("Subnet of the LAN; containers get addresses from the upper half of the subnet"),
   }),
   resolve: (own, share) => {
     const subnet = own.subnet ?? share.subnet;

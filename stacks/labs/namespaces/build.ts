@@ -13,8 +13,8 @@ import type { LabSettings } from "../index.ts";
 type Pair = readonly [string, string];
 
 /**
- * Rows 3.2 to 3.5 of the tutorial: two network namespaces and a veth pair between them, like that
- * of a container.
+ * Builds rows 3.2 to 3.5 of the tutorial: two network namespaces connected by a veth pair, which is
+ * how Docker connects a container.
  */
 export function buildNamespaces(
   lab: Lab,
@@ -29,17 +29,14 @@ export function buildNamespaces(
     interface: CABLE_ENDS[index],
     address: addresses[index],
   });
-  const inside = (base: string, { namespace, ...rest }: NamespaceEnd) => {
+  const createNamespace = (base: string, { namespace, ...rest }: NamespaceEnd) => {
     const args = { host, namespace, owner: ownerOf(identity) };
-    return {
-      namespace: new NetworkNamespace(base, args, { parent: lab, dependsOn: reservation })
-        .namespace,
-      ...rest,
-    };
+    const created = new NetworkNamespace(base, args, { parent: lab, dependsOn: reservation });
+    return { namespace: created.namespace, ...rest };
   };
   new VethPair(
     "veth-test",
-    { host, ends: [inside("test1", end(0)), inside("test2", end(1))] },
+    { host, ends: [createNamespace("test1", end(0)), createNamespace("test2", end(1))] },
     { parent: lab },
   );
   lab.record(vethPairPart([end(0), end(1)], on));
@@ -51,9 +48,11 @@ export function buildNamespaces(
   };
 }
 
-/** Checks of one end of the veth pair. */
+/** Returns the checks for one end of the veth pair and for the namespace that contains that end. */
 function endChecks(names: Pair, addresses: Pair, end: 0 | 1): LabCheck[] {
-  const [namespace, name, address] = [names[end], CABLE_ENDS[end], addresses[end]];
+  const namespace = names[end];
+  const name = CABLE_ENDS[end];
+  const address = addresses[end];
   const other = withoutPrefix(addresses[end === 0 ? 1 : 0]);
   const at = { namespace };
   return [

@@ -3,7 +3,7 @@ import { withoutPrefix } from "../../../components/lib/cidr.ts";
 import { cable } from "../../settings/fields.ts";
 import { describeSingleHostLab } from "../describe.ts";
 
-/** The tutorial's addresses of the two ends of the veth pair. */
+/** The addresses that the tutorial gives to the two ends of the veth pair. */
 const CABLE: readonly [string, string] = ["192.168.1.1/24", "192.168.1.2/24"];
 
 export const namespaces = describeSingleHostLab({

@@ -19,7 +19,10 @@ import { clusterOf } from "../etcd/build.ts";
 import type { LabSettings } from "../index.ts";
 import { overlayChecks } from "./checks.ts";
 
-/** Row 9 of the tutorial: one network across hosts, whose engines keep it in an etcd cluster. */
+/**
+ * Builds row 9 of the tutorial: an overlay network across all hosts, whose Docker engines store the
+ * network's state in an etcd cluster.
+ */
 export function buildOverlay(
   lab: Lab,
   settings: LabSettings["overlay"],
@@ -29,11 +32,11 @@ export function buildOverlay(
   const owner = ownerOf(shared.identity);
   const inLab = { parent: lab };
 
-  // The hosts: the user's own, or practice nodes. Each gets a member of etcd.
+  // Run one etcd member on each host. The hosts are either the user's hosts or practice nodes.
   const hosts = shared.hosts();
   const { etcd, members } = clusterOf(lab, settings, shared);
 
-  // The engines: each keeps its networks in the member on its own host.
+  // Configure each Docker engine to use the etcd member on the same host as its cluster store.
   const { token: clusterToken, caCertificate, clientCertificate, clientKey } = etcd;
   const engines = hosts.map(({ name, address, ssh: host }) => {
     const endpoint = etcd.clientUrls.apply((urls) => urls[name] ?? "");
@@ -55,23 +58,23 @@ export function buildOverlay(
     return { host, address, store };
   });
 
-  // The network: one engine creates it, and the others find it in etcd.
+  // One engine creates the overlay network, and the other engines read the network from etcd.
   const demo = new OverlayNetwork(
     DEMO,
     { networkName: DEMO, subnet, mtu, engines, clusterToken, labels: lab.labels },
     inLab,
   );
   const network = { name: DEMO, networkName: demo.networkName, beside: GWBRIDGE };
-  // Static, because engines keep sending an address's packets to a lost host. Taken from the top of
-  // the subnet, because Docker allocates from the bottom.
+  // Containers get static addresses, because after a host is lost the engines keep sending packets
+  // for its containers' addresses to that host, so the addresses must not be reused elsewhere. The
+  // addresses come from the top of the subnet, because Docker allocates from the bottom.
   const addressAt = (number: number) => lastHostAddress(subnet, number + 1);
 
-  // The containers: test12 on the first host, test13 on the second, and so on.
+  // Run one container on each host: test12 on the first host, test13 on the second, and so on.
   const places = hosts.flatMap((host) => {
     const tiny = shared.imageOn("tiny", host);
-    return isAlive(host)
-      ? { ...containerHost(lab, host, tiny, demo.networkName), number: host.number }
-      : [];
+    if (!isAlive(host)) return [];
+    return { ...containerHost(lab, host, tiny, demo.networkName), number: host.number };
   });
   const containers = places.map((place) => {
     const name = overlayContainer(place.number);
@@ -82,11 +85,13 @@ export function buildOverlay(
     );
     return { container: name, on: place.on };
   });
-  // A container outside the network, which must not reach them.
+  // Add a container outside the overlay network, to check that it cannot reach the overlay
+  // containers.
   const [first] = places;
   if (first) lab.container(OUTSIDER, { ...TINY, network: ENGINE.bridge }, first);
 
-  // Other labs on these hosts wait for the network, whose scripts may restart the engines.
+  // Make other labs on these hosts wait for the overlay network, because the network's scripts may
+  // restart the Docker engines.
   for (const { ssh } of hosts) appendToChain(engineChainKey(ssh), demo);
 
   const alive = hosts.filter(isAlive);

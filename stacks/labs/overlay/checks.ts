@@ -5,8 +5,8 @@ import type { LabCheck } from "../../checks/schema.ts";
 import { etcdChecks } from "../etcd/checks.ts";
 
 /**
- * What must be true of the lab `overlay`, on hosts with a member and a container each and an
- * outsider on the first one.
+ * Returns the checks of the lab `overlay`. Expects an etcd member and an overlay container on each
+ * host, and the container `outsider`, which is not on the overlay network, on the first host.
  */
 export function overlayChecks(
   members: readonly MemberIdentity[],

@@ -32,7 +32,8 @@ const settings = z.strictObject({
     .array(text("a socket"))
     .default([])
     .describe(
-      "Extra sockets for the engines to listen on, such as the tutorial's `tcp://0.0.0.0:2375`, which gives root to everyone",
+      "Extra sockets for the engines to listen on, such as the tutorial's " +
+        "`tcp://0.0.0.0:2375`, which gives root access to anyone who can connect",
     ),
   ...CLUSTER_SETTINGS,
 });
@@ -43,10 +44,10 @@ export const overlay = describeLab({
   /** `subnet` is the practice nodes' LAN; `network` is the overlay's subnet. */
   resolve: (own, share) => ({ ...own, subnet: own.subnet ?? share.subnet }),
   uses: ({ network }) => ({ network: [network] }),
-  problems: ({ engine: archive }) =>
-    [engineSourceProblem({ clusterStore: true, archive })].flatMap((each) =>
-      each ? `engine: ${each}` : [],
-    ),
+  problems: ({ engine: archive }) => {
+    const engineProblem = engineSourceProblem({ clusterStore: true, archive });
+    return engineProblem ? [`engine: ${engineProblem}`] : [];
+  },
   hosts: () => "all",
   hostEngine: ({ engine: archive }) => ({ clusterStore: true, archive }),
   needs: {

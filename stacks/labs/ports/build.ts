@@ -6,12 +6,15 @@ import { reachableAddress } from "../../settings/config.ts";
 import type { LabSettings } from "../index.ts";
 
 const WELCOME = "Welcome to nginx!";
-/** Capabilities that nginx needs as root, to bind port 80 and to switch to its own user. */
+/**
+ * The capabilities that nginx needs when it starts as root, to bind port 80 and to switch to the
+ * nginx user.
+ */
 const CAPABILITIES = ["CHOWN", "DAC_OVERRIDE", "NET_BIND_SERVICE", "SETGID", "SETUID"];
 
 /**
- * Row 6 of the tutorial: nginx that is reachable only at its container address, and nginx with a
- * published port.
+ * Builds row 6 of the tutorial: one nginx container that is reachable only at its container
+ * address, and a second nginx container with a published port.
  */
 export function buildPorts(
   lab: Lab,

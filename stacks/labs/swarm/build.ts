@@ -30,12 +30,12 @@ import { SERVICES, STORE_LABEL, swarmChecks } from "./checks.ts";
 import { HITS, POOL_PREFIX } from "./description.ts";
 
 type Settings = LabSettings["swarm"];
-/** A host, and the image of its containers on its engine. */
+/** A host, together with the id of the `tiny` image on the host's engine. */
 type SuppliedHost = LabHost & { readonly tiny: pulumi.Output<string> };
 
 /**
- * Rows 9.5 to 9.8 of the tutorial, and the application of row 8, on engines in Swarm mode: the
- * managers keep the network, and decide where the tasks of a service run.
+ * Builds rows 9.5 to 9.8 of the tutorial, and the hit counter of row 8, on engines in Swarm mode.
+ * The swarm managers store the overlay network and schedule the services' tasks.
  */
 export function buildSwarm(lab: Lab, settings: Settings, shared: SharedResources): LabOutputs {
   const hosts = shared
@@ -45,8 +45,8 @@ export function buildSwarm(lab: Lab, settings: Settings, shared: SharedResources
   if (!first) throw new Error("expected at least one member");
   const isPublished = isSwarmPublished(shared.publishAddress, first.ssh.resource !== undefined);
 
-  const { clusterId } = swarmOf(lab, settings, shared, hosts);
-  const addNetwork = networksIn(settings, hosts, clusterId);
+  const { clusterId } = createSwarm(lab, settings, shared, hosts);
+  const addNetwork = networkFactory(settings, hosts, clusterId);
   const networkName = addNetwork(
     DEMO,
     { networkName: DEMO, subnet: settings.network, labels: lab.labels },
@@ -78,8 +78,8 @@ export function buildSwarm(lab: Lab, settings: Settings, shared: SharedResources
   };
 }
 
-/** The swarm of all hosts. */
-const swarmOf = (
+/** Creates a swarm of all hosts. The first hosts in the list become the managers. */
+const createSwarm = (
   lab: Lab,
   { managers, pool }: Settings,
   { identity }: SharedResources,
@@ -102,8 +102,11 @@ const swarmOf = (
     { parent: lab },
   );
 
-/** Returns a function that declares a network which containers of all hosts can join. */
-function networksIn(
+/**
+ * Returns a function that declares a swarm overlay network, which containers on every host can
+ * join.
+ */
+function networkFactory(
   { mtu }: Settings,
   hosts: readonly SuppliedHost[],
   clusterId: SwarmCluster["clusterId"],
@@ -117,8 +120,8 @@ function networksIn(
 }
 
 /**
- * What the hit counter's services depend on. `engine` is on redis's host, and undefined if all
- * hosts are gone.
+ * The swarm resources that the hit counter's services depend on. `engine` is the Docker engine of
+ * the host that runs redis, and is undefined if all hosts are marked `gone`.
  */
 interface RunningSwarm {
   readonly hosts: readonly SuppliedHost[];
@@ -130,8 +133,8 @@ interface RunningSwarm {
 }
 
 /**
- * The hit counter: redis on the host that has the label, and a front end on each host, published
- * there.
+ * Creates the hit counter as two swarm services: redis on the node with the `store` label, and a
+ * web front end with one task on each host. Each host publishes the port of its local task.
  */
 function hitCounter(
   lab: Lab,
@@ -155,7 +158,8 @@ function hitCounter(
     new docker.Volume(
       HITS,
       { name: HITS, labels: labelList(lab.labels) },
-      // With other labels it would be a new one, without the data.
+      // Ignore label changes, because Pulumi would replace the volume and the hit count would be
+      // lost.
       { parent: lab, deleteBeforeReplace: true, ignoreChanges: ["labels"], ...engine.options },
     );
   const store = new SwarmService(
@@ -169,8 +173,8 @@ function hitCounter(
       command: [...REDIS.command],
       healthcheck: REDIS.healthcheck,
       capabilities: [...REDIS.capabilities],
-      // When its host is gone, the swarm may start redis on the next one before Pulumi creates the
-      // volume there.
+      // Give the service the volume's labels too. When the host of redis is gone, the swarm may
+      // start redis on the next host, and create the volume there, before Pulumi does.
       volume: { name: hits?.name ?? HITS, path: REDIS.data, labels: lab.labels },
     },
     { parent: lab },

@@ -6,14 +6,14 @@ import type { LabCheck } from "../../checks/schema.ts";
 import type { LabHost } from "../../environment/labDependencies.ts";
 import type { LabSettings } from "../index.ts";
 
-/** The lab's services. The front end finds redis by its service name. */
+/** The names of the hit counter's swarm services. The front end finds redis by its service name. */
 export const SERVICES = { redis: REDIS.host, web: "web" } as const;
-/** Label of the node that runs redis. */
+/** The node label that marks the swarm node on which redis runs. */
 export const STORE_LABEL = "store";
 
 /**
- * What must be true of the lab `swarm`, on hosts with a container each and an outsider on the first
- * one.
+ * Returns the checks of the lab `swarm`. Expects an overlay container on each host, and the
+ * container `outsider`, which is not on the overlay network, on the first host.
  */
 export function swarmChecks(
   settings: LabSettings["swarm"],
@@ -25,7 +25,7 @@ export function swarmChecks(
   const names = hosts.map(({ name }) => name);
   const [first, second] = containers;
   const [on = ""] = names;
-  return [
+  const checks: LabCheck[] = [
     ...overlayNetworkChecks(hosts, containers, outsider),
     {
       id: "11.1-nodes",
@@ -45,10 +45,11 @@ export function swarmChecks(
       network: DEMO,
       expect: { subnet: settings.network, attachable: true },
     },
-    ...(first && second ? [namesakeCheck(first, second)] : []),
-    ...(settings.services ? counterChecks(hosts, on) : []),
-    ...(settings.services && isPublished ? publishedChecks(settings.port, hosts) : []),
   ];
+  if (first && second) checks.push(namesakeCheck(first, second));
+  if (settings.services) checks.push(...counterChecks(hosts, on));
+  if (settings.services && isPublished) checks.push(...publishedChecks(settings.port, hosts));
+  return checks;
 }
 
 const namesakeCheck = (first: ContainerOnHost, second: ContainerOnHost): LabCheck => ({
@@ -62,7 +63,10 @@ const namesakeCheck = (first: ContainerOnHost, second: ContainerOnHost): LabChec
   holder: first.on,
 });
 
-/** The hit counter: where its tasks run, and that they find each other. */
+/**
+ * Returns the checks that the hit counter's tasks run on the expected hosts, and that each
+ * front-end task can resolve and use redis.
+ */
 function counterChecks(hosts: readonly LabHost[], on: string): LabCheck[] {
   const { redis, web } = SERVICES;
   const names = hosts.map(({ name }) => name);
@@ -85,28 +89,32 @@ function counterChecks(hosts: readonly LabHost[], on: string): LabCheck[] {
     },
     ...names.flatMap((each) => {
       const task = { container: web, on: each };
-      const finds = `inside ${web} on ${each} the name ${redis} resolves to the address of the task on ${on}`;
-      const answers = `and the application there answers on 127.0.0.1:${WEB.port}`;
+      const dnsTitle = `inside ${web} on ${each} the name ${redis} resolves to the address of the task on ${on}`;
+      const httpTitle = `and the application there answers on 127.0.0.1:${WEB.port}`;
       return [
-        knows(`11.5-dns-${each}`, finds, task, redis, { container: redis, on }),
-        page(`11.5-http-${each}`, answers, task, { address: "127.0.0.1" }, WEB.port, GREETING),
+        knows(`11.5-dns-${each}`, dnsTitle, task, redis, { container: redis, on }),
+        page(`11.5-http-${each}`, httpTitle, task, { address: "127.0.0.1" }, WEB.port, GREETING),
       ];
     }),
   ];
 }
 
-/** Each host publishes its own front-end task. */
+/**
+ * Returns the checks that each host publishes the port of the front-end task that runs on that
+ * host.
+ */
 function publishedChecks(port: number, hosts: readonly LabHost[]): LabCheck[] {
   const names = hosts.map(({ name }) => name);
-  const visited = hosts.filter(({ ssh }) => ssh.resource !== undefined);
+  const practiceNodes = hosts.filter(({ ssh }) => ssh.resource !== undefined);
   return [
     ...hosts.map(({ name, address }, index) => {
       const other = { host: names[(index + 1) % names.length] ?? name };
       const title = `port ${port} of ${name} forwards to its own task of ${SERVICES.web}`;
       return page(`11.6-published-${name}`, title, other, { address }, port, GREETING);
     }),
-    // The user's own hosts may be reachable only over SSH.
-    ...visited
+    // The `counts` check sends requests from the workstation, so run it only against a practice
+    // node. The user's hosts may be reachable only over SSH.
+    ...practiceNodes
       .slice(0, 1)
       .map(({ name, address }) => counts("11.6-counts", `port ${port} of ${name}`, address, port)),
   ];

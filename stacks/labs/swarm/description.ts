@@ -23,7 +23,7 @@ const settings = z.strictObject({
   debian: z
     .literal([12, 13], expected("12 or 13"))
     .default(13)
-    .describe("Debian release of the practice nodes. 13 has engine 26.1, 12 has 20.10"),
+    .describe("Debian release of the practice nodes: Debian 13 has Docker 26.1, and 12 has 20.10"),
   slowness: nodeSlowness,
   network: block(8, 28).default("10.10.0.0/24").describe("Subnet of the overlay network"),
   mtu,
@@ -35,21 +35,26 @@ const settings = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      "Whether the swarm runs a hit counter as services; by default it does, unless the environment has the lab `app`, or `counter.redisHost` uses its network",
+      "Whether the swarm runs a hit counter as services; by default it does, unless the " +
+        "environment has the lab `app`, or `counter.redisHost` puts the lab `counter` on the " +
+        "swarm's network",
     ),
   environment: z
     .record(z.string(), z.string(expected("a string")))
     .default({})
     .describe("Environment variables for the hit counter's front end"),
-  port: port.describe("Port of its front end on each host; by default 5000"),
+  port: port.describe("Port of the hit counter's front end on each host; by default 5000"),
 });
 
-/** The volume of the hits, on the first host. */
+/** The name of the volume in which redis stores the hit count. The volume is on the first host. */
 export const HITS = "hits";
-/** Prefix length of networks from the pool. */
+/** The prefix length of the subnets that the swarm allocates from its address pool. */
 export const POOL_PREFIX = 24;
 
-/** The lab `overlay` for current engines, in Swarm mode. */
+/**
+ * The lab `swarm`: the counterpart of the lab `overlay` for current Docker versions, using Swarm
+ * mode instead of etcd.
+ */
 export const swarm = describeLab({
   row: 11,
   settings,
@@ -61,20 +66,21 @@ export const swarm = describeLab({
     ...own,
     subnet: own.subnet ?? share.subnet,
     port: own.port ?? 5000,
-    // The default also depends on the labs `counter` and `app`: see stacks/settings/hitCounters.ts.
+    // The labs `counter` and `app` can turn this default off: see stacks/settings/hitCounters.ts.
     services: own.services ?? true,
     isServicesExplicit: own.services !== undefined,
   }),
   uses: ({ network, pool }) => ({ network: [network], pool: [pool] }),
-  problems: ({ managers, pool, engine: archive }, hosts) => [
-    ...[engineSourceProblem({ archive })].flatMap((each) => (each ? `engine: ${each}` : [])),
-    ...(managers > hosts
-      ? [`managers: expected at most ${hosts} (the number of hosts), got ${managers}`]
-      : []),
-    ...[poolsProblem([pool], POOL_PREFIX)].flatMap((problem) =>
-      problem === undefined ? [] : [`pool: ${problem}`],
-    ),
-  ],
+  problems: ({ managers, pool, engine: archive }, hosts) => {
+    const problems: string[] = [];
+    const engineProblem = engineSourceProblem({ archive });
+    if (engineProblem) problems.push(`engine: ${engineProblem}`);
+    if (managers > hosts)
+      problems.push(`managers: expected at most ${hosts} (the number of hosts), got ${managers}`);
+    const poolProblem = poolsProblem([pool], POOL_PREFIX);
+    if (poolProblem !== undefined) problems.push(`pool: ${poolProblem}`);
+    return problems;
+  },
   hosts: () => "all",
   hostEngine: ({ engine: archive }) => ({ archive }),
   hostObjects: ({ services }, host, isFirst) => ({
