@@ -1,11 +1,12 @@
-/** The back end of the hit counter, whatever starts it. */
+/** Settings of redis, the hit counter's back end, shared by every way of deploying the counter. */
 export const REDIS = {
-  /** The name by which the front end finds it. */
+  /** The hostname at which the web front end reaches redis. */
   host: "redis",
-  /** TCP port, redis' own default. */
+  /** The TCP port that redis listens on, which is the default port of redis. */
   port: 6379,
-  // A hit is on the disk before the reply. With redis' default, `everysec`, a busy disk delays the
-  // write until after it.
+  // `--appendfsync always` makes redis write each hit to disk before replying. With the default,
+  // `everysec`, a busy disk can delay the write until after the reply, so a crash could lose the
+  // hit.
   command: [
     "redis-server",
     "--appendonly",
@@ -20,16 +21,17 @@ export const REDIS = {
     "no",
   ],
   healthcheck: "redis-cli ping | grep -q PONG",
-  // The image starts as root, walks the private data of the user redis (DAC_OVERRIDE), and switches
-  // to that user. init needs KILL to signal that process.
+  // The redis image starts as root, walks the private data folder of the user redis (which needs
+  // DAC_OVERRIDE), and then switches to that user. The container's init process needs KILL to
+  // signal a process of another user.
   capabilities: ["CHOWN", "DAC_OVERRIDE", "KILL", "SETGID", "SETUID"],
-  /** Folder of its data. */
+  /** The folder in the container where redis stores its data. */
   data: "/data",
 } as const;
 
-/** Its front end. */
+/** Settings of the hit counter's web front end. */
 export const WEB = {
-  /** TCP port, as in the tutorial's `app.py`. */
+  /** The TCP port that the front end listens on, as in the tutorial's `app.py`. */
   port: 5000,
   healthcheck: "curl -fsS http://127.0.0.1:5000/healthz",
   environment: { REDIS_HOST: REDIS.host },

@@ -9,34 +9,37 @@ import { ownerOf } from "../lib/util/identity.ts";
 import { ownName } from "./ownName.ts";
 
 export interface HostImageArgs {
-  /** The host whose engine pulls or builds it. */
+  /** The host whose engine pulls or builds the image. */
   readonly host: SshHost;
-  /** The last part of its name, in lower case; unique on that host within the stack. */
+  /** The last part of the image's name, in lower case. Must be unique per host and stack. */
   readonly repository: string;
-  /** Reference of the image to pull. A build gets it in the argument `BASE`. */
+  /**
+   * The reference of the image to pull. A build uses the pulled image as its base, through the
+   * build argument `BASE`.
+   */
   readonly pulled: string;
   /**
-   * The build context: small text files, by names without spaces or slashes. They are stored in the
-   * state.
-   * @default - none: the pulled image is the result
+   * The build context, as the contents of small text files by file name. A file name must not
+   * contain spaces or slashes. The files are recorded in the Pulumi state.
+   * @default - none: nothing is built, and the pulled image is the result
    */
   readonly files?: Readonly<Record<string, string>>;
-  /** What to tell the user if the host cannot pull or build. */
+  /** Advice that is appended to the error message if the host cannot pull or build the image. */
   readonly advice: string;
 }
 
-/** A slow host may download and install packages for several images at once. */
+/** The time limit is long because a slow host may install packages for several images at once. */
 const TIMEOUT_SEC = 1800;
 
 /**
- * An image that a host pulls or builds itself, for its own architecture. No input depends on the
- * machine that runs Pulumi. Deleting this resource removes the image, unless it has another name or
- * a container.
+ * An image that a host pulls or builds itself, for the host's CPU architecture. No input depends on
+ * the workstation. Deleting this resource removes the image, unless the image has another name or a
+ * container uses it.
  */
 export class HostImage extends pulumi.ComponentResource {
-  /** Id of the image on that engine. Known once it is there. */
+  /** The image's id on the host's engine. Known once the image exists. */
   readonly imageId: pulumi.Output<string>;
-  /** Its name, which unlike the id is the same on all hosts. */
+  /** The image's name. Unlike the id, the name is the same on all hosts. */
   readonly reference: pulumi.Output<string>;
 
   constructor(name: string, args: HostImageArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -59,7 +62,8 @@ export class HostImage extends pulumi.ComponentResource {
         timeoutSec: TIMEOUT_SEC,
         expected: "sha256:[0-9a-f]{64}",
       },
-      // A restart of the engine would have to wait for the build.
+      // Wait for earlier steps that may restart the engine. Otherwise a restart would have to wait
+      // for this build.
       childOptions(opts, { parent: this, dependsOn: lastInChain(engineChainKey(host)) }),
     );
 
@@ -69,7 +73,10 @@ export class HostImage extends pulumi.ComponentResource {
   }
 }
 
-/** A digest alone selects the image, and the host's owner may use the tag for another one. */
+/**
+ * Removes the tag from an image reference that also has a digest. The digest alone selects the
+ * image, and the host's owner may use the tag for a different image.
+ */
 const withoutNeedlessTag = (reference: string): string => reference.replace(/:[^:/@]+@/, "@");
 
 const encoded = (files: Readonly<Record<string, string>>): string =>

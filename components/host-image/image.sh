@@ -1,8 +1,10 @@
 # shellcheck shell=sh
-# An image that this host's engine pulls or builds; prints its id. Variables: those of names.sh;
-# PULLED, the reference of the image, or of the base of a build; FILES, the build context as lines
-# of a name and its content in Base64, empty for no build; ADVICE, for a host that cannot pull or
-# build.
+# Pulls or builds an image on this host's engine, and prints the image's id.
+#
+# Variables, in addition to those of names.sh:
+#   PULLED  the reference of the image to pull, which is the base image if there is a build
+#   FILES   the build context, one `NAME BASE64_CONTENT` per line; empty if nothing is built
+#   ADVICE  text to append to the error if the host cannot pull or build the image
 # shellcheck source=components/host-image/names.sh
 . ./names.sh
 
@@ -10,8 +12,8 @@ BASE=${NAME:?}-base
 
 check() { require_program docker docker.io; }
 
-# pull_as NAME: leaves PULLED on the engine under that name. Its own name stays only if the host had
-# the image before.
+# pull_as NAME: pulls the image PULLED, unless the engine has it, and tags the image as NAME. The
+# original name is kept only if the host already had the image.
 pull_as() {
   if engine_has image "${PULLED:?}" '{{.Id}}'; then
     engine_says tag "$found" "$1"
@@ -26,14 +28,15 @@ ${ADVICE-}"
   fi
 }
 
-# The host's network has the right MTU and name servers, but an engine that remaps users refuses it.
+# build_network: prints the network mode for a build. The host network is preferred because it has
+# the right MTU and name servers, but an engine with userns-remap refuses the host network.
 build_network() {
   engine_says info --format '{{.SecurityOptions}}'
   case $found in *name=userns*) echo default ;; *) echo host ;; esac
 }
 
-# Uses the engine's classic builder: BuildKit needs a plugin that most hosts lack, and leaves a
-# cache that has no owner.
+# build: builds the image with the engine's classic builder. BuildKit is avoided because it needs a
+# plugin that most hosts lack, and leaves a build cache that no environment owns.
 build() {
   context=${kept:?}/context log=$kept/build
   mkdir "$context"
@@ -48,8 +51,9 @@ $(tail -n 10 "$log" | tr -d '\000-\011\013-\037')
 ${ADVICE-}"
 }
 
-# remove_stages LOG: removes the nameless images of a build's earlier stages, or of a failed build.
-# Without a cache all are its own.
+# remove_stages LOG: removes the dangling images that the build log mentions, which are left by
+# earlier stages or by a failed build. The build uses no cache, so no other build shares these
+# images.
 remove_stages() {
   engine_says image ls --quiet --filter dangling=true
   for id in $found; do

@@ -1,7 +1,11 @@
 # shellcheck shell=sh
-# The names that a stack gives an image on this host's engine. Only names are removed, never ids:
-# the engine deletes an image with its last name, so it stays as long as the host's owner or another
-# stack has one for it. Variables: NAME, as REPOSITORY:TAG (ownName.ts); OWNER, as project/stack.
+# Manages the names that a stack gives an image on this host's engine. An image is always removed by
+# name, never by id. The engine deletes an image together with its last name, so the image survives
+# as long as the host's owner or another stack has a name for it.
+#
+# Variables:
+#   NAME   the image's name, as REPOSITORY:TAG (see ownName.ts)
+#   OWNER  the owner mark, as project/stack
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/engineObjects.sh
@@ -12,12 +16,12 @@
 : "${NAME:?}" "${OWNER:?}"
 SUBJECT="image ${NAME##*/}"
 
-# Whether NAME stands for the image that up has printed.
+# is_as_printed: succeeds if NAME still refers to the image id that the last `up` printed.
 is_as_printed() { has_program docker && engine_has image "$NAME" '{{.Id}}' && [ "$found" = "$PULUMI_COMMAND_STDOUT" ]; }
 
-# in_turn COMMAND...: one script at a time changes names, because images share their base. Otherwise
-# one could take another's pull for the host's own image. The lock is a folder that every user can
-# open.
+# in_turn COMMAND...: runs the command under a lock, so that only one script at a time changes image
+# names. Images share base images, so without the lock a script could mistake another script's pull
+# for an image of the host's owner. The lock is taken on /var/lib, which every user can open.
 in_turn() {
   exec 7</var/lib
   if has_program flock; then flock 7; fi
@@ -25,8 +29,8 @@ in_turn() {
   exec 7<&-
 }
 
-# remove_names [KEPT...]: removes the other names in the repository; sets `in_use` to those that a
-# container still needs.
+# remove_names [KEPT...]: removes all image names in the repository of NAME, except the KEPT names.
+# Sets `in_use` to the names that could not be removed because a container uses the image.
 remove_names() {
   in_use=
   engine_says image ls --format '{{.Repository}}:{{.Tag}}' "${NAME%:*}"
@@ -41,8 +45,8 @@ remove_names() {
   done
 }
 
-# tasks_of NAME [OPTION...]: sets `found` to the containers of this stack's swarm services that use
-# an image.
+# tasks_of NAME [OPTION...]: sets `found` to the task containers of this stack's swarm services that
+# use the image NAME.
 tasks_of() {
   image=$1
   shift
@@ -50,8 +54,9 @@ tasks_of() {
     --filter "label=dockernet.project=${OWNER%/*}" --filter "label=dockernet.stack=${OWNER#*/}" "$@"
 }
 
-# A swarm keeps the ended tasks of an updated service, and stops those of a removed one with a
-# delay. Fails while any task is left.
+# clear_tasks: removes the exited swarm tasks that use the images in `in_use`, and fails while any
+# task is left. A swarm keeps the exited tasks of an updated service, and stops the tasks of a
+# removed service only after a delay.
 clear_tasks() {
   for name in $in_use; do
     tasks_of "$name" --filter status=exited

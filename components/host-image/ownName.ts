@@ -2,9 +2,9 @@ import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
 import { digest } from "../lib/util/digest.ts";
 
 /**
- * A name of an image that only this stack uses; its tag stands for `content`. Its registry is
- * `localhost`, because a swarm's nodes try to pull every name before they use their own image, and
- * anybody can register a name on Docker Hub.
+ * Returns an image name that only this stack uses, with a hash of `content` as the tag. The name's
+ * registry is `localhost` for safety: swarm nodes try to pull an image before they use their local
+ * copy, and anybody could register the name on Docker Hub.
  */
 export function ownName(repository: string, content: unknown): string {
   const identity = ownIdentity();

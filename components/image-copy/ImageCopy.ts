@@ -9,24 +9,25 @@ import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
 import { ownerOf } from "../lib/util/identity.ts";
 
 export interface ImageCopyArgs {
-  /** Id of the image on the engine that this host's `docker` command talks to. */
+  /** The id of the image to send, on the engine that the local `docker` command talks to. */
   readonly image: pulumi.Input<string>;
   /**
-   * The host whose engine receives it, with the file of its private key unless the SSH agent has
-   * the key.
+   * The host whose engine receives the image. The host needs the file of its private SSH key,
+   * unless the SSH agent has the key.
    */
   readonly host: SshHost;
   /**
-   * The last part of a name to give the image there, as for `HostImage`.
+   * The last part of the name that the image gets on the receiving host, as for `HostImage`.
    * @internal
    */
   readonly repository?: string;
 }
 
 /**
- * Sends an image to another host's engine over SSH (docker-save(1), docker-load(1)), for hosts
- * without a registry and for images that no registry has. Deleting this resource removes the image
- * there, unless it has a name or a container.
+ * Sends an image to another host's engine over SSH (docker-save(1), docker-load(1)). Use this
+ * component for hosts that cannot reach a registry, and for images that no registry has. Deleting
+ * this resource removes the image from the receiving host, unless the image has a name or a
+ * container uses it.
  *
  * @example
  * ```ts
@@ -39,12 +40,13 @@ export interface ImageCopyArgs {
  */
 export class ImageCopy extends pulumi.ComponentResource {
   /**
-   * Id of the image on that engine; it differs if the two engines have different image stores.
-   * Known once it is loaded.
+   * The image's id on the receiving engine. The id differs from the original id if the two engines
+   * use different image stores. Known once the image is loaded.
    */
   readonly imageId: pulumi.Output<string>;
   /**
-   * Its name there, which does not depend on the image store; without `repository`, its id.
+   * The image's name on the receiving engine, which does not depend on the image store. Without
+   * `repository`, this is the image's id.
    * @internal
    */
   readonly reference: pulumi.Output<string>;
@@ -70,7 +72,9 @@ export class ImageCopy extends pulumi.ComponentResource {
           SUDO: sudo ? "sudo -n" : "",
           MACHINE: resource?.id ?? "",
         },
-        // In every state, and never compared: a host with another address is the same one.
+        // Existing Pulumi states record DESTINATION as a trigger, so the trigger stays.
+        // `ignoreChanges` below ignores it, because a host whose address changes is still the same
+        // host.
         identity: ["DESTINATION"],
         determinedBy: ["IMAGE"],
       },

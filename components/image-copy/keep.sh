@@ -1,5 +1,8 @@
 # shellcheck shell=sh
-# An image that was sent to this host's engine (send.sh). Variables: IMAGE, its id here.
+# Tracks an image that send.sh has sent to this host's engine, so that a destroy removes the image.
+#
+# Variables:
+#   IMAGE  the image's id on this host's engine
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/engineObjects.sh
@@ -14,8 +17,8 @@ check() { docker image inspect "$IMAGE" >/dev/null || refuse "it was sent, and i
 
 up() { echo "$IMAGE"; }
 
-# An image is sent without a name, so one with a name is the host's own. One that a container uses
-# is kept, too.
+# down: removes the image, unless the image has a name or a container uses it. Images are sent
+# without a name, so an image with a name belongs to the host's owner.
 down() {
   if engine_has image "$IMAGE" '{{len .RepoTags}} {{len .RepoDigests}}' && [ "$found" = "0 0" ]; then
     docker image rm "$IMAGE" >/dev/null 2>&1 || :

@@ -1,6 +1,8 @@
 # shellcheck shell=sh
-# Names an image that was sent to this host's engine (send.sh). Variables: IMAGE, its id here; those
-# of names.sh.
+# Names an image that send.sh has sent to this host's engine.
+#
+# Variables, in addition to those of names.sh:
+#   IMAGE  the image's id on this host's engine
 # shellcheck source=components/host-image/names.sh
 . ../host-image/names.sh
 

@@ -1,9 +1,16 @@
 # shellcheck shell=sh
-# Sends an image of this host's engine to another host's engine, and prints its id there: in a
-# containerd image store the id is the digest of the manifest, else the digest of the configuration.
-# Variables: IMAGE, its id here; NAME of the host; DESTINATION, SSH_PORT and SSH_OPTIONS (one per
-# line) of ssh; SUDO, the prefix of a command there, may be empty; MACHINE, the id of a host that
-# Pulumi creates, whose replacement runs this script again.
+# Sends an image from the local engine to a remote host's engine, and prints the image's id on the
+# remote engine. The two ids may differ: a containerd image store uses the digest of the image's
+# manifest as the id, and other stores use the digest of the image's configuration.
+#
+# Variables:
+#   IMAGE        the image's id on the local engine
+#   NAME         the name of the remote host
+#   DESTINATION  the user@address that ssh logs in to
+#   SSH_PORT     the remote host's SSH port
+#   SSH_OPTIONS  further arguments for ssh, one per line
+#   SUDO         the prefix of remote commands; may be empty
+#   MACHINE      the host's resource id if Pulumi creates the host; a new id reruns this script
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/engineInUse.sh
@@ -13,7 +20,7 @@ SUBJECT="image for ${NAME:?}"
 
 check() { command -v docker >/dev/null || refuse "the docker command is missing on this host"; }
 
-# login COMMAND: runs it on the other host.
+# login COMMAND: runs the command on the remote host over SSH.
 login() {
   remote=$1
   set --
@@ -23,20 +30,20 @@ EOT
   ssh "$@" -p "${SSH_PORT:?}" "${DESTINATION:?}" "$remote"
 }
 
-# there COMMAND: the same for a command that uses its engine.
+# there COMMAND: runs a docker command on the remote host, with sudo if the host needs sudo.
 there() { login "${SUDO-} sh -c 'PATH=\$PATH:$SYSTEM_PATH; $ENGINE_IN_USE; $1'"; }
 
-# id_there IMAGE
+# id_there IMAGE: prints the image's id on the remote engine; fails if the image is missing.
 id_there() { there "docker image inspect --format {{.Id}} $1" </dev/null; }
 
-# Output of the login shell there would precede its engine's answers, and a Docker client could not
-# read them.
+# quiet: fails if the remote login shell prints any text. The text would precede the engine's
+# responses, and a Docker client could not parse them.
 quiet() {
   noise=$(login true </dev/null 2>/dev/null | head -n 1 | cut -c 1-60)
   [ -z "$noise" ] || refuse "the login shell of $DESTINATION prints text ($noise) that Docker mistakes for the engine's answer; let it print in interactive shells only"
 }
 
-# Prints the digests of the image's configurations, one for each platform.
+# configurations: prints the digest of the image's configuration for each platform.
 configurations() {
   docker save "${IMAGE:?}" | tar -xOf - manifest.json | grep -o '"Config":"[^"]*"' | grep -o '[0-9a-f]\{64\}'
 }

@@ -14,32 +14,33 @@ export interface LinkedContainerArgs {
   /** The container's name on the engine. */
   readonly containerName: pulumi.Input<string>;
   /**
-   * Its hostname.
+   * The container's hostname.
    * @default - the container's name
    */
   readonly hostname?: pulumi.Input<string>;
-  /** Id of the image. */
+  /** The id of the image that the container runs. */
   readonly image: pulumi.Input<string>;
   /**
-   * Id of the container to link to, on the default bridge. If that container is recreated, this one
-   * is, too.
+   * The id of the container to link to, which must be on the default bridge. If the target
+   * container is recreated, this container is recreated too.
    */
   readonly target: pulumi.Input<string>;
-  /** Name under which this container resolves the linked one. */
+  /** The hostname under which this container resolves the target container. */
   readonly alias: pulumi.Input<string>;
   /**
-   * Labels of the container. They mark its owner: an existing container of the same name without
-   * them is refused.
+   * The container's labels, which serve as its owner mark. The update fails if a container with the
+   * same name already exists without these labels.
    * @default - `dockernet.project` and `dockernet.stack` of the program
    */
   readonly labels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
 }
 
 /**
- * A container on the default bridge with a legacy link to another one, like `docker run --link`. A
- * link is an entry in /etc/hosts, in one direction. The Docker provider no longer supports links,
- * so this component runs the docker command; engines from 30.0 on have none. On a user-defined
- * network names resolve without links.
+ * A container on the default bridge with a legacy link to another container, like
+ * `docker run --link`. A link is an entry in /etc/hosts, and works in one direction only. The
+ * Docker provider no longer supports links, so this component runs the docker command. Engines from
+ * 30.0 on do not support links at all. On a user-defined network, container names resolve without
+ * links.
  *
  * @example
  * ```ts
@@ -51,9 +52,9 @@ export interface LinkedContainerArgs {
  * ```
  */
 export class LinkedContainer extends pulumi.ComponentResource {
-  /** The container's id. Known once it runs. */
+  /** The container's id. Known once the container runs. */
   readonly containerId: pulumi.Output<string>;
-  /** The container's name on the engine. Known once it runs. */
+  /** The container's name on the engine. Known once the container runs. */
   readonly containerName: pulumi.Output<string>;
 
   constructor(name: string, args: LinkedContainerArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -72,7 +73,8 @@ export class LinkedContainer extends pulumi.ComponentResource {
           ALIAS: args.alias,
           LABELS: ownLabels(args.labels).apply(labelLines),
         },
-        // A container's settings cannot be changed.
+        // Docker cannot change these settings on an existing container, so any change replaces the
+        // container.
         identity: ["NAME", "LABELS", "HOST_NAME", "IMAGE", "TARGET", "ALIAS"],
         determinedBy: [],
         expected: "[0-9a-f]{64}",

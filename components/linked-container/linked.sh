@@ -1,7 +1,14 @@
 # shellcheck shell=sh
-# A container with a legacy link to another one on the default bridge (docker-run(1), --link).
-# Variables: NAME, HOST_NAME, IMAGE, TARGET (the other container's id), ALIAS (its name from here),
-# LABELS (key=value, one per line).
+# Runs a container with a legacy link to another container on the default bridge (docker-run(1),
+# --link).
+#
+# Variables:
+#   NAME       the container's name
+#   HOST_NAME  the container's hostname
+#   IMAGE      the id of the container's image
+#   TARGET     the id of the container to link to
+#   ALIAS      the hostname under which the container resolves the target
+#   LABELS     the container's labels, one key=value per line
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/engineObjects.sh
@@ -9,7 +16,7 @@
 
 SUBJECT="container ${NAME:?}"
 
-# Whether the container exists and has all the labels.
+# ours: succeeds if the container exists and has all the labels in LABELS.
 ours() {
   set -- --filter "name=^/$NAME\$"
   while read -r label; do set -- "$@" --filter "label=$label"; done <<EOT
@@ -22,15 +29,16 @@ EOT
 check() {
   command -v docker >/dev/null || refuse "a link needs the docker command, which is missing on this host"
   version=$(docker version --format '{{.Server.Version}}') || refuse "no Docker engine answers"
-  # If the version is not a number, up finds out whether the engine supports links.
+  # An engine version that is not a number passes this check. `up` then verifies that the engine
+  # really created the link.
   major=$(printf '%s\n' "$version" | sed -n 's/^v\{0,1\}\([0-9]\{1,\}\)\..*/\1/p')
   [ "${major:-0}" -lt 30 ] ||
     refuse "Docker engine $version has no links on the default bridge (removed in 30.0); use a user-defined network"
   if engine_has container "$NAME" '{{.Id}}' && ! ours; then not_ours container "$NAME"; fi
 }
 
-# Whether the container is as the variables say. A link names its target, so it must also be newer
-# than that container.
+# current: succeeds if the existing container matches the variables. A link records only the name of
+# its target, so the container must also be newer than the target, which may have been recreated.
 current() {
   ours || return 1
   engine_has container "${TARGET:?}" '{{.Name}}' || return 1
@@ -39,12 +47,13 @@ current() {
   wanted="$found ${HOST_NAME:?} [$link]"
   engine_has container "$NAME" '{{.Image}} {{.Config.Hostname}} {{.HostConfig.Links}}' || return 1
   [ "$found" = "$wanted" ] || return 1
-  # Beside a filter by name, the engine ignores this one.
+  # Docker ignores the filter since= when it is combined with name=, so match the name with grep.
   engine_says ps --all --filter "since=$TARGET" --format '{{.Names}}'
   printf '%s\n' "$found" | grep -Fqx "$NAME"
 }
 
-# Sets `id`, `status` and `network`, which is `bridge` or empty. Fails if there is no container.
+# look_up: sets `id` and `status` of the container, and sets `network` to `bridge` if the container
+# is on the default bridge. Fails if the container does not exist.
 look_up() {
   engine_has container "$NAME" '{{.Id}} {{.State.Status}}{{if index .NetworkSettings.Networks "bridge"}} bridge{{end}}' || return
   read -r id status network <<EOT

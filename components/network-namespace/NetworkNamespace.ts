@@ -10,15 +10,15 @@ import { namespaceNameProblem } from "../lib/util/kernelNames.ts";
 
 export interface NetworkNamespaceArgs {
   /**
-   * The namespace's host. Its user must be root.
+   * The host to create the namespace on. Scripts on this host must run as root.
    * @default - the host that runs Pulumi
    */
   readonly host?: Host;
   /** Name of the namespace, as `ip netns` shows it. */
   readonly namespace: pulumi.Input<string>;
   /**
-   * Owner mark: an existing namespace of the same name with another owner is refused and not
-   * changed.
+   * The namespace's owner mark. If a namespace with the same name exists and has another owner, the
+   * update fails and leaves that namespace unchanged.
    * @default - `PROJECT/STACK` of the program
    */
   readonly owner?: pulumi.Input<string>;
@@ -27,9 +27,9 @@ export interface NetworkNamespaceArgs {
 }
 
 /**
- * A named network namespace with its loopback up, like `ip netns add`: a separate set of
- * interfaces, routes, firewall rules and sockets (network_namespaces(7)). It does not survive a
- * reboot of its host.
+ * A named network namespace with its loopback interface up, like `ip netns add`. A network
+ * namespace is a separate set of interfaces, routes, firewall rules and sockets
+ * (network_namespaces(7)). The namespace does not survive a reboot of the host.
  *
  * @example
  * ```ts

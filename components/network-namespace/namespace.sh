@@ -1,8 +1,14 @@
 # shellcheck shell=sh
-# A network namespace with its loopback up (ip-netns(8)). The alias of the loopback is the owner's
-# mark, so the mark exists as long as the namespace. Verbs: those of verbs.sh, and `owned`
-# (owned.sh), which takes no variables and prints a line `hidden` if there are namespaces that only
-# root can inspect. Variables: NAME, OWNER (project/stack).
+# Creates a network namespace with its loopback interface up (ip-netns(8)). The owner mark is stored
+# as the alias of the loopback interface, so the mark lasts exactly as long as the namespace.
+#
+# In addition to the verbs of verbs.sh, the verb `owned` lists the marked namespaces (see owned.sh).
+# `owned` takes no variables, and prints a `hidden` line if there are namespaces that only root can
+# inspect.
+#
+# Variables:
+#   NAME   the namespace's name
+#   OWNER  the owner mark, as project/stack
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/owned.sh

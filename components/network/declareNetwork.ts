@@ -12,14 +12,14 @@ import { type NetworkSettings, spelledOutDefaults } from "./defaults.ts";
 export const NETWORK_TYPE = "docker:index/network:Network";
 
 /**
- * The components set no IPAM options, but Podman reports its own. The provider would replace the
- * network to remove them.
+ * Network inputs whose changes Pulumi always ignores. The components set no IPAM options, but
+ * Podman reports some, and the Docker provider would replace the network to remove those options.
  */
 const NEVER_COMPARED = ["ipamOptions"];
 
 /**
- * The network of a component, whose options are `opts`. Two networks cannot have the same subnet or
- * name, so a replacement deletes the old network first.
+ * Declares the Docker network of a component. `opts` are the component's resource options. Two
+ * networks cannot share a subnet or a name, so a replacement deletes the old network first.
  */
 export function declareNetwork(
   component: pulumi.ComponentResource,
@@ -39,8 +39,9 @@ export function declareNetwork(
     const problem = own && (await replacementProblem(component));
     const options = childOptions<pulumi.CustomResourceOptions>(opts, {
       parent: component,
-      // Without a preview, the replacement of a plain network fails on its name, before anything is
-      // deleted.
+      // A "plain" network is a docker.Network that the component takes over through an alias. Never
+      // delete a plain network first: if the preview is skipped, the replacement then fails on the
+      // duplicate name before anything is deleted.
       deleteBeforeReplace: !plain,
       ignoreChanges: [
         ...ignoreChanges,
@@ -59,26 +60,35 @@ export function declareNetwork(
   return pulumi.output(network);
 }
 
-/** The inputs to ignore because they only spell out the engine's defaults. */
+/**
+ * Returns the network inputs that Pulumi should ignore because they differ from an existing network
+ * only by stating the engine's defaults explicitly.
+ */
 async function ignoredForImport(
   recorded: NetworkSettings | undefined,
   { ipamConfigs, options, labels }: docker.NetworkArgs,
 ): Promise<string[]> {
-  // The option `import` brings in a network that the state does not have yet. A wrong gateway then
-  // shows in the next preview.
+  // A network that is not in the Pulumi state yet may be coming in through the resource option
+  // `import`, so ignore the gateway for now. If the gateway is wrong, the next preview shows that.
   if (!recorded) return ["ipamConfigs[*].gateway"];
   const wanted = await valueIfKnown({ ipamConfigs, options, labels });
   return wanted ? spelledOutDefaults(recorded, wanted) : [];
 }
 
-/** The replacement of a plain network would delete its plain containers, with their volumes. */
+/**
+ * Returns the error for an update that would replace a network while taking the network over. The
+ * replacement would delete the network's existing containers, along with their volumes.
+ */
 const mismatch = ({ name }: RecordedResource<{ name: string }>): string =>
-  `the arguments differ from the existing network ${name}, so this update would replace the network. Take it over with the settings ` +
-  "that docker network inspect shows, and change them in a later up (docs/guides/existing-containers.md)";
+  `the arguments differ from the existing network ${name}, so this update ` +
+  "would replace the network. Take it over with the settings that " +
+  "docker network inspect shows, and change them in a later up " +
+  "(docs/guides/existing-containers.md)";
 
 /**
- * A network's replacement would remove its containers before any step of theirs has recorded their
- * volumes.
+ * Returns an error message if replacing the network could lose data, and undefined otherwise. The
+ * replacement would remove the network's containers, whose anonymous volumes may not be recorded in
+ * the Pulumi state yet.
  */
 async function replacementProblem(component: pulumi.Resource): Promise<string | undefined> {
   const containers = await unprotected();

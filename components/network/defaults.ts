@@ -5,8 +5,9 @@ import { FINGERPRINT } from "../lib/pulumi/labels.ts";
 import { covers, sameItems } from "../lib/util/covers.ts";
 import { firstIpv6Host, type Pool } from "./pools.ts";
 
-// The components spell out defaults that `docker network create` leaves to the engine. The provider
-// takes each such default for a difference from an imported network, and would replace the network.
+// The components explicitly set some defaults that `docker network create` leaves to the engine.
+// For an imported network, the Docker provider sees each explicit default as a change, and would
+// replace the network.
 
 export type NetworkSettings = Partial<
   pulumi.Unwrap<Pick<docker.NetworkArgs, "ipamConfigs" | "options" | "labels">>
@@ -15,9 +16,10 @@ export type NetworkSettings = Partial<
 const DEFAULT_OPTIONS = { "com.docker.network.enable_ipv6": "false", macvlan_mode: "bridge" };
 
 /**
- * The inputs that differ from an existing network only in what the components add. An input that
- * does not differ at all is not listed: ignoring it would keep Pulumi from replacing the network
- * together with the resource that supplies the input.
+ * Returns the names of the inputs that differ from an existing network only in the defaults that
+ * the components add. An input that does not differ at all is left out on purpose. If that input
+ * were ignored, Pulumi would not replace the network when the resource that supplies the input is
+ * replaced.
  */
 export function spelledOutDefaults(existing: NetworkSettings, wanted: NetworkSettings): string[] {
   const inputs: string[] = [];
@@ -36,7 +38,10 @@ export function spelledOutDefaults(existing: NetworkSettings, wanted: NetworkSet
   return inputs;
 }
 
-/** Without a gateway, the engine gives the bridge the first address that it may allocate. */
+/**
+ * Fills in the default gateway of an address pool. If no gateway is given, the engine gives the
+ * bridge the first address that the engine may allocate.
+ */
 function withGateway({ subnet = "", ipRange, gateway }: Pool): Pool {
   return { subnet, ipRange, gateway: gateway || firstAddress(subnet, ipRange || subnet) };
 }

@@ -4,8 +4,8 @@ import { gated, gatedExceptInPreview } from "../lib/pulumi/gated.ts";
 import type { Pool } from "./pools.ts";
 
 /**
- * Outputs of a component that is a network, known once the network exists. A preview knows those
- * that the program has given.
+ * The outputs of a network component, known once the network exists. A preview already knows the
+ * values that the program passed as arguments.
  */
 export interface NetworkOutputs {
   readonly networkId: pulumi.Output<string>;
@@ -14,7 +14,10 @@ export interface NetworkOutputs {
   readonly gateway: pulumi.Output<string>;
 }
 
-/** `pools` are the network's subnets: those of the program, or the engine's choice. */
+/**
+ * Returns the outputs of a network component. `pools` are the network's subnets, either given by
+ * the program or chosen by the engine.
+ */
 export function networkOutputs(
   { id, urn }: Pick<docker.Network, "id" | "urn">,
   name: pulumi.Input<string>,
@@ -23,8 +26,8 @@ export function networkOutputs(
   const ipv4 = pulumi
     .output(pools)
     .apply((all = []) => all.find(({ subnet }) => !subnet?.includes(":")));
-  // The URN makes the network a dependency in a preview too. Without that, an update would not
-  // match its plan.
+  // Depending on the URN makes the network a dependency of each output during a preview too.
+  // Otherwise the dependencies in the update would not match the plan that the preview saved.
   const onceCreated = (value: pulumi.Input<string>) => gatedExceptInPreview(gated(value, urn), id);
   return {
     networkId: id,

@@ -2,7 +2,7 @@ import { Address6 } from "ip-address";
 import { hostAddress, hostProblem, isInside, isPartOf } from "../lib/cidr.ts";
 import { reservedProblem } from "../lib/util/ranges.ts";
 
-/** The subnets of a network, and what its engine does with their addresses. */
+/** A network's IPv4 and IPv6 subnets, its gateway, and the range of container addresses. */
 export interface NetworkSubnets {
   readonly subnet?: string | undefined;
   readonly gateway?: string | undefined;
@@ -10,14 +10,14 @@ export interface NetworkSubnets {
   readonly ipv6?: string | undefined;
 }
 
-/** A subnet in the Docker provider's form. */
+/** One subnet of a network, in the form that the Docker provider's `ipamConfigs` takes. */
 export interface Pool {
   readonly subnet?: string;
   readonly gateway?: string;
   readonly ipRange?: string;
 }
 
-/** An error message if no network can have these subnets; undefined otherwise. */
+/** Returns an error message if the subnets, gateway or range are invalid; undefined otherwise. */
 export function poolProblem({
   subnet,
   gateway,
@@ -25,9 +25,9 @@ export function poolProblem({
   ipv6,
 }: NetworkSubnets): string | undefined {
   if (subnet === undefined) {
-    const [alone] =
-      Object.entries({ gateway, ipRange, ipv6 }).find(([, value]) => value !== undefined) ?? [];
-    return alone && `${alone} needs a subnet`;
+    const options = Object.entries({ gateway, ipRange, ipv6 });
+    const givenOption = options.find(([, value]) => value !== undefined);
+    return givenOption && `${givenOption[0]} needs a subnet`;
   }
   const problem =
     reservedProblem(subnet) ?? (gateway === undefined ? hostProblem(subnet, 1) : undefined);
@@ -48,18 +48,17 @@ function ipv6Problem(text: string): string | undefined {
   return shown === text ? undefined : `expected the IPv6 subnet written as ${shown}, got ${text}`;
 }
 
-/** The pools of a network; undefined if the engine chooses. */
-export const poolsOf = ({ subnet, gateway, ipRange, ipv6 }: NetworkSubnets): Pool[] | undefined =>
-  subnet === undefined
-    ? undefined
-    : [
-        {
-          subnet,
-          gateway: gateway ?? hostAddress(subnet, 1),
-          ...(ipRange !== undefined && { ipRange }),
-        },
-        ...(ipv6 === undefined ? [] : [{ subnet: ipv6, gateway: firstIpv6Host(ipv6) }]),
-      ];
+/** Returns a network's address pools, or undefined if the engine is to choose the subnet. */
+export function poolsOf({ subnet, gateway, ipRange, ipv6 }: NetworkSubnets): Pool[] | undefined {
+  if (subnet === undefined) return undefined;
+  const ipv4Pool: Pool = {
+    subnet,
+    gateway: gateway ?? hostAddress(subnet, 1),
+    ...(ipRange !== undefined && { ipRange }),
+  };
+  if (ipv6 === undefined) return [ipv4Pool];
+  return [ipv4Pool, { subnet: ipv6, gateway: firstIpv6Host(ipv6) }];
+}
 
 export const firstIpv6Host = (block: string): string =>
   Address6.fromBigInt(new Address6(block).startAddress().bigInt() + 1n).correctForm();

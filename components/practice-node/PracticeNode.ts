@@ -19,27 +19,27 @@ export interface PracticeNodeArgs {
   /** The container's name on the engine. */
   readonly containerName: pulumi.Input<string>;
   /**
-   * The node's hostname. Other nodes on its network resolve it; it is also part of the resource
-   * names of its scripts.
+   * The node's hostname, which the other nodes on the same network can resolve. The hostname is
+   * also part of the resource names of the scripts that run on the node.
    * @default - the name of the resource
    */
   readonly hostname?: string;
   /**
-   * Id of the image built from `images/node`: {@link ServiceImage.imageId}. A node keeps the one
-   * that it was created from.
+   * The id of the image built from `images/node`: {@link ServiceImage.imageId}. An existing node
+   * keeps the image that it was created from, even if this id changes.
    */
   readonly image: pulumi.Input<string>;
   /** Name of the network that serves as the nodes' LAN. */
   readonly network: pulumi.Input<string>;
-  /** IPv4 address of the node on that network. */
+  /** The node's IPv4 address on the LAN given by `network`. */
   readonly address: pulumi.Input<string>;
   /**
-   * Name of the volume for the data of its engine and of etcd, created and removed with the node.
-   * An existing one is refused.
+   * The name of the volume that holds the data of the node's engine and of etcd. The volume is
+   * created and removed with the node. The update fails if a volume with this name already exists.
    * @default - the container's name
    */
   readonly volumeName?: pulumi.Input<string>;
-  /** The SSH key that root and the user `lab` accept. It must have a file. */
+  /** The SSH key that logs in to the node as root or as `lab`. The key must have a file. */
   readonly userKey: SshKey;
   /**
    * Time limit for the node to become ready, in seconds.
@@ -47,8 +47,8 @@ export interface PracticeNodeArgs {
    */
   readonly readyTimeoutSec?: number;
   /**
-   * Factor for the time limits of programs that probe the node, 1 to 20. Raise it if the nodes
-   * share few processors with other work.
+   * The factor, from 1 to 20, that multiplies the time limits of programs that probe the node.
+   * Raise the factor if the nodes share a few processors with other work.
    * @default 1
    */
   readonly slowness?: number;
@@ -62,27 +62,29 @@ export interface PracticeNodeArgs {
 }
 
 /**
- * Capabilities that systemd and an engine need, in addition to a container's default ones
- * (docs/internals/design.md).
+ * The Linux capabilities that systemd and the Docker engine inside a practice node need, in
+ * addition to a container's default capabilities (docs/internals/design.md).
  */
 export const CAPABILITIES = ["CAP_NET_ADMIN", "CAP_SYS_ADMIN", "CAP_SYS_PTRACE"];
-/** Extra time for the script itself, in seconds. */
+/** The seconds that ready.sh may run beyond the time limit for the node to become ready. */
 const MARGIN_SEC = 15;
 /**
- * Time to shut down, in seconds: more than the 10 that the node's engine gives its own containers.
+ * The seconds that a node gets to shut down. This must exceed the 10 seconds that the engine inside
+ * the node gives its containers to stop.
  */
 const STOP_GRACE_SEC = 30;
 /**
- * Inputs that the engine fills in from its own settings. A refresh reads them back, and Pulumi
- * would replace the node to remove them.
+ * Container inputs that the engine fills in from the daemon's settings. A refresh reads these
+ * values into the state, and unless they are ignored, Pulumi would replace the node to remove them.
  */
 const ENGINE_DEFAULTS = ["logOpts", "memorySwap", "ulimits"];
 const TO_VOLUME = readScript(new URL("toVolume.sh", import.meta.url));
 
 /**
- * A container that stands in for a virtual machine, with systemd, sshd with a pinned host key, its
- * own engine, and a fixed address. Services on it survive a restart of the container. Root on the
- * node has power over the host that runs it: it is for labs and not a security boundary.
+ * A container that stands in for a virtual machine. The node has systemd, sshd with a pinned host
+ * key, its own Docker engine, and a fixed address. Services on the node survive a restart of the
+ * container. Root on the node has power over the host that runs the container, so the node is meant
+ * for labs and is not a security boundary.
  *
  * @example
  * ```ts
@@ -97,13 +99,13 @@ const TO_VOLUME = readScript(new URL("toVolume.sh", import.meta.url));
  */
 export class PracticeNode extends pulumi.ComponentResource {
   /**
-   * The node as a host, with the user root. Its address is known once sshd and the node's engine
-   * answer.
+   * The node as an SSH host that logs in as root. The host's address is known once sshd and the
+   * node's engine respond.
    */
   readonly host: SshHost;
-  /** The node as a host, with the user `lab`, which is not root; scripts run through `sudo`. */
+  /** The node as an SSH host that logs in as the user `lab`, and runs scripts through `sudo`. */
   readonly userHost: SshHost;
-  /** Version of the node's engine. Known when the address is. */
+  /** The version of the node's Docker engine. Known once the node is ready. */
   readonly engineVersion: pulumi.Output<string>;
 
   constructor(name: string, args: PracticeNodeArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -125,7 +127,7 @@ export class PracticeNode extends pulumi.ComponentResource {
       name: args.containerName,
       hostname,
       image: args.image,
-      // Without the mode every preview shows a change (pulumi-docker#1272).
+      // Without an explicit network mode, every preview shows a change (pulumi-docker#1272).
       networkMode: "bridge",
       networksAdvanced: [{ name: args.network, ipv4Address: args.address, aliases: [hostname] }],
       capabilities: { adds: CAPABILITIES },
@@ -156,11 +158,12 @@ export class PracticeNode extends pulumi.ComponentResource {
         volumes: [{ volumeName: volume.name, containerPath: "/var/lib/docker" }],
       },
       pulumi.mergeOptions(containerOptions(this, opts), {
-        // Containers leave a network one after the other (docs/internals/container.md).
+        // The dependency chain makes a destroy remove the containers of one network in sequence
+        // (docs/internals/container.md).
         dependsOn: lastInChain(args.network),
-        // What was installed and stored outside of the volume would be gone with the old container.
-        // Nodes of the first release have the network mode `default`, which is the same as
-        // `bridge`.
+        // Do not replace the node for a new image, because everything installed or stored outside
+        // the volume would be lost. Nodes created by the first release have the network mode
+        // `default`, which means the same as `bridge`.
         ignoreChanges: ["image", "networkMode", ...ENGINE_DEFAULTS],
         additionalSecretOutputs: ["uploads"],
       }),
@@ -189,8 +192,10 @@ export class PracticeNode extends pulumi.ComponentResource {
 
     const lines = ready.stdout.apply((printed) => printed.split("\n"));
     this.engineVersion = lines.apply(([version = ""]) => version);
-    // The preview of an upgrade has no disk yet, which then gets the id of the container.
-    const disk = pulumi.all([lines, container.id]).apply(([[, own], id]) => own || id);
+    // ready.sh prints the id of the disk that holds etcd's data. When an older node is upgraded,
+    // the preview does not have that id yet, so use the container's id, which the update will give
+    // the disk.
+    const disk = pulumi.all([lines, container.id]).apply(([[, diskId], id]) => diskId || id);
     const { host, userHost } = nodeHosts(
       { hostname, address: args.address, userKey, hostKey, ready: ready.done },
       { resource: container, storage: volume, disk, ...(slowness !== 1 && { slowness }) },

@@ -1,19 +1,28 @@
 # shellcheck shell=sh
-# Functions that wait until a practice node is ready: its sshd has the given host key and accepts
-# the user's key, and its engine answers. The including script sets NODE, its name in messages, and
-# defines `ended`, whether it will never be ready, and `last_lines`, which prints the end of its
-# console. Variables: ADDRESS, HOST_KEY, KEY_FILE.
+# Functions that wait until a practice node is ready. A node is ready when its sshd presents the
+# expected host key and accepts the user's key, and its engine responds.
+#
+# The including script must define:
+#   NODE        the node's name in messages
+#   ended       a function that succeeds if the node has stopped and will never be ready
+#   last_lines  a function that prints the end of the node's console
+#
+# Variables:
+#   ADDRESS   the node's IP address
+#   HOST_KEY  the public host key of the node's sshd
+#   KEY_FILE  the file of the user's private SSH key
 
-# ssh expands % in the path of a key (TOKENS in ssh_config(5)) and splits options into words.
+# key_option: prints the IdentityFile option for ssh. The path is escaped and quoted because ssh
+# expands % in a key's path (TOKENS in ssh_config(5)) and splits options into words.
 key_option() { printf 'IdentityFile="%s"' "$(printf '%s' "${KEY_FILE:?}" | sed 's/%/%%/g; s/["\\]/\\&/g')"; }
 
-# A host that vanishes while ssh logs in leaves it waiting: ConnectTimeout ends with the server's
-# greeting.
+# ConnectTimeout applies only until the server sends its SSH banner. If the host vanishes later in
+# the login, ssh would keep waiting, so the whole attempt needs a separate time limit.
 LOGINS=4 # time for a whole attempt, in time limits of a connection
 
-# engine_version LOGIN WHOLE: prints it between marks, or why there is none. LOGIN is the time limit
-# of the connection in seconds, WHOLE that of the login and the engine's answer. In the foreground,
-# so that a signal to the script ends ssh, too.
+# engine_version LOGIN WHOLE: logs in to the node and prints `<engine VERSION>`, or the error. LOGIN
+# is the time limit for connecting, and WHOLE is the time limit for the whole attempt, both in
+# seconds. ssh runs in the foreground, so that a signal to the script also ends ssh.
 engine_version() {
   timeout --foreground "$2" \
     ssh -n -F /dev/null -o "$(key_option)" -o BatchMode=yes -o IdentitiesOnly=yes -o ConnectTimeout="$1" -o LogLevel=ERROR \
@@ -34,8 +43,8 @@ fail() {
   exit 1
 }
 
-# await_engine WITHIN LOGIN: prints the engine's version when the node is ready. Both are time
-# limits in seconds.
+# await_engine WITHIN LOGIN: waits until the node is ready, then prints the engine's version. WITHIN
+# limits the whole wait and LOGIN limits each SSH connection attempt, both in seconds.
 await_engine() {
   deadline=$(($(date +%s) + $1))
   left=$1

@@ -3,23 +3,24 @@ import type { SshHost } from "../host-script/HostScript.ts";
 import { gated } from "../lib/pulumi/gated.ts";
 import type { SshKey } from "../ssh-key/SshKey.ts";
 
-/** Access data of a practice node. */
+/** The address and keys that are needed to log in to a practice node. */
 interface Node {
   readonly hostname: string;
   readonly address: pulumi.Input<string>;
   readonly userKey: SshKey;
   readonly hostKey: SshKey;
-  /** Known once sshd and the node's engine answer. */
+  /** An output that resolves once sshd and the node's engine respond. */
   readonly ready: pulumi.Output<unknown>;
 }
 
 /**
- * A practice node as a host, with the user root, and with the user `lab`, who has sudo. `own` adds
- * fields for its kind.
+ * Returns two SSH hosts for one practice node: `host` logs in as root, and `userHost` logs in as
+ * the user `lab` and uses sudo. `extraFields` holds the fields that differ between containers and
+ * virtual machines.
  */
 export function nodeHosts(
   { hostname, address, userKey, hostKey, ready }: Node,
-  own: Partial<SshHost>,
+  extraFields: Partial<SshHost>,
 ): { readonly host: SshHost; readonly userHost: SshHost } {
   const host = (user: string): SshHost => ({
     kind: "ssh",
@@ -31,7 +32,7 @@ export function nodeHosts(
       hostKey: hostKey.publicKey,
     },
     keyFile: userKey.file,
-    ...own,
+    ...extraFields,
   });
   return { host: host("root"), userHost: { ...host("lab"), sudo: true } };
 }

@@ -1,8 +1,12 @@
 # shellcheck shell=sh
-# Starts a practice node unless it runs, waits until it is ready (answers.sh), and prints its
-# engine's version and the id of the disk that has etcd's data. Variables: those of answers.sh;
-# CONTAINER; WITHIN (seconds); ID, the container's id, which runs this script again for another
-# container; TO_VOLUME, the text of toVolume.sh.
+# Starts a practice node if it is not running, and waits until the node is ready (answers.sh). Then
+# prints the version of the node's engine, and the id of the disk that holds etcd's data.
+#
+# Variables, in addition to those of answers.sh:
+#   CONTAINER  the name of the node's container
+#   ID         the container's id; a recreated container has a new id, which reruns this script
+#   WITHIN     the time limit for the node to become ready, in seconds
+#   TO_VOLUME  the text of toVolume.sh, which is run inside the node
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/engineObjects.sh
@@ -15,18 +19,20 @@ SUBJECT="node $NODE"
 
 check() { :; }
 
-# The engine restarts a node that exits, but the cause of the exit remains.
+# ended: succeeds if the node's container has stopped or was restarted. The engine restarts a node
+# that exits, but the cause of the exit remains, so a restart counts as a failure.
 ended() { [ "$(docker inspect --format '{{.State.Running}} {{.RestartCount}}' "$CONTAINER")" != "true 0" ]; }
 
-# The log is the console, with systemd's messages and those before systemd.
+# last_lines: prints the end of the container's log. The log is the node's console, which has the
+# messages of the entrypoint and of systemd.
 last_lines() { docker logs --tail 20 "$CONTAINER"; }
 
-# Sets `found` to the state of its container.
+# look_up: sets `found` to the status of the node's container, such as running or exited.
 look_up() { engine_has container "${ID:?}" '{{.State.Status}}' || refuse "its container is gone; pulumi up --refresh creates it again"; }
 
-# An engine with a cluster store waits for a quorum of etcd, whose members are repaired only once
-# their nodes are ready. So the script of the store waits for that engine (engine.sh), and this one
-# only for sshd.
+# An engine with a cluster store does not respond until etcd has a quorum, and etcd members are
+# repaired only after their nodes are ready. To avoid a deadlock, this script waits only for sshd on
+# a node with a cluster store. The cluster store's script (engine.sh) waits for the engine later.
 HAS_STORE='[ -e /etc/systemd/system/docker.service.d/zz-dockernet-cluster-store.conf ]'
 
 has_started() {

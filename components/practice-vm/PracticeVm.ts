@@ -7,41 +7,41 @@ import { EMULATED_SLOWNESS, READY_MARGIN_SEC, VM_DEFAULTS } from "./defaults.ts"
 import type { Acceleration } from "./VmDisk.ts";
 
 export interface PracticeVmArgs {
-  /** The machine's name on this host: letters, digits, `.`, `_` and `-`. */
+  /** The virtual machine's name on this host. May contain letters, digits, `.`, `_` and `-`. */
   readonly vmName: pulumi.Input<string>;
-  /** Its hostname. It is also part of the resource names of its scripts. */
+  /** The VM's hostname, which is also part of the resource names of scripts that run on the VM. */
   readonly hostname: string;
-  /** The disk that it starts from: {@link VmDisk.folder}. */
+  /** The folder of the base disk that the VM boots from: {@link VmDisk.folder}. */
   readonly disk: pulumi.Input<string>;
-  /** How QEMU runs it: {@link VmDisk.acceleration}. */
+  /** Whether QEMU runs the VM with KVM or in software emulation: {@link VmDisk.acceleration}. */
   readonly acceleration: pulumi.Input<Acceleration>;
   /** Name of the Docker network of this host that serves as the nodes' LAN. */
   readonly network: pulumi.Input<string>;
-  /** Name of the interface on that network's bridge, of at most 15 bytes. */
+  /** The name of the VM's tap interface on the LAN's bridge, at most 15 bytes long. */
   readonly tapName: pulumi.Input<string>;
-  /** IPv4 address of the machine on that network. */
+  /** The VM's IPv4 address on the LAN given by `network`. */
   readonly address: pulumi.Input<string>;
   /**
-   * Other hosts that it knows by name (hosts(5)): their IPv4 addresses, by name.
+   * Entries for the VM's /etc/hosts (hosts(5)): the IPv4 addresses of other hosts, by hostname.
    * @default - none
    */
   readonly neighbours?: Readonly<Record<string, string>>;
-  /** The SSH key that root and the user `lab` accept. It must have a file. */
+  /** The SSH key that logs in to the VM as root or as `lab`. The key must have a file. */
   readonly userKey: SshKey;
-  /** `PROJECT/STACK`, the owner's mark of all that it has on this host. */
+  /** The owner mark, `PROJECT/STACK`, on the VM's files, processes and interface on this host. */
   readonly owner: string;
   /**
-   * Memory in MiB.
+   * The VM's memory, in MiB.
    * @default 1024
    */
   readonly memoryMiB?: number;
   /**
-   * Number of processors.
+   * The number of the VM's virtual processors.
    * @default 1
    */
   readonly cpus?: number;
   /**
-   * Size of its disk in MiB. The disk takes only what is written to it.
+   * The size of the VM's disk, in MiB. On the host, the disk file grows only as data is written.
    * @default 8192
    */
   readonly diskMiB?: number;
@@ -51,35 +51,40 @@ export interface PracticeVmArgs {
    */
   readonly readyTimeoutSec?: number;
   /**
-   * The same in software emulation.
+   * Time limit for the machine to become ready in software emulation, in seconds.
    * @default 600
    */
   readonly emulatedReadyTimeoutSec?: number;
 }
 
 /**
- * Time for a machine in software emulation that is starting again to accept connections, in
- * seconds.
+ * The seconds that a rebooting VM may need, in software emulation, until it accepts SSH
+ * connections.
  */
 const BOOT_SEC = 120;
 
 /**
- * A virtual machine with systemd, sshd with a pinned host key, its own engine, and a fixed address,
- * which QEMU runs on this host: by KVM where that works, else in software emulation. Needs root. It
- * yields the same host as a {@link PracticeNode}, has a kernel of its own, and is started again
- * when it ends; after a restart of this host systemd starts it, or `pulumi up` on a host without
- * systemd. Its data is on its disk: another network, address or disk size makes a new machine. It
- * keeps its image, and more memory only restarts it.
+ * A virtual machine with systemd, sshd with a pinned host key, its own Docker engine, and a fixed
+ * address. QEMU runs the VM on this host, with KVM if KVM works and in software emulation
+ * otherwise. Creating the VM needs root.
+ *
+ * The VM provides the same kind of SSH host as a {@link PracticeNode}, but has its own kernel. The
+ * VM is restarted whenever QEMU exits. After this host reboots, systemd starts the VM; on a host
+ * without systemd, `pulumi up` does.
+ *
+ * Changing the network, the address or the disk size replaces the VM, and loses the data on its
+ * disk. Changing the memory only restarts the VM. An existing VM keeps the image that it was
+ * created from.
  */
 export class PracticeVm extends pulumi.ComponentResource {
   /**
-   * The machine as a host, with the user root. Its address is known once sshd and its engine
-   * answer.
+   * The VM as an SSH host that logs in as root. The host's address is known once sshd and the VM's
+   * engine respond.
    */
   readonly host: SshHost;
-  /** The machine as a host, with the user `lab`, which is not root; scripts run through `sudo`. */
+  /** The VM as an SSH host that logs in as the user `lab`, and runs scripts through `sudo`. */
   readonly userHost: SshHost;
-  /** Version of its engine. Known when the address is. */
+  /** The version of the VM's Docker engine. Known once the VM is ready. */
   readonly engineVersion: pulumi.Output<string>;
 
   constructor(name: string, args: PracticeVmArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -119,7 +124,7 @@ export class PracticeVm extends pulumi.ComponentResource {
         },
         identity: ["NAME", "DISK", "DISK_MIB", "NETWORK", "TAP", "ADDRESS", "NODE_NAME"],
       },
-      // Not replaced for another DISK: the machine has a copy of its own.
+      // Do not replace the VM when the base disk (DISK) changes, because the VM has its own copy.
       childOptions(opts, { parent: this, ignoreChanges: ["triggers[1]"] }),
     );
     const ready = new HostScript(

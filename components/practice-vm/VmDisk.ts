@@ -14,16 +14,16 @@ export type Acceleration = "kvm" | "tcg";
 const TIMEOUT_SEC = 900;
 
 /**
- * The base disk of virtual machines, created from an image on this host, with the image's kernel.
- * It stays in the user's cache when the stack is destroyed, as the image stays on the engine.
- * Prints a warning if KVM does not work.
+ * The base disk and kernel that virtual machines boot from, created from a Docker image on this
+ * host. When the stack is destroyed, the disk stays in the user's cache, just as the image stays on
+ * the engine. Prints a warning if KVM does not work.
  */
 export class VmDisk extends pulumi.ComponentResource {
-  /** Folder of the disk, the kernel and the initial RAM disk. Known once they exist. */
+  /** The folder with the base disk, the kernel and the initrd. Known once these files exist. */
   readonly folder: pulumi.Output<string>;
   /**
-   * How QEMU runs machines on this host: with KVM, or in software emulation. Tested once for all of
-   * them.
+   * Whether QEMU runs VMs on this host with KVM or in software emulation. KVM is tested once, and
+   * the result applies to all VMs.
    */
   readonly acceleration: pulumi.Output<Acceleration>;
 

@@ -1,6 +1,5 @@
 /**
- * What PracticeVm gives a machine unless its arguments say otherwise; the lab command uses these,
- * too.
+ * The defaults of PracticeVm's arguments. The `lab` command uses these values too.
  */
 export const VM_DEFAULTS = {
   memoryMiB: 1024,
@@ -11,9 +10,9 @@ export const VM_DEFAULTS = {
   emulatedReadyTimeoutSec: 600,
 } as const;
 /**
- * Time that a script which waits for a machine has beyond those limits, in seconds: at least that
- * of a login.
+ * The seconds that ready.sh may run beyond the time limit for a VM to become ready. The margin must
+ * be long enough for one SSH login.
  */
 export const READY_MARGIN_SEC = 30;
-/** Factor for time limits in software emulation: a login takes seconds of processor time. */
+/** The factor for time limits on an emulated VM, where an SSH login takes seconds of CPU time. */
 export const EMULATED_SLOWNESS = 6;

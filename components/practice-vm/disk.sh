@@ -1,7 +1,10 @@
 # shellcheck shell=sh
-# The base disk of virtual machines, created from an image and kept in this user's cache, with the
-# image's kernel and initial RAM disk. `up` prints `kvm` or `tcg`, for KVM or software emulation,
-# and the folder. Variable: IMAGE, the image's id here.
+# Creates the base disk of virtual machines from a Docker image. The disk is stored in this user's
+# cache, along with the image's kernel and initial RAM disk. `up` prints `kvm` (KVM works) or `tcg`
+# (software emulation), followed by the disk's folder.
+#
+# Variables:
+#   IMAGE  the image's id on this host's engine
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/practice-vm/machines.sh
@@ -19,8 +22,9 @@ check() {
   require_program mke2fs e2fsprogs
 }
 
-# Needs no mount and no loop device. Several runs may create it at the same time: one of them gives
-# the folder its name.
+# make FOLDER: creates the base disk in FOLDER, without a mount or a loop device. Concurrent runs
+# are safe: each run builds in a temporary folder, and the first to finish renames its folder to
+# FOLDER.
 make() {
   mkdir -p "$(dirname "$1")"
   work=$(mktemp -d "$1.XXXXXX")

@@ -1,13 +1,15 @@
 # shellcheck shell=sh
-# The state of a virtual machine on this host. The including script includes machines.sh first.
-# Variable: NAME.
+# Determines the state of a virtual machine on this host. Include machines.sh before this file.
+#
+# Variables:
+#   NAME  the VM's name
 
-# machine_state: prints the state, and after a space what is wrong:
-#   running        QEMU runs, and its interface is on the bridge of its LAN
-#   stopped        QEMU does not run, or the supervisor cannot start it
-#   unsupervised   QEMU runs without its supervisor, which would restart it
-#   disconnected   QEMU runs, and its interface is missing or on no bridge
-#   damaged        cannot start: a file is missing, or the disk is corrupt
+# machine_state: prints one of these states, followed by a description of the problem, if any:
+#   running        QEMU runs, and the VM's interface is on the LAN's bridge
+#   stopped        QEMU does not run, or the supervisor cannot start QEMU
+#   unsupervised   QEMU runs, but the supervisor that would restart QEMU does not
+#   disconnected   QEMU runs, but the VM's interface is missing or not on the LAN's bridge
+#   damaged        the VM cannot start, because a file is missing or the disk is corrupt
 machine_state() {
   damage=$(damage)
   if [ -n "$damage" ]; then
@@ -23,9 +25,10 @@ machine_state() {
   fi
 }
 
-# Prints a missing file, or what is wrong with the disk. While QEMU has the disk open, only QEMU
-# knows the data that is not written yet, and it marks a disk that it finds corrupt. Leaked space,
-# for example after a power cut, is not damage.
+# damage: prints which of the VM's files is missing, or how the disk is corrupt; prints nothing for
+# an intact VM. The disk of a running VM cannot be checked, because QEMU holds unwritten data, so
+# only the flag that QEMU sets on a corrupt disk is read. Leaked disk space, for example after a
+# power cut, does not count as damage.
 damage() {
   for each in disk.qcow2 disk.raw vmlinuz initrd arguments settings.tar; do
     if [ ! -s "$VMS/$NAME/$each" ]; then
@@ -42,14 +45,15 @@ damage() {
   fi
   checked=0
   said=$(qemu-img check -q -f qcow2 "$disk" 2>&1) || checked=$?
-  # A damaged machine loses its disk, so a check that fails for another reason, or does not run,
-  # says nothing.
+  # Repairing a damaged VM erases its disk, so report only definite corruption. Ignore a qemu-img
+  # check that did not run, or that failed for another reason.
   case "$checked $said" in
   2\ * | 1\ *"qcow2 format"* | 1\ *"qcow2 header"*) echo "its disk is corrupt: $(printf '%s\n' "$said" | grep . | head -n 1)" ;;
   esac
 }
 
-# The interface has a carrier as long as QEMU has it open.
+# connected: succeeds if QEMU has the VM's tap interface open and the interface is on the LAN's
+# bridge. A tap interface has a carrier only while a process has it open.
 connected() {
   read -r tap _ bridge _ <"$VMS/$NAME/lan" 2>/dev/null || return 1
   [ "$(cat "/sys/class/net/$tap/carrier" 2>/dev/null)" = 1 ] &&

@@ -1,8 +1,9 @@
 # shellcheck shell=sh
-# Whether KVM works on this host. The including script includes machines.sh first.
+# Tests whether KVM works on this host. Include machines.sh before this file.
 
-# has_kvm KERNEL: whether a kernel boots with KVM here. With nested virtualization, /dev/kvm may
-# exist and open, but a guest that enters 64-bit mode never returns.
+# has_kvm KERNEL: succeeds if the kernel boots with KVM on this host. Testing /dev/kvm is not
+# enough: with nested virtualization the device may open, yet a guest hangs when it enters 64-bit
+# mode.
 has_kvm() {
   [ -w /dev/kvm ] || return 1
   console=$(mktemp)

@@ -1,24 +1,27 @@
 # shellcheck shell=sh
-# Paths and processes of this host's virtual machines. Variable: NAME.
+# Finds the files and processes of this host's virtual machines.
+#
+# Variables:
+#   NAME  the VM's name
 
 QEMU=qemu-system-x86_64
 VMS=/var/lib/dockernet-vms # a folder for each, which only root may read
 
-# Folder of the base disks, in the cache of toolchain/cache.ts.
+# vm_cache: prints the folder of the base disks, inside the cache that toolchain/cache.ts defines.
 vm_cache() { echo "${DOCKERNET_CACHE:-${XDG_CACHE_HOME:-${HOME:-/root}/.cache}/dockernet}/vm"; }
 
-# The machine's folder as a regular expression: its name may contain a `.`, which must not match any
-# character.
+# folder_pattern: prints the VM's folder as a regular expression. A VM's name may contain a `.`,
+# which is escaped so that it matches only a dot.
 folder_pattern() { printf '%s' "$VMS/$NAME" | sed 's/[.]/[.]/g'; }
 
 supervisors() { pgrep -f "^[^ ]*sh $(folder_pattern)/supervise[.]sh" || :; }
 emulators() { pgrep -f "^$QEMU -name .* file=$(folder_pattern)/disk[.]qcow2" || :; }
 
-# The processes of the machine, the supervisor's first.
+# processes: prints the process ids of the VM's supervisor, and then of QEMU.
 processes() {
   supervisors
   emulators
 }
 
-# Whether the supervisor runs; QEMU may be about to start again.
+# running: succeeds if the VM's supervisor runs, even if QEMU is just being restarted.
 running() { [ -n "$(supervisors)" ]; }

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Requirements of virtual machines on this host. The including script includes prelude.sh and
-# machines.sh first.
+# Checks that this host can run virtual machines. Include prelude.sh and machines.sh before this
+# file.
 
 has_qemu() {
   [ "$(id -u)" -eq 0 ] || refuse "virtual machines need root, and this is $(id -un); run Pulumi as root, or use containers"

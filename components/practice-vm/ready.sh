@@ -1,9 +1,15 @@
 # shellcheck shell=sh
-# Waits until a virtual machine is ready (answers.sh), and prints its engine's version. A machine
-# that does not run, for example after a restart of this host, is started again with its disk.
-# Variables: those of answers.sh; NAME; OWNER; ACCELERATION, `kvm` or `tcg`; WITHIN and
-# EMULATED_WITHIN, the time limits for each in seconds; ID, the machine's id, which runs this script
-# again for another machine.
+# Waits until a virtual machine is ready (answers.sh), and prints the version of the VM's engine. If
+# the VM is not running, for example after this host rebooted, the VM is first started from its
+# existing disk.
+#
+# Variables, in addition to those of answers.sh:
+#   NAME             the VM's name
+#   OWNER            the owner mark, as project/stack
+#   ACCELERATION     `kvm`, or `tcg` for software emulation
+#   WITHIN           the time limit for the VM to become ready with KVM, in seconds
+#   EMULATED_WITHIN  the time limit in software emulation, in seconds
+#   ID               the VM's resource id; a recreated VM has a new id, which reruns this script
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/practice-vm/machines.sh
@@ -22,13 +28,14 @@ check() { :; }
 
 ended() { ! running; }
 
-# Prints QEMU's own messages, and the end of the console.
+# last_lines: prints QEMU's log, and the end of the VM's console.
 last_lines() {
   cat "$VMS/$NAME/qemu.log"
   tail -n 20 "$VMS/$NAME/console.log"
 }
 
-# In software emulation a login takes seconds.
+# up: starts the VM if needed, and waits until the VM is ready. In software emulation an SSH login
+# takes several seconds, so each connection attempt gets more time.
 up() {
   again
   case ${ACCELERATION:?} in

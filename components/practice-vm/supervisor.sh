@@ -1,9 +1,12 @@
 # shellcheck shell=sh
-# Functions that start and stop a virtual machine. Its supervisor connects its interface to the
-# bridge of its LAN, runs QEMU, and restarts QEMU whenever it ends. If systemd is the init system,
-# the supervisor is a service of it, which starts with this host; otherwise it runs in its own
-# session. Variables: NAME, OWNER. The including script includes prelude.sh, machines.sh and
-# health.sh first.
+# Functions that start and stop a virtual machine. Each VM has a supervisor, a script that connects
+# the VM's interface to the LAN's bridge, runs QEMU, and restarts QEMU whenever it exits. On a host
+# with systemd, the supervisor is a service that starts at boot. On other hosts, the supervisor runs
+# in a detached session. Include prelude.sh, machines.sh and health.sh before this file.
+#
+# Variables:
+#   NAME   the VM's name
+#   OWNER  the owner mark, as project/stack
 
 UNIT=dockernet-vm-${NAME-}
 UNIT_FILE=/etc/systemd/system/$UNIT.service
@@ -39,7 +42,7 @@ END
     systemctl --quiet enable "$UNIT"
     systemctl --quiet restart "$UNIT"
   else
-    # Without Pulumi's variables, one of which is a passphrase.
+    # Start the supervisor with a clean environment, because Pulumi's variables hold a passphrase.
     env -i PATH="$PATH" DOCKERNET_OWNER="${OWNER:?}" setsid sh "$VMS/$NAME/supervise.sh" "${QEMU:?}" "${NAME:?}" >/dev/null 2>&1 </dev/null &
   fi
 }
@@ -64,9 +67,9 @@ WantedBy=multi-user.target
 END
 }
 
-# Starts a machine with its disk unless it runs: after a restart of this host, or if its processes
-# were killed. A machine whose interface is not on the bridge of its LAN is restarted, because QEMU
-# does not open another interface.
+# again: starts the VM from its existing disk if the VM is not running, for example after this host
+# rebooted or the VM's processes were killed. Also restarts a VM whose interface is not on the LAN's
+# bridge, because a running QEMU cannot open a new interface.
 again() {
   state=$(machine_state)
   case $state in
@@ -83,7 +86,8 @@ again() {
   start
 }
 
-# Prints the bridge of a Docker network, whose name changes if the network is recreated.
+# bridge_of NETWORK: prints the name of a Docker network's bridge. The bridge's name changes when
+# the network is recreated.
 bridge_of() {
   said=$(docker network inspect --format '{{.ID}} {{index .Options "com.docker.network.bridge.name"}}' "$1" 2>/dev/null) || return
   id=${said%% *}
@@ -92,7 +96,8 @@ bridge_of() {
   echo "${named:-br-$(echo "$id" | cut -c 1-12)}"
 }
 
-# Like a power cut. Ends the supervisor first, because it would restart QEMU.
+# stop: kills the VM without a shutdown, like a power cut. The supervisor is killed first, because
+# it would restart QEMU.
 stop() {
   if [ -e "$UNIT_FILE" ]; then systemctl --quiet stop "$UNIT" 2>/dev/null || :; fi
   for process in $(processes); do kill -9 "$process" 2>/dev/null || :; done

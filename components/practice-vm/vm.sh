@@ -1,12 +1,24 @@
 # shellcheck shell=sh
-# A virtual machine that QEMU runs on this host, on the bridge of a Docker network. Verbs: those of
-# verbs.sh, and `owned` (owned.sh), which takes no variables. A machine that ends is started again
-# with its disk; one whose settings change is restarted.
-# Variables: NAME; OWNER, a mark; DISK, a folder of disk.sh; DISK_MIB, the size of the machine's own
-# disk; MEMORY_MIB; CPUS; NETWORK of Docker; TAP, the name of the interface on its bridge; ADDRESS;
-# NODE_NAME, its hostname; NEIGHBOURS, lines of hosts(5) for other hosts, may be empty; HOST_KEY,
-# the private key of its sshd; AUTHORIZED_KEY, the public key of its users; ACCELERATION, `kvm` or
-# `tcg`.
+# Runs a virtual machine with QEMU on this host, attached to the bridge of a Docker network. A VM
+# that exits is started again from its existing disk, and a VM whose settings change is restarted.
+# In addition to the verbs of verbs.sh, the verb `owned` lists the marked VMs (see owned.sh), and
+# takes no variables.
+#
+# Variables:
+#   NAME            the VM's name
+#   OWNER           the owner mark, as project/stack
+#   DISK            the folder of the base disk, which disk.sh creates
+#   DISK_MIB        the size of the VM's disk
+#   MEMORY_MIB      the size of the VM's memory
+#   CPUS            the number of virtual processors
+#   NETWORK         the Docker network that serves as the LAN
+#   TAP             the name of the VM's tap interface on the network's bridge
+#   ADDRESS         the VM's IPv4 address
+#   NODE_NAME       the VM's hostname
+#   NEIGHBOURS      lines for the VM's /etc/hosts (hosts(5)); may be empty
+#   HOST_KEY        the private host key of the VM's sshd
+#   AUTHORIZED_KEY  the public SSH key that may log in to the VM
+#   ACCELERATION    `kvm`, or `tcg` for software emulation
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/owned.sh
@@ -21,8 +33,9 @@
 . ./supervisor.sh
 
 TRANSLATED_MIB=256 # cache of translated code; default up to 1 GiB, in addition to the memory of the machine
-# QEMU 7.2 may corrupt the flags when it emulates cmpxchg16b, and the kernel's allocator then
-# panics. Programs keep the instruction.
+# QEMU 7.2 may corrupt the CPU flags when it emulates the instruction cmpxchg16b, and the guest
+# kernel's allocator then panics. This kernel parameter stops the kernel from using the instruction.
+# User programs can still use cmpxchg16b.
 NO_CMPXCHG16B=clearcpuid=cx16
 
 SUBJECT="virtual machine ${NAME-}"
@@ -30,7 +43,8 @@ SUBJECT="virtual machine ${NAME-}"
 exists() { [ -e "$VMS/${NAME:?}" ] || [ -e "$UNIT_FILE" ] || [ -n "$(processes)" ]; }
 inspect() { docker network inspect --format "$1" "${NETWORK:?}"; }
 
-# Prints the owner's mark on everything that exists of the machine.
+# owner_mark: prints the owner mark on the VM's folder, systemd unit and processes. If their marks
+# differ, all marks are printed, separated by commas.
 owner_mark() {
   {
     if [ -e "$VMS/$NAME" ]; then owner_file "$VMS/$NAME"; fi
@@ -53,8 +67,8 @@ check() {
     refuse "the disk in $DISK was removed from the cache; make it again: npx pulumi up --replace '**VmDisk**'"
 }
 
-# Links or copies the base disk, so that it stays as long as the machine, whatever happens to the
-# cache.
+# make_disk: creates the VM's disk on top of a hard link to, or a copy of, the base disk. The VM
+# therefore keeps working if the cache is cleared.
 make_disk() {
   for each in disk.raw vmlinuz initrd; do
     [ -f "$each" ] || ln "${DISK:?}/$each" "$each" 2>/dev/null || cp --sparse=always "$DISK/$each" "$each"
@@ -62,7 +76,8 @@ make_disk() {
   [ -f disk.qcow2 ] || qemu-img create -q -f qcow2 -F raw -b disk.raw disk.qcow2 "${DISK_MIB:?}M"
 }
 
-# Files that the machine unpacks into its file system at every boot (images/vm/init.sh).
+# make_settings: packs the hostname, network settings and SSH keys into an archive, which the VM
+# unpacks into its file system at every boot (images/vm/init.sh).
 make_settings() {
   rm -rf settings
   mkdir -p settings/etc/ssh
@@ -80,12 +95,12 @@ make_settings() {
   rm -r settings
 }
 
-# The machine's interface, which the supervisor creates. An address of this host on it would be a
-# route into the network.
+# make_lan: writes the file `lan`, from which the supervisor creates the VM's tap interface. The
+# host must have no address on this interface, because an address would be a route into the network.
 make_lan() { printf '%s %s %s %s\n' "${TAP:?}" "$NETWORK" "$(bridge_of "$NETWORK")" "$OWNER" >lan; }
 
-# QEMU's arguments, one per line. The MAC address is the one that Docker derives from an IPv4
-# address.
+# arguments ACCELERATOR: prints QEMU's arguments, one per line. The VM's MAC address is derived from
+# its IPv4 address in the same way as Docker does for containers.
 arguments() {
   # shellcheck disable=SC2046,SC2183 # four words
   mac=$(printf '02:42:%02x:%02x:%02x:%02x' $(echo "$ADDRESS" | tr . ' '))
@@ -127,10 +142,12 @@ file:$VMS/$NAME/console.log
 END
 }
 
-# A restart is like a power cut, so the kernel's workaround alone waits for the next start.
+# same_machine: succeeds if QEMU's arguments are unchanged, apart from clearcpuid=cx16. A restart is
+# like a power cut, so a running VM is not restarted just to add that workaround.
 same_machine() { [ "$(sed "s/ $NO_CMPXCHG16B//" arguments)" = "$(sed "s/ $NO_CMPXCHG16B//" arguments.new)" ]; }
 
-# The owner's mark is the first file created and the last one removed.
+# up: creates or updates the VM. The file with the owner mark is created first and removed last, so
+# that the owner of a half-created VM is always known.
 up() {
   [ ! -e "$VMS/$NAME/disk.qcow2" ] || existed
   umask 077
@@ -175,7 +192,8 @@ rm_tap() {
   if [ -n "$1" ] && [ "$(alias_of link show dev "$1")" = "$OWNER" ]; then ip link delete dev "$1"; fi
 }
 
-# Also finds machines whose folder was removed: their processes and units carry the mark.
+# owned: lists the VMs on this host with their owner marks. A VM whose folder was removed is still
+# found, because its processes and its systemd unit also carry the mark.
 owned() {
   {
     for path in "$VMS"/*/; do if [ -d "$path" ]; then basename "$path"; fi; done

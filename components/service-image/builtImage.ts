@@ -3,14 +3,14 @@ import { contentHash } from "./contentHash.ts";
 /** An image that the engine builds from a folder. */
 export interface BuiltImage {
   /**
-   * Name of the image without a tag, for example `dockernet/web`. The tag is a hash of the other
-   * fields and of the context.
+   * The image's name without a tag, for example `dockernet/web`. The tag is a hash of the other
+   * fields and of the files in the build context.
    */
   readonly repository: string;
   /**
-   * Path of the build context, absolute or relative to the folder of Pulumi.yaml. The image is
-   * built again when a file in it changes that `.dockerignore` does not exclude, or becomes
-   * executable.
+   * The path of the build context, absolute or relative to the folder of Pulumi.yaml. The image is
+   * rebuilt when a file in the context changes or becomes executable, unless `.dockerignore`
+   * excludes the file.
    */
   readonly context: string;
   /**
@@ -20,12 +20,12 @@ export interface BuiltImage {
   readonly dockerfile?: string;
   /**
    * Stage of the Dockerfile to build.
-   * @default - its last one
+   * @default - the Dockerfile's last stage
    */
   readonly target?: string;
   /**
-   * Values for the Dockerfile's `ARG` lines. They are not for secrets: the state and the image's
-   * history show them.
+   * Values for the Dockerfile's `ARG` lines. Do not pass secrets, because the values are visible in
+   * the Pulumi state and in the image's history.
    * @default - none
    */
   readonly buildArgs?: Readonly<Record<string, string>>;
@@ -35,15 +35,15 @@ export interface BuiltImage {
    */
   readonly base?: string;
   /**
-   * Debian's release by its code name, for example `trixie`, if it should differ from the base
-   * image's. The `Dockerfile` gets it in the build argument `RELEASE` and upgrades the base to it;
-   * of the packaged images only `node` does.
-   * @default - the base's own
+   * The code name of a Debian release, for example `trixie`, if the image should have a different
+   * release than its base image. The `Dockerfile` gets the name in the build argument `RELEASE` and
+   * upgrades the base image to that release. Of the packaged images, only `node` supports this.
+   * @default - the release of the base image
    */
   readonly release?: string;
 }
 
-/** The tag of a built image. */
+/** Returns the tag of a built image, which is a hash of the build context and the build options. */
 export function tagOf({
   context,
   dockerfile,
@@ -53,8 +53,9 @@ export function tagOf({
   release = "",
 }: BuiltImage): string {
   const sorted = buildArgs && Object.entries(buildArgs).sort(([a], [b]) => (a < b ? -1 : 1));
-  // Without these options the tag is that of earlier releases.
-  const options =
-    (dockerfile ?? target ?? sorted) ? JSON.stringify([dockerfile, target, sorted]) : "";
+  // Hash the options only if at least one is set, so that an image without options keeps the tag
+  // that earlier releases of dockernet gave it.
+  const hasOptions = Boolean(dockerfile ?? target ?? sorted);
+  const options = hasOptions ? JSON.stringify([dockerfile, target, sorted]) : "";
   return contentHash(context, `${base}${release}${options}`, dockerfile);
 }

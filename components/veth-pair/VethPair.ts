@@ -10,7 +10,7 @@ import { reservedProblem } from "../lib/util/ranges.ts";
 
 /** One end of a veth pair. */
 export interface VethEnd {
-  /** Name of its network namespace. */
+  /** The name of the network namespace that this end of the pair is in. */
   readonly namespace: pulumi.Input<string>;
   /** Name of the interface, at most 15 bytes (IFNAMSIZ in netdevice(7)). */
   readonly interface: pulumi.Input<string>;
@@ -23,11 +23,11 @@ export interface VethEnd {
 
 export interface VethPairArgs {
   /**
-   * The host of both namespaces. Its user must be root.
+   * The host of both namespaces. Scripts on this host must run as root.
    * @default - the host that runs Pulumi
    */
   readonly host?: Host;
-  /** The two ends. */
+  /** The two ends of the veth pair. */
   readonly ends: readonly [VethEnd, VethEnd];
   /**
    * MTU of both ends, in bytes, 68 to 65535 (RFC 791).
@@ -39,9 +39,9 @@ export interface VethPairArgs {
 const MTU = { least: 68, most: 65_535, usual: 1_500 };
 
 /**
- * A veth pair between two network namespaces, with an address on each end and both ends up: packets
- * sent into one end come out of the other (veth(4)). Changing an address or the MTU keeps the pair;
- * changing an interface's name replaces it.
+ * A veth pair between two network namespaces. Both ends are up and have an address, and packets
+ * sent into one end come out of the other end (veth(4)). Changing an address or the MTU updates the
+ * pair in place. Changing an interface's name replaces the pair.
  *
  * @example
  * ```ts

@@ -1,7 +1,13 @@
 # shellcheck shell=sh
-# A veth pair between two network namespaces (veth(4)). Variables: A_NAMESPACE, A_NAME and A_ADDRESS
-# (with prefix length), and the same with B_ for the other end; NETWORK, the subnet of both
-# addresses; MTU of both ends, in bytes; OWNER (project/stack), the alias of both ends.
+# Creates a veth pair between two network namespaces (veth(4)). The two ends are called A and B.
+#
+# Variables:
+#   A_NAMESPACE, B_NAMESPACE  the network namespace of each end
+#   A_NAME, B_NAME            the interface name of each end
+#   A_ADDRESS, B_ADDRESS      the IPv4 address of each end, with prefix length
+#   NETWORK                   the subnet of both addresses
+#   MTU                       the MTU of both ends, in bytes
+#   OWNER                     the owner mark (project/stack), stored as the alias of both ends
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 
@@ -11,15 +17,15 @@ exists() { ip -n "$1" link show dev "$2" >/dev/null 2>&1; }
 is_veth() { [ -n "$(ip -n "$1" -o link show dev "$2" type veth 2>/dev/null)" ]; }
 number() { ip netns exec "$1" cat "/sys/class/net/$2/$3"; }
 
-# Whether both ends exist and are each other's peers.
+# connected: succeeds if both ends of the veth pair exist and are each other's peers.
 connected() {
   is_veth "${A_NAMESPACE:?}" "$A_NAME" && is_veth "${B_NAMESPACE:?}" "$B_NAME" &&
     [ "$(number "$A_NAMESPACE" "$A_NAME" iflink)" = "$(number "$B_NAMESPACE" "$B_NAME" ifindex)" ] &&
     [ "$(number "$B_NAMESPACE" "$B_NAME" iflink)" = "$(number "$A_NAMESPACE" "$A_NAME" ifindex)" ]
 }
 
-# Prints the first route of the host, of any table and type, that overlaps the subnet. Ignores
-# default routes and their two halves.
+# routes: prints the first host route, of any table and type, that overlaps the subnet NETWORK.
+# Ignores default routes, and the routes 0.0.0.0/1 and 128.0.0.0/1 that act as a default route.
 routes() {
   {
     ip -4 route show table all root "${NETWORK:?}"
@@ -27,8 +33,8 @@ routes() {
   } | grep -Ev '^((local|unreachable|blackhole|prohibit) )?(default|0\.0\.0\.0/1|128\.0\.0\.0/1) |^(broadcast|throw) ' | sort | sed -n '1s/ *$//p'
 }
 
-# address NAMESPACE INTERFACE ADDRESS: makes this the interface's only IPv4 address, sets its MTU,
-# and brings it up.
+# address NAMESPACE INTERFACE ADDRESS: makes ADDRESS the interface's only IPv4 address, sets the MTU
+# and the owner mark, and brings the interface up.
 address() {
   has=$(ip -n "$1" -o -4 address show dev "$2" | awk '{ print $4 }')
   if [ "$has" != "$3" ]; then
@@ -43,14 +49,16 @@ check() {
   taken=$(routes)
   [ -z "$taken" ] ||
     refuse "$NETWORK overlaps a route of this host ($taken); replies to the host would come from another machine"
-  # Earlier releases gave the ends the mark of their namespaces, which may have none.
+  # Skip the owner check when updating an intact pair. Earlier releases copied the owner mark from
+  # the namespaces, so the ends of an older pair may have no mark.
   if connected && [ "${VERB-}" = update ]; then return; fi
   free "$A_NAMESPACE" "$A_NAME"
   free "$B_NAMESPACE" "$B_NAME"
 }
 
-# free NAMESPACE INTERFACE: refuses an interface that exists, unless it is an end of this pair. The
-# other end of an earlier pair may have been moved or renamed.
+# free NAMESPACE INTERFACE: fails if the interface exists and is not an end of this veth pair.
+# During an update the owner mark is enough, because the pair's other end may have been moved or
+# renamed.
 free() {
   exists "$1" "$2" || return 0
   mark=$(if [ "${VERB-}" = update ] || connected; then alias_of -n "$1" link show dev "$2"; fi)
@@ -67,7 +75,8 @@ up() {
   address "$B_NAMESPACE" "$B_NAME" "${B_ADDRESS:?}"
 }
 
-# end_holds NAMESPACE INTERFACE ADDRESS
+# end_holds NAMESPACE INTERFACE ADDRESS: reports drift if one end of the pair is missing or down, or
+# has the wrong MTU or address.
 end_holds() {
   [ -e "/var/run/netns/$1" ] || drifted "its namespace $1 is missing"
   links=$(ip -n "$1" -o link show)
@@ -85,8 +94,8 @@ holds() {
   end_holds "${B_NAMESPACE:?}" "$B_NAME" "${B_ADDRESS:?}"
 }
 
-# remove NAMESPACE INTERFACE: deletes both ends by deleting one. Accepts that a pair disappears with
-# its namespace.
+# remove NAMESPACE INTERFACE: deletes one end of the veth pair, which also deletes the other end.
+# Succeeds if the pair disappears meanwhile because its namespace is being deleted.
 remove() {
   if is_veth "$1" "$2" && { [ "${made:-}" = yes ] || [ "$(alias_of -n "$1" link show dev "$2")" = "${OWNER:?}" ]; }; then ip -n "$1" link delete dev "$2" || ! is_veth "$1" "$2"; fi
 }

@@ -8,7 +8,8 @@ export interface ArchiveFile {
 const BLOCK = 512;
 
 /**
- * Packs files into a tar archive (POSIX ustar) that `tar` reads. Names have at most 100 characters.
+ * Packs files into a POSIX ustar archive, which `tar` can read. File names must not exceed 100
+ * characters.
  */
 export function packArchive(files: readonly ArchiveFile[], time: Date): Buffer {
   const parts = files.flatMap(({ name, content }) => [
@@ -20,8 +21,8 @@ export function packArchive(files: readonly ArchiveFile[], time: Date): Buffer {
 }
 
 /**
- * Returns the files in an archive of {@link packArchive}; undefined if it is not one, or is
- * truncated.
+ * Returns the files in an archive written by {@link packArchive}. Returns undefined if the buffer
+ * is not a tar archive, or is truncated.
  */
 export function unpackArchive(archive: Buffer): ArchiveFile[] | undefined {
   const files: ArchiveFile[] = [];
@@ -41,26 +42,25 @@ export function unpackArchive(archive: Buffer): ArchiveFile[] | undefined {
 }
 
 /**
- * Returns the length of a compressed archive once it is unpacked, without keeping it; undefined if
- * it is longer than `most`. The header of a file has its size, so a decompression bomb is
- * recognised at once.
+ * Returns the uncompressed size of a gzipped tar archive, without holding the content in memory.
+ * Returns undefined if the size exceeds `maxBytes`. Each tar header states the size of its file, so
+ * a decompression bomb is recognised before it is unpacked.
  */
 export async function unpackedLength(
   compressed: Buffer,
-  most: number,
+  maxBytes: number,
 ): Promise<number | undefined> {
   let length = 0;
-  let next = 0;
-  // Chunks consist of whole blocks, so no header spans two of them.
-  for await (const chunk of createGunzip({ chunkSize: 2048 * BLOCK }).end(
-    compressed,
-  ) as AsyncIterable<Buffer>) {
-    for (; next < length + chunk.length; next += BLOCK) {
-      const size = Number.parseInt(field(chunk.subarray(next - length), 124, 12), 8) || 0;
-      next += size + padding(size);
+  let nextHeader = 0;
+  // The chunk size is a multiple of the tar block size, so no header is split across two chunks.
+  const chunks: AsyncIterable<Buffer> = createGunzip({ chunkSize: 2048 * BLOCK }).end(compressed);
+  for await (const chunk of chunks) {
+    for (; nextHeader < length + chunk.length; nextHeader += BLOCK) {
+      const size = Number.parseInt(field(chunk.subarray(nextHeader - length), 124, 12), 8) || 0;
+      nextHeader += size + padding(size);
     }
     length += chunk.length;
-    if (Math.max(length, next) > most) return undefined;
+    if (Math.max(length, nextHeader) > maxBytes) return undefined;
   }
   return length;
 }
@@ -87,7 +87,10 @@ function header(name: string, size: number, time: Date): Buffer {
   return head;
 }
 
-/** Returns the sum of a header's bytes, with the checksum field as spaces (pax(1), ustar). */
+/**
+ * Returns a tar header's checksum: the sum of the header's bytes, counting the checksum field as
+ * spaces (pax(1), ustar).
+ */
 function checksum(head: Buffer): string {
   const sum = head.reduce((all, byte, at) => all + (at >= 148 && at < 156 ? 32 : byte), 0);
   return sum.toString(8).padStart(6, "0");

@@ -1,14 +1,23 @@
 # shellcheck shell=sh
-# Copies what the etcd member NAME on this host holds, restores the copy into a scratch member, and
-# prints facts: version, token, the keys of the cluster before and after the copy and of the scratch
-# member, and the sizes of two files (data, snapshot), whose bytes follow a NUL.
-# `etcdctl snapshot save` has the v3 keys alone. The v2 keys are in the snapshots and the log of
-# raft. `etcdctl backup` copies both, and generates a new cluster id for the copy, but it leaves out
-# what the log says of members. Each such entry counts in the index of the v2 keys, so that later
-# writes that are conditional on an index, like all of Docker's, would fail in the copy. So a first
-# scratch member reads the whole log and writes a snapshot of raft, and `etcdctl backup` copies
-# that. Removes everything that it creates. Variables: NAME; MAX_BYTES of the copy; QUORUM, yes or
-# no: without one the member's files are copied, and the keys are those of the first scratch member.
+# Copies the data of the etcd member NAME on this host, and verifies the copy by starting a scratch
+# member (a temporary, isolated etcd) from it. The script removes every file that it creates.
+#
+# The script prints these facts: etcd's version, the cluster's token, the cluster's keys before and
+# after the copy, the scratch member's keys, and the sizes of two files, `data` and `snapshot`. A
+# NUL byte and the contents of both files follow.
+#
+# `etcdctl snapshot save` is not enough, because it saves only the v3 keys. The v2 keys are in
+# raft's snapshots and log. `etcdctl backup` copies both keyspaces and gives the copy a new cluster
+# id, but drops the log entries about membership. Those entries count towards the index of the v2
+# keys, so writes that are conditional on an index, as all of Docker's writes are, would fail in the
+# copy. Therefore a first scratch member replays the whole log and writes a raft snapshot, and
+# `etcdctl backup` copies that member's data.
+#
+# Variables:
+#   NAME       the etcd member's name
+#   MAX_BYTES  the maximum size of the copy
+#   QUORUM     yes if the member has a quorum. If no, the member's files are copied directly, and
+#              the keys are listed from the first scratch member
 # shellcheck source=lab/operate/backup/scratch.sh
 . ./scratch.sh
 
@@ -17,14 +26,15 @@ end() {
   rm -rf "${WORK-}"
 }
 
-# The files of raft that only grow unless etcd made a snapshot or began another log in the meantime.
+# raft_files: lists the member's raft snapshots and log files. The list changes only when etcd
+# writes a snapshot or starts a new log file, which invalidates a copy that is in progress.
 raft_files() { (cd "$STATE/data/member" && ls snap wal); }
 
-# settle URL: etcd writes how far the log is committed with the next entry, and a v2 read by quorum
-# is an entry.
+# settle URL: makes etcd write its commit index to the log on disk. etcd records that index only
+# with the next log entry, and a v2 quorum read creates a log entry.
 settle() { api "$1/v2/keys/?quorum=true" >/dev/null; }
 
-# save URL: the v3 keys
+# save URL: saves a snapshot of the v3 keys of the member at URL to $WORK/snapshot.
 save() { ctl "$1" snapshot save "$WORK/snapshot" >"$WORK/log" 2>&1 || refuse "etcdctl snapshot save failed: $(tail -n 2 "$WORK/log")"; }
 
 copy() {
@@ -43,8 +53,9 @@ copy_log() {
   find "$STATE/data/member/snap" -name '*.snap' -exec cp {} "$WORK/raw/member/snap/" \;
 }
 
-# As gzip -1, which needs seconds for 100 MB that do not shrink, such as encrypted values. With
-# python3 those are only stored.
+# compress: compresses standard input like gzip -1. gzip wastes seconds on 100 MB of incompressible
+# data, such as encrypted values, so if python3 is installed, incompressible parts are stored as
+# they are.
 compress() {
   command -v python3 >/dev/null || {
     gzip -1
@@ -59,16 +70,17 @@ for part in iter(lambda: sys.stdin.buffer.read(1 << 20), b""):
 '
 }
 
-# The revision of the v3 keys, which every change raises.
+# revision: prints the revision of the v3 keyspace, which increases with every change.
 revision() { ctl "$OWN_MEMBER" get none --keys-only -w fields | grep '^"Revision"'; }
 
-# Copies a member that has a quorum, and prints its keys before and after that.
+# take: copies the data of a member that has a quorum, and prints the member's keys from before and
+# after the copy.
 take() {
   first=$(revision) || refuse "it has no quorum"
   keys before "$OWN_MEMBER" >"$WORK/before"
   copy || copy || copy || refuse "etcd kept writing its own snapshots during the copy; try again"
   compress <"$WORK/snapshot" >"$WORK/snapshot.gz"
-  # The last 32 bytes are the SHA-256 of the others.
+  # An etcd snapshot ends with a 32-byte SHA-256 checksum. Cut that off to get a plain database.
   truncate --size=-32 "$WORK/snapshot"
   mv "$WORK/snapshot" "$WORK/raw/member/snap/db"
   replay
@@ -78,8 +90,8 @@ take() {
   if [ "$(revision)" = "$first" ]; then sed -n 's/^before\.v3/after.v3/p' "$WORK/before"; else keys_v3 after "$OWN_MEMBER"; fi
 }
 
-# The same without a quorum. The member may not answer, but it applies no writes, so its database
-# can be copied as a file.
+# take_alone: copies the data of a member that has no quorum. The member may not respond, but it
+# applies no writes either, so the database file can be copied directly.
 take_alone() {
   [ -d "$STATE/data/member" ] || refuse "it has no data"
   copy_log
@@ -101,7 +113,7 @@ replay() {
 
 pack() {
   end_etcd
-  # It copies files and asks no member.
+  # `etcdctl backup` only copies files, so no etcd member needs to be running.
   ETCDCTL_API=2 "$(program_folder)/etcdctl" backup --with-v3 --data-dir "$WORK/raw" --backup-dir "$WORK/data" \
     >"$WORK/log" 2>&1 || refuse "etcdctl backup failed: $(tail -n 2 "$WORK/log")"
   rm -rf "$WORK/raw"
@@ -109,7 +121,7 @@ pack() {
   rm -rf "$WORK/data" "$WORK/data.tar"
 }
 
-# A copy is good once a member has started from it.
+# try: verifies the copy by starting a scratch member from it, and prints that member's keys.
 try() {
   mkdir "$WORK/scratch"
   tar -C "$WORK/scratch" -xzf "$WORK/data.tgz"
@@ -134,8 +146,8 @@ backup() {
   cat "$WORK/data.tgz" "$WORK/snapshot.gz"
 }
 
-# Prints the index of the last entry that the member knows to be committed; 0 if it does not answer,
-# and nothing without data.
+# progress: prints the index of the last raft entry that the member knows to be committed. Prints
+# the index 0 if the member does not respond, and nothing if the member has no data.
 progress() {
   [ -d "$STATE/data/member" ] || return 0
   index=$(PATIENCE=2 ctl "$OWN_MEMBER" endpoint status -w fields 2>/dev/null | sed -n 's/^"RaftIndex" : //p')

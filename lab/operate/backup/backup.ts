@@ -20,21 +20,25 @@ import {
 
 const SCRIPT = new URL("backup.sh", import.meta.url);
 
-/** Maximum size of the copy, which is held in memory. */
+/**
+ * The maximum size of a copy of etcd's data. The size is limited because the copy is held in
+ * memory.
+ */
 const MAX_BYTES = 300 * 2 ** 20;
 
-/** Prints one step of a command. */
+/** A callback that prints one line of a command's progress. */
 export type ProgressReporter = (line: string) => void;
 
-/** A copy, and whether its member had a quorum: without one it may lack the last writes. */
+/** A copy of an etcd cluster's data. */
 interface Copied {
   readonly taken: ClusterData;
+  /** True if the copied member had a quorum. Otherwise the copy may lack the latest writes. */
   readonly hadQuorum: boolean;
 }
 
 /**
- * Copies the etcd cluster of an environment and verifies the copy. Throws a LabError if there is no
- * good copy.
+ * Copies the data of an environment's etcd cluster, and verifies the copy. Throws a LabError if the
+ * copy cannot be taken or fails verification.
  */
 export async function takeBackup(
   environment: string,
@@ -60,9 +64,9 @@ export async function takeBackup(
     QUORUM: hadQuorum ? "yes" : "no",
   };
   const { facts, bytes } = await etcdDownload(source.name, access, SCRIPT, "backup", variables);
-  const file = (key: string, from: number) => {
+  const receivedFile = (key: string, offset: number) => {
     const size = Number(facts.get(key));
-    if (size > 0 && from + size <= bytes.length) return bytes.subarray(from, from + size);
+    if (size > 0 && offset + size <= bytes.length) return bytes.subarray(offset, offset + size);
     throw new LabError(`${source.name} did not send the whole ${key} of its etcd; try again`);
   };
   const keys = (when: string) => keysIn(facts, when, source.name);
@@ -72,7 +76,7 @@ export async function takeBackup(
     throw new LabError(
       `the copy of ${source.name} failed verification: ${problem}; nothing was written, try again`,
     );
-  const data = file("data", 0);
+  const data = receivedFile("data", 0);
   await unpackedBytes({ data });
   const taken = {
     environment,
@@ -83,26 +87,26 @@ export async function takeBackup(
     members: Object.fromEntries(members.map(({ name, peer }) => [name, peer])),
     keys: copy,
     data,
-    snapshot: file("snapshot", data.length),
+    snapshot: receivedFile("snapshot", data.length),
   };
   return { taken, hadQuorum };
 }
 
-interface Where {
+interface BackupOptions {
   readonly file?: string | undefined;
-  /** The member to copy. */
+  /** The name of the etcd member to copy. By default, the most up-to-date member is copied. */
   readonly from?: string;
 }
 
 /**
- * Takes a backup into a file, by default into one of the environment's own folder; returns it with
- * the file's path and size.
+ * Takes a backup of etcd and writes it to a file, by default in the environment's backup folder.
+ * Returns the backup's data, and the path and size of the file.
  */
 export async function saveBackup(
   environment: string,
   outputs: Outputs,
   report: ProgressReporter,
-  { file, from }: Where = {},
+  { file, from }: BackupOptions = {},
 ) {
   const began = performance.now();
   const { taken, hadQuorum } = await takeBackup(environment, outputs, report, from);
@@ -114,15 +118,17 @@ export async function saveBackup(
   );
   if (!hadQuorum)
     report(
-      `etcd has no quorum, so this copy may be behind: it lacks writes that ${taken.source} has not confirmed`,
+      `etcd has no quorum, so this copy may be behind: ` +
+        `it lacks writes that ${taken.source} has not confirmed`,
     );
   report(`${target}, ${content.length} bytes, in ${elapsed(began)}`);
   return { taken, hadQuorum, target, bytes: content.length };
 }
 
 /**
- * The leader, whose log has every committed entry; else a member with a quorum; else the one that
- * has got furthest.
+ * Chooses the etcd member to copy. The first choice is the leader, whose log has every committed
+ * entry. The second choice is any member with a quorum, and the last is the member with the highest
+ * raft index.
  */
 async function sourceOf(environment: string, hosts: readonly EnvironmentHost[]) {
   const found = await Promise.all(
@@ -142,7 +148,8 @@ async function sourceOf(environment: string, hosts: readonly EnvironmentHost[]) 
   const source = hosts[indexes.indexOf(Math.max(0, ...indexes))];
   if (source) return { source, hadQuorum: false };
   throw new LabError(
-    `no member of etcd in environment ${environment} answers with data (asked: ${hosts.map(({ name }) => name).join(", ")}); ` +
+    `no member of etcd in environment ${environment} answers with data ` +
+      `(asked: ${hosts.map(({ name }) => name).join(", ")}); ` +
       `npx lab explain ${environment} 9.3 says why`,
   );
 }

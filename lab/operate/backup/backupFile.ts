@@ -8,52 +8,58 @@ import { LabError } from "../../hosts/errors.ts";
 import { Digest, digestOf, EtcdKey } from "../../hosts/etcd/keys.ts";
 import { packArchive, unpackArchive, unpackedLength } from "./archive.ts";
 
-/** Raft's snapshots and log, from which members start: both keyspaces. */
+/**
+ * The file in a backup that a restore starts etcd from. The file has raft's snapshots and log, and
+ * covers both the v2 and the v3 keys.
+ */
 export const DATA = "data.tgz";
-/** Output of `etcdctl snapshot save`, compressed: the v3 keyspace alone, for etcd's own tools. */
+/**
+ * The file in a backup with the compressed output of `etcdctl snapshot save`. The snapshot has only
+ * the v3 keys, and is included for use with etcd's own tools.
+ */
 const SNAPSHOT = "snapshot.db.gz";
 const KEYS = "keys.json";
 const MANIFEST = "manifest.json";
 const FORMAT = 1;
-/** Maximum size of a backup, which is held in memory. */
+/** The maximum size of a backup file. The size is limited because the file is read into memory. */
 const MAX_GIB = 0.5;
 /**
- * Maximum size of the unpacked data. A database has up to 2 GiB with the default quota, plus its
- * logs.
+ * The maximum size of a backup's data after unpacking. With etcd's default quota the database has
+ * up to 2 GiB, and the raft logs come on top.
  */
 const MAX_UNPACKED_GIB = 3;
 
 const Sum = z.strictObject({ bytes: z.int(), sha256: z.string().regex(/^[0-9a-f]{64}$/) });
 
-/** The manifest of a backup, its first file. */
+/** The manifest that describes a backup. The manifest is the first file in the backup's archive. */
 const Manifest = z.strictObject({
   format: z.literal(FORMAT),
   environment: z.string(),
-  /** When it was taken. */
+  /** The time at which the backup was taken. */
   time: z.iso.datetime(),
-  /** Version of etcd. */
+  /** The version of etcd that the backup was taken from. */
   etcd: z.string(),
-  /** Token of the cluster. */
+  /** The token (`--initial-cluster-token`) of the etcd cluster that was backed up. */
   token: z.string(),
-  /** Member from whose data it was taken. */
+  /** The name of the etcd member whose data was copied. */
   source: z.string(),
-  /** Peer URL of each member, by name. */
+  /** The peer URL of each etcd member, by member name. */
   members: z.record(z.string(), z.string()),
   keys: Digest,
   files: z.strictObject({ [DATA]: Sum, [SNAPSHOT]: Sum, [KEYS]: Sum }),
 });
 export type Manifest = z.infer<typeof Manifest>;
 
-/** A copy of an etcd cluster. */
+/** A backup of an etcd cluster, as read from a backup file. */
 export interface Backup {
   readonly manifest: Manifest;
-  /** All keys except those that expire. */
+  /** All etcd keys in the backup, except keys that expire. */
   readonly keys: readonly EtcdKey[];
   /** The folder `data` that `etcdctl backup` writes, as a compressed tar archive. */
   readonly data: Buffer;
 }
 
-/** Data taken from a cluster. */
+/** The data that was copied from an etcd cluster, before it is packed into a backup file. */
 export interface ClusterData extends Omit<Manifest, "format" | "keys" | "files"> {
   readonly keys: readonly EtcdKey[];
   readonly data: Buffer;
@@ -65,7 +71,7 @@ const sumOf = (content: Buffer) => ({
   sha256: createHash("sha256").update(content).digest("hex"),
 });
 
-/** Packs a backup into the content of its file. */
+/** Packs an etcd cluster's data into a tar archive, which is the content of a backup file. */
 export function packBackup({ keys, data, snapshot, ...about }: ClusterData): Buffer {
   const list = Buffer.from(JSON.stringify(keys));
   const files = { [DATA]: sumOf(data), [SNAPSHOT]: sumOf(snapshot), [KEYS]: sumOf(list) };
@@ -81,7 +87,7 @@ export function packBackup({ keys, data, snapshot, ...about }: ClusterData): Buf
   );
 }
 
-/** Reads a backup from a file's content; throws a LabError with the reason if it is not usable. */
+/** Parses and verifies a backup file's content. Throws a LabError if the backup is unusable. */
 export function unpackBackup(content: Buffer, file: string): Backup {
   const refuse = (why: string) =>
     new LabError(`${file} is not a usable backup: ${why}; use another file`);
@@ -106,8 +112,8 @@ export function unpackBackup(content: Buffer, file: string): Backup {
 }
 
 /**
- * Returns the size of the data of a backup on the disk of a member; throws a LabError if it is
- * damaged or too large.
+ * Returns how many bytes a backup's data occupies on an etcd member's disk after unpacking. Throws
+ * a LabError if the data is damaged or too large.
  */
 export async function unpackedBytes({ data }: Pick<Backup, "data">): Promise<number> {
   const length = await unpackedLength(data, MAX_UNPACKED_GIB * 2 ** 30).catch(() => 0);
@@ -115,7 +121,8 @@ export async function unpackedBytes({ data }: Pick<Backup, "data">): Promise<num
   throw new LabError(
     length === 0
       ? `the backup's ${DATA} is damaged; use another file`
-      : `the data unpacks to more than ${MAX_UNPACKED_GIB} GiB, the limit of lab backup and lab restore; use etcdctl snapshot`,
+      : `the data unpacks to more than ${MAX_UNPACKED_GIB} GiB, ` +
+          `the limit of lab backup and lab restore; use etcdctl snapshot`,
   );
 }
 
@@ -146,7 +153,7 @@ export function readBackup(file: string): Backup {
 export const backupsFolder = (environment: string): string =>
   join(PROJECT, ".dockernet", "backups", environment);
 
-/** Returns the name of a backup in its folder: `etcd-2026-11-24T16-21-27Z.tar`. */
+/** Returns the file name of a backup taken at `time`, such as `etcd-2026-11-24T16-21-27Z.tar`. */
 export const backupName = (time: Date): string =>
   `etcd-${time
     .toISOString()
@@ -154,7 +161,7 @@ export const backupName = (time: Date): string =>
     .replaceAll(":", "-")}.tar`;
 const BACKUP_NAME = /^etcd-\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ\.tar$/;
 
-/** Writes a backup atomically, readable by its owner only; refuses a file that exists. */
+/** Writes a backup file atomically, readable only by its owner. Throws if the file exists. */
 export function writeBackup(file: string, content: Buffer): void {
   refuseExisting(file);
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
@@ -165,7 +172,7 @@ export function refuseExisting(file: string): void {
   if (existsSync(file)) throw new LabError(`${file} exists already; choose another file`);
 }
 
-/** Returns the backups among the files of a folder, oldest first. */
+/** Returns the file names that are names of backups, oldest backup first. */
 export const backups = (names: readonly string[]): string[] =>
   names.filter((name) => BACKUP_NAME.test(name)).sort();
 

@@ -1,24 +1,32 @@
 # shellcheck shell=sh
-# Puts a backup in the place of the data of the etcd member NAME on this host. Verbs, in the order
-# of a restore:
-#   look               prints facts of the member: version, token, supervisor, running, healthy,
-#                      written (when its data was
-#                      last written, in seconds), free (bytes), keys; changes nothing
-#   part               appends PART, in base64, to the copy beside the data
-#   halt               stops the member and sets its data aside; prints where it is
-#   first              starts a cluster of one from the copy and prints its keys; then the member's
-#                      unit runs. STORE, if the copy is
-#                      of an earlier cluster: the engines' keys in the present one, lines of name
-#                      and value, encoded as in a URL
-#   add                on the first host: lets JOINER at PEER join; prints the members as in
-#                      --initial-cluster
-#   join               joins the cluster with the members INITIAL; then the member's unit runs
-#   finish             waits for the quorum
-#   put_back           puts the data that was set aside back and starts the member
-#   drop               removes the copy
-# A member of the restored cluster cannot mix with one of the old cluster: etcdctl backup gave it a
-# new cluster id. Variables: NAME; STAMP of the restore, in the name of what is set aside; those of
-# the verbs.
+# Replaces the data of the etcd member NAME on this host with a backup. Members of the restored
+# cluster cannot mix with members of the old cluster, because `etcdctl backup` gave the backup a new
+# cluster id.
+#
+# Verbs, in the order in which a restore runs them:
+#   look      prints facts about the member and changes nothing: version, token, free (bytes),
+#             complaint (etcd's error), written (time of the last write, in seconds), running,
+#             healthy and keys
+#   part      appends PART to the uploaded copy of the backup, next to the member's data
+#   halt      stops the member, moves its data aside, and prints where the data now is
+#   first     starts a one-member cluster from the uploaded copy, prints the restored keys, and then
+#             starts the member normally
+#   add       runs on the first host: adds JOINER to the cluster, and prints the members in the
+#             format of --initial-cluster
+#   join      joins the cluster of the members INITIAL, and then starts the member normally
+#   finish    waits until the member has a quorum
+#   put_back  undoes a failed restore: moves the old data back, and starts the member
+#   drop      removes the uploaded copy
+#
+# Variables:
+#   NAME     the etcd member's name
+#   STAMP    the restore's timestamp, used in the names of the uploaded copy and the old data
+#   PART     for `part`: the next piece of the backup, in base64
+#   STORE    for `first`, if the backup is from an earlier cluster: the engines' keys in the current
+#            cluster, one URL-encoded `NAME VALUE` per line
+#   JOINER   for `add`: the name of the joining member
+#   PEER     for `add`: the peer URL of the joining member
+#   INITIAL  for `join`: the value of --initial-cluster, as printed by `add`
 # shellcheck source=lab/hosts/etcd/client.sh
 . ../../hosts/etcd/client.sh
 
@@ -31,7 +39,8 @@ systemd() { [ -e "$UNIT_FILE" ]; }
 
 flag() { last_command | sed -n "s/.* --$1 \([^ ]*\).*/\1/p"; }
 
-# Whether the member runs; sets pid. Only the exit code 1 of pidof(8) means that no etcd does.
+# runs: succeeds if the etcd member is running, and sets `pid`. Only the exit code 1 of pidof(8)
+# means that no etcd is running, so any other failure of pidof is an error.
 runs() {
   all=$(pidof etcd) || [ $? = 1 ] || refuse "pidof fails on this host, so it is unknown whether it runs; install sysvinit-utils"
   for pid in $all; do
@@ -54,7 +63,8 @@ look() {
   keys own "$OWN_MEMBER" local 2>/dev/null || true
 }
 
-# The folder may be lost with the data, and then its link leads nowhere.
+# make_folder: creates the member's state folder. The folder may have been lost along with the data,
+# which leaves $STATE as a dangling symlink, so the symlink's target is created.
 make_folder() { (umask 077 && mkdir -p "$(readlink -m "$STATE")"); }
 
 part() {
@@ -78,7 +88,7 @@ stop_member() {
 }
 
 start_member() {
-  # Files that were lost with the folder are rebuilt from the unit.
+  # If the member's state folder was lost, rebuild its files from the member's systemd unit.
   [ -e "$STATE/token" ] || flag initial-cluster-token >"$STATE/token"
   keep_bootstrap
   [ -e "$STATE/program" ] || last_command | sed 's|/etcd .*||' >"$STATE/program"
@@ -101,8 +111,8 @@ restore_certificates() {
   sh -c "$(copy_certificates)"
 }
 
-# temporary FLAG VALUE...: starts the member's command with flags in the place of its own, and waits
-# for it
+# temporary FLAG VALUE...: starts a temporary etcd with the member's command line, in which the
+# given flags get new values. Waits until that etcd has a quorum.
 temporary() {
   words=$(last_command)
   while [ $# -gt 0 ]; do
@@ -126,7 +136,8 @@ begin() {
 first() {
   begin
   tar -C "$STATE" -xzf "$COPY" data || refuse "the copy could not be unpacked"
-  # No engine may write before the keys are compared, so it listens on the loopback interface alone.
+  # No Docker engine may write to etcd before the restored keys are listed for verification, so etcd
+  # accepts clients only on the loopback interface.
   FORCE=--force-new-cluster temporary listen-client-urls "$OWN_MEMBER"
   keys restored "$OWN_MEMBER"
   [ -z "${STORE+set}" ] || keep_networks
@@ -137,8 +148,9 @@ first() {
   await_own
 }
 
-# The engines know the networks of the cluster that they started with, and the component knows the
-# cluster by its token.
+# keep_networks: replaces the token and the Docker keys in the restored data with those of the
+# current cluster. The running engines know only the current cluster's networks, and the EtcdCluster
+# component recognises its cluster by the token.
 keep_networks() {
   ctl "$OWN_MEMBER" put dockernet/token "$(flag initial-cluster-token)" >/dev/null || refuse "it does not accept writes"
   case $(http 20 -X DELETE "$OWN_MEMBER/v2/keys/docker?recursive=true") in
@@ -155,7 +167,8 @@ await_own() { await_healthy "$OWN_MEMBER" || refuse "no quorum after the restore
 
 add() {
   end=$(($(date +%s) + 30))
-  # etcd refuses a member until it has been connected to the others for 5 seconds.
+  # etcd refuses to add a member until the existing members have been connected for 5 seconds, so
+  # retry.
   until answer=$(ctl "$OWN_MEMBER" member add "${JOINER:?}" --peer-urls "${PEER:?}" 2>&1); do
     [ "$(date +%s)" -lt "$end" ] || refuse "etcdctl member add failed: $(echo "$answer" | tail -n 1)"
     sleep 0.5

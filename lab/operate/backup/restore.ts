@@ -19,7 +19,7 @@ export interface RestoreTarget {
   readonly session: HostSession;
 }
 
-/** The members of an environment's cluster, each on its host. */
+/** Returns the members of an environment's etcd cluster, each with a session on its host. */
 export const targetsOf = (context: EnvironmentContext): RestoreTarget[] =>
   membersOf(context).map(({ name, on, peer }) => ({
     name,
@@ -27,18 +27,21 @@ export const targetsOf = (context: EnvironmentContext): RestoreTarget[] =>
     session: environmentHost(context, on).session,
   }));
 
-/** Length of a part of the copy in a script, in base64; the host's shells hold it in memory. */
+/**
+ * The number of base64 characters of a backup that one script uploads. A backup is sent in parts
+ * because the host's shell holds the whole script in memory.
+ */
 const PART_LENGTH = 2 ** 23;
 
-const on = (
+const runVerb = (
   target: RestoreTarget,
   verb: string,
   variables: Readonly<Record<string, string>> = {},
 ): Promise<Facts> => etcdScript(target, SCRIPT, verb, { NAME: target.name, ...variables });
 
-/** Inspects a member; changes nothing. */
+/** Inspects an etcd member before a restore, without changing anything. */
 export async function lookAt(target: RestoreTarget): Promise<MemberLook> {
-  const { get } = await on(target, "look");
+  const { get } = await runVerb(target, "look");
   const written = get("written");
   return {
     name: target.name,
@@ -55,13 +58,14 @@ export async function lookAt(target: RestoreTarget): Promise<MemberLook> {
 }
 
 /**
- * Networks of the engines in a restored cluster: those of a living member, or of the backup, or
- * none.
+ * Where a restored cluster gets the Docker engines' network keys from: from a running etcd member,
+ * from the backup, or from nowhere, which leaves the cluster without networks.
  */
 export type NetworkSource = RestoreTarget | "backup" | "none";
 
 /**
- * Restores a backup on all members. On failure, puts the previous data back and throws a LabError.
+ * Restores a backup on all etcd members. If a step fails, puts the previous data back and throws a
+ * LabError.
  */
 export async function restore(
   targets: readonly RestoreTarget[],
@@ -74,28 +78,27 @@ export async function restore(
   const STAMP = new Date().toISOString().replace(/\.\d+/, "").replaceAll(":", "-");
   report(`sending the backup to ${first.name}`);
   await send(first, data, STAMP);
-  const STORE =
-    networks === "none"
-      ? ""
-      : networks === "backup"
-        ? undefined
-        : await engineKeys(networks.session);
+  // If STORE stays undefined, restore.sh keeps the networks that are in the backup.
+  let STORE: string | undefined;
+  if (networks === "none") STORE = "";
+  else if (networks !== "backup") STORE = await engineKeys(networks.session);
   if (typeof networks === "object" && STORE === undefined)
     throw new LabError(`etcd on ${networks.name} did not list the engines' networks; try again`);
   const halted: RestoreTarget[] = [];
   try {
     for (const target of targets) {
-      halted.push(target); // also if its answer is lost
-      const aside = (await on(target, "halt", { STAMP })).get("aside");
+      // Record the member first, because it may be halted even if the script's response is lost.
+      halted.push(target);
+      const aside = (await runVerb(target, "halt", { STAMP })).get("aside");
       report(
         `stopped ${target.name}${aside ? `; its data is in ${aside}` : ", which has no data"}`,
       );
     }
-    const found = keysIn(
-      await on(first, "first", { STAMP, ...(STORE !== undefined && { STORE }) }),
-      "restored",
-      first.name,
-    );
+    const restored = await runVerb(first, "first", {
+      STAMP,
+      ...(STORE !== undefined && { STORE }),
+    });
+    const found = keysIn(restored, "restored", first.name);
     const [missing] = [...differences(keys, found), ...differences(found, keys)];
     if (missing)
       throw new LabError(
@@ -103,12 +106,12 @@ export async function restore(
       );
     report(`${first.name} runs from the backup, with its ${counted(keys.length, "key")}`);
     for (const target of others) {
-      const INITIAL =
-        (await on(first, "add", { JOINER: target.name, PEER: target.peer })).get("initial") ?? "";
-      await on(target, "join", { STAMP, INITIAL });
+      const added = await runVerb(first, "add", { JOINER: target.name, PEER: target.peer });
+      const INITIAL = added.get("initial") ?? "";
+      await runVerb(target, "join", { STAMP, INITIAL });
       report(`${target.name} has joined`);
     }
-    for (const target of targets) await on(target, "finish");
+    for (const target of targets) await runVerb(target, "finish");
   } catch (error) {
     const left = await putBack(halted, STAMP, report);
     const outcome =
@@ -117,22 +120,25 @@ export async function restore(
         : `the data of ${left.join(", ")} may still be set aside, in data.before-${STAMP}`;
     throw new LabError(`the restore failed, and ${outcome}: ${(error as Error).message}`);
   }
-  await on(first, "drop", { STAMP });
+  await runVerb(first, "drop", { STAMP });
 }
 
 async function send(target: RestoreTarget, data: Buffer, STAMP: string): Promise<void> {
   const text = data.toString("base64");
   try {
     for (let at = 0; at < text.length; at += PART_LENGTH) {
-      await on(target, "part", { STAMP, PART: text.slice(at, at + PART_LENGTH) });
+      await runVerb(target, "part", { STAMP, PART: text.slice(at, at + PART_LENGTH) });
     }
   } catch (error) {
-    await on(target, "drop", { STAMP }).catch(() => undefined);
+    await runVerb(target, "drop", { STAMP }).catch(() => undefined);
     throw error;
   }
 }
 
-/** Returns the names of the members on which that fails. */
+/**
+ * Puts the previous data back on the halted etcd members after a failed restore. Returns the names
+ * of the members whose data could not be put back.
+ */
 async function putBack(
   halted: readonly RestoreTarget[],
   STAMP: string,
@@ -140,7 +146,7 @@ async function putBack(
 ): Promise<string[]> {
   const left: string[] = [];
   for (const target of halted) {
-    await on(target, "put_back", { STAMP }).catch((error) => {
+    await runVerb(target, "put_back", { STAMP }).catch((error) => {
       report(`${target.name} could not be put back: ${error.message}`);
       left.push(target.name);
     });

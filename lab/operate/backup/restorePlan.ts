@@ -5,52 +5,55 @@ import { megabytes } from "../../hosts/etcd/room.ts";
 import type { Resource } from "../state/stackExport.ts";
 import type { Backup } from "./backupFile.ts";
 
-/** A member's condition before a restore. */
+/** The condition of an etcd member before a restore. */
 export interface MemberLook {
   readonly name: string;
   readonly peer: string;
   readonly version: string;
   readonly token: string;
-  /** Free bytes of the file system with its data. */
+  /** The free bytes on the file system that holds the member's data. */
   readonly free: number;
-  /** Time of the last write to its data; undefined without data. */
+  /** The time of the last write to the member's data; undefined if the member has no data. */
   readonly written: Date | undefined;
-  /** etcd's error if it cannot use the data, else empty. */
+  /** The error that etcd logs if it cannot use the member's data; empty otherwise. */
   readonly complaint: string;
   readonly running: boolean;
-  /** Whether it has a quorum. */
+  /** True if the member has a quorum. */
   readonly healthy: boolean;
-  /** Its keys, read without requiring a quorum; undefined if it is not running. */
+  /** The member's keys, read without requiring a quorum; undefined if they cannot be read. */
   readonly keys: readonly EtcdKey[] | undefined;
 }
 
 /**
- * Number of unpacked logs that must fit on the disk: the restored one, and the next one, which etcd
- * creates at once.
+ * A restore needs this multiple of the backup's unpacked size as free disk space, because etcd
+ * preallocates its next log file right after it starts from the restored log.
  */
-const ROOM = 2;
+const DISK_SPACE_FACTOR = 2;
 
-/** Whether the cluster or its members differ from the backup's. */
+/** True if the backup is from a different etcd cluster: the token or the members differ. */
 export const isOther = ({ manifest }: Backup, members: readonly MemberLook[]): boolean =>
   members.length !== Object.keys(manifest.members).length ||
   members.some(
     ({ name, peer, token }) => token !== manifest.token || manifest.members[name] !== peer,
   );
 
-/** Whether a backup has the overlay networks of a state, by their ids. */
+/** True if the backup contains every overlay network that is recorded in the Pulumi state. */
 export const hasNetworks = ({ keys }: Backup, resources: readonly Resource[]): boolean =>
   resources
     .filter(({ urn }) => urn.includes("OverlayNetwork$command:"))
     .map(({ outputs }) => unframed(String(outputs?.stdout)))
     .every((id) => keys.some(({ key }) => key === `/docker/network/v1.0/network/${id}`));
 
-/** Whether a key belongs to the engines or the component, which keep their current keys. */
-const isOurs = ({ api, key }: EtcdKey): boolean =>
+/**
+ * True if an etcd key was written by a Docker engine or by the EtcdCluster component. A restore can
+ * carry the current values of these keys over from a running member.
+ */
+const isInfrastructureKey = ({ api, key }: EtcdKey): boolean =>
   api === "v2"
     ? key.startsWith("/docker/")
     : Buffer.from(key, "base64").toString("latin1").startsWith("dockernet/");
 
-/** Why a backup cannot be restored on these members; empty if it can. */
+/** Returns the reasons why a backup cannot be restored on these etcd members, if any. */
 export function refusals(
   environment: string,
   backup: Backup,
@@ -60,57 +63,65 @@ export function refusals(
   const { manifest } = backup;
   if (manifest.environment !== environment)
     return [`it is a backup of the environment ${manifest.environment}`];
-  return members.flatMap(({ name, version, free }) => [
-    ...(minor(version) === minor(manifest.etcd)
-      ? []
-      : [`it was taken from etcd ${manifest.etcd}, and ${name} has etcd ${version}`]),
-    ...(free >= ROOM * unpackedBytes
-      ? []
-      : [
-          `${name} has ${megabytes(free)} of free disk space for etcd, and the restore needs ${megabytes(ROOM * unpackedBytes)}`,
-        ]),
-  ]);
+  const neededBytes = DISK_SPACE_FACTOR * unpackedBytes;
+  const reasons: string[] = [];
+  for (const { name, version, free } of members) {
+    if (minor(version) !== minor(manifest.etcd))
+      reasons.push(`it was taken from etcd ${manifest.etcd}, and ${name} has etcd ${version}`);
+    const hasSpace = free >= neededBytes;
+    if (!hasSpace) {
+      reasons.push(
+        `${name} has ${megabytes(free)} of free disk space for etcd, ` +
+          `and the restore needs ${megabytes(neededBytes)}`,
+      );
+    }
+  }
+  return reasons;
 }
 
 const minor = (version: string): string => version.split(".").slice(0, 2).join(".");
 
-/** What a restore would lose, or why it is not needed; empty if the data is lost. */
+/**
+ * Returns warnings that a restore would lose newer data, or is unnecessary. Returns no warnings if
+ * the cluster's data is already lost.
+ */
 export function cautions(backup: Backup, members: readonly MemberLook[]): string[] {
   const { manifest, keys } = backup;
-  // A living member hands its networks on; without one, newer ones would be lost.
-  const isLost = (key: EtcdKey) => !(members.some(({ healthy }) => healthy) && isOurs(key));
-  const whole =
-    !isOther(backup, members) &&
-    members.some(
-      (each) => each.healthy && changes(keys.filter(isLost), each.keys ?? []).length === 0,
-    );
-  const newer = members.flatMap((member) => {
-    if (
-      member.keys === undefined &&
-      (member.healthy || (member.running && member.complaint === ""))
-    ) {
-      return [`${member.name} is running, but its keys cannot be read`];
+  // A restore copies the engines' networks from a healthy member. If no member is healthy, the
+  // networks created after the backup would be lost too.
+  const hasHealthyMember = members.some(({ healthy }) => healthy);
+  const isOverwritten = (key: EtcdKey) => !(hasHealthyMember && isInfrastructureKey(key));
+  const holdsBackup = (member: MemberLook) =>
+    member.healthy && changes(keys.filter(isOverwritten), member.keys ?? []).length === 0;
+
+  const warnings: string[] = [];
+  if (!isOther(backup, members) && members.some(holdsBackup))
+    warnings.push("the cluster is healthy and holds every key of the backup");
+  for (const member of members) {
+    const { name, healthy, running, written } = member;
+    const isDataUsable = member.complaint === "";
+    if (member.keys === undefined && (healthy || (running && isDataUsable))) {
+      warnings.push(`${name} is running, but its keys cannot be read`);
+      continue;
     }
-    const changed = changes(member.keys ?? [], keys).filter(isLost);
-    const [one] = changed;
-    if (one) {
-      return [
-        `${member.name} holds ${counted(changed.length, "key")} that the backup lacks or has with another value, such as ${readableKey(one)}`,
-      ];
+    const changed = changes(member.keys ?? [], keys).filter(isOverwritten);
+    const [example] = changed;
+    if (example) {
+      warnings.push(
+        `${name} holds ${counted(changed.length, "key")} that the backup lacks ` +
+          `or has with another value, such as ${readableKey(example)}`,
+      );
+    } else if (!running && isDataUsable && written && written > new Date(manifest.time)) {
+      warnings.push(
+        `${name} does not run, and its data was written after the backup, ` +
+          `at ${written.toISOString()}`,
+      );
     }
-    return !member.running &&
-      member.complaint === "" &&
-      member.written &&
-      member.written > new Date(manifest.time)
-      ? [
-          `${member.name} does not run, and its data was written after the backup, at ${member.written.toISOString()}`,
-        ]
-      : [];
-  });
-  return [...(whole ? [`the cluster is healthy and holds every key of the backup`] : []), ...newer];
+  }
+  return warnings;
 }
 
-/** Describes the state of a member. */
+/** Returns one line that describes an etcd member's quorum and data, for the restore's plan. */
 export function stateOf({ name, running, healthy, written, complaint, keys }: MemberLook): string {
   const usable = complaint === "" ? "" : `, which etcd cannot use (${complaint})`;
   const data = written === undefined ? "no data" : `data written ${written.toISOString()}${usable}`;
@@ -118,7 +129,7 @@ export function stateOf({ name, running, healthy, written, complaint, keys }: Me
   return `${name}: ${running ? quorum : "not running"}, ${keys ? inKeys(digestOf(keys)) : data}`;
 }
 
-/** The steps of a restore, in order. */
+/** Returns the steps of a restore in order, as text to show to the user. */
 export function stepsOf([first, ...others]: readonly MemberLook[]): string[] {
   const all = [first, ...others].flatMap((each) => each?.name ?? []);
   return [

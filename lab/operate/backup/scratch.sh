@@ -1,20 +1,22 @@
 # shellcheck shell=sh
-# A scratch member: an etcd on a copy of the data of the member NAME. It has that member's id, and
-# calls the others while it reads its log, in spite of --force-new-cluster. They would take it for
-# that member, so it gets a network namespace of its own.
+# Runs a scratch member: a temporary etcd on a copy of the data of the member NAME. The scratch
+# member has the real member's id, and contacts the other members while it replays the log, despite
+# --force-new-cluster. The other members would mistake it for the real member, so the scratch member
+# runs in a separate network namespace.
 # shellcheck source=lab/hosts/etcd/client.sh
 . ../../hosts/etcd/client.sh
 
 SCRATCH_URL=$(scheme)://127.0.0.1:12379
 
-# scratch FOLDER FLAG...: starts one as SCRATCH_PID, and waits until it answers
+# scratch FOLDER FLAG...: starts a scratch member on the data in FOLDER, sets SCRATCH_PID, and waits
+# until the member responds.
 scratch() {
   folder=$1
   shift
   if [ -n "$TLS" ]; then
     set -- "$@" --cert-file "$TLS/cert.pem" --key-file "$TLS/key.pem" --trusted-ca-file "$TLS/ca.pem" --client-cert-auth
   fi
-  # Alone it has nobody to wait for before it elects itself.
+  # The scratch member has no peers to wait for, so a short election timeout speeds up its start.
   # shellcheck disable=SC2046 # no word or more
   set -- "$@" --name "$NAME" --data-dir "$folder" --force-new-cluster --heartbeat-interval 10 --election-timeout 100 \
     --listen-peer-urls http://127.0.0.1:12380 --initial-advertise-peer-urls http://127.0.0.1:12380 \
@@ -23,7 +25,7 @@ scratch() {
   unshare --net sh -c 'ip link set lo up && exec "$@"' sh env NO_PROXY='*' $(architecture_variable) "$(program_folder)/etcd" "$@" \
     </dev/null >"$folder.log" 2>&1 &
   SCRATCH_PID=$!
-  # etcdctl would wait a second after a refused connection.
+  # Wait until the port is open, because etcdctl pauses for a second after a refused connection.
   for _ in $(seq 20); do if scratch_listens; then break; else sleep 0.05; fi; done
   beside await_healthy "$SCRATCH_URL" "$SCRATCH_PID" || refuse "no member starts from the copy: $(tail -n 3 "$folder.log")"
 }
@@ -35,8 +37,8 @@ scratch_listens() {
     [ -n "$(enter ss -H -ltn "sport = :${SCRATCH_URL##*:}" 2>/dev/null)" ]
 }
 
-# beside FUNCTION ARGUMENT...: a function of client.sh, whose clients (curl, and etcdctl under
-# timeout) run in that namespace
+# beside FUNCTION ARGUMENT...: calls a function of client.sh so that its curl and etcdctl run in the
+# scratch member's network namespace. etcdctl is covered because it always runs under `timeout`.
 # shellcheck disable=SC2317 # called by that function
 beside() (
   curl() { enter curl "$@"; }

@@ -13,11 +13,14 @@ import { type Finding, problem } from "../../hosts/finding.ts";
 import { askOverSsh, inCheckout } from "../../hosts/overSsh.ts";
 import { readSshBanner, type SshBanner } from "../../hosts/sshBanner.ts";
 
-/** Timeout of the connection, and again of the banner. */
+/** The time limit for connecting to an SSH server, and separately for receiving its banner. */
 const BANNER_SEC = 3;
-/** Timeout of all probes of a host. */
+/** The time limit for the one script that runs all the doctor's probes on a host. */
 const LOOK_MS = 20_000;
-/** A new connection with a short timeout: a shared one would hide login problems. */
+/**
+ * Returns ssh options for a new connection with a short timeout. Reusing the shared connection
+ * would hide problems with the SSH login.
+ */
 const ownOptions = (access: HostAccess): string[] => [
   "-o",
   "ControlPath=none",
@@ -27,30 +30,34 @@ const ownOptions = (access: HostAccess): string[] => [
 const bannerSec = ({ slowness = 1 }: Pick<HostAccess, "slowness">): number => BANNER_SEC * slowness;
 
 /**
- * What a script printed on a host, and its login shell before that, or why the SSH login failed.
+ * The result of running a script over SSH, or the reason for the failure. `printed` is the script's
+ * output, and `noise` is any text that the login shell printed before the script started.
  */
 export type SshResult = { readonly printed: string; readonly noise: string } | SshRefusal;
 
 export interface SshRefusal {
   readonly refused: Finding;
-  /** Nothing answers at the host's own address. */
+  /** True if nothing responds at the host's address, so the host is probably switched off. */
   readonly isOff?: boolean;
-  /** Where the login failed; undefined if other login settings would not help. */
+  /** The step at which the SSH login failed; undefined if other login settings would not help. */
   readonly failure?: LoginFailure;
 }
 
 export interface LoginFailure {
-  /** True if the jump host failed, false if the host did. */
+  /** True if the login to the jump host failed, false if the login to the target host failed. */
   readonly isJump: boolean;
   readonly user: string;
   readonly step: LoginStep;
-  /** True if the server was offered every key and accepted none. */
+  /** True if the SSH server was offered every key and accepted none. */
   readonly rejectsAllKeys?: boolean;
 }
 
 const JUMP_LABEL = "jump host ";
 
-/** Runs a script on a host, as root where its settings say so, and diagnoses a failed login. */
+/**
+ * Runs a script on a host over SSH, through sudo if the host's settings ask for sudo. If the login
+ * or the script fails, returns a diagnosis instead of throwing.
+ */
 export async function enter(access: HostAccess, script: string): Promise<SshResult> {
   const { jump } = access;
   const refused = (jump && (await keyProblemOf(jump))) ?? (await keyProblemOf(access));
@@ -61,42 +68,48 @@ export async function enter(access: HostAccess, script: string): Promise<SshResu
     return { printed: textOf(answer), noise: answer.noise };
   } catch (error) {
     if (error instanceof LoginShellError) {
-      // Cloud images answer a login as root with a forced command that names the right user.
+      // Cloud images respond to a root login with a forced command that names the right user and
+      // exits, so treat a login shell that exits early as an authentication failure.
       return {
-        refused: ended(error),
+        refused: loginShellExited(error),
         failure: { isJump: false, user: access.user, step: "authentication" },
       };
     }
-    if (error instanceof TimeoutError) return { refused: late(access, timeoutMs) };
+    if (error instanceof TimeoutError) return { refused: timedOut(access, timeoutMs) };
     const said = errorTail((error as Error).cause ?? error, 3);
-    return (await unreached(access, said)) ?? (await refusal(access, said));
+    return (await diagnoseConnection(access, said)) ?? (await refusal(access, said));
   }
 }
 
-const ended = ({ message }: LoginShellError): Finding =>
+const loginShellExited = ({ message }: LoginShellError): Finding =>
   problem("login-shell", message, {
     why: "all scripts run over SSH",
-    fix: "on the host, remove the exit from ~/.bashrc or a similar file, or the forced command from ~/.ssh/authorized_keys",
+    fix:
+      "on the host, remove the exit from ~/.bashrc or a similar file, " +
+      "or the forced command from ~/.ssh/authorized_keys",
   });
 
-const late = ({ user, address }: HostAccess, timeoutMs: number): Finding =>
+const timedOut = ({ user, address }: HostAccess, timeoutMs: number): Finding =>
   problem("ssh", `${user}@${address} did not answer within ${timeoutMs / 1_000} s`, {
-    why: "it is busy or slow, or a login script hangs",
-    fix: "check its load (uptime); for a slow host set slowness in dockernet:hosts",
+    why: "the host is busy or slow, or a login script hangs",
+    fix: "check the host's load (uptime); for a slow host set slowness in dockernet:hosts",
   });
 
-/** ssh's errors for a connection that ended before the login. */
+/** Matches the errors that ssh prints when a connection fails before authentication. */
 const NO_LOGIN =
   /connect to host|resolve hostname|kex_exchange_identification|banner exchange|Connection (closed|reset) by/;
 const REJECTED = /Permission denied|Too many authentication failures/i;
 const TOO_MANY_KEYS = /Too many authentication failures/i;
 
 /**
- * Why a host or its jump host sends no SSH banner; undefined if ssh's own error explains the
- * failure. Does not reconnect after a rejected key, since OpenSSH 9.8 and newer shut out an address
- * that has failed a few times.
+ * Finds out why a host or its jump host sends no SSH banner. Returns undefined if the error output
+ * of ssh already explains the failure. Never reconnects after a rejected key, because OpenSSH 9.8
+ * and newer block an address after a few failed logins.
  */
-async function unreached(access: HostAccess, said: string): Promise<SshRefusal | undefined> {
+async function diagnoseConnection(
+  access: HostAccess,
+  said: string,
+): Promise<SshRefusal | undefined> {
   const { jump } = access;
   if (!NO_LOGIN.test(said)) return undefined;
   if (REJECTED.test(said))
@@ -109,11 +122,10 @@ async function unreached(access: HostAccess, said: string): Promise<SshRefusal |
   );
   if (!isServer(banner)) return jump ? jumpRefusal(jump, banner) : hostRefusal(access, "", banner);
   if (!jump) return undefined;
-  const there = await readBannerThrough(jump, access);
-  if ("refused" in there) return there;
-  return isServer(there)
-    ? undefined
-    : hostRefusal(access, `through jump host ${jump.address}, `, there);
+  const targetBanner = await readBannerThrough(jump, access);
+  if ("refused" in targetBanner) return targetBanner;
+  if (isServer(targetBanner)) return undefined;
+  return hostRefusal(access, `through jump host ${jump.address}, `, targetBanner);
 }
 
 const hostRefusal = (access: HostAccess, label: string, banner: SshBanner): SshRefusal => ({
@@ -130,7 +142,10 @@ const jumpRefusal = (jump: JumpAccess, banner: SshBanner): SshRefusal => ({
 const isServer = (banner: SshBanner): boolean =>
   banner.kind === "banner" && banner.line.startsWith("SSH-");
 
-/** Reads a host's banner through its jump host; returns a refusal if the jump host refuses. */
+/**
+ * Reads a host's SSH banner through the jump host. Returns a refusal if the jump host rejects the
+ * login or does not forward the connection.
+ */
 async function readBannerThrough(
   jump: JumpAccess,
   access: HostAccess,
@@ -138,7 +153,7 @@ async function readBannerThrough(
   const { address, port } = access;
   const [ssh = "", ...args] = jumpCommand(inCheckout(jump), `${address}:${port}`);
   try {
-    // A server sends its banner at once, so it is printed although nothing is sent.
+    // An SSH server sends its banner as soon as a client connects, so no input is needed.
     const line = await run(ssh, args, { timeoutMs: 2 * bannerSec(access) * 1_000, input: "" });
     return line === ""
       ? { kind: "closed" }
@@ -150,10 +165,13 @@ async function readBannerThrough(
     if (/connect failed: Connection refused/i.test(said)) return { kind: "refused" };
     if (/connect failed: /i.test(said)) return { kind: "unreachable" };
     if (/administratively prohibited/.test(said)) {
-      const what = `jump host ${jump.address} accepts ${jump.user}, but does not forward connections`;
+      const what =
+        `jump host ${jump.address} accepts ${jump.user}, ` + `but does not forward connections`;
       const refused = problem("jump", what, {
-        why: "the host is reached through it",
-        fix: "allow it in its sshd_config: AllowTcpForwarding yes, and PermitOpen; then systemctl reload ssh",
+        why: "the host can be reached only through this jump host",
+        fix:
+          "allow forwarding in the jump host's sshd_config: AllowTcpForwarding yes, " +
+          "and PermitOpen; then systemctl reload ssh",
       });
       return { refused };
     }
@@ -161,7 +179,10 @@ async function readBannerThrough(
   }
 }
 
-/** What is wrong with the key of a user: its file, or the agent that has it. */
+/**
+ * Returns a finding if the host's key file is unusable or, for a host without a key file, if the
+ * SSH agent has no key.
+ */
 async function keyProblemOf(host: JumpAccess | HostAccess): Promise<Finding | undefined> {
   const { address, user, keyFile } = inCheckout(host);
   if (keyFile !== undefined) return keyProblem(keyFile);
@@ -173,7 +194,7 @@ async function keyProblemOf(host: JumpAccess | HostAccess): Promise<Finding | un
   });
 }
 
-/** What is wrong with the file of a private key, as ssh without a terminal and Pulumi see it. */
+/** Returns a finding if Pulumi, or ssh without a terminal, cannot use a private key file. */
 async function keyProblem(file: string): Promise<Finding | undefined> {
   const why = "required for SSH login";
   const known = keyFileProblem(file);
@@ -188,12 +209,15 @@ async function keyProblem(file: string): Promise<Finding | undefined> {
 }
 
 /**
- * What sshd sends in place of a banner to an address that it does not serve now; the second one
- * before 9.8.
+ * Matches the text that sshd sends instead of a banner when it temporarily blocks a client. OpenSSH
+ * before 9.8 sends "Exceeded MaxStartups".
  */
 const SHUT_OUT = /^(Not allowed at this time|Exceeded MaxStartups)/;
 
-/** `label` distinguishes the host from its jump host. */
+/**
+ * Returns the finding for an address at which no SSH server responds properly. `label` is a prefix
+ * for the message that tells a jump host from the target host.
+ */
 function noServer(
   host: Pick<HostAccess, "address" | "port" | "slowness">,
   label: string,
@@ -207,8 +231,12 @@ function noServer(
       "ssh",
       `${at} refuses connections from this host for now: ${JSON.stringify(line)}`,
       {
-        why: "its SSH server shuts out an address after failed logins (PerSourcePenalties), or has too many connections",
-        fix: "check user and key, wait a minute, then try again; journalctl -u ssh there has the reason",
+        why:
+          "the SSH server shuts out an address after failed logins (PerSourcePenalties), " +
+          "or has too many connections",
+        fix:
+          "check user and key, wait a minute, then try again; " +
+          "journalctl -u ssh there has the reason",
       },
     );
   }
@@ -229,7 +257,7 @@ function noServer(
     ],
     closed: [
       `${at}: connection closed without an SSH banner`,
-      "see why in its log: journalctl -u ssh",
+      "see why in the SSH server's log: journalctl -u ssh",
     ],
     banner: [
       `${at} is not an SSH server: it sent ${JSON.stringify(line.slice(0, 40))}`,
@@ -239,10 +267,10 @@ function noServer(
   return problem("ssh", what, { why: "all scripts run over SSH", fix });
 }
 
-/** The words of sudo and of sudo-rs. */
+/** Matches the errors that sudo and sudo-rs print when they need a password. */
 const ASKS_FOR_PASSWORD = /sudo(-rs)?: .*(password|askpass|terminal|interactive authentication)/i;
 
-/** Why ssh or sudo did not run a script, from their error output. */
+/** Diagnoses why a script failed on a host, from the error output of ssh, sudo or the script. */
 async function refusal(access: HostAccess, said: string, label = ""): Promise<SshRefusal> {
   const login = { isJump: label === JUMP_LABEL, user: access.user };
   if (/Host key verification failed|no matching host key type/i.test(said)) {
@@ -263,7 +291,7 @@ async function refusal(access: HostAccess, said: string, label = ""): Promise<Ss
   return { refused: otherRefusal(access, said, label) };
 }
 
-/** The arguments with which a user's own ssh reaches a host. */
+/** Returns the ssh arguments that a user would type to log in to the host. */
 function loginArguments({ address, user, port, jump }: HostAccess): string {
   const through = jump ? ["-o", `ProxyJump=${jump.user}@${jump.address}:${jump.port}`] : [];
   return [...through, "-p", String(port), `${user}@${address}`].map(word).join(" ");
@@ -281,8 +309,9 @@ function rejectedKey(access: HostAccess, label: string): Finding {
 }
 
 /**
- * Pulumi's command provider has no IdentitiesOnly, so only another agent or a key file limits the
- * keys that it offers.
+ * Returns the finding for an SSH agent that offers more keys than the server allows. Pulumi's
+ * command provider has no IdentitiesOnly option, so the only fixes are a key file or an agent with
+ * fewer keys.
  */
 function tooManyKeys({ address, user }: HostAccess, label: string): Finding {
   const loaded = counted(agentKeys().length, "key");
@@ -291,8 +320,12 @@ function tooManyKeys({ address, user }: HostAccess, label: string): Finding {
     "ssh-key",
     `${label}${user}@${address} ends the login after too many keys: the ssh agent has ${loaded}`,
     {
-      why: "the agent's keys are tried in order, and sshd allows 6 attempts by default (MaxAuthTries)",
-      fix: `start an agent with only the keys of these hosts: eval "$(ssh-agent)" && ssh-add FILE; or set ${setting}`,
+      why:
+        "the agent's keys are tried in order, " +
+        "and sshd allows 6 attempts by default (MaxAuthTries)",
+      fix:
+        `start an agent with only the keys of these hosts: ` +
+        `eval "$(ssh-agent)" && ssh-add FILE; or set ${setting}`,
     },
   );
 }
@@ -314,11 +347,13 @@ function otherRefusal(access: HostAccess, said: string, label: string): Finding 
   if (/sudo|sudoers/i.test(said)) {
     return wrong("sudo", `sudo refuses ${user}: ${said}`, "the labs need root", "see sudoers(5)");
   }
-  const what = `SSH login as ${user}@${address} failed: ${said}`;
-  return wrong("ssh", what, "all scripts run over SSH", `ssh -v ${loginArguments(access)}`);
+  // The error output does not tell a failed login from a failed script, so name both causes.
+  const what = `${user}@${address}: the SSH login or a script on the host failed: ${said}`;
+  const fix = `test the login alone: ssh -v ${loginArguments(access)}`;
+  return wrong("ssh", what, "all scripts run over SSH", fix);
 }
 
-/** The fingerprint of a public key, as `ssh-keygen -l` shows it. */
+/** Returns the fingerprint of a public key, in the format of `ssh-keygen -l`. */
 export const fingerprint = (key: string): string =>
   `SHA256:${createHash("sha256")
     .update(Buffer.from(key.split(/\s+/)[1] ?? "", "base64"))
@@ -327,25 +362,32 @@ export const fingerprint = (key: string): string =>
 
 async function wrongHostKey(access: HostAccess, label: string): Promise<Finding> {
   const { address, hostKey } = access;
-  const shown = await (access.jump ? shownToSsh(access) : shownToScan(access));
+  const shown = await (access.jump ? hostKeyFromSsh(access) : hostKeyFromKeyscan(access));
   if (shown === undefined) {
-    const fix = "create one there: ssh-keygen -A, then systemctl restart ssh";
+    const fix = "create a host key on the host: ssh-keygen -A, then systemctl restart ssh";
     const why = "no other kind of host key can be pinned";
     return problem("host-key", `${label}${address} has no ed25519 host key`, { why, fix });
   }
-  const what = `${label}${address} shows the host key ${shown.fingerprint}, and the settings have ${fingerprint(hostKey)}`;
+  const what =
+    `${label}${address} shows the host key ${shown.fingerprint}, ` +
+    `and the settings have ${fingerprint(hostKey)}`;
   const why = "the host was replaced or reinstalled, or the connection is intercepted";
-  const fix = `compare it on the host (ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub), then set ${label === "" ? "" : "jump."}hostKey: ${shown.key}`;
+  const fix =
+    `compare it on the host (ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub), ` +
+    `then set ${label === "" ? "" : "jump."}hostKey: ${shown.key}`;
   return problem("host-key", what, { why, fix });
 }
 
-/** A host key as a host shows it: its fingerprint, and what to set. */
-interface Shown {
+/**
+ * The host key that an SSH server presents. `key` is the value to put in the setting `hostKey`, or
+ * a description of where to find that value.
+ */
+interface PresentedHostKey {
   readonly fingerprint: string;
   readonly key: string;
 }
 
-async function shownToScan(access: HostAccess): Promise<Shown | undefined> {
+async function hostKeyFromKeyscan(access: HostAccess): Promise<PresentedHostKey | undefined> {
   const { address, port } = access;
   const sec = Math.ceil(bannerSec(access));
   const scan = ["-T", String(sec), "-t", "ed25519", "-p", String(port), address];
@@ -357,8 +399,11 @@ async function shownToScan(access: HostAccess): Promise<Shown | undefined> {
   return key === undefined ? undefined : { fingerprint: fingerprint(key), key };
 }
 
-/** ssh-keyscan(1) cannot use a jump host, and `ssh -v` prints only the fingerprint. */
-async function shownToSsh(access: HostAccess): Promise<Shown | undefined> {
+/**
+ * Reads the host key of a host behind a jump host, which ssh-keyscan(1) cannot reach. `ssh -v`
+ * prints only the fingerprint, so the user is told where to find the key itself.
+ */
+async function hostKeyFromSsh(access: HostAccess): Promise<PresentedHostKey | undefined> {
   const said = await askOverSsh(access, "true", { timeoutMs: LOOK_MS * (access.slowness ?? 1) }, [
     "-v",
     ...ownOptions(access),

@@ -11,7 +11,7 @@ import { type Finding, ok, problem, skipped } from "../../hosts/finding.ts";
 import { operands, type Shell, sh } from "../../hosts/shell.ts";
 
 const TIMEOUT_MS = 10_000;
-/** Timeout of one engine query in read-only scripts (look.sh). */
+/** The time limit for one query to the engine in a read-only script (look.sh), in seconds. */
 export const LOOK_SEC = "6";
 const RESERVATION = new URL(
   "../../../components/address-reservation/reservation.sh",
@@ -19,8 +19,9 @@ const RESERVATION = new URL(
 );
 
 /**
- * The verb of reservation.sh that prints what occupies the reservations on a host, or
- * `moreSubnets`; {@link obstaclesOf} reads it.
+ * Returns a script that prints which of the names, subnets and ports that the environment needs on
+ * a host are already taken. The script also checks `moreSubnets`. {@link obstaclesOf} parses the
+ * output.
  */
 export function reservationFacts(
   config: Config,
@@ -43,14 +44,14 @@ export function reservationFacts(
 }
 
 /**
- * Descriptions of conflicts, keyed by what is taken: `container/NAME`, `subnet/CIDR`,
- * `port/ADDRESS:PORT`.
+ * Extracts the descriptions of name, subnet and port conflicts from a host's facts. Each key names
+ * the thing that is taken: `container/NAME`, `subnet/CIDR` or `port/ADDRESS:PORT`.
  */
 export const obstaclesOf = (facts: Facts): Facts => readFacts(facts.all("obstacle").join("\n"));
 
 /**
- * Whether the names, subnets and ports of an environment are free on this host, using the same
- * check as `up`.
+ * Checks that the names, subnets and ports of an environment are free on the workstation, with the
+ * same script that `up` uses.
  */
 export async function lookAtAddresses(config: Config): Promise<Finding[]> {
   const obstacles = reservationFacts(config, undefined);
@@ -61,10 +62,11 @@ export async function lookAtAddresses(config: Config): Promise<Finding[]> {
   return judgeAddresses(config, obstaclesOf(readFacts(printed ?? "")));
 }
 
-/** Attributes each conflict to a setting. */
+/** Turns name, subnet and port conflicts into findings that name the setting to change. */
 export function judgeAddresses(config: Config, obstacles: Facts, on?: HostName): Finding[] {
   const { identity } = config;
-  const [reservations, publishAddress] = [reservationsOn(config, on), publishAddressOn(config, on)];
+  const reservations = reservationsOn(config, on);
+  const publishAddress = publishAddressOn(config, on);
   const { lab } = config.nodes;
   const { network } = config.settings[lab];
   const judge = (
@@ -72,33 +74,35 @@ export function judgeAddresses(config: Config, obstacles: Facts, on?: HostName):
     id: "subnet" | "port",
     wanted: string,
   ): Finding => {
-    const inTheWay = obstacles.get(`${id}/${wanted}`);
-    if (inTheWay === undefined) return ok(id, `${id === "port" ? "port " : ""}${wanted} is free`);
+    const conflict = obstacles.get(`${id}/${wanted}`);
+    if (conflict === undefined) return ok(id, `${id === "port" ? "port " : ""}${wanted} is free`);
     const [lab, key] = setting.split(".");
-    const fix = `set another ${key} in dockernet:${lab} (stacks/Pulumi.${identity.stack}.yaml), or remove what is using it`;
-    return problem(id, inTheWay, { why: `${setting} is ${value}`, fix });
+    const fix =
+      `set another ${key} in dockernet:${lab} (stacks/Pulumi.${identity.stack}.yaml), ` +
+      `or remove what is using it`;
+    return problem(id, conflict, { why: `${setting} is ${value}`, fix });
   };
   const lan = reservations.subnets.find(({ setting }) => setting === `${lab}.subnet`);
-  const findings = [
-    ...reservations.names.flatMap((name) => {
-      const what = obstacles.get(name);
-      return what === undefined ? [] : [takenName(name, what, on)];
-    }),
-    ...reservations.subnets.map((reservation) => judge(reservation, "subnet", reservation.value)),
-    ...reservations.ports.map((reservation) =>
-      judge(reservation, "port", `${publishAddress}:${reservation.value}`),
-    ),
-    ...obstacles.all(`address/${publishAddress}`).map((what) => notHere(what, identity)),
-    ...(lan && overlap(lan.value, network) ? [lanInOverlay(lab, lan.value, network)] : []),
-  ];
+  const findings: Finding[] = [];
+  for (const name of reservations.names) {
+    const conflict = obstacles.get(name);
+    if (conflict !== undefined) findings.push(takenName(name, conflict, on));
+  }
+  for (const subnet of reservations.subnets) findings.push(judge(subnet, "subnet", subnet.value));
+  for (const port of reservations.ports)
+    findings.push(judge(port, "port", `${publishAddress}:${port.value}`));
+  for (const what of obstacles.all(`address/${publishAddress}`))
+    findings.push(missingPublishAddress(what, identity));
+  if (lan && overlap(lan.value, network)) findings.push(lanInOverlay(lab, lan.value, network));
   if (obstacles.get("complete") !== undefined) return findings;
-  // A probe that ended early has not shown that the rest is free.
+  // The probe ended early, so an address without a reported conflict may still be taken. Drop the
+  // "is free" findings.
   const unseen = skipped("addresses", "addresses and ports could not be checked");
   return [...findings.filter(({ level }) => level !== "ok"), unseen];
 }
 
-/** What frees the name of an object. */
-const FREED: Readonly<Record<string, (name: string) => Shell>> = {
+/** The command that frees the name of an existing object, by kind of object. */
+const FREE_NAME_COMMANDS: Readonly<Record<string, (name: string) => Shell>> = {
   container: (name) => sh`docker rename ${name} ${name}-old, or docker rm --force ${name}`,
   network: (name) => sh`docker network rm ${operands(name)}`,
   volume: (name) =>
@@ -111,15 +115,17 @@ function takenName(object: string, what: string, on: HostName): Finding {
   const [kind = "", name = ""] = object.split("/");
   const fix =
     on === undefined
-      ? String(FREED[kind]?.(name) ?? "")
+      ? String(FREE_NAME_COMMANDS[kind]?.(name) ?? "")
       : "use other hosts if another environment owns it; otherwise rename or remove it on the host";
   return problem("name", what, { why: "the environment needs this name", fix });
 }
 
-const notHere = (what: string, { stack }: Identity): Finding =>
+const missingPublishAddress = (what: string, { stack }: Identity): Finding =>
   problem("address", what, {
-    why: "published ports listen on it",
-    fix: `set dockernet:publishAddress (stacks/Pulumi.${stack}.yaml) to one that ip -4 address shows, or to 0.0.0.0 for all addresses`,
+    why: "published ports listen on this address",
+    fix:
+      `set dockernet:publishAddress (stacks/Pulumi.${stack}.yaml) to one that ip -4 address shows, ` +
+      `or to 0.0.0.0 for all addresses`,
   });
 
 const lanInOverlay = (lab: string, lan: string, network: string): Finding =>

@@ -22,56 +22,62 @@ import { judgeSourceAddress, sourceAddressTo } from "./sourceAddress.ts";
 /** A host whose SSH login succeeded. */
 type Known = HostInspection & { readonly facts: Facts };
 
-/** The MTU of Ethernet, which overlay networks do not exceed by themselves. */
+/** The MTU of Ethernet. An overlay network exceeds this MTU only if a setting asks for more. */
 const ETHERNET = 1500;
-/** With more drift than this, logs cannot be compared and etcd warns. */
+/**
+ * The largest tolerated clock difference between hosts, in seconds. With a larger difference, the
+ * hosts' logs cannot be compared and etcd warns about clock drift.
+ */
 const CLOCK_SEC = 5;
 const PEERS = new URL("peers.sh", import.meta.url);
 
-/** What the labs of an environment need of the path between two hosts. */
+/** The requirements of an environment's labs for the network path between two hosts. */
 export interface PathNeeds {
-  /** Open ports, and their use. */
+  /** The ports that must be open, such as `tcp/2379`, each with a description of its purpose. */
   readonly ports: Readonly<Record<string, string>>;
   /**
-   * The lab with an overlay network, and the size of the packets that this sends; undefined without
-   * one.
+   * The lab that has an overlay network, and the size of the packets that the overlay sends.
+   * Undefined if no lab has an overlay network.
    */
   readonly overlay?: { readonly lab: string; readonly mtu: number } | undefined;
   /**
-   * True if etcd uses TLS, with which it accepts a peer only from the address in the peer's
-   * certificate.
+   * True if etcd uses TLS. With TLS, etcd accepts a peer's connection only from the address in the
+   * peer's certificate.
    */
   readonly checksSource?: boolean;
 }
 
-/** Compares the hosts of a cluster: names, clocks, source addresses, ports and MTU. */
+/**
+ * Checks that the hosts of a cluster can work together: their hostnames, clocks, source addresses,
+ * open ports and path MTU.
+ */
 export async function lookBetween(
   looked: readonly HostInspection[],
   config: Config,
 ): Promise<Finding[]> {
   const { labs, settings } = config;
   const etcd = clusterSettings(config);
-  // TLS is on by default on the user's own hosts.
+  // etcd uses TLS by default if the environment runs on the user's own hosts.
   const hasTls = etcd !== undefined && (etcd.tls ?? config.hosts.length > 0);
   const certificateDays = hasTls ? etcd.certificates.days : undefined;
   const known = looked.filter(
     (each): each is Known => each.facts !== undefined && each.host.labs.some(isClusterLab),
   );
   const lab = overlayOf(labs);
-  const followed = Math.min(
+  const defaultMtu = Math.min(
     ETHERNET,
     ...known.map(({ facts, host }) => ownMtu(facts, host.address)),
   );
   const needs = {
     ports: Object.assign({}, ...labs.filter(isClusterLab).map((each) => HOST_PORTS[each])),
-    overlay: lab && { lab, mtu: settings[lab].mtu ?? followed },
+    overlay: lab && { lab, mtu: settings[lab].mtu ?? defaultMtu },
     checksSource: hasTls,
   };
   const reached = await Promise.all(known.map((each) => lookAtPeers(each, known, needs)));
   return [...alike(known), ...clocks(known, certificateDays), ...reached.flat()];
 }
 
-/** Warns about an etcd cluster of an even size. */
+/** Returns a warning if the etcd cluster has an even number of members, and "ok" otherwise. */
 export function judgeSize(size: number): Finding {
   const what = evenSizeWarning(size);
   return what === undefined
@@ -79,14 +85,19 @@ export function judgeSize(size: number): Finding {
     : warning("cluster-size", what, { why: "etcd stops working without a majority" });
 }
 
-/** Names that engines and etcd tell hosts apart by. */
+/** Reports hosts that have the same hostname or machine-id as another host. */
 export function alike(known: readonly Known[]): Finding[] {
   const kinds = [
-    ["hostname", problem, "engines tell each other apart by it", "hostnamectl set-hostname NAME"],
+    [
+      "hostname",
+      problem,
+      "engines tell each other apart by hostname",
+      "hostnamectl set-hostname NAME",
+    ],
     [
       "machine-id",
       warning,
-      "DHCP servers and systemd treat them as the same machine",
+      "DHCP servers and systemd treat hosts with the same machine-id as one machine",
       "rm /etc/machine-id && systemd-machine-id-setup, then reboot",
     ],
   ] as const;
@@ -103,8 +114,8 @@ export function alike(known: readonly Known[]): Finding[] {
 }
 
 /**
- * Compares each host's clock with this one's. `certificateDays` is undefined unless this host
- * issues certificates for etcd.
+ * Compares each host's clock with the workstation's clock. `certificateDays` is the lifetime of the
+ * certificates that the workstation issues for etcd, and is undefined if etcd does not use TLS.
  */
 export function clocks(known: readonly Known[], certificateDays?: number): Finding[] {
   return known.flatMap(({ host, facts, between }) =>
@@ -158,7 +169,7 @@ async function lookAtPeers(
   ]);
 }
 
-/** The MTU of the interface with an address; Ethernet's where that is not known. */
+/** Returns the MTU of the host's interface that has the given address, or 1500 if unknown. */
 const ownMtu = (facts: Facts, address: string): number =>
   Number(
     facts
@@ -167,7 +178,7 @@ const ownMtu = (facts: Facts, address: string): number =>
       ?.split(" ")[1] ?? ETHERNET,
   );
 
-/** How a host reaches another one. */
+/** Reports the path MTU and the open ports from one host to another, given peers.sh's output. */
 export function judgePeer(
   answers: Facts,
   from: Known,
@@ -177,19 +188,19 @@ export function judgePeer(
   const said = new Map(
     answers.all(to.host.address).map((line) => line.split(" ") as [string, string]),
   );
-  // A firewall sees the source address, which may be another one than the host's address in the
-  // settings.
+  // A firewall rule must allow the real source address of the packets, which may differ from the
+  // host's address in the settings.
   const sources = new Set([
     from.host.address,
     sourceAddressTo(answers, to.host) ?? from.host.address,
   ]);
   return [
-    judgeWhole(from, to.host.name, said.get("whole"), overlay),
+    judgePathMtu(from, to.host.name, said.get("whole"), overlay),
     ...judgePorts([...sources], to, said, ports),
   ];
 }
 
-function judgeWhole(
+function judgePathMtu(
   { host, facts }: Known,
   name: string,
   said: string | undefined,
@@ -197,32 +208,36 @@ function judgeWhole(
 ): Finding {
   const id = "mtu";
   if (said === "no-ping") {
-    // A bare host gets ping together with its engine. A host that has an engine gets a warning from
-    // judgePing.
+    // A missing ping is no problem of the MTU check if the host needs an engine. `up` installs ping
+    // along with the engine, and judgePing warns about a host that already has an engine but no
+    // ping.
     if (needEngine(host.labs))
       return ok(id, `the path MTU to ${name} can be measured once ping is installed`);
     const what = `ping is not installed on ${host.name}, so the path MTU to ${name} is unknown`;
     return skipped(id, what, "apt-get install iputils-ping");
   }
-  const [whole, own] = [Number(said ?? 0), ownMtu(facts, host.address)];
-  if (whole === 0) return skipped(id, `${name} does not answer ping, so the path MTU is unknown`);
-  if (overlay && whole < overlay.mtu) {
+  const pathMtu = Number(said ?? 0);
+  const interfaceMtu = ownMtu(facts, host.address);
+  if (pathMtu === 0) return skipped(id, `${name} does not answer ping, so the path MTU is unknown`);
+  if (overlay && pathMtu < overlay.mtu) {
     return warning(
       id,
-      `the path MTU to ${name} is ${whole}, and the overlay sends packets of ${overlay.mtu} bytes`,
+      `the path MTU to ${name} is ${pathMtu}, ` +
+        `and the overlay sends packets of ${overlay.mtu} bytes`,
       {
         why: "large packets are lost",
-        fix: `set dockernet:${overlay.lab} mtu: ${whole}`,
+        fix: `set dockernet:${overlay.lab} mtu: ${pathMtu}`,
       },
     );
   }
-  if (whole < own) {
-    return warning(id, `this side's MTU is ${own}, but the path MTU to ${name} is ${whole}`, {
+  if (pathMtu < interfaceMtu) {
+    const what = `this side's MTU is ${interfaceMtu}, but the path MTU to ${name} is ${pathMtu}`;
+    return warning(id, what, {
       why: "large packets of etcd and of the engines may be lost",
-      fix: `ip link set dev INTERFACE mtu ${whole}, or raise the MTU along the path`,
+      fix: `ip link set dev INTERFACE mtu ${pathMtu}, or raise the MTU along the path`,
     });
   }
-  return ok(id, `packets of ${whole} bytes reach ${name} unfragmented`);
+  return ok(id, `packets of ${pathMtu} bytes reach ${name} unfragmented`);
 }
 
 function judgePorts(
@@ -232,7 +247,8 @@ function judgePorts(
   ports: PathNeeds["ports"],
 ): Finding[] {
   const id = "peer-port";
-  // An open UDP port is as silent as a filtered one.
+  // Neither an open nor a filtered UDP port responds to a probe. A silent UDP port is therefore
+  // suspicious only if the peer's engine cannot be listening on the port.
   const info = engineInfo(facts);
   const isBare = facts.get("engine.absent") !== undefined;
   const inUse =
@@ -242,18 +258,22 @@ function judgePorts(
   const manager = firewall && managerOf(firewall);
   return Object.entries(ports).map(([port, use]): Finding => {
     const answer = said.get(port);
-    const is = `${port} of ${name}, for ${use},`;
-    if (answer === undefined) return skipped(id, `cannot determine whether ${is} is reachable`);
-    if (answer !== "silent") return ok(id, `${is} is reachable`);
+    const subject = `${port} of ${name}, for ${use},`;
+    if (answer === undefined)
+      return skipped(id, `cannot determine whether ${subject} is reachable`);
+    if (answer !== "silent") return ok(id, `${subject} is reachable`);
     const isTcp = port.startsWith("tcp");
-    if (!isTcp && inUse) return ok(id, `${is} is in use; lab verify proves that packets get there`);
-    return (isTcp ? problem : warning)(
-      id,
-      `${is} is silent: ${manager ?? "a firewall"} drops or rejects its traffic`,
-      {
-        why: `the hosts must reach each other on this port${manager ? "" : "; an iptables rule lasts until the next boot, and cloud providers have their own firewalls"}`,
-        fix: `on ${name}: ${opening(manager, port, sources)}`,
-      },
-    );
+    if (!isTcp && inUse)
+      return ok(id, `${subject} is in use; lab verify proves that packets get there`);
+    const what = `${subject} is silent: ${manager ?? "a firewall"} drops or rejects its traffic`;
+    const caveat = manager
+      ? ""
+      : "; an iptables rule lasts until the next boot, " +
+        "and cloud providers have their own firewalls";
+    const report = isTcp ? problem : warning;
+    return report(id, what, {
+      why: `the hosts must reach each other on this port${caveat}`,
+      fix: `on ${name}: ${opening(manager, port, sources)}`,
+    });
   });
 }

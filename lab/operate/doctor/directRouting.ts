@@ -12,10 +12,16 @@ import { readFirewall } from "../../hosts/firewall/read.ts";
 import type { Firewall } from "../../hosts/firewall/rules.ts";
 
 const id = "direct-routing";
-/** The first engine that drops packets that other machines send to a container's own address. */
+/**
+ * The first major version of Docker that drops packets which other machines send directly to a
+ * container's IP address.
+ */
 const FILTERS_FROM = 28;
 
-/** Whether the engine keeps neighbours away from ports that are published on only one address. */
+/**
+ * Warns if other machines on the LAN can reach a port that is published on only one address, such
+ * as 127.0.0.1, by routing directly to the container's IP address.
+ */
 export function judgeDirectRouting(facts: Facts, config: Config, on?: HostName): Finding[] {
   const version = engineInfo(facts)?.ServerVersion;
   if (
@@ -36,7 +42,10 @@ export function judgeDirectRouting(facts: Facts, config: Config, on?: HostName):
   ];
 }
 
-/** A lab with a port and no subnet listens in the host's own namespace. */
+/**
+ * True if a lab publishes a container's port on one specific address of the host. A lab that
+ * reserves a port but no subnet does not count, because it listens in the host's network namespace.
+ */
 const publishesOnOneAddress = (config: Config, on: HostName): boolean =>
   publishAddressOn(config, on) !== EVERY_ADDRESS &&
   labsOn(config, on)
@@ -50,7 +59,9 @@ function gapIn(facts: Facts, major: number): Pick<Finding, "why" | "fix"> | unde
     const unpublished = "; the FORWARD policy is ACCEPT, so this also applies to unpublished ports";
     return {
       why: firewall && forwardsByDefault(firewall) ? why + unpublished : why,
-      fix: `on an untrusted network, use engine ${FILTERS_FROM} or newer, or filter as in docs/course/ports.md`,
+      fix:
+        `on an untrusted network, use engine ${FILTERS_FROM} or newer, ` +
+        `or filter as in docs/course/ports.md`,
     };
   }
   const settings = readEngineSettings(facts);
@@ -73,8 +84,8 @@ const forwardsByDefault = ({ chains }: Firewall): boolean =>
   !chains.some(({ hook, policy }) => hook === "forward" && policy === "DROP");
 
 /**
- * Whether a port is published without any of the engine's rules in the table raw, as after a reload
- * of firewalld.
+ * True if the engine publishes a port but has no rules in the iptables table `raw`, where the
+ * engine blocks direct routing. This happens, for example, after firewalld is reloaded.
  */
 function lacksFilter({ rules }: Firewall): boolean {
   const own = rules.filter(isEngines);

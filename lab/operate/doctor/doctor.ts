@@ -45,11 +45,12 @@ import { runsClusterStore } from "./wayToSwarm.ts";
 const TIMEOUT_MS = 20_000;
 
 /**
- * Checks whether an environment can come up on its hosts, and changes nothing. The variables in
- * `env` are passed to Pulumi, which reads the settings and the existing resources. A `quick` run
- * skips practice nodes that share this host's kernel and disk and have no certificates that could
- * expire. It only warns about hosts that are in use already: `up` repairs them, or says why it
- * cannot.
+ * Checks whether an environment can be deployed on its hosts, without changing anything. The
+ * variables in `env` are passed to Pulumi, which reads the settings and the existing resources.
+ *
+ * A `quick` run skips practice nodes that share the workstation's kernel and disk and have no
+ * certificates that could expire. A `quick` run also lowers problems on hosts that are already in
+ * use to warnings, because `up` either repairs those hosts or explains why it cannot.
  */
 export async function runDoctor(
   environment: string,
@@ -60,7 +61,7 @@ export async function runDoctor(
   if (file && file.problems.length > 0) return found("settings", [wrong(file.problems.join("\n"))]);
   const state = await readDeployment(environment, env);
   if (!state.settings) requireSettings(environment);
-  // Pulumi prints nothing of a setting with a secret in it.
+  // Pulumi does not print a setting that contains a secret, so fall back to the settings file.
   const values = { ...file?.values, ...state.settings };
   const checked = checkSettings(environment, values);
   const pulumi = found("pulumi", state.findings);
@@ -73,68 +74,73 @@ export async function runDoctor(
   const fitted = checkAgainstState(checked.config, state.resources);
   if ("wrong" in fitted) return [...found("settings", [fitted.wrong]), ...pulumi];
   const { config } = fitted;
-  const own = config.hosts.length > 0;
+  const hasOwnHosts = config.hosts.length > 0;
   const skipsNodes = quick && !onVms(config) && !clusterSettings(config)?.tls;
-  const hosts = own
+  const hosts = hasOwnHosts
     ? ownHosts(config, parseHosts(values.hosts))
     : practiceNodes(config, skipsNodes ? {} : state.hosts);
   const vms = onVms(config) ? hosts.map(({ name }) => name) : [];
-  const [here, addresses, there] = await Promise.all([
-    usesThisHost(config) || usesLocalEngine(config) ? lookHere(config, vms) : [],
+  const [localFindings, addressFindings, hostFindings] = await Promise.all([
+    usesThisHost(config) || usesLocalEngine(config) ? inspectWorkstation(config, vms) : [],
     usesThisHost(config) ? lookAtAddresses(config) : [],
-    lookThere(config, hosts, state),
+    inspectHosts(config, hosts, state),
   ]);
   const isInUse = ({ on = "" }: Finding) => Object.hasOwn(state.hosts, on);
-  const size = own ? config.hosts.length : config.nodes.count;
-  return [
-    ...pulumi,
-    ...found(HERE, [...here, ...(answers(here) ? addresses : [unknownAddresses])]),
-    ...found(
-      "settings",
-      publicAddresses(config).map((what) => warning("public", what)),
-    ),
-    ...found(
-      "settings",
-      unusedSettings(given).map((what) => warning("unused-setting", what)),
-    ),
-    ...found("settings", judgePlacement(config)),
-    ...found("settings", judgeStoredKeys(config.hosts)),
-    ...(clusterSettings(config) ? found("settings", [judgeSize(size)]) : []),
-    ...(own || onVms(config)
-      ? there.flatMap((each) => (quick && isInUse(each) ? fixedBy([each]) : each))
-      : fixedBy(there, `npm start -- ${environment} starts it again`)),
+  const size = hasOwnHosts ? config.hosts.length : config.nodes.count;
+  const addresses = engineResponds(localFindings) ? addressFindings : [unknownAddresses];
+  const settingsFindings = [
+    ...publicAddresses(config).map((what) => warning("public", what)),
+    ...unusedSettings(given).map((what) => warning("unused-setting", what)),
+    ...judgePlacement(config),
+    ...judgeStoredKeys(config.hosts),
   ];
+  if (clusterSettings(config)) settingsFindings.push(judgeSize(size));
+
+  const findings = [
+    ...pulumi,
+    ...found(HERE, [...localFindings, ...addresses]),
+    ...found("settings", settingsFindings),
+  ];
+  if (hasOwnHosts || onVms(config)) {
+    findings.push(
+      ...hostFindings.flatMap((each) => (quick && isInUse(each) ? fixedBy([each]) : each)),
+    );
+  } else {
+    findings.push(...fixedBy(hostFindings, `npm start -- ${environment} starts it again`));
+  }
+  return findings;
 }
 
-/** True unless a finding says that the engine is down. */
-const answers = (here: readonly Finding[]): boolean =>
-  !here.some(({ id, level }) => id === "engine" && level === "problem");
+/** True unless one of the findings reports that the Docker engine is unusable. */
+const engineResponds = (findings: readonly Finding[]): boolean =>
+  !findings.some(({ id, level }) => id === "engine" && level === "problem");
 
-/** Only the engine knows which networks and ports are the environment's own. */
+/**
+ * The finding that replaces the address checks while the engine is down. Without the engine, the
+ * environment's own networks and ports cannot be told from conflicting ones.
+ */
 const unknownAddresses = skipped(
   "addresses",
   "addresses and ports could not be checked: the engine does not answer",
 );
 
-/** `vms` are the existing hosts that are virtual machines. */
-async function lookHere(config: Config, vms: readonly string[]): Promise<Finding[]> {
+/** Inspects the workstation. `vms` names the existing practice nodes that are virtual machines. */
+async function inspectWorkstation(config: Config, vms: readonly string[]): Promise<Finding[]> {
   const labs = labsHere(config);
-  const looks = [
-    HOST_FACTS,
-    IMAGE_FACTS,
-    FIREWALL_FACTS,
-    SETTINGS_FACTS,
-    ...(onVms(config) ? [VM_FACTS, MACHINE_FACTS] : []),
-  ];
-  const input = shellScript(looks);
+  const scripts = [HOST_FACTS, IMAGE_FACTS, FIREWALL_FACTS, SETTINGS_FACTS];
+  if (onVms(config)) scripts.push(VM_FACTS, MACHINE_FACTS);
+  const input = shellScript(scripts);
   const printed = await run("sh", ["-s"], { timeoutMs: TIMEOUT_MS, input }).catch((error) => {
     throw new LabError(`this host could not be inspected: ${errorTail(error, 1)}`);
   });
   const facts = readFacts(printed);
-  // An engine on another host has that one's kernel, rules and disk.
+  // If DOCKER_HOST points to another host, the workstation's kernel, firewall and disk say nothing
+  // about the engine.
   const local = /^unix:|^$/.test(process.env.DOCKER_HOST ?? "");
   if (!local) {
-    const what = `kernel, firewall and disk not checked: the engine is on another host (${process.env.DOCKER_HOST})`;
+    const what =
+      `kernel, firewall and disk not checked: ` +
+      `the engine is on another host (${process.env.DOCKER_HOST})`;
     return [...judgeEngine(facts, labs), ...judgeProxies(facts), skipped("system", what)];
   }
   return [
@@ -144,21 +150,22 @@ async function lookHere(config: Config, vms: readonly string[]): Promise<Finding
   ];
 }
 
-/** Whether this host has all that the labs of an environment need of it. */
+/** Checks that the workstation meets all the requirements of the environment's labs. */
 export function judgeHere(config: Config, facts: Facts, vms: readonly string[] = []): Finding[] {
   const labs = labsHere(config);
-  return [
+  const findings = [
     ...judgeEngine(facts, labs),
     ...judgeSettings(facts, labs),
     ...judgeBuilds(facts, labs, config),
     ...judgeRoot(facts, labsOfUser(config)),
     ...judgeSystem(facts, labs),
-    ...(onVms(config) ? judgeVms(facts, config.nodes.count) : []),
-    ...(onContainers(config) ? judgeSelinux(facts) : []),
-    ...judgeMachines(machinesNow(config, vms, facts), config.identity.stack),
-    ...(needEngine(labs) ? judgeFirewall(facts) : []),
-    ...judgeProxies(facts),
   ];
+  if (onVms(config)) findings.push(...judgeVms(facts, config.nodes.count));
+  if (onContainers(config)) findings.push(...judgeSelinux(facts));
+  findings.push(...judgeMachines(machinesNow(config, vms, facts), config.identity.stack));
+  if (needEngine(labs)) findings.push(...judgeFirewall(facts));
+  findings.push(...judgeProxies(facts));
+  return findings;
 }
 
 const machinesNow = ({ identity }: Config, hosts: readonly string[], facts: Facts) =>
@@ -171,19 +178,19 @@ const machinesNow = ({ identity }: Config, hosts: readonly string[], facts: Fact
       );
 
 /**
- * Whether images are available where DOCKERNET_IMAGES is not set: Pulumi pulls them from a registry
- * then.
+ * Checks that an image registry responds. The check applies only if DOCKERNET_IMAGES is not set,
+ * because Pulumi then pulls the images from a registry.
  */
 async function judgeRegistry(): Promise<Finding[]> {
   const id = "images";
   if (process.env.DOCKERNET_IMAGES) return [];
   if ((await imageOrigin()) === "official") return [ok(id, "the image registry answers")];
   const why = "images would be pulled from Docker Hub";
-  const fix = "npm run setup, which builds them from Debian packages";
+  const fix = "npm run setup, which builds the images from Debian packages";
   return [problem(id, "no image registry answers, and DOCKERNET_IMAGES is not set", { why, fix })];
 }
 
-async function lookThere(
+async function inspectHosts(
   config: Config,
   hosts: readonly PlannedHost[],
   state: StackInspection,
@@ -212,7 +219,10 @@ async function lookThere(
   ];
 }
 
-/** The user's hosts that a lab is on. One that is gone is not dialled. */
+/**
+ * Returns the user's own hosts that run at least one lab. Hosts that are marked `gone` are left
+ * out, so the doctor does not try to connect to them.
+ */
 const ownHosts = (config: Config, listed: readonly HostSettings[]): PlannedHost[] =>
   config.hosts
     .map((host) => {
@@ -228,7 +238,7 @@ const ownHosts = (config: Config, listed: readonly HostSettings[]): PlannedHost[
     })
     .filter(({ labs }) => labs.length > 0);
 
-/** The practice nodes that already exist. */
+/** Returns the environment's practice nodes that a previous update has already created. */
 const practiceNodes = (
   config: Config,
   hosts: Readonly<Record<string, HostAccess>>,

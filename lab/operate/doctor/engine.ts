@@ -15,8 +15,8 @@ import { chainedWithAnd, type Shell, sh } from "../../hosts/shell.ts";
 import { needEngine, needsOf } from "./needs.ts";
 
 /**
- * Whether an engine answers and supports the labs; `built` is whether the docker provider is the
- * one built from source.
+ * Checks that a host's Docker engine responds and supports the labs. `built` is true if Pulumi uses
+ * the Docker provider that is built from source, which supports fewer API versions.
  */
 export function judgeEngine(
   facts: Facts,
@@ -25,23 +25,25 @@ export function judgeEngine(
 ): Finding[] {
   if (!needEngine(labs)) return [];
   if (facts.get("engine.missing") !== undefined) return [commandMissing(facts)];
-  const [info, other] = [engineInfo(facts), otherEngine(facts)];
+  const info = engineInfo(facts);
+  const other = otherEngine(facts);
   if (other !== undefined) return [notDockers([other, info?.ServerVersion].join(" ").trim())];
   if (!info) return [noAnswer(facts)];
   const version = info.ServerVersion;
-  return [
-    ok("engine", `the engine answers, version ${version}`),
-    ...(built ? judgeApi(facts) : []),
-    ...versions(version, labs),
-    ...limits(info),
-  ];
+  const findings = [ok("engine", `the engine answers, version ${version}`)];
+  if (built) findings.push(...judgeApi(facts));
+  findings.push(...judgeVersion(version, labs), ...judgeEngineKind(info));
+  return findings;
 }
 
-/** Debian 13 and Docker's own repository have the command in a package of its own. */
+/**
+ * Returns the finding for a missing docker command, with the package to install. Debian 13 and
+ * Docker's apt repository ship the command in a separate package from the daemon.
+ */
 function commandMissing(facts: Facts): Finding {
   const missing = (fix: Shell | string) =>
     problem("engine", "the command docker is missing", {
-      why: "the labs use it to reach the engine",
+      why: "the labs use the docker command to reach the engine",
       fix: String(fix),
     });
   const owner = facts.get("engine.commandPackage");
@@ -50,17 +52,20 @@ function commandMissing(facts: Facts): Finding {
   if (packages.includes("docker-ce installed")) return missing(aptInstall("docker-ce-cli"));
   if (packages.includes("docker.io installed")) return missing(aptInstall("docker-cli"));
   return missing(
-    "install the package docker-cli (Debian 13), docker.io (Debian 12, Ubuntu) or docker-ce-cli (Docker's own)",
+    "install the package docker-cli (Debian 13), " +
+      "docker.io (Debian 12, Ubuntu) or docker-ce-cli (Docker's own)",
   );
 }
 
-/** For a host that has the command or the unit of an engine, but not its daemon. */
+/** Returns the finding for a host that has the docker command or unit, but no dockerd. */
 export function engineGone(facts: Facts): Finding {
   const wasDockers = facts
     .all("engine.package")
     .some((line) => /^docker-ce(-cli)? (?!not-installed)/.test(line));
   return problem("engine", "the engine is gone: the program dockerd is not installed", {
-    why: "its command or its unit is left, and up installs no engine over those",
+    why:
+      "the docker command or its systemd unit still exists, " +
+      "and up does not install an engine over such leftovers",
     fix: String(
       chainedWithAnd([
         aptInstall(wasDockers ? "docker-ce" : "docker.io"),
@@ -70,7 +75,10 @@ export function engineGone(facts: Facts): Finding {
   });
 }
 
-/** A machine's image may have no package lists, or outdated ones. */
+/**
+ * Returns an apt-get command that installs packages. The command updates the package lists first,
+ * because a host created from a cloud image may have outdated lists, or none.
+ */
 const aptInstall = (...words: readonly string[]): Shell =>
   sh`apt-get update && apt-get install ${words}`;
 
@@ -81,27 +89,32 @@ const notDockers = (name: string): Finding =>
   });
 
 /**
- * Whether this host has the docker provider built from source. The client of the official one
- * negotiates the API version.
+ * True if the workstation uses the Docker provider that is built from source. Only that provider
+ * has a maximum API version; the official provider negotiates the version with the engine.
  */
 const hasBuiltProvider = (): boolean => pulumiHome()?.built ?? false;
 
-/** The newest API of the docker provider built here (offline/docker/api.go). */
+/**
+ * The newest Docker API version that the source-built provider supports (offline/docker/api.go).
+ */
 const PROVIDER_API = "1.44";
 
-/** Whether the engine accepts an API that the provider speaks. */
+/** Reports a problem if the engine needs a newer API than the source-built provider supports. */
 function judgeApi(facts: Facts): Finding[] {
   const { oldest } = engineApi(facts) ?? {};
   const minor = (version: string) => Number(version.split(".")[1]);
   if (oldest === undefined || !(minor(oldest) > minor(PROVIDER_API))) return [];
-  const what = `the engine needs API ${oldest} or newer, and the docker provider supports up to ${PROVIDER_API}`;
+  const what =
+    `the engine needs API ${oldest} or newer, ` +
+    `and the docker provider supports up to ${PROVIDER_API}`;
   const why = "the engine refuses every request from Pulumi: client version is too old";
   const fix =
-    'set "min-api-version": "1.24" in /etc/docker/daemon.json, or remove the current setting, then restart the engine: systemctl restart docker';
+    'set "min-api-version": "1.24" in /etc/docker/daemon.json, ' +
+    "or remove the current setting, then restart the engine: systemctl restart docker";
   return [problem("engine-api", what, { why, fix })];
 }
 
-/** Why an engine does not answer, from the output of `docker info`. */
+/** Diagnoses why a Docker engine does not respond, from the output of `docker info`. */
 function noAnswer(facts: Facts): Finding {
   const lines = [...engineErrors(facts), ...facts.all("engine.said")].filter(
     (line) => line.trim() !== "",
@@ -110,14 +123,17 @@ function noAnswer(facts: Facts): Finding {
   const refused = engineRefusal(lines.join("\n"), facts.get("engine.api"));
   if (refused) return { id: "engine", level: "problem", ...refused };
   if (/permission denied/i.test(said ?? "")) {
-    const what = `user ${facts.get("user")?.split(" ")[1]} may not use the engine: permission denied on its socket`;
+    const what =
+      `user ${facts.get("user")?.split(" ")[1]} may not use the engine: ` +
+      `permission denied on its socket`;
     return problem(
       "engine",
       what,
       "sudo usermod -aG docker $USER, then log in again; or run this as root",
     );
   }
-  // Another address may lead to an engine in a virtual machine or on another host.
+  // A missing dockerd explains the failure only for the default socket. Any other address may lead
+  // to an engine in a virtual machine or on another host.
   const isDefaultSocket = /unix:\/\/(\/var)?\/run\/docker\.sock|%2Frun%2Fdocker\.sock/.test(
     said ?? "",
   );
@@ -126,7 +142,7 @@ function noAnswer(facts: Facts): Finding {
   return problem("engine", `no engine answers: ${said ?? "timeout"}`, fix);
 }
 
-function versions(version: string, labs: readonly LabName[]): Finding[] {
+function judgeVersion(version: string, labs: readonly LabName[]): Finding[] {
   const major = majorOf(version);
   return labs.flatMap((lab): Finding[] => {
     const { before } = needsOf(lab);
@@ -136,7 +152,8 @@ function versions(version: string, labs: readonly LabName[]): Finding[] {
       return [
         skipped(
           id,
-          `cannot determine whether lab ${lab} is supported on engine ${version}: ${before.because}`,
+          `cannot determine whether lab ${lab} is supported on engine ${version}: ` +
+            `${before.because}`,
         ),
       ];
     }
@@ -148,8 +165,11 @@ function versions(version: string, labs: readonly LabName[]): Finding[] {
   });
 }
 
-/** Problems of engines whose containers are not on the host's own network, and of slow storage. */
-function limits({
+/**
+ * Reports kinds of engine on which the labs fail (Windows containers, snap, rootless, Docker
+ * Desktop), and the slow storage driver vfs.
+ */
+function judgeEngineKind({
   OSType,
   OperatingSystem,
   SecurityOptions,
@@ -165,31 +185,34 @@ function limits({
   }
   if (DockerRootDir.startsWith("/var/snap/")) {
     const why =
-      "its AppArmor confinement blocks containers with no-new-privileges, which the labs use";
-    const fix = "save what you need from it, then: snap remove docker; apt-get install docker.io";
+      "the snap's AppArmor confinement blocks containers with no-new-privileges, " +
+      "which the labs use";
+    const fix =
+      "save any data that you need from this engine, then: " +
+      "snap remove docker; apt-get install docker.io";
     return [problem(id, "the engine is Ubuntu's snap", { why, fix })];
   }
   const rootless = (SecurityOptions ?? []).some((option) => option.includes("name=rootless"));
-  const kind = rootless
-    ? "rootless"
-    : /Docker Desktop/.test(OperatingSystem)
-      ? "Docker Desktop's"
-      : undefined;
-  const apart = {
-    why: "its bridges are not on this host, so container addresses are unreachable and checks fail",
+  const bridgesElsewhere = {
+    why:
+      "the engine's bridges are not on this host, " +
+      "so container addresses are unreachable and checks fail",
     fix: "use an engine that runs as root on Linux",
   };
-  return [
-    ...(kind === undefined ? [] : [warning(id, `the engine is ${kind}`, apart)]),
-    ...(Driver === "vfs" ? [slowStorage] : []),
-  ];
+  const findings: Finding[] = [];
+  if (rootless) findings.push(warning(id, "the engine is rootless", bridgesElsewhere));
+  else if (/Docker Desktop/.test(OperatingSystem))
+    findings.push(warning(id, "the engine is Docker Desktop's", bridgesElsewhere));
+  if (Driver === "vfs") findings.push(slowStorage);
+  return findings;
 }
 
-/** Whether SELinux confines the containers of an engine that is to run practice nodes. */
+/** Warns if the engine confines containers with SELinux, which may stop practice nodes. */
 export function judgeSelinux(facts: Facts): Finding[] {
   if (!engineInfo(facts)?.SecurityOptions?.includes("name=selinux")) return [];
   const why =
-    "a practice node mounts file systems and runs an engine, which the policy for containers may deny";
+    "a practice node mounts file systems and runs an engine, " +
+    "which the policy for containers may deny";
   const fix =
     "if a node does not start, see ausearch -m avc; semanage permissive -a container_t allows it";
   return [warning("selinux", "the engine confines its containers with SELinux", { why, fix })];

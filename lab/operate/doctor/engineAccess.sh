@@ -1,13 +1,15 @@
 # shellcheck shell=sh
-# Verb: access. Asks the Docker engine of a host as the user of the SSH login, and prints a line
-# `KEY VALUE` for each fact. Changes nothing. SLOWNESS, the factor of the time limit, is 1 by
-# default.
+# The verb `access` tests whether the SSH login's user can use the host's Docker engine without
+# sudo. The verb prints a line `KEY VALUE` for each fact, and changes nothing.
+#
+# Variables:
+#   SLOWNESS  the factor for the time limit; default 1
 
 # shellcheck source=components/host-script/path.sh
 . ../../../components/host-script/path.sh
 
 access() {
-  # Pulumi's Docker provider runs the command with the PATH of the login.
+  # Run docker with the login's original PATH, as Pulumi's Docker provider does.
   said=$(timeout "$((8 * ${SLOWNESS:-1}))" env PATH="${PATH%":$SYSTEM_PATH"}" docker version --format '{{.Server.Version}}' 2>&1)
   code=$?
   echo "access.code $code"

@@ -12,8 +12,8 @@ import { checkSettings } from "../state/checkSettings.ts";
 import { readSettingsFile } from "../state/settingsFile.ts";
 import { installationFacts, isRepairPending } from "./installation.ts";
 
-// Scripts run through sudo, but Pulumi's Docker provider runs the docker command as the user of the
-// SSH login.
+// Scripts on a host run through sudo, but Pulumi's Docker provider runs the docker command as the
+// user of the SSH login. That user therefore needs access to the engine without sudo.
 
 const id = "engine-access";
 const ACCESS_FACTS: FactScript = {
@@ -25,7 +25,10 @@ const TIMEOUT_MS = 15_000;
 const TIMED_OUT = "124";
 const GROUP_READ_WRITE = 0o060;
 
-/** Whether the Docker provider can use an engine that answers root. */
+/**
+ * Checks that the SSH login's user can use the host's engine without sudo, as the Docker provider
+ * must. The caller has already verified that the engine responds to root.
+ */
 export async function lookAtEngineAccess(
   config: Config,
   name: string,
@@ -39,28 +42,30 @@ export async function lookAtEngineAccess(
     return [
       skipped(
         id,
-        `cannot tell whether ${access.user} may use the engine without sudo: ${errorTail(error, 1)}`,
+        `cannot tell whether ${access.user} may use the engine without sudo: ` +
+          `${errorTail(error, 1)}`,
       ),
     ];
   }
 }
 
 /**
- * For `pulumi up`, which runs without the doctor. The provider's own error names neither the host
- * nor the cause.
+ * Throws a LabError if the SSH login's user is denied access to the engine of one of the user's own
+ * hosts. This check is for a plain `pulumi up`, which runs without the doctor. The Docker
+ * provider's error would name neither the host nor the cause.
  */
 export async function refuseDeniedEngines(environment: string): Promise<void> {
   const values = readSettingsFile(environment)?.values;
   if (values?.hosts === undefined) return;
   const checked = checkSettings(environment, values);
-  // The program reports invalid settings.
+  // Skip the check if the settings are invalid, because the Pulumi program will report that.
   if ("wrong" in checked) return;
   const { config } = checked;
   const hosts = config.hosts.filter(
     ({ name, sudo, gone }) => sudo && !gone && hostEngine(config, name),
   );
   const looks = hosts.map(async (host) => {
-    // Pulumi reports a host that does not answer.
+    // Ignore a host that does not respond, because Pulumi will report that host.
     const facts = await askAsUser(config, accessToOwn(host)).catch(() => undefined);
     if (!facts || !isDenied(facts) || isRepairPending(facts)) return [];
     const findings = onHost(host.name, [judgeEngineAccess(facts, host.ssh.user)]);
@@ -73,9 +78,10 @@ export async function refuseDeniedEngines(environment: string): Promise<void> {
 }
 
 /**
- * Asks over the shared SSH connection, which the provider uses too. A connection keeps the groups
- * that its user had at the login, so a connection without access is retired: a new group, whether
- * from the user or from `up`, then applies at once.
+ * Tests the user's access to the engine over the shared SSH connection, which the Docker provider
+ * uses too. A connection keeps the groups that its user had at login. So if access fails, the
+ * connection is no longer shared, and the next login picks up any group that the user or `up` has
+ * added.
  */
 async function askAsUser(config: Config, access: HostAccess): Promise<Facts> {
   const script = shellScript([ACCESS_FACTS, installationFacts(config)]);
@@ -86,7 +92,8 @@ async function askAsUser(config: Config, access: HostAccess): Promise<Facts> {
     return facts;
   };
   const first = await ask();
-  // The first answer may have come over a connection that is older than the user's groups.
+  // The first test may have used a connection from before the user joined the docker group, so
+  // retry a denied test on a new connection.
   return isDenied(first) ? ask() : first;
 }
 
@@ -94,13 +101,14 @@ const isGranted = (facts: Facts): boolean => facts.get("access.code") === "0";
 const isDenied = (facts: Facts): boolean =>
   facts.all("access.said").some((line) => /permission denied/i.test(line));
 
-/** Judges the output of engineAccess.sh. */
+/** Turns the output of engineAccess.sh into a finding about the user's access to the engine. */
 export function judgeEngineAccess(facts: Facts, user: string): Finding {
   if (isGranted(facts)) return ok(id, `${user} may use the engine without sudo`);
   if (facts.get("access.code") === TIMED_OUT) {
     return skipped(
       id,
-      `cannot tell whether ${user} may use the engine without sudo: it did not answer in time`,
+      `cannot tell whether ${user} may use the engine without sudo: ` +
+        "the engine did not answer in time",
     );
   }
   const why = "Pulumi's Docker provider uses the engine without sudo";
@@ -133,14 +141,15 @@ function socketIn(facts: Facts): Socket | undefined {
 }
 
 /**
- * What keeps a user from the socket, and the commands that change it; undefined if its group and
- * mode allow the access.
+ * Returns why a user cannot open the engine's socket, and the commands that grant access. Returns
+ * undefined if the socket's group and mode already allow the access.
  */
 function socketRemedy(facts: Facts, { path, mode, gid, group }: Socket, user: string) {
   const causes: string[] = [];
   const commands: Shell[] = [];
-  // The group root would give the user more than the engine. stat prints UNKNOWN for a group that
-  // was deleted.
+  // Give the socket to the group docker if it belongs to the group root, because joining that group
+  // would grant the user too much. Do likewise if the socket's group was deleted, which stat prints
+  // as UNKNOWN.
   if (gid === "0" || group === "UNKNOWN") {
     causes.push(`${path} does not belong to the group docker`);
     if (facts.get("access.dockerGroup") === undefined)

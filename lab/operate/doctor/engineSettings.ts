@@ -8,7 +8,7 @@ import type { Finding } from "../../hosts/finding.ts";
 import { settingsThatSpoil } from "../../verify/declared/labNeeds.ts";
 import { imagesOf } from "./needs.ts";
 
-/** Whether an engine's settings let the checks of labs pass. */
+/** Reports the settings of a Docker engine that would make a lab's checks fail. */
 export function judgeSettings(facts: Facts, labs: readonly LabName[]): Finding[] {
   return [...unfitIn(facts)].flatMap(([setting, unfit]): Finding[] => {
     const concerned = labs.filter((lab) => settingsThatSpoil(lab).includes(setting));
@@ -19,21 +19,23 @@ export function judgeSettings(facts: Facts, labs: readonly LabName[]): Finding[]
 }
 
 /**
- * Settings that cut containers on docker0, where the steps of a build run, off from the outside.
+ * The engine settings that can cut the default bridge docker0 off from the outside. Build steps run
+ * on docker0, so these settings break image builds.
  */
 const STOPS_BUILDS: readonly EngineSetting[] = ["bridge", "iptables", "ip-masq"];
 
-/** Whether an engine's settings let it build the lab images that it lacks. */
+/** Reports the engine settings that would prevent the labs' missing images from being built. */
 export function judgeBuilds(facts: Facts, labs: readonly LabName[], config: Config): Finding[] {
-  const there = new Set(facts.all("image"));
+  const existingImages = new Set(facts.all("image"));
   const lacking = (lab: LabName) =>
     imagesOf(config, lab)
       .flatMap((service) => builtImage(service, config.images) ?? [])
-      .filter((image) => !there.has(image));
+      .filter((image) => !existingImages.has(image));
   const concerned = labs.filter((lab) => lacking(lab).length > 0);
   if (concerned.length === 0) return [];
   const images = [...new Set(concerned.flatMap(lacking))].map((image) => image.replace(/:.*/, ""));
-  const why = `build steps cannot reach a package mirror, and the engine lacks ${images.join(", ")}`;
+  const why =
+    `build steps cannot reach a package mirror, ` + `and the engine lacks ${images.join(", ")}`;
   return [...unfitIn(facts)]
     .filter(([setting]) => STOPS_BUILDS.includes(setting))
     .map(([, unfit]) => {

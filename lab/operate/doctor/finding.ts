@@ -2,14 +2,20 @@ import { type Finding, ok } from "../../hosts/finding.ts";
 
 export const HERE = "this host";
 
-/** Sets the location of findings. */
+/** Returns copies of the findings with `on` set to where they were found, such as a host's name. */
 export const found = (on: string, findings: readonly Finding[]): Finding[] =>
   findings.map((each) => ({ ...each, on }));
 
-/** Problems that `up` cannot repair, and that make it fail with a misleading error. */
+/**
+ * The ids of problems that are never lowered to warnings. `up` cannot repair these problems, and
+ * would fail with a misleading error.
+ */
 const BLOCKING = ["login-shell", "engine-access"];
 
-/** Lowers the problems of a host that an `up` repairs to warnings. */
+/**
+ * Lowers a host's problems to warnings, for cases in which the next `up` repairs the host. `fix`
+ * replaces the fix of each lowered finding.
+ */
 export const fixedBy = (findings: readonly Finding[], fix?: string): Finding[] =>
   findings.map((each) =>
     each.level === "problem" && !BLOCKING.includes(each.id)
@@ -19,7 +25,10 @@ export const fixedBy = (findings: readonly Finding[], fix?: string): Finding[] =
 
 const KIB_PER_MIB = 1024;
 
-/** Checks for at least `least` MiB; no finding if `kib` is unknown. */
+/**
+ * Checks that the free memory or disk space, `kib`, is at least `least` MiB. `lacking` creates the
+ * finding for too little. Returns no finding if `kib` is unknown.
+ */
 export function room(
   what: string,
   kib: string | undefined,

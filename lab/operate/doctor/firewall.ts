@@ -12,7 +12,8 @@ import type { Network } from "../../hosts/networks.ts";
 const id = "firewall";
 
 /**
- * Whether the engine's rules exist and no other rule blocks its packets. Only root can list rules.
+ * Checks that the engine's firewall rules exist, and that no other rule blocks container traffic.
+ * The check is skipped without root, because only root can list the rules.
  */
 export function judgeFirewall(facts: Facts): Finding[] {
   if (otherEngine(facts) !== undefined) return [];
@@ -23,50 +24,54 @@ export function judgeFirewall(facts: Facts): Finding[] {
   if (native && !firewall.hasNftables) return [unreadable(facts.get("nft.failed"))];
   const settings = readEngineSettings(facts);
   const networks = settings.networks ?? [];
-  const engines = rulePathsIn(firewall).find(
+  const engineBackend = rulePathsIn(firewall).find(
     ({ hook, rule }) => hook === "forward" && isEngines(rule),
   )?.rule.backend;
-  const findings = [
-    ...judgeLost(firewall, settings),
-    ...(engines === undefined && networks.length === 0 && info && !native ? [noRules] : []),
-    ...(engines === undefined ? [] : judgePrograms(firewall, engines, facts.get("iptables") ?? "")),
-    ...judgeForeignRules(firewall, networks),
-  ];
+  const findings = judgeLost(firewall, settings);
+  if (engineBackend !== undefined)
+    findings.push(...judgeBackends(firewall, engineBackend, facts.get("iptables") ?? ""));
+  else if (networks.length === 0 && info && !native) findings.push(noRules);
+  findings.push(...judgeForeignRules(firewall, networks));
   return findings.length > 0 ? findings : [ok(id, "no firewall rule blocks container traffic")];
 }
 
-/** Rules that the engine wrote for its networks and that are missing. */
+/** Reports firewall rules that the engine wrote for its networks, and that no longer exist. */
 function judgeLost(firewall: Firewall, settings: EngineSettings): Finding[] {
   const lost = lostByEngine(firewall, settings);
   if (lost.length === 0) return [];
-  const what = `firewall rules that the engine wrote for its networks are gone: ${lostInWords(lost)}`;
-  const why = "it writes them only when it starts and when a network is created";
+  const what =
+    `firewall rules that the engine wrote for its networks are gone: ` + `${lostInWords(lost)}`;
+  const why = "the engine writes these rules only when it starts and when a network is created";
   return [problem(id, what, { why, ...restartOf(settings) })];
 }
 
-/** Mismatches between the backend of the engine's rules and the commands that list rules. */
-function judgePrograms(firewall: Firewall, engines: Backend, version: string): Finding[] {
+/**
+ * Reports conflicts between firewall backends (iptables-legacy, iptables-nft and nftables): a DROP
+ * policy in a chain without the engine's rules, or an iptables command that uses another backend
+ * than the engine.
+ */
+function judgeBackends(firewall: Firewall, engineBackend: Backend, version: string): Finding[] {
   const used = version.includes("nf_tables") ? "nft" : "legacy";
+  const backendName = engineBackend === "nftables" ? engineBackend : `iptables-${engineBackend}`;
   const policies = dropping(firewall, {}).map((policy): Finding => {
-    const what = `${policy.what}, and the engine's rules are in ${engines === "nftables" ? engines : `iptables-${engines}`}`;
+    const what = `${policy.what}, and the engine's rules are in ${backendName}`;
     const why =
-      "a packet has to pass both, so containers cannot reach anything outside their bridge";
+      "a packet has to pass both sets of rules, " +
+      "so containers cannot reach anything outside their bridge";
     return { ...policy, id, what, why };
   });
-  if (engines === "nftables" || used === engines) return policies;
-  const what = `the command iptables is ${used}, and the engine's rules are in iptables-${engines}`;
+  if (engineBackend === "nftables" || used === engineBackend) return policies;
+  const what = `the command iptables is ${used}, and the engine's rules are in ${backendName}`;
   const why = "rules that you add go to the wrong backend";
-  const fix = `update-alternatives --set iptables /usr/sbin/iptables-${engines}`;
+  const fix = `update-alternatives --set iptables /usr/sbin/iptables-${engineBackend}`;
   return [...policies, warning(id, what, { why, fix })];
 }
 
-/** Foreign rules that refuse packets from or to the engine's bridges. */
+/** Warns about firewall rules of other programs that block packets from or to Docker's bridges. */
 function judgeForeignRules(firewall: Firewall, networks: readonly Network[]): Finding[] {
   const bridges = networks.filter(({ driver }) => driver === "bridge");
-  const [blocks, names] = [
-    bridges.flatMap(({ subnets }) => subnets),
-    bridges.map(({ bridge }) => bridge),
-  ];
+  const blocks = bridges.flatMap(({ subnets }) => subnets);
+  const names = bridges.map(({ bridge }) => bridge);
   const ways: PacketProperties[] =
     bridges.length === 0
       ? [{}]
@@ -74,7 +79,7 @@ function judgeForeignRules(firewall: Firewall, networks: readonly Network[]): Fi
           { source: blocks, in: names },
           { destination: blocks, out: names },
         ];
-  const why = "it applies in addition to the engine's rules, so it may drop lab traffic";
+  const why = "this rule applies in addition to the engine's rules, so it may drop lab traffic";
   const rules = distinct(ways.flatMap((packets) => rulesThat(firewall, packets, ["stops"])));
   return rules.map((rule) => ({ ...rule, id, level: "warning", why, fix: String(ASK_EXPLAIN) }));
 }
@@ -91,6 +96,8 @@ const unreadable = (failed: string | undefined): Finding => {
 };
 
 const noRules = warning(id, "the engine has made no iptables rules", {
-  why: "without them published ports and NAT do not work",
-  fix: 'take "iptables": false out of /etc/docker/daemon.json, or start the engine again after the firewall was reloaded',
+  why: "without the engine's rules, published ports and NAT do not work",
+  fix:
+    'take "iptables": false out of /etc/docker/daemon.json, ' +
+    "or start the engine again after the firewall was reloaded",
 });

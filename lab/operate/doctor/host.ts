@@ -37,10 +37,10 @@ import { judgeSshLimit } from "./sshLimit.ts";
 import { judgeProxies, judgeSystem } from "./system.ts";
 import { wayToSwarm } from "./wayToSwarm.ts";
 
-/** A host that SSH reaches, and what an environment does on it. */
+/** A host that the doctor inspects over SSH, and the labs that the environment runs on the host. */
 export interface PlannedHost {
   readonly name: string;
-  /** The address at which the other hosts reach it. */
+  /** The address at which the other hosts reach this host. */
   readonly address: string;
   readonly access: HostAccess;
   readonly labs: readonly LabName[];
@@ -48,11 +48,11 @@ export interface PlannedHost {
   readonly settings?: HostSettings | undefined;
 }
 
-/** A host that was inspected; without facts the SSH login failed. */
+/** The result of inspecting a host. `facts` is undefined if the SSH login or the script failed. */
 export interface HostInspection {
   readonly host: PlannedHost;
   readonly facts?: Facts;
-  /** When it was looked at, by the clock of this host, in seconds since 1970. */
+  /** The start and end of the inspection by the workstation's clock, in seconds since 1970. */
   readonly between: readonly [number, number];
   readonly findings: readonly Finding[];
 }
@@ -61,15 +61,15 @@ const component = (path: string) => new URL(`../../../components/${path}`, impor
 const now = () => Date.now() / 1_000;
 
 interface Circumstances {
-  /** Whether the last `pulumi up` left something on it. */
+  /** True if a previous `pulumi up` has already deployed to the environment's hosts. */
   readonly up: boolean;
-  /** Whether its engine would not answer, because its cluster store has no quorum. */
+  /** True if the host's engine would hang, because etcd, its cluster store, has no quorum. */
   readonly hangs?: boolean;
-  /** Whether the lab `overlay` has already connected an engine to etcd. */
+  /** True if the lab `overlay` has already connected an engine to etcd. */
   readonly isOverlayRunning?: boolean;
 }
 
-/** Inspects a host over one connection. */
+/** Inspects a host over SSH, and returns the host's facts and the findings derived from them. */
 export async function lookAtHost(
   config: Config,
   host: PlannedHost,
@@ -91,32 +91,31 @@ export async function lookAtHost(
   const usesEngine = needEngine(host.labs);
   const isTooNew = lacksClusterStores(engineInfo(facts)?.ServerVersion);
   const storeEngineFix = isTooNew ? wayToSwarm(config, isOverlayRunning) : ON_THE_HOST;
-  // An installation by `up` also gives the user access.
+  // Skip the access check if `up` is about to install the engine, because the installation also
+  // gives the user access.
   const hasEngine = usesEngine && engineInfo(facts) !== undefined && !isRepairPending(facts);
-  const findings = [
-    ok("ssh", letsIn(host.access)),
-    ...(await judgeSshLimit(host.name, host.access, facts)),
-    ...(hangs
-      ? [skipped("engine", "engine not checked: it waits for a quorum of etcd")]
-      : judgeHost(facts, host.labs)),
-    ...(hasEngine ? await lookAtEngineAccess(config, host.name, host.access) : []),
-    ...checkedLabs(host.labs).flatMap((lab) => judgeChecks(facts, lab, storeEngineFix)),
-    ...(overlay ? judgeOverlaySubnet(obstaclesOf(facts), config, overlay) : []),
-    ...judgeDirectRouting(facts, config, host.name),
-    // On a bare host, `up` checks them once the engine is installed.
-    ...(usesEngine && !hangs && !isBare(facts)
-      ? judgeAddresses(config, obstaclesOf(facts), host.name)
-      : []),
-    ...(usesEngine ? judgeNoise(host.access, entered.noise) : []),
-    // The address is not checked: `up` issues a new certificate if it changes.
-    ...judgeCertificates(certificatesOf(facts)),
-  ];
+  const findings = [ok("ssh", loginSucceeded(host.access))];
+  findings.push(...(await judgeSshLimit(host.name, host.access, facts)));
+  if (hangs) findings.push(skipped("engine", "engine not checked: it waits for a quorum of etcd"));
+  else findings.push(...judgeHost(facts, host.labs));
+  if (hasEngine) findings.push(...(await lookAtEngineAccess(config, host.name, host.access)));
+  for (const lab of checkedLabs(host.labs))
+    findings.push(...judgeChecks(facts, lab, storeEngineFix));
+  if (overlay) findings.push(...judgeOverlaySubnet(obstaclesOf(facts), config, overlay));
+  findings.push(...judgeDirectRouting(facts, config, host.name));
+  // On a host without an engine, `up` checks the names, subnets and ports after installing Docker.
+  if (usesEngine && !hangs && !isBare(facts))
+    findings.push(...judgeAddresses(config, obstaclesOf(facts), host.name));
+  if (usesEngine) findings.push(...judgeNoise(host.access, entered.noise));
+  // The address in etcd's certificate is not checked, because `up` issues a new certificate if the
+  // host's address changes.
+  findings.push(...judgeCertificates(certificatesOf(facts)));
   return { host, facts, between, findings: found(host.name, findings) };
 }
 
 const isBare = (facts: Facts): boolean => facts.get("engine.absent") !== undefined;
 
-const letsIn = ({ user, address, jump }: HostAccess): string =>
+const loginSucceeded = ({ user, address, jump }: HostAccess): string =>
   `${user}@${address} accepts the SSH login${jump ? `, through jump host ${jump.address}` : ""}`;
 
 const limitOf = ({ slowness = 1 }: HostAccess) => ({
@@ -124,7 +123,8 @@ const limitOf = ({ slowness = 1 }: HostAccess) => ({
 });
 
 /**
- * The checks that a component makes before a change (look.sh). Their facts are `check.PART.NAME`.
+ * Returns a script that runs the named preflight checks of a component (look.sh). The script prints
+ * each result as the fact `check.PART.NAME`.
  */
 const checksOf = (
   part: Part,
@@ -137,17 +137,18 @@ const checksOf = (
   call: `look ${names} | sed 's/^[a-z]*\\./&${part}./'`,
 });
 
-/** The doctor's own scripts, and the checks of the components that use the engine. */
+/**
+ * Returns the scripts that inspect a host and its engine: the doctor's probes, and the preflight
+ * checks of the components that use the engine.
+ */
 function engineScripts(config: Config, { name, address, labs, access }: PlannedHost): FactScript[] {
-  const [overlay, source, OWNER] = [
-    overlayOf(labs),
-    hostEngine(config, name),
-    ownerOf(config.identity),
-  ];
+  const overlay = overlayOf(labs);
+  const source = hostEngine(config, name);
+  const OWNER = ownerOf(config.identity);
   if (!source) return [HOST_FACTS, SETTINGS_FACTS];
   const limit = limitOf(access);
   const swarm = { ADDRESS: address, DATA_ADDRESS: address, OWNER, ...limit };
-  return [
+  const scripts = [
     HOST_FACTS,
     SETTINGS_FACTS,
     installationFacts(config),
@@ -157,14 +158,13 @@ function engineScripts(config: Config, { name, address, labs, access }: PlannedH
       ...peerVariables(peersOf(config, name)),
       ...limit,
     }),
-    ...(overlay === "swarm"
-      ? [checksOf("swarm", "swarm-cluster/node.sh", "engine address", swarm)]
-      : []),
-    ...(overlay === "overlay"
-      ? [checksOf("store", "cluster-store-engine/engine.sh", "engine settings", limit)]
-      : []),
-    reservationFacts(config, name, overlay ? [config.settings[overlay].network] : []),
   ];
+  if (overlay === "swarm")
+    scripts.push(checksOf("swarm", "swarm-cluster/node.sh", "engine address", swarm));
+  if (overlay === "overlay")
+    scripts.push(checksOf("store", "cluster-store-engine/engine.sh", "engine settings", limit));
+  scripts.push(reservationFacts(config, name, overlay ? [config.settings[overlay].network] : []));
+  return scripts;
 }
 
 function memberScripts(
@@ -194,7 +194,10 @@ function memberScripts(
   return [member, CERTIFICATE_FACTS];
 }
 
-/** What a host of the user's must have. */
+/**
+ * Checks that a host reached over SSH meets the labs' requirements: root, writable folders, engine,
+ * kernel, disk, memory and proxies.
+ */
 export function judgeHost(facts: Facts, labs: readonly LabName[]): Finding[] {
   const [uid, user] = facts.get("user")?.split(" ") ?? [];
   const isRoot = uid === "0";
@@ -234,12 +237,12 @@ function judgeHostEngine(facts: Facts, labs: readonly LabName[]): Finding[] {
   if (!isBare(facts))
     return [...judgeEngine(facts, labs), ...judgeSettings(facts, labs), ...judgeFirewall(facts)];
   if (!needEngine(labs)) return [ok("engine", "it has no engine, and needs none")];
-  // `up` installs no engine over the unit that a removed one has left.
+  // If a removed engine has left its systemd unit behind, `up` does not install a new engine.
   if (facts.get("installation") === "none") return [engineGone(facts)];
   return [ok("engine", "it has no engine yet; up installs one")];
 }
 
-/** A component that checks a host before a change. */
+/** Names a component script whose preflight checks the doctor runs on a host. */
 type Part = "install" | "member" | "store" | "swarm";
 
 const PARTS: Readonly<Record<ClusterLab, readonly Part[]>> = {
@@ -249,35 +252,41 @@ const PARTS: Readonly<Record<ClusterLab, readonly Part[]>> = {
 };
 
 /**
- * The labs whose components check a host. A single-host lab only installs the engine, unless
- * another lab does.
+ * Returns the labs whose preflight checks apply to a host. The only check of a single-host lab is
+ * for installing the engine, so one such lab is included, and only if no overlay or swarm lab
+ * installs the engine.
  */
 function checkedLabs(labs: readonly LabName[]): LabName[] {
   const installing = overlayOf(labs) ? [] : labs.filter((lab) => needEngine([lab])).slice(0, 1);
   return [...labs.filter(isClusterLab), ...installing];
 }
 
-const ON_THE_HOST = "do that on the host, then try again";
+const ON_THE_HOST = "correct this on the host, then try again";
 const ADDRESS_FIX =
-  "set its address to one that ip address shows there; behind NAT, sshConfig has the other one";
-/** How to fix what a check of a component refuses, by the check's name. */
+  "set its address to one that ip address shows on the host; " +
+  "behind NAT, the address for SSH belongs in sshConfig";
+/** Returns the fix for each failed preflight check, by component and by the check's name. */
 const fixesIn = (
   lab: LabName,
   storeEngineFix: string,
 ): Readonly<Record<Part, Readonly<Record<string, string>>>> => ({
   install: {
-    install: "do that on the host, or install Docker there yourself",
-    peers: "do that on the host, then restart its engine",
+    install: "correct this on the host, or install Docker there yourself",
+    peers: "correct this on the host, then restart its engine",
   },
   member: {
     programs: "install iproute2 and util-linux",
     supervisor: `set dockernet:${lab} supervisor: nohup`,
     address: ADDRESS_FIX,
-    owner: "set dockernet:hosts to other hosts, or work in that environment",
-    ports: "stop what listens there; for Debian's own etcd: systemctl disable --now etcd",
+    owner: "set dockernet:hosts to other hosts, or work in the environment that owns the member",
+    ports: "stop what listens on the port; for Debian's own etcd: systemctl disable --now etcd",
     package: `set dockernet:${lab} archive, for example version: 3.5.21`,
-    archive: `install what is missing, or leave out dockernet:${lab} archive for the distribution's package`,
-    data: "log in to the backend that has its state; remove the data only if nobody needs it",
+    archive:
+      `install what is missing, ` +
+      `or leave out dockernet:${lab} archive for the distribution's package`,
+    data:
+      "log in to the Pulumi backend that has the member's state; " +
+      "remove the data only if nobody needs it",
   },
   store: {
     engine: storeEngineFix,
@@ -288,8 +297,8 @@ const fixesIn = (
 });
 
 /**
- * True for the checks that have no answer only until `up` has fetched apt's lists and installed
- * iproute2. It runs them then.
+ * True for the preflight checks that cannot give a result until `up` has fetched apt's package
+ * lists and installed iproute2. `up` runs these checks itself afterwards.
  */
 const awaitsPackage = (part: Part, name: string): boolean =>
   part === "member" && ["package", "ports"].includes(name);
@@ -298,7 +307,8 @@ export const judgeChecks = (facts: Facts, lab: LabName, storeEngineFix = ON_THE_
   (isClusterLab(lab) ? PARTS[lab] : (["install"] as const)).flatMap((part) =>
     Object.entries(fixesIn(lab, storeEngineFix)[part]).flatMap(([name, fix]): Finding[] => {
       if (name === "engine" && isBare(facts)) return [];
-      // Their fixes would harm the environment that owns them.
+      // If another environment owns the etcd member, skip these two checks. Their fixes, to stop
+      // etcd and to remove its data, would harm that environment.
       if (["ports", "data"].includes(name) && facts.get("check.member.owner")) return [];
       const id = `${lab}-${name}`;
       const unseen = facts.get(`unseen.${part}.${name}`);
@@ -311,14 +321,16 @@ export const judgeChecks = (facts: Facts, lab: LabName, storeEngineFix = ON_THE_
     }),
   );
 
-/** What a login shell prints before the command that it is given. */
+/** Reports a problem if the login shell prints text (`noise`) before a command's output. */
 function judgeNoise({ user, address }: HostAccess, noise: string): Finding[] {
   if (noise === "") return [];
   const said = JSON.stringify(noise.slice(0, 60));
   const why =
-    "Docker reaches the engine through an SSH command, and mistakes this output for the engine's answer";
+    "Docker reaches the engine through an SSH command, " +
+    "and mistakes this output for the engine's answer";
   const fix =
-    "print in interactive shells only; add this at the top of ~/.bashrc: case $- in *i*) ;; *) return ;; esac";
+    "print in interactive shells only; add this at the top of ~/.bashrc: " +
+    "case $- in *i*) ;; *) return ;; esac";
   const what = `the login shell of ${user}@${address} prints ${said} before the output of a command`;
   return [problem("login-shell", what, { why, fix })];
 }
@@ -326,7 +338,9 @@ function judgeNoise({ user, address }: HostAccess, noise: string): Finding[] {
 const judgeOverlaySubnet = (obstacles: Facts, config: Config, lab: OverlayLab): Finding[] =>
   obstacles.all(`subnet/${config.settings[lab].network}`).map((what) =>
     problem(`${lab}-subnet`, what, {
-      why: "containers on the overlay could not reach those addresses, or the overlay would not come up",
+      why:
+        "containers on the overlay could not reach those addresses, " +
+        "or the overlay would not come up",
       fix: `set another subnet in dockernet:${lab} network`,
     }),
   );

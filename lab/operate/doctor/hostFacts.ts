@@ -12,8 +12,8 @@ const MODULES = [
 ].join(" ");
 
 /**
- * Probes a host, its engine and the kernel modules of all labs; {@link readFacts} reads what it
- * prints.
+ * The script that probes a host, its engine, and the kernel modules that any lab uses.
+ * {@link readFacts} parses the output.
  */
 export const HOST_FACTS: FactScript = {
   script: FACTS_SCRIPT,
@@ -21,5 +21,5 @@ export const HOST_FACTS: FactScript = {
   call: "facts",
 };
 
-/** The same without its engine. */
+/** The script that probes a host and its kernel modules, without querying the Docker engine. */
 export const SYSTEM_FACTS: FactScript = { ...HOST_FACTS, call: "system" };

@@ -1,6 +1,10 @@
 # shellcheck shell=sh
-# Verb: installation. Prints what the next `up` does about the Docker engine of a host: repair, none
-# or new. Changes nothing, and needs no root. Variable: OWNER (project/stack).
+# The verb `installation` prints what the next `up` will do about the host's Docker engine: `repair`
+# the installation, install a `new` engine, or nothing (`none`). The verb changes nothing, and does
+# not need root.
+#
+# Variables:
+#   OWNER  the owner mark, as project/stack
 
 # shellcheck source=components/docker-engine/engine.sh
 . ../../../components/docker-engine/engine.sh

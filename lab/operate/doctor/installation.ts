@@ -2,7 +2,7 @@ import { ownerOf } from "../../../components/lib/util/identity.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 import type { FactScript, Facts } from "../../hosts/facts.ts";
 
-/** Finds out whether the next `up` installs or repairs the engine of a host. */
+/** Returns a script that reports whether the next `up` will install or repair a host's engine. */
 export const installationFacts = ({ identity }: Config): FactScript => ({
   script: new URL("installation.sh", import.meta.url),
   variables: { OWNER: ownerOf(identity) },
@@ -10,7 +10,7 @@ export const installationFacts = ({ identity }: Config): FactScript => ({
 });
 
 /**
- * True if this environment installed the host's engine, and a part is missing that the next `up`
- * installs again.
+ * True if this environment installed the host's engine, but part of the installation is missing.
+ * The next `up` will reinstall the missing part.
  */
 export const isRepairPending = (facts: Facts): boolean => facts.get("installation") === "repair";

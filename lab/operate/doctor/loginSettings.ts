@@ -3,7 +3,7 @@ import { hostLoginAdvice, jumpLoginAdvice } from "../../../stacks/settings/login
 import type { Finding } from "../../hosts/finding.ts";
 import type { LoginFailure, SshRefusal } from "./access.ts";
 
-/** The finding of a failed login, with the settings that are missing for the host. */
+/** Returns the finding for a failed SSH login, with advice on the settings that the host lacks. */
 export function explainRefusal(
   { refused, failure }: SshRefusal,
   settings: HostSettings | undefined,
@@ -11,13 +11,17 @@ export function explainRefusal(
   if (!failure || !settings) return refused;
   const advice = (failure.isJump ? jumpLoginAdvice : hostLoginAdvice)(settings, failure.step);
   if (!advice) return withDefaultUser(refused, failure, settings);
-  // Copying a key to an account that the user does not log in to would be wrong. Other failures may
-  // have a second cause.
+  // If all keys were rejected, the user name is probably wrong, so drop the original fix of copying
+  // a key to that account. Any other failure may have a second cause, so keep the original fix as
+  // well.
   const fix = failure.rejectsAllKeys ? advice.fix : `${advice.fix}; otherwise: ${refused.fix}`;
   return { ...refused, why: advice.cause, fix };
 }
 
-/** Names the setting `user` if the user who was refused is only a default. */
+/**
+ * Adds advice to set `user` if authentication failed and the settings name no user, so that the
+ * login used the default user.
+ */
 function withDefaultUser(
   refused: Finding,
   failure: LoginFailure,
@@ -26,6 +30,7 @@ function withDefaultUser(
   const givenUser = failure.isJump ? jump?.user : user;
   if (failure.step !== "authentication" || givenUser !== undefined) return refused;
   const missing = failure.isJump ? "jump.user" : "user, and sudo: true,";
-  const advice = `if you do not log in as ${failure.user}, set ${missing} for ${name} in dockernet:hosts`;
+  const advice =
+    `if you do not log in as ${failure.user}, ` + `set ${missing} for ${name} in dockernet:hosts`;
   return { ...refused, fix: `${advice}; otherwise: ${refused.fix}` };
 }

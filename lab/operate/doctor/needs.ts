@@ -5,41 +5,46 @@ import type { Config } from "../../../stacks/settings/resolved.ts";
 
 export const needsOf = (lab: LabName) => describedLab(lab).needs;
 
-/** Whether one of the labs needs a Docker engine. */
+/** True if at least one of the labs needs a Docker engine. */
 export const needEngine = (labs: readonly LabName[]): boolean =>
   labs.some((lab) => needsOf(lab).engine);
 
-/** The labs that are on this host: on practice nodes a lab has this host's kernel. */
+/**
+ * Returns the labs that run on the workstation. Labs on practice nodes are included, because the
+ * practice nodes run on the workstation and depend on its kernel.
+ */
 export const labsHere = (config: Config): LabName[] =>
   config.labs.filter((lab) => config.hosts.length === 0 || hostsOf(config, lab) === undefined);
 
 /**
- * Those of them whose scripts run as the user of this command: on a practice node they run as root.
+ * Returns the labs on the workstation for which the current user's privileges matter. A lab that
+ * needs root but runs on a practice node is left out, because scripts on a practice node run as
+ * root.
  */
 export const labsOfUser = (config: Config): LabName[] =>
   labsHere(config).filter(
     (lab) => needsOf(lab).root === undefined || hostsOf(config, lab) === undefined,
   );
 
-/** The images of a lab that is on this host, including those of its practice nodes. */
+/** Returns the images that a lab needs on the workstation, including its practice nodes' images. */
 export const imagesOf = (config: Config, lab: LabName): ServiceName[] => {
   const onNode = config.hosts.length === 0 && hostsOf(config, lab) !== undefined;
   const ofNodes = onVms(config) ? (["node", "vm"] as const) : ([config.nodes.image] as const);
   return [...needsOf(lab).images, ...(onNode ? ofNodes : [])];
 };
 
-/** Whether labs are on practice nodes that are virtual machines. */
+/** True if the environment has practice nodes, and they are virtual machines. */
 export const onVms = (config: Config): boolean =>
   hasPracticeNodes(config) && config.nodes.kind === "vm";
 
-/** Whether labs are on practice nodes that are containers. */
+/** True if the environment has practice nodes, and they are containers. */
 export const onContainers = (config: Config): boolean => hasPracticeNodes(config) && !onVms(config);
 
 export const modulesOf = (labs: readonly LabName[]): string[] => [
   ...new Set(labs.flatMap((lab) => needsOf(lab).modules)),
 ];
 
-/** The settings of the environment's etcd cluster; undefined without one. */
+/** Returns the settings of the environment's etcd cluster, or undefined if no lab runs etcd. */
 export function clusterSettings({ labs, settings }: Config): LabSettings["etcd"] | undefined {
   const lab = (["etcd", "overlay"] as const).find((each) => labs.includes(each));
   return lab && settings[lab];

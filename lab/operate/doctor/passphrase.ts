@@ -4,15 +4,16 @@ import { readUserFile } from "../../../stacks/settings/userFile.ts";
 import { PASSPHRASE } from "../../../toolchain/environment.ts";
 import { type Finding, problem } from "../../hosts/finding.ts";
 
-/**
- * Rounds and sizes of the key that Pulumi derives from a passphrase
- * (sdk/go/common/resource/config/crypt.go).
- */
-const [ROUNDS, KEY_BYTES, TAG_BYTES] = [1_000_000, 32, 16] as const;
+// These parameters must match how Pulumi derives a key from a passphrase (PBKDF2) and encrypts with
+// the key (AES-GCM). See sdk/go/common/resource/config/crypt.go in Pulumi's source.
+const ROUNDS = 1_000_000;
+const KEY_BYTES = 32;
+const TAG_BYTES = 16;
 
 /**
- * Whether a passphrase fits the `encryptionsalt` of a stack, `v1:SALT:v1:NONCE:CIPHERTEXT`, whose
- * plaintext is `pulumi`; undefined for a salt in another format.
+ * True if the passphrase decrypts a stack's `encryptionsalt`. That value has the format
+ * `v1:SALT:v1:NONCE:CIPHERTEXT`, and the right passphrase decrypts the ciphertext to `pulumi`.
+ * Returns undefined if the value has another format.
  */
 export async function fits(
   passphrase: string,
@@ -26,20 +27,20 @@ export async function fits(
   const decipher = createDecipheriv("aes-256-gcm", key, decode(nonce));
   decipher.setAuthTag(sealed.subarray(-TAG_BYTES));
   try {
-    return (
-      Buffer.concat([
-        decipher.update(sealed.subarray(0, -TAG_BYTES)),
-        decipher.final(),
-      ]).toString() === "pulumi"
-    );
+    const plaintext = Buffer.concat([
+      decipher.update(sealed.subarray(0, -TAG_BYTES)),
+      decipher.final(),
+    ]);
+    return plaintext.toString() === "pulumi";
   } catch {
     return false;
   }
 }
 
 /**
- * Whether the passphrase in this environment, if any, fits the salt of a stack. `file` is the
- * settings file that the salt is from, if no stack was made yet.
+ * Reports a problem if the environment variables give a passphrase that does not match the stack's
+ * encryption salt. If the stack does not exist yet, `file` names the settings file that the salt
+ * was read from.
  */
 export async function judgePassphrase(
   salt: string,
@@ -51,18 +52,15 @@ export async function judgePassphrase(
   if (passphrase === undefined || (await fits(passphrase, salt)) !== false) return [];
   const from = given === undefined ? `in ${source}` : "in PULUMI_CONFIG_PASSPHRASE";
   const what = `the passphrase ${from} is not the one that ${file ?? "the stack"} was made with`;
-  const ways = [
-    "set PULUMI_CONFIG_PASSPHRASE to that one",
-    // The project's commands set the variable themselves.
-    ...(source === PASSPHRASE && given === undefined
-      ? []
-      : ["unset the variable to use this checkout's passphrase"]),
-    ...(file
-      ? [`delete the line encryptionsalt from ${file} and set its secrets, if any, again`]
-      : []),
-  ];
-  const why = "Pulumi cannot read the stack's secrets without it";
-  return [problem("passphrase", what, { why, fix: ways.join("; or ") })];
+  const fixes = ["set PULUMI_CONFIG_PASSPHRASE to the original passphrase"];
+  // The project's commands set PULUMI_CONFIG_PASSPHRASE_FILE to the checkout's passphrase file
+  // themselves. If that file is already in use, unsetting the variable would not help.
+  const usesCheckoutPassphrase = source === PASSPHRASE && given === undefined;
+  if (!usesCheckoutPassphrase) fixes.push("unset the variable to use this checkout's passphrase");
+  if (file)
+    fixes.push(`delete the line encryptionsalt from ${file} and set its secrets, if any, again`);
+  const why = "Pulumi cannot read the stack's secrets without the original passphrase";
+  return [problem("passphrase", what, { why, fix: fixes.join("; or ") })];
 }
 
 function contentOf(file: string): string | undefined {

@@ -1,10 +1,15 @@
 # shellcheck shell=sh
-# Verb: peers, which prints how a host reaches the others, a line `ADDRESS KEY VALUE` for each
-# probe. Variables: PEERS, their addresses; PORTS, such as tcp/2379 and udp/4789; SIZE, the MTU of
-# the host's own interface; SLOWNESS, the factor of time limits, by default 1.
+# The verb `peers` probes the network path from this host to the other hosts, and prints a line
+# `ADDRESS KEY VALUE` for each probe.
+#
+# Variables:
+#   PEERS     the addresses of the other hosts
+#   PORTS     the ports to probe, such as tcp/2379 and udp/4789
+#   SIZE      the MTU of this host's interface
+#   SLOWNESS  the factor for time limits; default 1
 
-# answer COMMAND RESULT: prints RESULT if the command succeeds, else `refused`, or `silent` as
-# behind a firewall.
+# answer COMMAND RESULT: prints RESULT if the command succeeds. Otherwise prints `refused` if the
+# connection was refused, or `silent` for any other failure, such as a firewall that drops packets.
 answer() {
   if said=$(timeout "$((2 * ${SLOWNESS:-1}))" bash --norc -c "$1" 2>&1); then
     echo "$2"
@@ -15,10 +20,12 @@ answer() {
 
 tcp() { echo "$1 tcp/$2 $(answer "exec 3<>/dev/tcp/$1/$2" open)"; }
 
-# A closed port answers a datagram by an ICMP message, which makes the second datagram fail.
+# udp ADDRESS PORT: probes a UDP port with two datagrams. A closed port responds to the first
+# datagram with an ICMP error, which makes sending the second datagram fail.
 udp() { echo "$1 udp/$2 $(answer "exec 3<>/dev/udp/$1/$2 && echo >&3 && sleep 0.5 && echo >&3" silent)"; }
 
-# The size of the largest packet that arrives unfragmented, of some common sizes.
+# whole ADDRESS: prints the path MTU to a peer, by pinging with common packet sizes until a packet
+# arrives unfragmented. Prints 0 if no ping is answered.
 whole() {
   if ! command -v ping >/dev/null; then
     echo "$1 whole no-ping"
@@ -34,9 +41,10 @@ whole() {
   echo "$1 whole 0"
 }
 
-# The address from which this host connects to a peer. A bare host may lack the program ip, so this
-# asks the kernel by connecting a UDP socket, which sends nothing. /proc/net/udp has the address in
-# hex, on amd64 and arm64 with its last byte first.
+# source_address ADDRESS: prints the source address that this host uses to reach a peer. A new host
+# may lack the `ip` command, so the function connects a UDP socket, which sends nothing, and reads
+# the socket's address from /proc/net/udp. That file has the address in hex, with the bytes reversed
+# on amd64 and arm64.
 source_address() {
   # shellcheck disable=SC2016 # variables of the shell that is started
   bash --norc -c '

@@ -6,7 +6,10 @@ import { HERE } from "./finding.ts";
 
 const id = "placement";
 
-/** Where each single-host lab runs. A user who lists hosts may expect it there. */
+/**
+ * Reports where each single-host lab runs. Warns if a lab runs on the workstation although the
+ * settings list hosts, because the user may expect the lab to run on those hosts.
+ */
 export const judgePlacement = (config: Config): Finding[] =>
   config.labs.flatMap((lab) => {
     const hosts = hostsOf(config, lab);

@@ -7,24 +7,25 @@ import { enter, type SshRefusal } from "./access.ts";
 const ASK = new URL("../../hosts/etcd/ask.sh", import.meta.url);
 
 /**
- * A host's part in the etcd cluster: its member has a quorum, has data and no quorum, or has no
- * data; or the login fails.
+ * The state of a host's etcd member: `quorum` if the member has a quorum, `data` if it has data but
+ * no quorum, `empty` if it has no data, and `unknown` if the probe gave no result. If the probe
+ * could not be run over SSH, the state is the refusal.
  */
 export type MemberState = "quorum" | "data" | "empty" | "unknown" | SshRefusal;
 
-/** By the name of the member. */
+/** The state of each etcd member, by member name. */
 export type MemberStates = ReadonlyMap<string, MemberState>;
 
 /**
- * False after a first `up` that failed before the quorum. The next `up` completes such a cluster,
- * so there is nothing to recover.
+ * True if the Pulumi state records that the etcd cluster once reached a quorum. If the first `up`
+ * failed before that point, the next `up` completes the cluster, and there is nothing to recover.
  */
 export const hasHadQuorum = (state: readonly Pick<Resource, "urn">[]): boolean =>
   state.some(({ urn }) => /:EtcdCluster\$.*:Command::etcd-quorum(@|$)/.test(urn));
 
 /**
- * Asks the hosts of members, and not their engines, which hang while their cluster store has no
- * quorum.
+ * Reads the state of the etcd member on each host. The probe avoids the Docker engines, because an
+ * engine hangs while its cluster store has no quorum.
  */
 export const memberStatesOf = async (
   hosts: readonly (readonly [name: string, access: HostAccess])[],
@@ -35,8 +36,9 @@ export const memberStatesOf = async (
     ),
   );
 
+/** Returns the names of the etcd members that are in the wanted state. */
 export const having = (memberStates: MemberStates, wanted: MemberState): string[] =>
-  [...memberStates].flatMap(([name, memberState]) => (memberState === wanted ? name : []));
+  [...memberStates].filter(([, memberState]) => memberState === wanted).map(([name]) => name);
 
 async function memberStateOf(name: string, access: HostAccess): Promise<MemberState> {
   const script = shellScript([{ script: ASK, variables: { NAME: name }, call: "standing" }]);
@@ -47,27 +49,30 @@ async function memberStateOf(name: string, access: HostAccess): Promise<MemberSt
 }
 
 /**
- * The problem of a cluster without a quorum, from the standings of its hosts; undefined if it has
- * one, or no host can tell.
+ * Returns a problem if the etcd cluster has lost its quorum. Returns undefined if any member has a
+ * quorum, or if no reachable member has data.
  */
 export function judgeQuorum(environment: string, memberStates: MemberStates): Finding | undefined {
   const [survivor] = having(memberStates, "data");
   if (having(memberStates, "quorum").length > 0 || survivor === undefined) return undefined;
-  const reasons = [...memberStates].flatMap(([name, memberState]) => {
-    if (typeof memberState === "string")
-      return memberState === "empty" ? `${name} has no data` : [];
-    return `${name} ${memberState.isOff ? "is off" : "cannot be reached over SSH"}`;
-  });
-  const continuing = `npx lab recover ${environment} --from ${survivor}`;
+  const reasons: string[] = [];
+  for (const [name, memberState] of memberStates) {
+    if (memberState === "empty") reasons.push(`${name} has no data`);
+    else if (typeof memberState !== "string")
+      reasons.push(`${name} ${memberState.isOff ? "is off" : "cannot be reached over SSH"}`);
+  }
+  const recoverCommand = `npx lab recover ${environment} --from ${survivor}`;
   if (reasons.length === 0) {
-    const fix = `fix any other problem first; then npm start -- ${environment} starts the members, or shows the cause from etcd's log`;
+    const fix =
+      `fix any other problem first; then npm start -- ${environment} starts the members, ` +
+      `or shows the cause from etcd's log`;
     return problem("etcd-quorum", "etcd has no quorum", fix);
   }
   return problem("etcd-quorum", `etcd has no quorum: ${reasons.join(", ")}`, {
     why: "most members must run with their data; until then engines with a cluster store hang",
     fix:
       having(memberStates, "empty").length > 0
-        ? `${continuing}; or from a backup: npx lab restore ${environment}`
-        : `start the other hosts; if their data is lost for good: ${continuing}`,
+        ? `${recoverCommand}; or from a backup: npx lab restore ${environment}`
+        : `start the other hosts; if their data is lost for good: ${recoverCommand}`,
   });
 }

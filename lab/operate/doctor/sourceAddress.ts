@@ -6,8 +6,8 @@ import type { PlannedHost } from "./host.ts";
 type Peer = Pick<PlannedHost, "name" | "address">;
 
 /**
- * The address from which a host connects to a peer, in the output of peers.sh; undefined if the
- * probe did not tell.
+ * Returns the source address that a host uses to reach a peer, from the output of peers.sh. Returns
+ * undefined if the probe found no address.
  */
 export const sourceAddressTo = (answers: Facts, peer: Peer): string | undefined =>
   answers
@@ -16,8 +16,8 @@ export const sourceAddressTo = (answers: Facts, peer: Peer): string | undefined 
     ?.split(" ")[1];
 
 /**
- * Checks that a host connects to its peers from its own `address`. The kernel prefers the first
- * address of an interface.
+ * Checks that a host connects to its peers from the `address` in its settings. If an interface has
+ * several addresses, the kernel prefers the first, which may be the wrong source address.
  */
 export function judgeSourceAddress(
   answers: Facts,
@@ -25,7 +25,7 @@ export function judgeSourceAddress(
   peers: readonly Peer[],
 ): Finding[] {
   const id = "source-address";
-  // Another finding says that the host does not have the address at all.
+  // Skip this check if the host does not have the address at all, which another finding reports.
   if (facts.get("check.member.address")) return [];
   const routes = peers.map((peer) => ({ peer, source: sourceAddressTo(answers, peer) }));
   const wrong = routes.filter(({ source }) => source !== undefined && source !== host.address);
@@ -40,9 +40,12 @@ export function judgeSourceAddress(
 
   const sources = [...new Set(wrong.map(({ source }) => source))];
   const peerNames = wrong.map(({ peer }) => peer.name).join(", ");
-  const what = `it connects to ${peerNames} from ${sources.join(" and ")}, not from its address ${host.address}`;
+  const what =
+    `it connects to ${peerNames} from ${sources.join(" and ")}, ` +
+    `not from its address ${host.address}`;
   const why = "etcd accepts a peer only from the address in the peer's certificate";
-  // A member that exists can change its address only while its peers answer.
+  // Suggest changing the host's address only if the host has no etcd member yet. An existing member
+  // can change its address only while its peers respond.
   const hasMember = facts.get("certificate") !== undefined;
   if (!hasMember && sources.length === 1 && wrong.length === peers.length) {
     return [
@@ -57,7 +60,8 @@ export function judgeSourceAddress(
       sh`ip route replace $(ip -o route get ${peer.address} | sed 's/ src .*//') src ${host.address}`,
   );
   const lasting =
-    "the routes of the fix last until the next boot, so also add them to the host's network configuration";
+    "the routes of the fix last until the next boot, " +
+    "so also add them to the host's network configuration";
   return [
     problem(id, what, {
       why: `${why}; ${lasting}`,

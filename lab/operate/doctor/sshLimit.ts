@@ -14,7 +14,10 @@ const TIMEOUT_MS = 5_000;
 const ask = (access: HostAccess, script: string): Promise<string> =>
   runOverSsh(access, script, { timeoutMs: TIMEOUT_MS * (access.slowness ?? 1) });
 
-/** Whether the firewall in a host's facts limits the rate of logins from here. */
+/**
+ * Reports a firewall rule on the host, such as `ufw limit`, that limits the rate of SSH logins from
+ * the workstation.
+ */
 export async function judgeSshLimit(
   name: string,
   access: HostAccess,
@@ -22,13 +25,15 @@ export async function judgeSshLimit(
 ): Promise<Finding[]> {
   const firewall = readFirewall(facts);
   if (!firewall?.rules.some(isRateLimit)) return [];
-  // sudo drops this variable.
+  // Read SSH_CONNECTION without sudo, because sudo removes the variable from the environment.
   const said = await ask({ ...access, sudo: false }, "printenv SSH_CONNECTION").catch((error) =>
     errorTail(error, 1),
   );
   const [client = "", , server = "", port = ""] = said.split(" ");
   if (!isIPv4(client) || !isIPv4(server) || !/^\d+$/.test(port)) {
-    const what = `cannot tell whether a rate limit, such as ufw limit, applies to this login: ${JSON.stringify(said)}`;
+    const what =
+      `cannot tell whether a rate limit, such as ufw limit, ` +
+      `applies to this login: ${JSON.stringify(said)}`;
     return [skipped("ssh-limit", what)];
   }
   const limit = loginLimit(firewall, { client, server, port });
@@ -36,13 +41,14 @@ export async function judgeSshLimit(
 }
 
 /**
- * For a `pulumi` command, which runs without the doctor. A small update may stay below a limit, so
- * nothing is refused.
+ * Prints a warning for each host whose firewall limits the rate of SSH logins. This check is for a
+ * plain `pulumi` command, which runs without the doctor. A small update may stay below the limit,
+ * so the command is allowed to continue.
  */
 export async function warnOfSshLimits(environment: string): Promise<void> {
   const looks = hostsOfSettings(environment).map(async (host) => {
     const access = accessToOwn(host);
-    // Pulumi reports a host that does not answer.
+    // Ignore a host that does not respond, because Pulumi will report that host.
     const printed = await ask(access, shellScript([FIREWALL_FACTS])).catch(() => "");
     for (const { what, why, fix } of await judgeSshLimit(host.name, access, readFacts(printed))) {
       console.error(

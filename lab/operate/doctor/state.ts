@@ -20,17 +20,20 @@ import { judgePassphrase } from "./passphrase.ts";
 import { judgeWritable } from "./writable.ts";
 
 const TIMEOUT_MS = 15_000;
-/** Pulumi's data of an environment, and its problems. */
+/** An environment's Pulumi settings and state, and the findings about them. */
 export interface StackInspection {
   readonly findings: readonly Finding[];
   /** Settings of the stack; undefined if the stack does not exist. */
   readonly settings: Readonly<Record<string, string>> | undefined;
-  /** Hosts of the last `up`, by name; empty if the environment is not up. */
+  /** The hosts that the previous update recorded, by name; empty if the environment is not up. */
   readonly hosts: Readonly<Record<string, HostAccess>>;
   readonly resources: readonly Resource[];
 }
 
-/** Reads it through Pulumi, so from any backend. Decrypts nothing. */
+/**
+ * Reads and checks an environment's settings and state. Uses the pulumi command, so that every
+ * backend works. Secrets stay encrypted.
+ */
 export async function readDeployment(
   environment: string,
   env: NodeJS.ProcessEnv,
@@ -49,35 +52,33 @@ export async function readDeployment(
     pulumi(...exportOf(environment)),
     backendUrl(env).catch(() => undefined),
   ]);
-  const files = backend === undefined ? undefined : backendFolder(backend);
+  const stateFolder = backend === undefined ? undefined : backendFolder(backend);
   const deployment = "text" in exported ? parseExport(JSON.parse(exported.text)) : undefined;
   const isKnown = !("failed" in exported) || NO_STACK.test(exported.failed);
-  // The salt of the settings file has priority over that of the state, as in Pulumi.
+  // Like Pulumi, prefer the encryption salt in the settings file to the salt in the state.
   const salt = readSettingsFile(environment)?.salt ?? deployment?.encryptionSalt;
   const file = deployment ? undefined : `stacks/Pulumi.${environment}.yaml`;
   const home = { ...process.env, ...env }.PULUMI_HOME;
-  const written = [
-    ...(files ? [join(files, ".pulumi")] : []),
-    dirname(settingsOf(environment)),
-    ...(home ? [home] : []),
-  ];
+  const writtenFolders: string[] = [];
+  if (stateFolder) writtenFolders.push(join(stateFolder, ".pulumi"));
+  writtenFolders.push(dirname(settingsOf(environment)));
+  if (home) writtenFolders.push(home);
   const resources = deployment?.resources ?? [];
-  const compared = isKnown && (await engineProblem(environment, resources, "check", env));
+  const engineFinding = isKnown && (await engineProblem(environment, resources, "check", env));
+  const exportError = "failed" in exported ? exported.failed : undefined;
   const findings = [
-    readable(
-      environment,
-      "failed" in exported ? exported.failed : undefined,
-      backend,
-      deployment !== undefined,
-    ),
+    judgeReadable(environment, exportError, backend, deployment !== undefined),
     ...passphrase(backend, deployment?.secretsProvider, { ...process.env, ...env }),
-    ...(salt ? await judgePassphrase(salt, { ...process.env, ...env }, file) : []),
-    ...judgeWritable(written),
-    ...(files ? judgeLocks(environment, readLocks(files, environment), visibleProcesses()) : []),
-    ...pending(environment, deployment?.pending.length ?? 0),
-    // An engine that does not answer is a finding of the host.
-    ...(compared && isMisplaced(compared) ? [compared] : []),
   ];
+  if (salt) findings.push(...(await judgePassphrase(salt, { ...process.env, ...env }, file)));
+  findings.push(...judgeWritable(writtenFolders));
+  if (stateFolder) {
+    const locks = readLocks(stateFolder, environment);
+    findings.push(...judgeLocks(environment, locks, visibleProcesses()));
+  }
+  findings.push(...judgePending(environment, deployment?.pending.length ?? 0));
+  // Leave out the finding for an engine that does not respond, which the host's inspection reports.
+  if (engineFinding && isMisplaced(engineFinding)) findings.push(engineFinding);
   const hosts = hostsIn(resources);
   if (!("text" in config)) return { findings, settings: undefined, hosts, resources };
   const printed: unknown = JSON.parse(config.text);
@@ -92,15 +93,15 @@ export async function readDeployment(
   };
 }
 
-function readable(
+function judgeReadable(
   environment: string,
   failed: string | undefined,
   backend: string | undefined,
-  made: boolean,
+  hasDeployment: boolean,
 ): Finding {
   const id = "state";
   if (failed === undefined)
-    return ok(id, made ? `the state is readable, at ${backend}` : "the stack is empty");
+    return ok(id, hasDeployment ? `the state is readable, at ${backend}` : "the stack is empty");
   if (NO_STACK.test(failed)) return ok(id, `stack ${environment} does not exist yet at ${backend}`);
   const fix = "npx pulumi whoami --verbose shows the backend; npx pulumi login changes it";
   return problem(
@@ -111,8 +112,8 @@ function readable(
 }
 
 /**
- * Self-managed backends encrypt secrets with a passphrase, unless the stack has another secrets
- * provider.
+ * Checks that a passphrase is given if the stack needs one. Self-managed backends encrypt secrets
+ * with a passphrase, unless the stack has another secrets provider.
  */
 export function passphrase(
   backend: string | undefined,
@@ -125,12 +126,13 @@ export function passphrase(
   const { PULUMI_CONFIG_PASSPHRASE: given, PULUMI_CONFIG_PASSPHRASE_FILE: file } = env;
   if (given !== undefined || (file && existsSync(file))) return [ok(id, "a passphrase is given")];
   const what = file ? `the passphrase file ${file} does not exist` : "no passphrase is given";
-  const why = "Pulumi encrypts the stack's secrets with it, and asks for it only at a terminal";
-  const fix = "set PULUMI_CONFIG_PASSPHRASE_FILE to a file that contains it";
+  const why =
+    "Pulumi encrypts the stack's secrets with a passphrase, and asks for it only at a terminal";
+  const fix = "set PULUMI_CONFIG_PASSPHRASE_FILE to a file that contains the passphrase";
   return [(process.stdin.isTTY && !file ? warning : problem)(id, what, { why, fix })];
 }
 
-/** Problems from the locks of a file backend. */
+/** Reports each lock on the stack in a file backend, and whether the lock's process still runs. */
 export function judgeLocks(
   environment: string,
   locks: readonly Lock[],
@@ -156,9 +158,9 @@ export function judgeLocks(
   });
 }
 
-function pending(environment: string, count: number): Finding[] {
+function judgePending(environment: string, count: number): Finding[] {
   if (count === 0) return [];
   const what = `${count} operations of an interrupted up or destroy are pending`;
-  const why = "Pulumi does not know whether they were done";
+  const why = "Pulumi does not know whether these operations completed";
   return [warning("pending", what, { why, fix: `npx lab recover ${environment}` })];
 }

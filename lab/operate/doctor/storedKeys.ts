@@ -3,8 +3,8 @@ import type { OwnHost } from "../../../stacks/settings/hosts.ts";
 import { type Finding, warning } from "../../hosts/finding.ts";
 
 /**
- * Names each private key that an `up` writes to the state: the command provider takes a key's
- * content, not its file.
+ * Warns about each private SSH key that `up` records in the Pulumi state. A key ends up in the
+ * state because Pulumi's command provider takes the key's content rather than a file path.
  */
 export function judgeStoredKeys(hosts: readonly OwnHost[]): Finding[] {
   const files = hosts
@@ -14,12 +14,14 @@ export function judgeStoredKeys(hosts: readonly OwnHost[]): Finding[] {
     .filter((file) => file !== undefined)
     .map((file) =>
       warning("stored-key", `the private key ${file} is stored in the state, as a secret`, {
-        why: "everyone who can run pulumi up on this environment can export it",
-        fix: `for a personal key, run ssh-add ${inShell(file)} and remove keyFile; for sshConfig see docs/guides/teams.md`,
+        why: "everyone who can run pulumi up on this environment can export the key",
+        fix:
+          `for a personal key, run ssh-add ${inShell(file)} and remove keyFile; ` +
+          `for sshConfig see docs/guides/teams.md`,
       }),
     );
 }
 
-/** A shell does not expand a quoted tilde. */
+/** Quotes a file path for a shell. A leading `~/` stays unquoted, so that the shell expands it. */
 const inShell = (file: string): string =>
   file.startsWith("~/") ? `~/${word(file.slice(2))}` : word(file);

@@ -4,35 +4,37 @@ import { type Finding, ok, problem, skipped, warning } from "../../hosts/finding
 import { room } from "./finding.ts";
 import { modulesOf, needEngine, needsOf } from "./needs.ts";
 
-/** Disk space and memory that the labs' images and containers need. */
+/** The minimum free disk space and memory for the labs' images and containers. */
 const LEAST_DISK_MIB = 1024;
 const LEAST_MEMORY_MIB = 512;
 
 /**
- * What the labs need of a host beside its engine: kernel, rights, disk, memory. On a bare host,
- * installing the engine sets up the rest.
+ * Checks a host's kernel modules, disk space and memory. Also checks IP forwarding, AppArmor and
+ * ping, unless the host has no engine yet (`isBare`), because installing the engine sets those up.
  */
-export const judgeSystem = (facts: Facts, labs: readonly LabName[], isBare = false): Finding[] => [
-  ...modulesOf(labs).map((name) => judgeModule(facts, name, withoutModule(name))),
-  ...labs.flatMap((lab) =>
-    Object.entries(needsOf(lab).without ?? {}).map(([name, consequence]) =>
-      judgeModule(
-        facts,
-        name,
-        ok("kernel-feature", `lab ${lab}: the kernel has no ${name}: ${consequence}`),
-      ),
-    ),
-  ),
-  ...(needEngine(labs) && !isBare
-    ? [judgeForwarding(facts), ...judgeAppArmor(facts.get("apparmor"))]
-    : []),
-  ...(needEngine(labs) && !isBare ? judgePing(facts) : []),
-  ...judgeRoom(facts),
-];
+export function judgeSystem(facts: Facts, labs: readonly LabName[], isBare = false): Finding[] {
+  const findings = modulesOf(labs).map((name) => judgeModule(facts, name, withoutModule(name)));
+  for (const lab of labs) {
+    for (const [name, consequence] of Object.entries(needsOf(lab).without ?? {})) {
+      const ifMissing = ok(
+        "kernel-feature",
+        `lab ${lab}: the kernel has no ${name}: ${consequence}`,
+      );
+      findings.push(judgeModule(facts, name, ifMissing));
+    }
+  }
+  if (needEngine(labs) && !isBare) {
+    findings.push(judgeForwarding(facts));
+    findings.push(...judgeAppArmor(facts.get("apparmor")));
+    findings.push(...judgePing(facts));
+  }
+  findings.push(...judgeRoom(facts));
+  return findings;
+}
 
 /**
- * `up` installs ping only together with an engine, so a host that already has Docker may lack the
- * program.
+ * Warns if ping is missing. `up` installs ping only together with an engine, so a host that already
+ * had Docker may lack ping.
  */
 function judgePing(facts: Facts): Finding[] {
   if (facts.get("ping") !== "missing") return [];
@@ -40,7 +42,7 @@ function judgePing(facts: Facts): Finding[] {
   return [warning("ping", "ping is not installed", { why, fix: "apt-get install iputils-ping" })];
 }
 
-/** `without` is the finding if the kernel does not have it. */
+/** Checks that the kernel has a module. `without` is the finding to return for a missing module. */
 function judgeModule(facts: Facts, name: string, without: Finding): Finding {
   const state = facts.get(`module.${name}`);
   if (state === "there") return ok(without.id, `the kernel has ${name}`);
@@ -48,13 +50,15 @@ function judgeModule(facts: Facts, name: string, without: Finding): Finding {
 }
 
 function withoutModule(name: string): Finding {
-  // Without it packets between containers of one bridge pass no rules; the labs work all the same.
+  // A missing br_netfilter is only a warning. Packets between containers on one bridge then bypass
+  // the firewall rules, but the labs still work.
   const level = name === "br_netfilter" ? warning : problem;
-  const fix = `install the kernel's full package (Debian: linux-image-amd64), then: modprobe ${name}`;
+  const fix =
+    `install the kernel's full package (Debian: ` + `linux-image-amd64), then: modprobe ${name}`;
   return level("kernel-module", `the kernel has no module ${name}`, fix);
 }
 
-/** Whether the labs whose scripts need root have it. */
+/** Checks that the current user is root, for each lab whose scripts need root. */
 export function judgeRoot(facts: Facts, labs: readonly LabName[]): Finding[] {
   const [uid, name] = facts.get("user")?.split(" ") ?? [];
   return labs.flatMap((lab): Finding[] => {
@@ -76,14 +80,16 @@ function judgeForwarding(facts: Facts): Finding {
 }
 
 /**
- * Debian's engine only recommends the package, so that a host may lack it; a kernel without
- * AppArmor needs none.
+ * Checks that apparmor_parser is installed if the kernel has AppArmor. Debian's Docker package only
+ * recommends the package apparmor, so a host may lack the program.
  */
 function judgeAppArmor(state: string | undefined): Finding[] {
   const id = "apparmor";
   if (state === "there") return [ok(id, "the engine can load AppArmor profiles")];
   if (state !== "missing") return [];
-  const why = "the engine needs it to load its profile, and cannot start containers without it";
+  const why =
+    "the engine needs apparmor_parser to load its profile, " +
+    "and cannot start containers without it";
   const fix = "apt-get install apparmor, then systemctl restart docker";
   return [
     problem(id, "the kernel has AppArmor, and the program apparmor_parser is missing", {
@@ -100,12 +106,12 @@ function judgeRoom(facts: Facts): Finding[] {
       problem("disk", what, "docker system df shows what uses the space"),
     ),
     ...room("free memory", facts.get("memory"), LEAST_MEMORY_MIB, (what) =>
-      warning("memory", what, "stop something, or give the host more"),
+      warning("memory", what, "stop other programs, or give the host more memory"),
     ),
   ];
 }
 
-/** The proxies of a host's programs and of its engine, which downloads go through. */
+/** Checks that the proxies which the host and its engine use for downloads accept connections. */
 export const judgeProxies = (facts: Facts): Finding[] =>
   facts.all("proxy").map((line): Finding => {
     const [whose, name, url, state] = line.split(" ");
@@ -113,13 +119,13 @@ export const judgeProxies = (facts: Facts): Finding[] =>
     const id = "proxy";
     if (state === "open") return ok(id, `${proxy}, for downloads; requests to the labs bypass it`);
     if (state !== "shut") return skipped(id, `${proxy}; cannot determine whether it answers`);
-    const why = "package and image downloads go through it, and will fail";
+    const why = "package and image downloads go through this proxy, and will fail";
     const where =
       whose === "engine"
         ? "systemctl cat docker shows where it is set"
         : "often /etc/environment or a profile";
     return warning(id, `${proxy}, which does not accept connections`, {
       why,
-      fix: `correct or remove it: ${where}`,
+      fix: `correct or remove the proxy setting: ${where}`,
     });
   });

@@ -5,18 +5,18 @@ import type { HostMachine } from "../../hosts/machines.ts";
 import { machineTitle } from "../../verify/findings/machine.ts";
 import { room } from "./finding.ts";
 
-/** Probes whether this host can run virtual machines. */
+/** The script that probes whether the workstation can run virtual machines. */
 export const VM_FACTS: FactScript = {
   script: new URL("../../hosts/vms.sh", import.meta.url),
   call: "vms",
 };
 
-/** Sizes of the shared base disk, and of each machine's own disk. */
+/** The disk space to allow for the shared base disk, and for each virtual machine's own disk. */
 const BASE_MIB = 2048;
 const OWN_MIB = 1024;
 const NO_VMS = "set dockernet:overlay practiceNodes: container";
 
-/** Whether this host can run so many virtual machines. */
+/** Checks that the workstation can run `count` virtual machines. */
 export function judgeVms(facts: Facts, count: number): Finding[] {
   const [uid, name] = facts.get("user")?.split(" ") ?? [];
   const machine = facts.get("vm.machine") ?? "x86_64";
@@ -24,16 +24,18 @@ export function judgeVms(facts: Facts, count: number): Finding[] {
   const fewer = { fix: "set a smaller overlay.nodes" };
   const notRoot = `user ${name} is not root, which virtual machines need for their interfaces`;
   const otherMachine = `virtual machines need an x86_64 host, and this is ${machine}`;
+  const findings: Finding[] = [];
+  if (uid !== "0") findings.push(problem("root", notRoot, `run this as root, or ${NO_VMS}`));
+  if (machine !== "x86_64") findings.push(problem("vm", otherMachine, NO_VMS));
+  if (missing.length === 0) {
+    findings.push(ok("vm", "QEMU is installed"));
+  } else {
+    const what = `virtual machines need missing packages: ${missing.join(", ")}`;
+    const fix = `apt-get install --no-install-recommends ${missing.join(" ")}`;
+    findings.push(problem("vm", what, fix));
+  }
   return [
-    ...(uid === "0" ? [] : [problem("root", notRoot, `run this as root, or ${NO_VMS}`)]),
-    ...(machine === "x86_64" ? [] : [problem("vm", otherMachine, NO_VMS)]),
-    missing.length === 0
-      ? ok("vm", "QEMU is installed")
-      : problem(
-          "vm",
-          `virtual machines need missing packages: ${missing.join(", ")}`,
-          `apt-get install --no-install-recommends ${missing.join(" ")}`,
-        ),
+    ...findings,
     judgeKvm(facts.get("vm.kvm")),
     ...room(
       `free memory for ${count} virtual machines`,
@@ -50,7 +52,10 @@ export function judgeVms(facts: Facts, count: number): Finding[] {
   ];
 }
 
-/** Checks an environment's virtual machines. `machines` is undefined without root. */
+/**
+ * Reports the state of each of an environment's virtual machines. `machines` is undefined if the
+ * doctor does not run as root, and so cannot inspect the machines.
+ */
 export function judgeMachines(
   machines: readonly HostMachine[] | undefined,
   environment: string,

@@ -3,14 +3,14 @@ import { isCounterAcrossHosts } from "../../../stacks/settings/placement.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 import type { Resource } from "../state/stackExport.ts";
 
-/** Whether an earlier `up` has connected an engine to etcd. */
+/** True if a previous update has configured an engine to use etcd as its cluster store. */
 export const runsClusterStore = (state: readonly Resource[]): boolean =>
   state.some(({ urn }) => urn.includes(":ClusterStoreEngine$command:"));
 
 /**
- * The fix for an engine that is too new for the lab `overlay`: the same environment with `etcd` and
- * `swarm`. A running overlay must leave in an update of its own, because an engine cannot join a
- * swarm while it has a cluster store.
+ * Returns the fix for an engine that is too new for the lab `overlay`, which is to replace that lab
+ * with the labs `etcd` and `swarm`. If the overlay lab is already running, a separate update must
+ * remove it first, because an engine cannot join a swarm while it has a cluster store.
  */
 export function wayToSwarm(config: Config, isOverlayRunning: boolean): string {
   const withoutOverlay = [labsWith(config, ["etcd"])];
@@ -19,18 +19,19 @@ export function wayToSwarm(config: Config, isOverlayRunning: boolean): string {
     "Settings in dockernet:overlay belong in dockernet:etcd or dockernet:swarm, except engine";
   if (!isOverlayRunning) return `set ${withSwarm.join(" and ")}. ${otherSettings}`;
 
-  // Without a network across the hosts, flask must run beside redis. Taking the lab out instead
-  // would delete the count.
+  // Between the two updates no network spans the hosts, so the counter's flask container must move
+  // to the host of redis. Removing the counter lab instead would delete the hit count.
   if (isCounterAcrossHosts(config)) {
     const { host, redisHost } = config.settings.counter;
     withoutOverlay.push(`dockernet:counter.host: ${redisHost}`);
     withSwarm.push(`dockernet:counter.host: ${host}`);
   }
-  const firstUpdate = `first set ${withoutOverlay.join(" and ")}, and run npm start -- ${config.identity.stack}`;
+  const firstUpdate =
+    `first set ${withoutOverlay.join(" and ")}, ` + `and run npm start -- ${config.identity.stack}`;
   return `${firstUpdate}; then set ${withSwarm.join(" and ")}. ${otherSettings}`;
 }
 
-/** The setting `labs`, with other labs in the place of `overlay`. */
+/** Returns the text of the setting `dockernet:labs`, with `overlay` replaced by other labs. */
 function labsWith({ labs }: Config, replacement: readonly LabName[]): string {
   const replaced = labs.flatMap((lab) => (lab === "overlay" ? replacement : lab));
   return `dockernet:labs: [${replaced.join(", ")}]`;

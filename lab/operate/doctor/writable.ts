@@ -3,29 +3,29 @@ import { dirname } from "node:path";
 import { systemProblem } from "../../../toolchain/systemProblem.ts";
 import { type Finding, ok, problem } from "../../hosts/finding.ts";
 
-/** Upper limit for the size of a state and its copies. */
+/** The free disk space to require: a generous estimate for a Pulumi state and its backups. */
 const NEEDED_BYTES = 16 * 2 ** 20;
 
 /**
- * Whether Pulumi can write to the folders of states and settings. A missing folder is created in
- * its nearest parent.
+ * Checks that Pulumi can write to the folders of the state and the settings. For a folder that does
+ * not exist yet, checks the nearest existing parent, in which Pulumi would create the folder.
  */
 export const judgeWritable = (folders: readonly string[]): Finding[] =>
-  [...new Set(folders.map(nearest))].map(judge);
+  [...new Set(folders.map(nearestExisting))].map(judgeFolder);
 
-const nearest = (folder: string): string =>
-  existsSync(folder) ? folder : nearest(dirname(folder));
+const nearestExisting = (folder: string): string =>
+  existsSync(folder) ? folder : nearestExisting(dirname(folder));
 
-function judge(folder: string): Finding {
+function judgeFolder(folder: string): Finding {
   const refused = (what: string, fix: string) =>
-    problem("writable", what, { why: "Pulumi writes there", fix });
+    problem("writable", what, { why: "Pulumi writes to this folder", fix });
   try {
     accessSync(folder, constants.W_OK | constants.X_OK);
     const { bavail, bsize } = statfsSync(folder);
     if (bavail * bsize >= NEEDED_BYTES) return ok("writable", `Pulumi can write to ${folder}`);
-    return refused(`the disk of ${folder} is full`, "free some space on it");
+    return refused(`the disk of ${folder} is full`, "free some space on that disk");
   } catch (error) {
     const what = systemProblem(error) ?? String(error);
-    return refused(what, "make it writable for this user, or use a writable clone");
+    return refused(what, "make the folder writable for this user, or use a writable clone");
   }
 }

@@ -1,7 +1,11 @@
 # shellcheck shell=sh
-# An orphaned interface on this host: one end of a veth pair (veth(4)), or the interface of a
-# virtual machine. Verbs: those of verbs.sh, and `owned` (owned.sh), which takes no variables.
-# Variables: NAME; OWNER (project/stack), the interface's alias.
+# Removes an orphaned network interface from this host: one end of a veth pair (veth(4)), or the tap
+# interface of a virtual machine. In addition to the verbs of verbs.sh, the verb `owned` lists the
+# marked interfaces (see owned.sh), and takes no variables.
+#
+# Variables:
+#   NAME   the interface's name
+#   OWNER  the owner mark (project/stack), which must match the interface's alias
 # shellcheck source=components/host-script/prelude.sh
 . ../../../components/host-script/prelude.sh
 

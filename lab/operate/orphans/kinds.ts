@@ -12,18 +12,21 @@ import { MOST_HOSTS } from "../../../stacks/settings/fields.ts";
 import { nodeNames } from "../../../stacks/settings/practiceNodes.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 
-/** A kind of object that cannot have labels, and has an owner mark instead. */
+/** A kind of object that cannot have Docker labels, and carries an owner mark instead. */
 interface MarkedKind {
-  /** The script whose `down` removes one, and whose `owned` prints those on a host. */
+  /**
+   * The script that lists the objects of this kind (verb `owned`) and removes one (verb `down`).
+   */
   readonly script: URL;
-  /** Whether an environment can have one of that name. */
+  /** True if the environment could have created an object of this kind with the given name. */
   readonly isNamed: (name: string, identity: Identity) => boolean;
   /**
-   * The component that makes it, and the names that identify its script within the component; no
-   * names if there is one per host.
+   * Returns the component that creates the named object, followed by the names that identify the
+   * object among the triggers of the component's script. No names follow if a host has at most one
+   * object of this kind.
    */
   readonly madeBy: (name: string) => readonly [component: string, ...names: string[]];
-  /** Where its mark is, in words. */
+  /** A phrase for messages that says where the object's owner mark is stored. */
   readonly mark: string;
 }
 
@@ -35,8 +38,9 @@ const isEngine = (name: string) => name === "docker.service";
 const kinds = <K extends string>(all: Readonly<Record<K, MarkedKind | undefined>>) => all;
 
 /**
- * What can be left behind, in the order of its removal: what uses something goes before it.
- * Undefined for Docker objects, which have labels.
+ * The kinds of object that an environment can leave behind, in the order of removal: an object is
+ * removed before the objects that it uses. The value is undefined for Docker objects, which have
+ * labels instead of an owner mark.
  */
 export const KINDS = kinds({
   container: undefined,

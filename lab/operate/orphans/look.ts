@@ -19,26 +19,31 @@ const SCRIPTS = SWEPT_KINDS.flatMap((kind) =>
   kind === "key file" ? [] : (KINDS[kind]?.script ?? []),
 );
 /**
- * Prints lines of owned.sh. The last line keeps spaces at the end of a mark, which make it another
- * mark, from being trimmed.
+ * The script that lists all objects with an owner mark on a host, in the format of owned.sh. The
+ * final `echo end` protects the last owner mark from being trimmed, because a mark with trailing
+ * spaces is a different mark.
  */
 const FIND = `${shellScript(SCRIPTS.map((script) => ({ script, call: "owned" })))}echo end\n`;
 const KEYS = join(PROJECT, ".dockernet", "keys");
-/** Longer than a probe's timeout, because a host may be busy or have many containers. */
+/**
+ * The time limit for listing a host's objects. The limit is longer than that of a probe, because a
+ * host may be busy or have many containers.
+ */
 const TIMEOUT_MS = 60_000;
 const OURS = ["--filter", `label=dockernet.project=${PROJECT_NAME}`];
 
-/** The result of searching a host. */
+/** The result of searching a host for objects that this project may have created. */
 export interface HostSearch {
   readonly found: readonly SweptObject[];
-  /** What could not be seen, and why. */
+  /** Messages about the parts of the host that could not be inspected, each with the reason. */
   readonly unseen: readonly string[];
 }
 
 /**
- * Lists everything on a host that may be this project's; changes nothing. Throws when its engine
- * does not answer. On a host, which may have lost its engine and still have units and data, the
- * engine is only reported.
+ * Lists every object on a host that may belong to this project, without changing anything. Throws
+ * if the workstation's engine does not respond. If the engine of another host does not respond, the
+ * error is only reported in `unseen`, because that host may still have systemd units and data to
+ * remove.
  */
 export async function searchHost(
   session: HostSession,
@@ -51,7 +56,7 @@ export async function searchHost(
       return { found: [], unseen: [errorTail(error, 1)] };
     },
   );
-  const looks = await Promise.all([docker, marked(session, host)]);
+  const looks = await Promise.all([docker, markedObjects(session, host)]);
   return {
     found: looks.flatMap(({ found }) => found),
     unseen: looks.flatMap(({ unseen }) => unseen),
@@ -74,11 +79,12 @@ async function dockerObjects(
     return inspected("the host", session.run, kind, ids);
   };
   const containers = [...(await session.containers()).values()];
-  // By id, because an engine allows two networks with the same name.
+  // Networks are inspected by id, because an engine allows two networks with the same name.
   const networks = readNetworks(await inspect("network"));
   const volumes = readJson(Volumes, await inspect("volume"), "docker volume inspect");
   return [
-    // Task containers are removed with their service, and come back while it exists.
+    // Skip the containers of swarm tasks. The swarm removes them along with their service, and
+    // recreates them as long as the service exists.
     ...containers
       .filter(({ labels }) => labels[SERVICE_LABEL] === undefined)
       .map(({ id, name, labels }): SweptObject => ({ kind: "container", id, name, labels, host })),
@@ -97,8 +103,8 @@ async function dockerObjects(
   ];
 }
 
-async function marked(session: HostSession, host: string | undefined): Promise<HostSearch> {
-  // An argument may have only 128 KiB.
+async function markedObjects(session: HostSession, host: string | undefined): Promise<HostSearch> {
+  // Pass the script on standard input, because Linux limits a command-line argument to 128 KiB.
   const rows = lines(await session.run(["sh", "-s"], TIMEOUT_MS, FIND)).map((line) =>
     line.split("\t"),
   );
@@ -115,7 +121,7 @@ async function marked(session: HostSession, host: string | undefined): Promise<H
   };
 }
 
-/** The keys in files of this checkout, by environment. */
+/** Returns the SSH key files that environments have created in this checkout. */
 export function keyFiles(): SweptObject[] {
   if (!existsSync(KEYS)) return [];
   return readdirSync(KEYS).flatMap((stack): SweptObject[] => {

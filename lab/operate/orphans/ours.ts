@@ -4,21 +4,21 @@ import { environmentOf, identityOf, type OwnerMarks } from "../../verify/declare
 import { KINDS, SWEPT_KINDS, type SweptKind } from "./kinds.ts";
 import type { StateObjects } from "./state.ts";
 
-/** Something on a host that may be this project's or anybody's. */
+/** An object found on a host, which may or may not belong to this project. */
 export interface SweptObject extends OwnerMarks {
   readonly kind: SweptKind;
   readonly name: string;
-  /** The engine's id of a container or a network; the name of anything else. */
+  /** The engine's id for a container or a network. For any other object, the object's name. */
   readonly id: string;
-  /** The host that it is on; undefined: the one that runs this command. */
+  /** The name of the host that has the object; undefined for the workstation. */
   readonly host: string | undefined;
-  /** The containers that are on a network, or have a volume, running or not. */
+  /** For a network or a volume: the containers that use it, including stopped containers. */
   readonly users?: readonly Pick<Container, "id" | "name" | "labels">[];
 }
 
 /**
- * The environment that an object belongs to. What has no labels needs a name that this environment
- * gives, too.
+ * Returns the environment that an object belongs to, if any. For an object without Docker labels
+ * the owner mark is not enough: the object must also have a name that the environment would use.
  */
 export function ownerOf(object: SweptObject): string | undefined {
   const environment = environmentOf(object);
@@ -28,7 +28,7 @@ export function ownerOf(object: SweptObject): string | undefined {
     : undefined;
 }
 
-/** Whether the state of an environment has the object; true if in doubt. */
+/** True if the object is recorded in the environment's Pulumi state, or if that is uncertain. */
 function isKnown({ kind, id, name, host }: SweptObject, { ids, made }: StateObjects): boolean {
   const marked = KINDS[kind];
   if (!marked) return ids.has(id);
@@ -43,7 +43,7 @@ function isKnown({ kind, id, name, host }: SweptObject, { ids, made }: StateObje
   );
 }
 
-/** Describes the evidence that this project owns it. */
+/** Returns a phrase that names the labels or the owner mark which tie an object to this project. */
 export function whyOurs({ kind, labels, mark }: SweptObject): string {
   const { "dockernet.stack": stack, [LAB_LABEL]: lab } = labels ?? {};
   return labels
@@ -51,7 +51,10 @@ export function whyOurs({ kind, labels, mark }: SweptObject): string {
     : `${KINDS[kind]?.mark}, ${mark}`;
 }
 
-/** Describes a remaining container that blocks the removal of a network or volume, if any. */
+/**
+ * Describes a container that blocks the removal of a network or volume, because the container uses
+ * it and is not being removed itself. Returns undefined if no container blocks the removal.
+ */
 export function keeper(
   { kind, users = [], host }: SweptObject,
   going: readonly SweptObject[],
@@ -64,7 +67,10 @@ export function keeper(
   return `the container ${stays.name}, ${whose}, ${kind === "network" ? "is on it" : "uses it"}`;
 }
 
-/** Things of an environment that its state does not know, in the order of their removal. */
+/**
+ * Returns the objects that belong to an environment but are not recorded in its Pulumi state,
+ * sorted in the order of removal.
+ */
 export const strays = (
   found: readonly SweptObject[],
   environment: string,

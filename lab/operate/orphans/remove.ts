@@ -6,8 +6,9 @@ import { KINDS, type SweptKind } from "./kinds.ts";
 import type { Leftover } from "./survey.ts";
 
 /**
- * What became of a leftover. `gone`: it was removed in the meantime. `stays` and `failed` have a
- * reason.
+ * The result of trying to remove an orphan. The outcome `gone` means that something else had
+ * already removed the orphan. For the outcomes `stays` and `failed`, `reason` says why the orphan
+ * still exists.
  */
 export interface Removal {
   readonly leftover: Leftover;
@@ -16,17 +17,17 @@ export interface Removal {
 }
 
 /**
- * How long Docker may take for one object, and a script, which may have to stop a member or restart
- * an engine.
+ * The time limits for removing one orphan. A script gets longer than a docker command, because a
+ * script may have to stop an etcd member or restart an engine.
  */
 const DOCKER_MS = 60_000;
 const SCRIPT_SEC = 300;
 const KILL_SEC = 30;
 
 /**
- * Removes leftovers one after the other, in the order that {@link survey} gave them: an engine that
- * removes two containers of a network at once may lose count of its endpoints
- * (docs/internals/design.md). Goes on after a failure.
+ * Removes orphans in sequence, in the order that {@link survey} returned, and continues after a
+ * failure. Removals are not parallel because an engine that removes two containers of one network
+ * at once may miscount the network's endpoints (docs/internals/design.md).
  */
 export async function removeLeftovers(
   leftovers: readonly Leftover[],
@@ -53,11 +54,15 @@ async function remove(leftover: Leftover): Promise<Removal> {
   }
 }
 
-/** Runs the verb `down` of a script, as HostScript does at a destroy; it checks the owner again. */
+/**
+ * Removes one orphan. A Docker object is removed with the docker command. Any other object is
+ * removed by the verb `down` of its script, as in a destroy, and the script checks the owner mark
+ * again.
+ */
 function run({ kind, id, name, environment, on, labels = {} }: Leftover): Promise<string> {
   const marked = KINDS[kind];
   if (!marked) {
-    // The anonymous volumes of a user's service may have its data.
+    // Keep the anonymous volumes of a Compose service, because they may hold the user's data.
     const volumes = COMPOSE_PROJECT in labels ? [] : ["--volumes"];
     const options = kind === "container" ? ["--force", ...volumes] : [];
     return on.run(["docker", kind, "rm", ...options, id], DOCKER_MS);
@@ -68,14 +73,17 @@ function run({ kind, id, name, environment, on, labels = {} }: Leftover): Promis
   return on.run([...bounded, "sh", "-c", text, "sh", "down"], (SCRIPT_SEC + 2 * KILL_SEC) * 1_000);
 }
 
-/** The commands that list the objects of an engine. */
+/** The docker command that lists the ids of all objects, for each kind of Docker object. */
 const LISTS: Partial<Record<SweptKind, string[]>> = {
   container: ["docker", "ps", "--all", "--quiet", "--no-trunc"],
   network: ["docker", "network", "ls", "--quiet", "--no-trunc"],
   volume: ["docker", "volume", "ls", "--quiet"],
 };
 
-/** Whether the engine says that it has no such object; scripts already tolerate missing objects. */
+/**
+ * True if the engine confirms that the object no longer exists. Always false for objects that a
+ * script removes, because the scripts already succeed if the object is missing.
+ */
 async function isGone({ kind, id, on }: Leftover): Promise<boolean> {
   const list = LISTS[kind];
   const listed = list && (await on.runOrUndefined(list));

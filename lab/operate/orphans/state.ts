@@ -16,32 +16,36 @@ import {
   type Resource,
 } from "../state/stackExport.ts";
 
-/** The objects in a state. */
+/** The objects that are recorded in an environment's Pulumi state. */
 export interface StateObjects {
-  /** Ids of containers and networks, names of volumes. */
+  /** The ids of the recorded containers and networks, and the names of the recorded volumes. */
   readonly ids: ReadonlySet<string>;
   /**
-   * The resources that are something on a host: the components around each, its host, and the
-   * triggers of a script, which identify what it has made; undefined if secret.
+   * One entry for each resource that stands for an object on a host. `within` lists the types of
+   * the resource and its parent components. `triggers` are the script's triggers, which identify
+   * the object that the script created, and are undefined if they are secret.
    */
   readonly made: readonly {
     readonly within: readonly string[];
     readonly host: string | undefined;
     readonly triggers: readonly string[] | undefined;
   }[];
-  /** The hosts of the last `up`, by name. */
+  /** The hosts that the previous update recorded, by name. */
   readonly hosts: Readonly<Record<string, HostAccess>>;
   /**
-   * Owner mark of the objects, which differs from the stack's name after a rename; undefined if
-   * there are none.
+   * The owner mark on the recorded objects; undefined if the state has no objects. After a stack is
+   * renamed, the mark still has the old name.
    */
   readonly owner?: string | undefined;
 }
 
-/** The inventory of an environment without a state. */
+/** An empty set of recorded objects, for an environment that has no Pulumi state. */
 export const NOTHING: StateObjects = { ids: new Set(), made: [], hosts: {} };
 
-/** Returns the JSON output of a `pulumi` command. Throws its error with this advice. */
+/**
+ * Runs a `pulumi` command and returns its parsed JSON output. If the command fails, throws a
+ * LabError that includes `advice`.
+ */
 async function pulumi(
   args: readonly string[],
   env: NodeJS.ProcessEnv,
@@ -57,8 +61,8 @@ async function pulumi(
 const Stacks = z.array(z.object({ name: z.string(), updateInProgress: z.boolean().optional() }));
 
 /**
- * The backend's environments, and whether an update of each is in progress. `backend` is its
- * folder, if it has one.
+ * Returns the environments in the Pulumi backend, each mapped to true if an update is in progress.
+ * `backend` is the folder of a file backend, and undefined for other backends.
  */
 export async function listStacks(
   backend: string | undefined,
@@ -72,7 +76,7 @@ export async function listStacks(
   return new Map(
     Stacks.parse(listed).map(({ name, updateInProgress = false }) => {
       const stack = name.slice(name.lastIndexOf("/") + 1);
-      // Pulumi does not report this for file backends.
+      // Pulumi does not report updateInProgress for file backends, so look for lock files as well.
       return [
         stack,
         updateInProgress || (backend !== undefined && readLocks(backend, stack).length > 0),
@@ -91,7 +95,10 @@ export const readInventory = async (
     await pulumi(exportOf(environment), env, `npx lab recover ${environment}`),
   );
 
-/** The user's hosts in the settings of an environment: its state has no hosts after a destroy. */
+/**
+ * Reads the user's own hosts from an environment's settings. The settings are needed because the
+ * Pulumi state no longer lists any hosts after a destroy.
+ */
 export async function hostsInSettings(
   environment: string,
   env: NodeJS.ProcessEnv,
@@ -105,10 +112,11 @@ export async function hostsInSettings(
   }
 }
 
-/** Reads the output of `pulumi stack export`. */
+/** Extracts the recorded objects from the output of `pulumi stack export`. */
 export function parseInventory(environment: string, printed: unknown): StateObjects {
   const resources = resourcesOf(environment, printed);
-  // A component can be in the state after everything in it was removed.
+  // Count only Docker and command resources, because a component can remain in the state after all
+  // its children were removed.
   const real = resources.filter(({ type }) => /^(docker|command):/.test(type));
   return {
     ids: new Set(real.flatMap(idsOf)),
@@ -130,12 +138,12 @@ function resourcesOf(environment: string, printed: unknown): readonly Resource[]
   }
 }
 
-/** An id of the engine, or of a swarm's managers. */
+/** Matches the id of a Docker object (64 hex digits) or of a swarm object (25 characters). */
 const PRINTED_ID = /\b(?:[0-9a-f]{64}|[0-9a-z]{25})\b/g;
 
 /**
- * The id of a Docker object, or the ids that a script printed, as `docker run` and
- * `docker network create` do.
+ * Returns the Docker ids that a resource stands for. For a script these are the ids in its output,
+ * such as those that `docker run` and `docker network create` print.
  */
 export const idsOf = ({ type, id, outputs }: Resource): string[] =>
   type.startsWith("docker:") ? [id ?? ""] : (String(outputs?.stdout ?? "").match(PRINTED_ID) ?? []);

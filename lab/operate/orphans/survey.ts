@@ -16,19 +16,19 @@ import { type HostSearch, keyFiles, searchHost } from "./look.ts";
 import { keeper, ownerOf, type SweptObject, strays, whyOurs } from "./ours.ts";
 import { hostsInSettings, listStacks, NOTHING, readInventory, type StateObjects } from "./state.ts";
 
-/** An orphan: an object of an environment that no state has. */
+/** An orphan: an object that an environment created, but that no Pulumi state records. */
 export interface Leftover extends SweptObject {
   readonly environment: string;
   readonly on: HostSession;
-  /** How its owner was determined, for people. */
+  /** Text for the user that says which labels or owner mark identify the orphan's environment. */
   readonly ours: string;
-  /** Why it is not needed. */
+  /** Text for the user that says why the object counts as an orphan. */
   readonly unneeded: string;
-  /** Why it cannot be removed nevertheless; undefined if it can. */
+  /** The reason why the orphan cannot be removed; undefined if the orphan can be removed. */
   readonly stays: string | undefined;
 }
 
-/** Orphans, and what was not inspected. */
+/** The result of a search for orphans, including the places that could not be searched. */
 export interface OrphanSurvey {
   readonly leftovers: readonly Leftover[];
   /** Environments that are skipped because their objects may be in use. */
@@ -37,15 +37,19 @@ export interface OrphanSurvey {
     readonly objects: number;
     readonly why: string;
   }[];
-  /** Warnings, one sentence each, before removing objects of environments without a state here. */
+  /**
+   * Warnings to show before removing the objects of an environment that has no state in the current
+   * backend.
+   */
   readonly warnings: readonly string[];
-  /** What could not be inspected, and why. */
+  /** Messages about the hosts and objects that could not be inspected, each with the reason. */
   readonly unseen: readonly string[];
 }
 
 /**
- * The environments to inspect: one; all that the backend has; or, with `all`, also those that it
- * does not have.
+ * Selects the environments to search for orphans. `environment` selects a single environment.
+ * Otherwise all environments with a state in the backend are searched, and `all` adds the
+ * environments without a state.
  */
 export interface Scope {
   readonly environment?: string | undefined;
@@ -64,15 +68,16 @@ async function isOnlyOnHosts({ environment }: Scope, env: NodeJS.ProcessEnv): Pr
 }
 
 /**
- * Finds the orphans of environments on all of their hosts; changes nothing. Throws a LabError if
- * the named environment is being updated, if a state cannot be read, or if it needs an engine here
- * and none answers.
+ * Finds the orphans of environments on all of their hosts, without changing anything. Throws a
+ * LabError if the named environment is being updated, if a state cannot be read, or if the search
+ * needs the workstation's engine and that engine does not respond.
  */
 export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise<OrphanSurvey> {
   const hasEngine = await engineAnswers();
   if (!hasEngine && !(await isOnlyOnHosts(scope, env))) {
     throw new LabError(
-      "no Docker engine answers here, so only an environment on your own hosts can be swept, by its name",
+      "no Docker engine answers here, " +
+        "so only an environment on your own hosts can be swept, by its name",
     );
   }
   const here: SweptHost = { host: undefined, on: hostSessions()(undefined) };
@@ -99,7 +104,8 @@ export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise
     };
     if (stacks.get(environment)) {
       refuse(
-        `an update of environment ${environment} is in progress, or died and left its lock: wait for it, or npx lab recover ${environment}`,
+        `an update of environment ${environment} is in progress, ` +
+          `or died and left its lock: wait for it, or npx lab recover ${environment}`,
       );
       continue;
     }
@@ -107,7 +113,8 @@ export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise
       ? await Promise.all([readInventory(environment, env), hostsInSettings(environment, env)])
       : [];
     const isStateless = known === undefined || isEmpty(known);
-    // The objects of an environment that stayed in this checkout after a login are not orphans.
+    // After a `pulumi login` to another backend, the environment's state may still be in this
+    // checkout's file backend. The environment's objects are then in use, and are not orphans.
     const inCheckout = isStateless ? checkoutFix(backend, environment, []) : undefined;
     if (inCheckout !== undefined) {
       refuse(`environment ${environment} has no state in this backend: ${inCheckout}`);
@@ -115,15 +122,16 @@ export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise
     }
     const mayHaveObjects = objects > 0 || Object.keys(own?.hosts ?? {}).length > 0;
     if (mayHaveObjects && known?.owner !== markOf(environment)) {
-      const now = await renamedTo(environment, stacks.keys(), env);
-      if (now !== undefined) {
-        refuse(`the stack ${environment} was renamed to ${now}, and its objects are in use`);
+      const newName = await renamedTo(environment, stacks.keys(), env);
+      if (newName !== undefined) {
+        refuse(`the stack ${environment} was renamed to ${newName}, and its objects are in use`);
         continue;
       }
     }
     if (!named && !scope.all && isStateless) {
       leave(
-        `${known ? "its state here is empty" : "it has no state here"}, and another checkout or user may have one`,
+        `${known ? "its state here is empty" : "it has no state here"}, ` +
+          `and another checkout or user may have one`,
       );
       continue;
     }
@@ -131,12 +139,12 @@ export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise
     const unneeded = known
       ? `not in the state of ${environment}`
       : `${environment} has no state here`;
-    const take = (some: readonly SweptObject[], on: HostSession) => {
-      for (const each of strays(some, environment, known ?? NOTHING)) {
+    const collectOrphans = (candidates: readonly SweptObject[], on: HostSession) => {
+      for (const each of strays(candidates, environment, known ?? NOTHING)) {
         leftovers.push({ ...each, environment, on, ours: whyOurs(each), unneeded });
       }
     };
-    take(found, here.on);
+    collectOrphans(found, here.on);
     unseen.push(...(own?.unseen ?? []));
     const isMachine = (host: string) =>
       found.some(
@@ -146,12 +154,12 @@ export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise
           each.name === vmName(identityOf(environment), host) &&
           !leftovers.some(({ id }) => id === each.id),
       );
-    for (const { host, on } of known && own
-      ? await placesOf(known, own, here.on, isMachine, leftovers)
-      : []) {
+    const otherHosts =
+      known && own ? await otherHostsOf(known, own, here.on, isMachine, leftovers) : [];
+    for (const { host, on } of otherHosts) {
       try {
         const there = await searchHost(on, host);
-        take(there.found, on);
+        collectOrphans(there.found, on);
         unseen.push(...there.unseen.map((what) => `${host}: ${what}`));
       } catch (error) {
         unseen.push(`${host}: ${errorTail(error, 1)}`);
@@ -164,7 +172,10 @@ export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise
   return { leftovers: sorted, alone, warnings, unseen };
 }
 
-/** The current name of the stack that created the objects of this environment. */
+/**
+ * Returns the new name of a renamed stack, by finding the stack whose objects still carry the owner
+ * mark of `environment`. Returns undefined if no stack does.
+ */
 async function renamedTo(
   environment: string,
   stacks: Iterable<string>,
@@ -184,23 +195,25 @@ const lookHere = (here: HostSession): Promise<HostSearch> =>
     );
   });
 
-/** Orphans of one environment: see {@link survey}. */
+/** Returns the orphans of one environment. See {@link survey}. */
 export const findLeftovers = async (
   environment: string,
   env: NodeJS.ProcessEnv = {},
 ): Promise<readonly Leftover[]> => (await survey({ environment }, env)).leftovers;
 
 const statelessWarning = (environment: string): string =>
-  `environment ${environment} has no state here: another checkout or user may have one, npx lab recover ${environment} restores one ` +
-  "that was lost; the hosts of its settings were not inspected";
+  `environment ${environment} has no state here: another checkout or user may have one, ` +
+  `npx lab recover ${environment} restores one that was lost; ` +
+  "the hosts of its settings were not inspected";
 
 const isEmpty = ({ ids, made }: StateObjects): boolean => ids.size === 0 && made.length === 0;
 
 /**
- * The other hosts of an environment to inspect. A practice node that is missing or an orphan is
- * left out: its objects are removed with it.
+ * Returns the hosts of an environment to search, apart from the workstation. A practice node that
+ * is missing or is itself an orphan is left out, because the objects inside a node are removed
+ * along with the node.
  */
-async function placesOf(
+async function otherHostsOf(
   known: StateObjects,
   own: OwnHosts,
   here: HostSession,
