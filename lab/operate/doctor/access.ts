@@ -165,8 +165,7 @@ async function readBannerThrough(
     if (/connect failed: Connection refused/i.test(said)) return { kind: "refused" };
     if (/connect failed: /i.test(said)) return { kind: "unreachable" };
     if (/administratively prohibited/.test(said)) {
-      const what =
-        `jump host ${jump.address} accepts ${jump.user}, ` + `but does not forward connections`;
+      const what = `jump host ${jump.address} accepts ${jump.user}, but does not forward connections`;
       const refused = problem("jump", what, {
         why: "the host can be reached only through this jump host",
         fix:

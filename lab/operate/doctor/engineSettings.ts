@@ -34,8 +34,7 @@ export function judgeBuilds(facts: Facts, labs: readonly LabName[], config: Conf
   const concerned = labs.filter((lab) => lacking(lab).length > 0);
   if (concerned.length === 0) return [];
   const images = [...new Set(concerned.flatMap(lacking))].map((image) => image.replace(/:.*/, ""));
-  const why =
-    `build steps cannot reach a package mirror, ` + `and the engine lacks ${images.join(", ")}`;
+  const why = `build steps cannot reach a package mirror, and the engine lacks ${images.join(", ")}`;
   return [...unfitIn(facts)]
     .filter(([setting]) => STOPS_BUILDS.includes(setting))
     .map(([, unfit]) => {

@@ -39,8 +39,7 @@ export function judgeFirewall(facts: Facts): Finding[] {
 function judgeLost(firewall: Firewall, settings: EngineSettings): Finding[] {
   const lost = lostByEngine(firewall, settings);
   if (lost.length === 0) return [];
-  const what =
-    `firewall rules that the engine wrote for its networks are gone: ` + `${lostInWords(lost)}`;
+  const what = `firewall rules that the engine wrote for its networks are gone: ${lostInWords(lost)}`;
   const why = "the engine writes these rules only when it starts and when a network is created";
   return [problem(id, what, { why, ...restartOf(settings) })];
 }

@@ -53,8 +53,7 @@ function withoutModule(name: string): Finding {
   // A missing br_netfilter is only a warning. Packets between containers on one bridge then bypass
   // the firewall rules, but the labs still work.
   const level = name === "br_netfilter" ? warning : problem;
-  const fix =
-    `install the kernel's full package (Debian: ` + `linux-image-amd64), then: modprobe ${name}`;
+  const fix = `install the kernel's full package (Debian: linux-image-amd64), then: modprobe ${name}`;
   return level("kernel-module", `the kernel has no module ${name}`, fix);
 }
 
