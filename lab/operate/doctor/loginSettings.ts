@@ -30,7 +30,6 @@ function withDefaultUser(
   const givenUser = failure.isJump ? jump?.user : user;
   if (failure.step !== "authentication" || givenUser !== undefined) return refused;
   const missing = failure.isJump ? "jump.user" : "user, and sudo: true,";
-  const advice =
-    `if you do not log in as ${failure.user}, ` + `set ${missing} for ${name} in dockernet:hosts`;
+  const advice = `if you do not log in as ${failure.user}, set ${missing} for ${name} in dockernet:hosts`;
   return { ...refused, fix: `${advice}; otherwise: ${refused.fix}` };
 }

@@ -26,8 +26,7 @@ export function wayToSwarm(config: Config, isOverlayRunning: boolean): string {
     withoutOverlay.push(`dockernet:counter.host: ${redisHost}`);
     withSwarm.push(`dockernet:counter.host: ${host}`);
   }
-  const firstUpdate =
-    `first set ${withoutOverlay.join(" and ")}, ` + `and run npm start -- ${config.identity.stack}`;
+  const firstUpdate = `first set ${withoutOverlay.join(" and ")}, and run npm start -- ${config.identity.stack}`;
   return `${firstUpdate}; then set ${withSwarm.join(" and ")}. ${otherSettings}`;
 }
 
