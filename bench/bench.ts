@@ -10,7 +10,6 @@ import { type BenchmarkRun, report } from "./compare.ts";
 import { containers } from "./containers.ts";
 import { backup, members } from "./etcd.ts";
 import { explain, explainAmongMany } from "./explain.ts";
-import { goals } from "./goals.ts";
 import { outages } from "./outages.ts";
 import { overlay } from "./overlay.ts";
 import { probes } from "./probes.ts";
@@ -23,9 +22,8 @@ async function containerTables(run: BenchmarkRun, sizes: readonly number[]): Pro
   return `${report("N containers on one network", timings)}\n\n${report("Their peak memory", timings, "MiB")}`;
 }
 
-/** Each returns its tables. */
+/** The benchmarks by name. Each benchmark returns its results as Markdown tables. */
 const BENCHMARKS: Readonly<Record<string, (run: BenchmarkRun) => Promise<string>>> = {
-  goals,
   start: async (run) => report("The environment practice", await start(run)),
   containers: (run) => containerTables(run, [10, 40, 160]),
   compose: (run) => containerTables(run, [40]),
@@ -45,8 +43,9 @@ await main(async () => {
     options: { rounds: { type: "string", default: "3" } },
     allowPositionals: true,
   });
-  const [name = "goals", ...rest] = positionals;
-  const [benchmark, rounds] = [BENCHMARKS[name], Number(values.rounds)];
+  const [name = "compose", ...rest] = positionals;
+  const benchmark = BENCHMARKS[name];
+  const rounds = Number(values.rounds);
   if (!benchmark || rest.length > 0 || !Number.isInteger(rounds) || rounds < 1) {
     throw new SetupError(
       `usage: npm run bench -- [${Object.keys(BENCHMARKS).join("|")}] [--rounds 3]`,

@@ -2,49 +2,55 @@ import { errorTail } from "../components/lib/util/run.ts";
 import { SetupError } from "../toolchain/step.ts";
 import { watchMemory } from "./memory.ts";
 
-/**
- * One run of a benchmark: a folder that is removed afterwards, and a signal that aborts when it is
- * interrupted.
- */
+/** The options and resources that a benchmark gets for one run. */
 export interface BenchmarkRun {
+  /** How many times the benchmark repeats each measurement. */
   readonly rounds: number;
+  /** A scratch folder, which is removed after the benchmark run. */
   readonly work: string;
+  /** Aborts when the user interrupts the benchmark. */
   readonly signal: AbortSignal;
 }
 
-/** A tool that does the same work as the others. Its tasks run in their order. */
+/** One of the tools that a benchmark compares on the same workload, such as Pulumi or Compose. */
 export interface ComparedTool {
   readonly name: string;
+  /** The tool's timed tasks by name. The tasks run in the order in which they are listed. */
   readonly tasks: Readonly<Record<string, () => Promise<unknown>>>;
-  /** Unmeasured steps: before the first task, after each, and at the end in any case. */
+  /** Prepares the tool before its first task. The preparation is not timed. */
   readonly before?: () => Promise<unknown>;
+  /** Verifies the result after each of the tool's tasks. The verification is not timed. */
   readonly check?: (task: string) => Promise<unknown>;
+  /** Cleans up after the tool's tasks, even if a task failed. The cleanup is not timed. */
   readonly after?: () => Promise<unknown>;
 }
 
-/** Duration of a task, for a workload of this size. */
+/** One measurement: the time and memory that a tool needed for a task at one workload size. */
 export interface Timing {
   readonly subject: string;
   readonly size: number;
   readonly task: string;
   readonly seconds: number;
-  /** Peak memory of the tool, without the engine. */
+  /** The tool's peak memory during the task, not counting the Docker engine's memory. */
   readonly MiB: number;
 }
 
-/** Measures subjects in turn, in each round another one first. */
+/**
+ * Measures the tools in sequence, for every workload size in every round. Each round starts with a
+ * different tool, so that no tool always runs first.
+ */
 export async function compare(
   { rounds, signal }: Pick<BenchmarkRun, "rounds" | "signal">,
   sizes: readonly number[],
-  ...makers: readonly ((size: number) => ComparedTool)[]
+  ...toolFactories: readonly ((size: number) => ComparedTool)[]
 ): Promise<Timing[]> {
   const timings: Timing[] = [];
   for (let round = 0; round < rounds; round++) {
     for (const size of sizes) {
-      for (const [index] of makers.entries()) {
+      for (const [index] of toolFactories.entries()) {
         signal.throwIfAborted();
-        const make = makers[(index + round) % makers.length];
-        if (make) timings.push(...(await measure(make(size), size)));
+        const createTool = toolFactories[(index + round) % toolFactories.length];
+        if (createTool) timings.push(...(await measure(createTool(size), size)));
       }
     }
   }
@@ -75,28 +81,35 @@ async function measure(
   return timings;
 }
 
-/** A Markdown table of medians, and of the ratios between the first subject and each other. */
+/**
+ * Returns a Markdown table with each tool's median for every task and workload size. The last
+ * columns give the first tool's median divided by each other tool's median.
+ */
 export function report(
   title: string,
   timings: readonly Timing[],
   unit: "seconds" | "MiB" = "seconds",
 ): string {
-  const each = <T>(of: (timing: Timing) => T) => [...new Set(timings.map(of))];
-  const [own = "", ...others] = each(({ subject }) => subject);
-  const time = (subject: string, size: number, task: string) =>
+  const distinct = <T>(field: (timing: Timing) => T) => [...new Set(timings.map(field))];
+  const [firstTool = "", ...otherTools] = distinct(({ subject }) => subject);
+  const tools = [firstTool, ...otherTools];
+  const medianOf = (subject: string, size: number, task: string) =>
     median(
       timings
         .filter((t) => t.subject === subject && t.size === size && t.task === task)
         .map((t) => t[unit]),
     );
-  const rows = each(({ size }) => size).flatMap((size) =>
-    each(({ task }) => task).map((task) => {
-      const [first, ...rest] = [own, ...others].map((subject) => time(subject, size, task));
+  const rows = distinct(({ size }) => size).flatMap((size) =>
+    distinct(({ task }) => task).map((task) => {
+      const medians = tools.map((subject) => medianOf(subject, size, task));
+      const [first, ...rest] = medians;
       const ratios = rest.map((other) => (first && other ? first / other : undefined));
-      return [size, task, ...[first, ...rest, ...ratios].map((value) => value?.toFixed(2) ?? "")];
+      const cells = [...medians, ...ratios].map((value) => value?.toFixed(2) ?? "");
+      return [size, task, ...cells];
     }),
   );
-  const head = ["N", "task", own, ...others, ...others.map((other) => `${own} / ${other}`)];
+  const ratioHeadings = otherTools.map((other) => `${firstTool} / ${other}`);
+  const head = ["N", "task", ...tools, ...ratioHeadings];
   return `${title}; ${unit}, medians\n\n${markdown(head, rows)}`;
 }
 
@@ -105,6 +118,7 @@ export const markdown = (head: readonly string[], rows: readonly (readonly unkno
 
 export function median(values: readonly number[]): number | undefined {
   const sorted = values.toSorted((a, b) => a - b);
-  const [low, high] = [sorted[(sorted.length - 1) >> 1], sorted[sorted.length >> 1]];
+  const low = sorted[(sorted.length - 1) >> 1];
+  const high = sorted[sorted.length >> 1];
   return low === undefined || high === undefined ? undefined : (low + high) / 2;
 }

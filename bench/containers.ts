@@ -10,12 +10,16 @@ import { type BenchmarkRun, type ComparedTool, compare, type Timing } from "./co
 import { project } from "./project.ts";
 import { BENCH_LABEL, COMMAND } from "./sleeper.ts";
 
-/** Each workload takes the next /24: a network that could not be removed keeps its block. */
+/**
+ * Each benchmark workload gets a new /24 from this range, because an earlier network that Docker
+ * could not remove still occupies its subnet.
+ */
 const SUBNETS = "10.64.0.0/12";
 
 /**
- * N sleeping containers on a network of their own, by `Container`, the Docker provider alone,
- * `ComposeProject` and Docker Compose.
+ * Measures creating and removing N sleeping containers on a dedicated network with four tools: the
+ * `Container` component, the plain Docker provider, the `ComposeProject` component and Docker
+ * Compose.
  */
 export async function containers(
   benchmark: BenchmarkRun,
@@ -23,10 +27,11 @@ export async function containers(
 ): Promise<Timing[]> {
   const image = await sleeperImage();
   await bring([[compose]]);
-  let made = process.pid % 2048;
+  let counter = process.pid % 2048;
   const workload = (size: number): Workload => {
-    const subnet = subBlock(SUBNETS, 24, made++ % 4096);
-    return { id: `b${process.pid}-${made}`, size, image, subnet };
+    const subnet = subBlock(SUBNETS, 24, counter % 4096);
+    counter += 1;
+    return { id: `b${process.pid}-${counter}`, size, image, subnet };
   };
   return compare(
     benchmark,
@@ -39,14 +44,20 @@ export async function containers(
 }
 
 interface Workload {
-  /** Value of {@link BENCH_LABEL} on all objects. */
+  /**
+   * The workload's id. Every Docker object of the workload has this id in the label
+   * {@link BENCH_LABEL}.
+   */
   readonly id: string;
   readonly size: number;
   readonly image: string;
   readonly subnet: string;
 }
 
-/** A Pulumi program with a state of its own. */
+/**
+ * Returns a benchmark tool that creates the containers with a Pulumi program, which uses a
+ * temporary Pulumi state.
+ */
 function byPulumi(
   kind: "Container" | "provider" | "ComposeProject",
   workload: Workload,
@@ -64,12 +75,12 @@ function byPulumi(
       "preview --refresh": () => call("preview", "--refresh"),
       down: () => call("destroy"),
     },
-    check: checkOf(workload),
-    after: () => sweep(workload).finally(end),
+    check: containerCountCheck(workload),
+    after: () => removeLeftovers(workload).finally(end),
   };
 }
 
-/** Writes the workload as a Compose file, and returns its path. */
+/** Writes the benchmark workload to a Compose file, and returns the file's path. */
 function composeFile({ id, size, image, subnet }: Workload, work: string): string {
   const labels = { [BENCH_LABEL]: id };
   const services = Array.from({ length: size }, (_, i) => [
@@ -96,21 +107,23 @@ function byCompose(workload: Workload, { work }: BenchmarkRun): ComparedTool {
     name: "Compose",
     tasks: {
       up: () => call("up", "--wait", "--pull", "never"),
-      down: () => call("down").catch(unlessStuck),
+      down: () => call("down").catch(ignoreStuckNetwork),
     },
-    check: checkOf(workload),
-    after: () => sweep(workload),
+    check: containerCountCheck(workload),
+    after: () => removeLeftovers(workload),
   };
 }
 
 /**
- * Parallel removals may leave a network that old engines cannot remove
- * (docs/internals/container.md). Their time counts all the same.
+ * Ignores Docker's "has active endpoints" error and rethrows all other errors. After containers are
+ * removed in parallel, an old engine may be unable to remove their network
+ * (docs/internals/container.md). The benchmark still records the time of that removal.
  */
-function unlessStuck(error: unknown): void {
+function ignoreStuckNetwork(error: unknown): void {
   if (!errorTail(error, 1).includes("has active endpoints")) throw error;
   console.log(
-    "the engine has lost count of the endpoints, and keeps the network until it restarts",
+    "Docker miscounted the network's endpoints, " +
+      "so the network cannot be removed until the engine restarts",
   );
 }
 
@@ -124,26 +137,32 @@ const idsOf = async ({ id }: Workload, ...kind: string[]): Promise<string[]> => 
   return printed.split("\n").filter((each) => each !== "");
 };
 
-/** Fails unless all containers run after `up`, and none is left after `down`. */
-const checkOf = (workload: Workload) => async (task: string) => {
+/**
+ * Returns a function that throws unless the expected number of containers is running: none after
+ * the task `down`, and all of the workload's containers after any other task.
+ */
+const containerCountCheck = (workload: Workload) => async (task: string) => {
   const running = (await idsOf(workload, "ps")).length;
   const expected = task === "down" ? 0 : workload.size;
   if (running !== expected)
-    throw new Error(`${running} containers run after ${task} instead of ${expected}`);
+    throw new Error(`expected ${expected} running containers after ${task}, but found ${running}`);
 };
 
 /**
- * Removes leftovers. The network may stay: an engine that lost count of its endpoints never removes
- * it.
+ * Removes the containers and the network that a benchmark workload left behind. Errors are ignored,
+ * because an engine that has miscounted a network's endpoints refuses to remove the network.
  */
-async function sweep(workload: Workload): Promise<void> {
+async function removeLeftovers(workload: Workload): Promise<void> {
   for (const id of await idsOf(workload, "ps", "--all"))
     await runOrUndefined("docker", ["rm", "--force", id]);
   for (const id of await idsOf(workload, "network", "ls"))
     await runOrUndefined("docker", ["network", "rm", id]);
 }
 
-/** Id of an image with `sleep`: the base of the project's own images. */
+/**
+ * Returns the id of an image that contains `sleep`, and pulls the image if necessary. The benchmark
+ * reuses the base image of the project's own images.
+ */
 async function sleeperImage(): Promise<string> {
   const source = imageSource("web", process.env.DOCKERNET_IMAGES as ImageOrigin);
   const name = "reference" in source ? source.reference : String(source.base);

@@ -16,8 +16,8 @@ import { makeNodes } from "./nodes.ts";
 import { project } from "./project.ts";
 
 /**
- * etcd refuses another member until the others have been connected for 5 seconds
- * (`--strict-reconfig-check`).
+ * How long to wait before adding an etcd member. etcd refuses to add a member until the existing
+ * members have been connected for 5 seconds (`--strict-reconfig-check`).
  */
 const CONNECTED_MS = 6_000;
 
@@ -65,8 +65,8 @@ export async function members(benchmark: BenchmarkRun): Promise<Timing[]> {
 }
 
 const MEGABYTES = 100;
-/** Bytes of a value. */
-const VALUE = 10_000;
+/** The size of each value that the backup benchmark writes to etcd. */
+const VALUE_BYTES = 10_000;
 const NODE = "docker-node1";
 
 export async function backup(benchmark: BenchmarkRun): Promise<Timing[]> {
@@ -75,7 +75,7 @@ export async function backup(benchmark: BenchmarkRun): Promise<Timing[]> {
     await environment.stack.up();
     await fill(environment, benchmark.signal);
     const file = join(benchmark.work, "etcd.tar");
-    const own: ComparedTool = {
+    const labBackup: ComparedTool = {
       name: "lab backup",
       tasks: {
         backup: async () => {
@@ -90,10 +90,10 @@ export async function backup(benchmark: BenchmarkRun): Promise<Timing[]> {
     const plain = "/var/tmp/bench-plain";
     const save = `etcdctl snapshot save ${plain}.db; etcdctl snapshot restore ${plain}.db --data-dir ${plain}`;
     const access = (await environment.outputs()).hosts[NODE] ?? assert.fail(NODE);
-    // What a backup promises, by etcd's tools alone and without the v2 keys: a member starts from
-    // the copy and has the cluster's keys, and both files of the format are on this disk, with a
-    // checksum.
-    const least = async () => {
+    // For a fair comparison, do the same work as `lab backup` with etcd's own tools, except for the
+    // v2 keys: start an etcd member from the snapshot, list the member's keys, copy both snapshot
+    // files to the workstation's disk and compute their checksum.
+    const verifyAndFetch = async () => {
       const list = "etcdctl get '' --prefix -w protobuf >/dev/null";
       const url = "http://127.0.0.1:12379";
       const input = `set -e; rm -r ${plain}; { ${list}; ${save}; } >&2
@@ -106,41 +106,44 @@ export async function backup(benchmark: BenchmarkRun): Promise<Timing[]> {
         input,
       });
     };
-    const other: ComparedTool = {
+    const etcdctl: ComparedTool = {
       name: "etcdctl",
-      tasks: { backup: () => onNode(save), "proved and fetched": least },
+      tasks: { backup: () => onNode(save), "proved and fetched": verifyAndFetch },
       after: () => onNode(`rm -rf ${plain} ${plain}.db`),
     };
     return await compare(
       benchmark,
       [MEGABYTES],
-      () => own,
-      () => other,
+      () => labBackup,
+      () => etcdctl,
     );
   } finally {
     await environment.remove();
   }
 }
 
-/** Writes keys with random values, which cannot be compressed. */
+/**
+ * Fills etcd with test keys. The values are random, so that compression cannot shrink the backup.
+ */
 async function fill(environment: Environment, signal: AbortSignal): Promise<void> {
   const { hosts } = await environment.outputs();
   const address = hosts?.[NODE]?.address ?? "";
   const encoded = (content: Buffer | string) => Buffer.from(content).toString("base64");
-  const numbers = Array.from({ length: (MEGABYTES * 1_000_000) / VALUE }, (_, i) => i);
+  const numbers = Array.from({ length: (MEGABYTES * 1_000_000) / VALUE_BYTES }, (_, i) => i);
   await pMap(
     numbers,
     async (number) => {
       const body = JSON.stringify({
         key: encoded(`bench/${number}`),
-        value: encoded(randomBytes(VALUE)),
+        value: encoded(randomBytes(VALUE_BYTES)),
       });
-      const answer = await fetch(`http://${address}:2379/v3/kv/put`, {
+      const response = await fetch(`http://${address}:2379/v3/kv/put`, {
         method: "POST",
         body,
         signal,
       });
-      if (!answer.ok) throw new SetupError(`etcd did not take a key: ${await answer.text()}`);
+      if (!response.ok)
+        throw new SetupError(`writing a key to etcd failed: ${await response.text()}`);
     },
     { concurrency: 16 },
   );

@@ -8,7 +8,8 @@ import { bundle } from "../toolchain/package/bundle.js";
 import { type BenchmarkRun, type ComparedTool, compare, type Timing } from "./compare.ts";
 
 /**
- * `lab explain` among all single-host labs, while a rule drops the probe and while nothing does.
+ * Measures `lab explain` in an environment with all single-host labs, both while a firewall rule
+ * drops the probe packet and while the environment is healthy.
  */
 export async function explain(benchmark: BenchmarkRun): Promise<Timing[]> {
   const lab = await makeEnvironment(
@@ -50,8 +51,9 @@ export async function explain(benchmark: BenchmarkRun): Promise<Timing[]> {
 }
 
 /**
- * The package's command on two hosts, which have 3 and 100 containers. All but one are on the
- * sender's network, and listen.
+ * Measures the npm package's `dockernet` command on a host with 3 containers and on a host with
+ * 100. On each host, all containers except one share the sending container's network and listen on
+ * a port.
  */
 export async function explainAmongMany(benchmark: BenchmarkRun): Promise<Timing[]> {
   const [IMAGE] = await bringImages(["tiny"]);

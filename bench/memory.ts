@@ -3,13 +3,14 @@ import { readdirSync, readFileSync } from "node:fs";
 const SAMPLE_MS = 250;
 
 /**
- * Samples the resident memory of all processes below this one. The result ends that, and returns
- * the highest sum in MiB.
+ * Starts sampling the total resident memory of this process's descendants. Returns a function that
+ * stops the sampling and returns the highest total in MiB.
  */
 export function watchMemory(): () => number {
   let peak = 0;
   const timer = setInterval(() => {
-    peak = Math.max(peak, kibibytes(`${process.pid}`) - process.memoryUsage.rss() / 1024);
+    const descendantsKiB = processTreeKiB(`${process.pid}`) - process.memoryUsage.rss() / 1024;
+    peak = Math.max(peak, descendantsKiB);
   }, SAMPLE_MS).unref();
   return () => {
     clearInterval(timer);
@@ -17,19 +18,18 @@ export function watchMemory(): () => number {
   };
 }
 
-function kibibytes(pid: string): number {
+function processTreeKiB(pid: string): number {
   try {
-    const own = Number(
-      /^VmRSS:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1] ?? 0,
-    );
+    const status = readFileSync(`/proc/${pid}/status`, "utf8");
+    const ownKiB = Number(/^VmRSS:\s*(\d+)/m.exec(status)?.[1] ?? 0);
     return readdirSync(`/proc/${pid}/task`)
       .flatMap(
         (thread) =>
           readFileSync(`/proc/${pid}/task/${thread}/children`, "utf8").match(/\d+/g) ?? [],
       )
-      .reduce((sum, child) => sum + kibibytes(child), own);
+      .reduce((sum, child) => sum + processTreeKiB(child), ownKiB);
   } catch {
-    // It has just ended.
+    // The process exited while its files in /proc were being read, so count no memory for it.
     return 0;
   }
 }

@@ -1,10 +1,10 @@
 import { makePracticeNodes, type PracticeNodes } from "../test/support/hosts/practiceNodes.ts";
 import { workshop } from "../test/support/workshop.ts";
 
-/** Practice nodes, and the key that root of each accepts. */
+/** The benchmark's practice nodes, with the private key file for logging in to them as root. */
 export type Nodes = PracticeNodes & { readonly keyFile: string };
 
-/** Creates practice nodes, one after the other. */
+/** Creates the given number of practice nodes in sequence. */
 export async function makeNodes(count: number, image: "node" | "node13"): Promise<Nodes> {
   const shop = workshop("dockernet-bench");
   const names = Array.from({ length: count }, (_, i) => `node${i + 1}`);

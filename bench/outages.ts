@@ -8,13 +8,13 @@ import { type BenchmarkRun, markdown } from "./compare.ts";
 const seconds = (ms: number): string => (ms / 1000).toFixed(1);
 
 /**
- * What clients notice while services and etcd members restart, each beside the same clients without
- * a disturbance.
+ * Measures the failed requests and pauses that clients see while swarm services and etcd members
+ * restart. As a baseline, the same clients also run during a `pulumi up` without changes.
  */
 export const outages = async (run: BenchmarkRun): Promise<string> =>
-  `${await ofSwarm(run)}\n\n${await ofEtcd(run)}`;
+  `${await swarmOutages(run)}\n\n${await etcdOutages(run)}`;
 
-async function ofSwarm({ signal }: BenchmarkRun): Promise<string> {
+async function swarmOutages({ signal }: BenchmarkRun): Promise<string> {
   const lab = await makeEnvironment({ labs: ["swarm"] }, "bench");
   try {
     await lab.stack.up({ signal });
@@ -47,7 +47,7 @@ const rowsOf = (what: string, { groups, wholeMs }: Round) =>
     seconds(silentMs),
   ]);
 
-async function ofEtcd({ signal }: BenchmarkRun): Promise<string> {
+async function etcdOutages({ signal }: BenchmarkRun): Promise<string> {
   const settings = (supervisor: string) => ({
     labs: ["overlay"],
     overlay: { nodes: 3, supervisor },
@@ -58,7 +58,7 @@ async function ofEtcd({ signal }: BenchmarkRun): Promise<string> {
     const quorum =
       (await lab.outputs()).checks.find((check) => check.kind === "quorum") ?? assert.fail();
     const rows = [];
-    // Another supervisor restarts every member, as another version does.
+    // Changing the `supervisor` setting restarts every etcd member, just as an etcd upgrade does.
     const ups = { "an up without changes": "systemd", "the members restart in turn": "nohup" };
     for (const [what, supervisor] of Object.entries(ups)) {
       lab.settle(settings(supervisor));

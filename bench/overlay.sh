@@ -1,8 +1,15 @@
 #!/bin/sh
-# The lab `overlay` with plain commands, in sequence: the baseline of `npm run bench -- overlay`.
-#   overlay.sh up|down
-# Variables: ID, the prefix of all names; NODE and TINY, images; LAN, the first three bytes of a
-# /24; SCRATCH, a folder.
+# Builds the overlay lab with plain commands that run in sequence, as the baseline that
+# `npm run bench -- overlay` compares Pulumi with.
+#
+# Usage: overlay.sh up|down
+#
+# Variables:
+#   ID       the prefix of all container, volume and network names on the workstation
+#   NODE     the image of the practice nodes
+#   TINY     the image of the test containers
+#   LAN      the first three octets of the /24 subnet that connects the practice nodes
+#   SCRATCH  a temporary folder for the SSH keys
 set -eu
 
 : "${ID:?}" "${NODE:?}" "${TINY:?}" "${LAN:?}" "${SCRATCH:?}"
@@ -18,7 +25,7 @@ on() {
     -o UserKnownHostsFile="$SCRATCH/known" -o GlobalKnownHostsFile=/dev/null "root@$address" "$@"
 }
 
-# Runs a step and prints its duration in milliseconds.
+# step NAME COMMAND...: runs the command, then prints NAME and the duration in milliseconds.
 step() {
   what=$1
   shift
@@ -52,7 +59,8 @@ await() {
   return 1
 }
 
-# With the tutorial's flags and nohup; etcd needs --enable-v2 since 3.4.
+# etcd NAME ADDRESS: starts an etcd member with nohup and the tutorial's flags. Since etcd 3.4, the
+# v2 API that Docker uses also needs --enable-v2.
 etcd() {
   on "$2" "nohup etcd --name $1 --initial-advertise-peer-urls http://$2:2380 --listen-peer-urls http://$2:2380 \
     --listen-client-urls http://$2:2379,http://127.0.0.1:2379 --advertise-client-urls http://$2:2379 \

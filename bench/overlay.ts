@@ -14,9 +14,12 @@ import { type BenchmarkRun, type ComparedTool, compare, type Timing } from "./co
 
 const SCRIPT = fileURLToPath(new URL("overlay.sh", import.meta.url));
 
-/** The overlay lab by Pulumi and by a script that does the same, from existing images. */
+/**
+ * Measures building the overlay lab with Pulumi and with an equivalent shell script. The time for
+ * building the images is not included.
+ */
 export async function overlay(benchmark: BenchmarkRun): Promise<Timing[]> {
-  // Builds the images and warms the caches.
+  // Run Pulumi once and discard the timings, to build the images and warm the caches.
   await compare({ ...benchmark, rounds: 1 }, [1], byPulumi);
   return compare(benchmark, [1], byPulumi, () => byHand(benchmark));
 }
@@ -59,7 +62,7 @@ function byHand({ work }: BenchmarkRun): ComparedTool {
   };
 }
 
-/** Tag of an image that the project builds, as in ServiceImage. */
+/** Returns the name and tag of a service's image, computed in the same way as in ServiceImage. */
 function imageName(service: ServiceName): string {
   const source = imageSource(service, process.env.DOCKERNET_IMAGES as ImageOrigin);
   if ("reference" in source) return source.reference;

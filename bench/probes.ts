@@ -5,8 +5,9 @@ import { PROJECT } from "../toolchain/environment.ts";
 import { type BenchmarkRun, type ComparedTool, compare, type Timing } from "./compare.ts";
 
 /**
- * An unchanged preview of the labs of `practice`: without probes, with them, and while one of its
- * two hosts drops all packets.
+ * Measures a preview of an unchanged environment with the labs of the `practice` preset in three
+ * cases: without drift probes, with drift probes, and with drift probes while one of the two hosts
+ * drops all packets.
  */
 export async function probes(benchmark: BenchmarkRun): Promise<Timing[]> {
   const lab = await makeEnvironment(

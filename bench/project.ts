@@ -4,23 +4,26 @@ import { fileURLToPath } from "node:url";
 import { run } from "../components/lib/util/run.ts";
 
 /**
- * A Pulumi project of a benchmark, run by the CLI; its state and its settings are in a scratch
- * folder.
+ * A benchmark's Pulumi project, which is run through the Pulumi CLI. The project's state and
+ * settings are stored in a scratch folder.
  */
 export interface Project {
-  /** Creates its stack, with these settings. */
+  /** Creates the benchmark's Pulumi stack with the given settings. */
   readonly begin: (settings: Readonly<Record<string, string>>) => Promise<void>;
-  /** Runs `pulumi COMMAND`, for `up` and `destroy` without a preview before it. */
+  /** Runs `pulumi COMMAND`. The commands `up` and `destroy` skip their preview. */
   readonly call: (command: "up" | "preview" | "destroy", ...args: string[]) => Promise<string>;
-  /** Removes the stack, whatever is in its state. */
+  /** Removes the benchmark's Pulumi stack, even if its state still lists resources. */
   readonly end: () => Promise<unknown>;
 }
 
-/** The project in a folder; `signal` kills its commands. */
+/**
+ * Returns functions that run the Pulumi project in `folder`, with the Pulumi state stored under
+ * `work`. Aborting `signal` kills the running Pulumi command.
+ */
 export function project(folder: URL, work: string, signal: AbortSignal): Project {
   const state = join(work, "state");
   mkdirSync(state, { recursive: true });
-  // A plain CLI, without what the set-up tunes.
+  // Unset the performance variables that dockernet's setup adds, to measure a default Pulumi CLI.
   const untuned = { PULUMI_PARALLEL: undefined, NODE_COMPILE_CACHE: undefined, GOGC: undefined };
   const environment = {
     ...untuned,
@@ -41,15 +44,10 @@ export function project(folder: URL, work: string, signal: AbortSignal): Project
         await pulumi("config", "set", key, value, "--stack", "bench", ...file);
       }
     },
-    call: (command, ...args) =>
-      pulumi(
-        command,
-        ...(command === "preview" ? [] : ["--yes", "--skip-preview"]),
-        ...args,
-        "--stack",
-        "bench",
-        ...file,
-      ),
+    call(command, ...args) {
+      const unattended = command === "preview" ? [] : ["--yes", "--skip-preview"];
+      return pulumi(command, ...unattended, ...args, "--stack", "bench", ...file);
+    },
     end: () =>
       run("pulumi", ["stack", "rm", "bench", "--yes", "--force", "--non-interactive"], options),
   };

@@ -1,4 +1,4 @@
-/** Label of all objects of a workload. */
+/** The Docker label that marks every container and network of a benchmark workload. */
 export const BENCH_LABEL = "dockernet.bench";
-/** What the containers of a workload do. */
+/** The command that every benchmark container runs. */
 export const COMMAND = ["sleep", "86400"] as const;

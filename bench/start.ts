@@ -9,8 +9,8 @@ import { SetupError } from "../toolchain/step.ts";
 import { type BenchmarkRun, compare, type Timing } from "./compare.ts";
 
 /**
- * `npm start` in a new clone with empty caches, on an engine without images: once for the first
- * time, then with nothing to do.
+ * Measures `npm start` in a fresh clone with empty caches, on a Docker engine without images. Times
+ * the first start, and then later runs that have nothing to change.
  */
 export async function start(benchmark: BenchmarkRun): Promise<Timing[]> {
   if (!canMakeWorld())
@@ -38,7 +38,8 @@ export async function start(benchmark: BenchmarkRun): Promise<Timing[]> {
   try {
     mkdirSync(cwd);
     await run("sh", ["-euc", `${PACK} | tar -x -C "$2"`, "sh", PROJECT, cwd]);
-    // The second engine is handed the base image, which a first start has to build.
+    // The benchmark's engine is created with a copy of the base image. Remove that image, because a
+    // real first start has to build it.
     await shell("docker image ls --quiet dockernet/debian | xargs -r docker image rm")();
     const up = subject(
       "pulumi up",

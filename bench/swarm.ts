@@ -9,26 +9,23 @@ import { makeSwarm, type Swarm } from "./swarm/swarm.ts";
 import { REPLICAS, serviceNames, stackFile } from "./swarm/workload.ts";
 
 const SCRIPT = new URL("swarm/manager.sh", import.meta.url);
-const [NODES, MANAGERS] = [7, 3];
+const NODES = 7;
+const MANAGERS = 3;
 const TASKS = 100;
 
 /**
- * Services on seven practice nodes, by Pulumi, by `docker stack deploy` and by
- * `docker service create`.
+ * Measures deploying, updating and removing swarm services on seven practice nodes with three
+ * tools: Pulumi, `docker stack deploy` and `docker service create`.
  */
 export async function swarm(benchmark: BenchmarkRun): Promise<string> {
   const nodes = await makeNodes(NODES, "node13");
   try {
     benchmark.signal.throwIfAborted();
-    const made = await makeSwarm(benchmark.work, nodes, MANAGERS);
-    const [pulumi, stack, service] = [byPulumi, byStack, byService].map(
-      (make) => (size: number) => make(made, size / REPLICAS, benchmark),
-    ) as [
-      (size: number) => ComparedTool,
-      (size: number) => ComparedTool,
-      (size: number) => ComparedTool,
-    ];
-    // The first containers of a node take longer.
+    const cluster = await makeSwarm(benchmark.work, nodes, MANAGERS);
+    const pulumi = (size: number): ComparedTool => byPulumi(cluster, size / REPLICAS, benchmark);
+    const stack = (size: number): ComparedTool => byStack(cluster, size / REPLICAS, benchmark);
+    const service = (size: number): ComparedTool => byService(cluster, size / REPLICAS, benchmark);
+    // A node starts its first containers more slowly, so run a warm-up and discard its timings.
     await compare({ ...benchmark, rounds: 1 }, [REPLICAS], stack);
     return report(
       `N tasks, ${REPLICAS} of each service`,
@@ -39,7 +36,10 @@ export async function swarm(benchmark: BenchmarkRun): Promise<string> {
   }
 }
 
-/** Runs verbs of manager.sh on the manager, over one connection. */
+/**
+ * Returns helpers that run a function of manager.sh on the swarm manager. Each call opens one SSH
+ * connection.
+ */
 function onManager(swarm: Swarm, services: number, signal: AbortSignal) {
   const { address, hostKey, keyFile, image: IMAGE, network: NETWORK } = swarm;
   const access = { address, port: 22, user: "root", sudo: false, hostKey, keyFile };
@@ -52,13 +52,19 @@ function onManager(swarm: Swarm, services: number, signal: AbortSignal) {
       signal,
     });
   };
-  /** A task ends when it has the effect that all are measured by. */
+  /**
+   * Extends a timed task so that the task ends only once the swarm has reached the expected state.
+   * Every tool is then timed up to the same point.
+   */
   const until = (task: () => Promise<unknown>, verb: string, revision?: number) => () =>
     task().then(() => call(verb, revision));
   return { call, until };
 }
 
-/** This project: a Pulumi program with a state of its own, on the host that runs the benchmark. */
+/**
+ * Returns the benchmark tool that deploys the swarm services with dockernet. The Pulumi program
+ * runs on the workstation and uses a temporary state.
+ */
 function byPulumi(swarm: Swarm, services: number, { work, signal }: BenchmarkRun): ComparedTool {
   const { until } = onManager(swarm, services, signal);
   const { begin, call, end } = project(
@@ -80,8 +86,8 @@ function byPulumi(swarm: Swarm, services: number, { work, signal }: BenchmarkRun
   };
 }
 
-/** By verbs of manager.sh. */
-const byVerbs =
+/** Defines a benchmark tool whose tasks run the named functions of manager.sh. */
+const byShellFunctions =
   (name: string, up: string, update: string, down: string) =>
   (swarm: Swarm, services: number, { signal }: BenchmarkRun): ComparedTool => {
     const { call, until } = onManager(swarm, services, signal);
@@ -92,5 +98,5 @@ const byVerbs =
     };
     return { name, tasks };
   };
-const byStack = byVerbs("stack deploy", "deploy", "deploy", "take_down");
-const byService = byVerbs("service create", "create", "change", "remove");
+const byStack = byShellFunctions("stack deploy", "deploy", "deploy", "take_down");
+const byService = byShellFunctions("service create", "create", "change", "remove");

@@ -5,8 +5,8 @@ import { PROJECT } from "../toolchain/environment.ts";
 import { type BenchmarkRun, compare, type Timing } from "./compare.ts";
 
 /**
- * A preview of all labs that fit together, without the stack traces that index.ts turns off and
- * with them.
+ * Measures how much stack traces slow down a preview. Previews all labs that can share an
+ * environment, once with stack traces turned off (the default in index.ts) and once with them on.
  */
 export async function traces(benchmark: BenchmarkRun): Promise<Timing[]> {
   const lab = await makeEnvironment(

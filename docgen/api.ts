@@ -1,26 +1,28 @@
 import { join } from "node:path";
 import ts from "typescript";
 
-/** What the npm package exports under one name. */
+/** A name that the npm package exports, with the TypeScript declarations of that name. */
 export interface PublicName {
   readonly name: string;
   readonly declarations: readonly ts.Declaration[];
 }
 
-/** The public API of a built package, read from its declarations. */
+/** The public API of the built npm package, read from the package's .d.ts files. */
 export interface PublicApi {
   readonly names: readonly PublicName[];
   readonly checker: ts.TypeChecker;
-  /** Types that a public declaration names, but that the package does not export. */
+  /**
+   * The names of types that a public declaration refers to, but that the package does not export.
+   */
   readonly missing: readonly string[];
-  /** Errors of the compiler in the package's declarations. */
+  /** The errors that the TypeScript compiler reports in the package's .d.ts files. */
   readonly errors: readonly string[];
 }
 
-/** Reads the public API of the built package in a folder. */
+/** Reads the public API of the built npm package in `folder`. */
 export function publicApi(folder: string): PublicApi {
-  const face = join(folder, "dist", "index.d.ts");
-  const program = ts.createProgram([face], {
+  const entryFile = join(folder, "dist", "index.d.ts");
+  const program = ts.createProgram([entryFile], {
     module: ts.ModuleKind.NodeNext,
     moduleResolution: ts.ModuleResolutionKind.NodeNext,
     target: ts.ScriptTarget.ES2022,
@@ -28,9 +30,9 @@ export function publicApi(folder: string): PublicApi {
     types: [],
   });
   const checker = program.getTypeChecker();
-  const module = checker.getSymbolAtLocation(program.getSourceFile(face) as ts.SourceFile);
-  if (!module) throw new Error(`${face} exports nothing`);
-  const symbols = checker.getExportsOfModule(module).map((symbol) => original(symbol, checker));
+  const module = checker.getSymbolAtLocation(program.getSourceFile(entryFile) as ts.SourceFile);
+  if (!module) throw new Error(`${entryFile} exports nothing`);
+  const symbols = checker.getExportsOfModule(module).map((symbol) => resolveAlias(symbol, checker));
   const names = symbols
     .map((symbol) => ({ name: symbol.name, declarations: symbol.declarations ?? [] }))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -39,14 +41,15 @@ export function publicApi(folder: string): PublicApi {
   const visit = (node: ts.Node): void => {
     if (isPrivate(node)) return;
     const symbol = ts.isIdentifier(node) ? checker.getSymbolAtLocation(node) : undefined;
-    const meant = symbol && original(symbol, checker);
-    const ours = meant?.declarations?.some(
+    const target = symbol && resolveAlias(symbol, checker);
+    const isDeclaredInPackage = target?.declarations?.some(
       (each) =>
-        each.parent !== undefined && // a module has none
+        // The declaration of a module is a source file, which has no parent node.
+        each.parent !== undefined &&
         ts.isSourceFile(statementOf(each).parent) &&
         each.getSourceFile().fileName.startsWith(join(folder, "dist")),
     );
-    if (meant && ours && !symbols.includes(meant)) missing.add(meant.name);
+    if (target && isDeclaredInPackage && !symbols.includes(target)) missing.add(target.name);
     ts.forEachChild(node, visit);
   };
   for (const { declarations } of names) declarations.forEach(visit);
@@ -58,7 +61,7 @@ export function publicApi(folder: string): PublicApi {
   return { names, checker, missing: [...missing].sort(), errors };
 }
 
-/** The public declarations without comments, in the order of their names. */
+/** Returns the npm package's public declarations as text, sorted by name and without comments. */
 export function apiReport({ names }: PublicApi): string {
   const printer = ts.createPrinter({ removeComments: true });
   const texts = names.flatMap(({ declarations }) =>
@@ -73,10 +76,12 @@ export function apiReport({ names }: PublicApi): string {
   return `${texts.join("\n\n")}\n`;
 }
 
-const original = (symbol: ts.Symbol, checker: ts.TypeChecker): ts.Symbol =>
+const resolveAlias = (symbol: ts.Symbol, checker: ts.TypeChecker): ts.Symbol =>
   symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
 
-/** For a variable, the enclosing statement; otherwise the declaration itself. */
+/**
+ * Returns the enclosing statement for a variable declaration, and any other declaration unchanged.
+ */
 const statementOf = (declaration: ts.Declaration): ts.Node =>
   ts.isVariableDeclaration(declaration) && ts.isVariableDeclarationList(declaration.parent)
     ? declaration.parent.parent
@@ -89,43 +94,49 @@ export const isPrivate = (node: ts.Node): boolean =>
 function withoutPrivate(node: ts.Node): ts.Node {
   if (!ts.isClassDeclaration(node)) return node;
   const { modifiers, name, typeParameters, heritageClauses, members } = node;
-  const open = members.filter((member) => !isPrivate(member));
+  const publicMembers = members.filter((member) => !isPrivate(member));
   return ts.factory.updateClassDeclaration(
     node,
     modifiers,
     name,
     typeParameters,
     heritageClauses,
-    open,
+    publicMembers,
   );
 }
 
-/** A member of an interface or a class, as its comment describes it. */
+/** A property of a public interface or class, with the description from its doc comment. */
 export interface PublicMember {
   readonly name: string;
   readonly type: string;
   readonly meaning: string;
-  /** The default of an optional member; undefined if it is required. */
+  /**
+   * An optional property's documented default, or "none". Undefined if the property is required.
+   */
   readonly byDefault: string | undefined;
 }
 
-/** A public interface, class, alias or function, with its doc comment. */
+/**
+ * An interface, class, type alias or function that the npm package exports, with its doc comment.
+ */
 export interface PublicItem {
   readonly name: string;
   readonly text: string;
   readonly members: readonly PublicMember[];
-  /** The type of an alias or function; empty otherwise. */
+  /**
+   * The declared type of a type alias or function, as source text. Empty for an interface or class.
+   */
   readonly type: string;
 }
 
-/** A component: a public class. */
+/** A Pulumi component that the npm package exports. Every exported class counts as a component. */
 export interface PublicComponent extends PublicItem {
   readonly example: string;
-  /** Name of the type of its arguments. */
+  /** The name of the type of the component's `args` constructor parameter. */
   readonly argsType: string;
 }
 
-/** The components, in the order of their names. */
+/** Returns the components that the npm package exports, sorted by name. */
 export const componentsOf = ({ names, checker }: PublicApi): PublicComponent[] =>
   names.flatMap(({ declarations }) =>
     declarations.filter(ts.isClassDeclaration).map((each) => {
@@ -139,7 +150,7 @@ export const componentsOf = ({ names, checker }: PublicApi): PublicComponent[] =
     }),
   );
 
-/** The public names that are not components. */
+/** Returns the npm package's exports other than components, such as interfaces and functions. */
 export const typesOf = ({ names, checker }: PublicApi): PublicItem[] =>
   names.flatMap(({ declarations }) =>
     declarations
@@ -147,16 +158,24 @@ export const typesOf = ({ names, checker }: PublicApi): PublicItem[] =>
       .map((each) => itemOf(each, checker)),
   );
 
+/**
+ * Returns the declarations of a class's public properties, or of all of an interface's properties
+ * including inherited ones.
+ */
+function propertiesOf(declaration: ts.Declaration, checker: ts.TypeChecker): ts.Declaration[] {
+  if (ts.isClassDeclaration(declaration)) {
+    return declaration.members.filter(ts.isPropertyDeclaration).filter((each) => !isPrivate(each));
+  }
+  if (!ts.isInterfaceDeclaration(declaration)) return [];
+  return checker
+    .getPropertiesOfType(checker.getTypeAtLocation(declaration))
+    .flatMap(({ declarations = [] }) => declarations[0] ?? []);
+}
+
 function itemOf(declaration: ts.Declaration, checker: ts.TypeChecker): PublicItem {
   const symbol = checker.getSymbolAtLocation(ts.getNameOfDeclaration(declaration) as ts.Node);
   const [comment] = ts.getJSDocCommentsAndTags(declaration).filter(ts.isJSDoc);
-  const own = ts.isClassDeclaration(declaration)
-    ? declaration.members.filter(ts.isPropertyDeclaration).filter((each) => !isPrivate(each))
-    : ts.isInterfaceDeclaration(declaration)
-      ? checker
-          .getPropertiesOfType(checker.getTypeAtLocation(declaration))
-          .flatMap(({ declarations = [] }) => declarations[0] ?? [])
-      : [];
+  const properties = propertiesOf(declaration, checker);
   const type =
     ts.isTypeAliasDeclaration(declaration) || ts.isVariableDeclaration(declaration)
       ? (declaration.type?.getText() ?? "")
@@ -164,7 +183,7 @@ function itemOf(declaration: ts.Declaration, checker: ts.TypeChecker): PublicIte
   return {
     name: symbol?.name ?? "",
     text: commentText(comment?.comment),
-    members: own
+    members: properties
       .filter((each) => ts.isPropertySignature(each) || ts.isPropertyDeclaration(each))
       .map(memberOf),
     type,

@@ -7,7 +7,10 @@ const COMMANDS: readonly Command[] = await Promise.all(
   VERBS.map(async (verb) => (await import(`${FOLDER}${verb}/command.ts`))[`${verb}Command`]()),
 );
 
-/** What to run, with the verbs and options of `lab` as in their `--help`. */
+/**
+ * Returns the text of docs/reference/commands.md. The table of `lab` subcommands and options is
+ * generated from their `--help` texts.
+ */
 export const commandsPage = (): string => `# Commands
 
 An environment is a Pulumi stack with [settings](../guides/environments.md).

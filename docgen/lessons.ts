@@ -4,7 +4,7 @@ import { PROJECT } from "../toolchain/environment.ts";
 import type { Terminal } from "./terminal.ts";
 
 /**
- * The lessons, in the order of the course. Each has a page in docs/course/ and a program in
+ * The lessons in course order. Each lesson has a page in docs/course/ and a Pulumi program in
  * examples/.
  */
 export const LESSONS = [
@@ -26,9 +26,10 @@ const EXAMPLE = /(?<=^```ts\n\/\/ (examples\/\S+)\n)[\s\S]*?(?=^```$)/gm;
 const PROMPT = "$ ";
 
 /**
- * Runs the commands of a page in order, and returns the page with their new output. In a `console`
- * block, a line that starts with `$ ` is a command, which may fail; its output follows. An `sh`
- * block shows no output, so all of it must succeed.
+ * Runs the commands of a lesson page in order, and returns the page with the commands' current
+ * output. In a `console` block, each line that starts with `$ ` is a command that may fail, and the
+ * command's output follows that line. An `sh` block shows no output, so every command in an `sh`
+ * block must succeed.
  */
 export async function retell(page: string, terminal: Terminal): Promise<string> {
   const blocks: string[] = [];
@@ -49,7 +50,8 @@ async function transcript(block: string, terminal: Terminal): Promise<string> {
 }
 
 /**
- * Fills each `ts` block that starts with `// examples/FILE` from that file, without its imports.
+ * Returns a lesson page with up-to-date example code. Each `ts` block that starts with
+ * `// examples/FILE` is filled with the content of that file, without the imports.
  */
 export const withExamples = (page: string): string =>
   page.replace(EXAMPLE, (_, file: string) =>

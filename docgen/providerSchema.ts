@@ -3,12 +3,12 @@ import { componentsOf, type PublicApi } from "./api.ts";
 import { SchemaTypes, token } from "./schemaTypes.ts";
 
 /**
- * Components that other languages do not have, because their arguments are files or resources of
- * the program.
+ * The components that are available only in TypeScript. Their arguments include files or resources
+ * of the Node.js program, which a program in another language cannot pass.
  */
 export const NOT_OFFERED: readonly string[] = ["EndpointRelease", "HostScript", "RemoteEngine"];
 
-/** What a package schema repeats from the npm package's manifest. */
+/** The fields that the Pulumi package schema copies from the npm package's package.json. */
 export interface Manifest {
   readonly name: string;
   readonly version: string;
@@ -17,8 +17,8 @@ export interface Manifest {
 }
 
 /**
- * Pulumi's package schema of the components that other languages have: the arguments, outputs and
- * comments of the classes
+ * Returns the Pulumi package schema that makes the components available in other languages. The
+ * schema is built from the arguments, outputs and doc comments of the component classes
  * (https://www.pulumi.com/docs/iac/guides/building-extending/packages/schema/).
  */
 export function providerSchema(
@@ -33,7 +33,7 @@ export function providerSchema(
       ?.declarations.find(ts.isClassDeclaration);
     if (!declaration) throw new Error(`${component.name} is not a class`);
     const args = declaration.members.find(ts.isConstructorDeclaration)?.parameters[1]?.type;
-    if (!args) throw new Error(`${component.name} has no type of arguments`);
+    if (!args) throw new Error(`the constructor of ${component.name} has no typed args parameter`);
     const inputs = types.fields(args, component.name);
     const outputs = types.outputs(declaration, component.name);
     const resource = {
@@ -51,7 +51,8 @@ export function providerSchema(
     version,
     description,
     license,
-    // Without the name, a package from a git address would be the module OWNER_dockernet.
+    // Set the Python package name explicitly. Otherwise, when the package is added from a git URL,
+    // Pulumi names the Python module OWNER_dockernet.
     language: {
       python: {
         packageName: `pulumi_${name}`,
@@ -65,6 +66,6 @@ export function providerSchema(
   };
 }
 
-/** The text of the committed schema. */
+/** Returns the Pulumi package schema as the JSON text of components/provider/schema.json. */
 export const schemaText = (api: PublicApi, manifest: Manifest): string =>
   `${JSON.stringify(providerSchema(api, manifest), undefined, 2)}\n`;

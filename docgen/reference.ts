@@ -8,8 +8,8 @@ import { schemaText } from "./providerSchema.ts";
 import { GENERATED, referencePages } from "./referencePages.ts";
 
 /**
- * Writes the files of docs/reference/ and the provider's schema from the sources of the npm
- * package: `npm run reference`.
+ * Implements `npm run reference`: generates the files in docs/reference/ and the Pulumi provider's
+ * schema from the npm package's source code.
  */
 await main(async () => {
   await buildPackage(PACKAGE);

@@ -14,16 +14,17 @@ import { settingsPage } from "./settingsPage.ts";
 export const GENERATED = "<!-- Written by `npm run reference`. -->\n\n";
 
 /**
- * The generated files of docs/reference/: commands, settings, a page for each component, one for
- * the types, and the bare declarations.
+ * Returns the generated files of docs/reference/ by file name: the index, the commands page, the
+ * settings page, the types page, one page per component, and the plain declarations in api.txt.
  */
 export function referencePages(api: PublicApi): Record<string, string> {
-  const [components, types] = [componentsOf(api), typesOf(api)];
+  const components = componentsOf(api);
+  const types = typesOf(api);
   const args = new Set(components.map(({ argsType }) => argsType));
   const shared = types.filter(
-    (type) => !args.has(type.name) && !types.some((each) => isPart(type, each)),
+    (type) => !args.has(type.name) && !types.some((each) => isDocumentedBy(type, each)),
   );
-  const list = lister(components, shared);
+  const list = memberLister(components, shared);
   const argsOf = ({ argsType }: PublicComponent) =>
     types.find(({ name }) => name === argsType)?.members ?? [];
   const pages = {
@@ -33,18 +34,19 @@ export function referencePages(api: PublicApi): Record<string, string> {
     "types.md": typesPage(shared, list),
     ...Object.fromEntries(
       components.map((component, index) => {
-        const all = argsOf(component);
-        const [twin] = components.slice(0, index).flatMap((each) => {
-          const same = all.filter((own) =>
-            argsOf(each).some((other) => isDeepStrictEqual(own, other)),
-          );
-          return same.length < MANY ? [] : [{ name: each.name, same }];
-        });
-        const own = all.filter((each) => !twin?.same.includes(each));
-        const others = twin
-          ? `\n- As in [\`${twin.name}\`](${twin.name}.md): ${names(twin.same)}`
+        const allArgs = argsOf(component);
+        const overlaps = components.slice(0, index).map((earlier) => ({
+          name: earlier.name,
+          sharedArgs: allArgs.filter((arg) =>
+            argsOf(earlier).some((other) => isDeepStrictEqual(arg, other)),
+          ),
+        }));
+        const similar = overlaps.find(({ sharedArgs }) => sharedArgs.length >= MIN_SHARED_ARGS);
+        const ownArgs = allArgs.filter((arg) => !similar?.sharedArgs.includes(arg));
+        const sharedLine = similar
+          ? `\n- As in [\`${similar.name}\`](${similar.name}.md): ${names(similar.sharedArgs)}`
           : "";
-        return [`${component.name}.md`, componentPage(component, list(own) + others, list)];
+        return [`${component.name}.md`, componentPage(component, list(ownArgs) + sharedLine, list)];
       }),
     ),
   };
@@ -54,13 +56,19 @@ export function referencePages(api: PublicApi): Record<string, string> {
   };
 }
 
-/** A component that shares this many arguments with another links to that one's page. */
-const MANY = 5;
+/**
+ * If a component shares at least this many arguments with an earlier component, its reference page
+ * links to the earlier component's page instead of repeating the arguments.
+ */
+const MIN_SHARED_ARGS = 5;
 const names = (members: readonly PublicMember[]): string =>
   members.map(({ name }) => `\`${name}\``).join(", ");
 
-/** Whether another type already documents all the fields of this one. */
-const isPart = ({ name, members }: PublicItem, whole: PublicItem): boolean =>
+/**
+ * True if the type `whole` already documents every field of the first type, so that the first type
+ * needs no section on the types page.
+ */
+const isDocumentedBy = ({ name, members }: PublicItem, whole: PublicItem): boolean =>
   members.length > 0 &&
   name !== whole.name &&
   members.every((own) =>
@@ -98,64 +106,72 @@ ${members.length === 0 ? "" : `\n## Outputs\n\n${list(members)}\n`}`;
 const typesPage = (types: readonly PublicItem[], list: Lister): string =>
   `# Types
 
-${types
-  .map(({ name, text, members, type }) =>
-    [
-      `## ${name}`,
-      linked(text),
-      ...(type === "" ? [] : [`\`\`\`ts\n${type}\n\`\`\``]),
-      ...(members.length === 0 ? [] : [list(members)]),
-    ].join("\n\n"),
-  )
-  .join("\n\n")}
+${types.map((type) => typeSection(type, list)).join("\n\n")}
 `;
+
+function typeSection({ name, text, members, type }: PublicItem, list: Lister): string {
+  const paragraphs = [`## ${name}`, linked(text)];
+  if (type !== "") paragraphs.push(`\`\`\`ts\n${type}\n\`\`\``);
+  if (members.length > 0) paragraphs.push(list(members));
+  return paragraphs.join("\n\n");
+}
 
 type Lister = (members: readonly PublicMember[]) => string;
 
 /**
- * Lists members, required ones first, with their types unless they are strings. Links to the first
- * public type that a member names.
+ * Returns a function that formats properties as a Markdown list, with the required properties
+ * first. Each entry shows the property's type, unless the type is `Input<string>` or
+ * `Output<string>`, and links to the first public type that the property refers to.
  */
-function lister(components: readonly PublicComponent[], types: readonly PublicItem[]): Lister {
-  const places = new Map([
+function memberLister(
+  components: readonly PublicComponent[],
+  types: readonly PublicItem[],
+): Lister {
+  const urls = new Map([
     ...components.map(({ name }) => [name, `${name}.md`] as const),
     ...types.map(({ name }) => [name, `types.md#${name.toLowerCase()}`] as const),
   ]);
   const signature = ({ name, type, byDefault }: PublicMember): string => {
     const short = type.replaceAll("pulumi.", "").replaceAll(/\s+/g, " ");
     const isText = /^(In|Out)put<string>$/.test(short);
-    const code = `\`${name}${byDefault === undefined ? "" : "?"}${isText ? "" : `: ${short}`}\``;
-    const [place] = wordsOf(type).flatMap((word) => places.get(word) ?? []);
-    return place === undefined ? code : `[${code}](${place})`;
+    const optionalMark = byDefault === undefined ? "" : "?";
+    const annotation = isText ? "" : `: ${short}`;
+    const code = `\`${name}${optionalMark}${annotation}\``;
+    const [url] = wordsOf(type).flatMap((word) => urls.get(word) ?? []);
+    return url === undefined ? code : `[${code}](${url})`;
   };
   return (members) =>
     [...members]
       .sort((a, b) => Number(a.byDefault !== undefined) - Number(b.byDefault !== undefined))
       .map((member) => {
-        const told = `${member.meaning} ${defaultOf(member.byDefault)}`
+        const description = `${member.meaning} ${defaultOf(member.byDefault)}`
           .trim()
           .replaceAll(/\s+/g, " ");
-        return `- ${signature(member)}${told === "" ? "" : `: ${linked(told)}`}`;
+        return `- ${signature(member)}${description === "" ? "" : `: ${linked(description)}`}`;
       })
       .join("\n");
 }
 
 /**
- * A default is a value, perhaps with an explanation in parentheses, or a description after a
- * hyphen.
+ * Turns the text of a `@default` tag into a sentence for the reference. The tag holds either a
+ * value, optionally followed by an explanation in parentheses, or a hyphen and a description.
  */
 function defaultOf(byDefault = "none"): string {
   if (/^(- )?none$/.test(byDefault)) return "";
   if (!byDefault.startsWith("- ")) return `Default: ${byDefault.replace(/^.*?(?= \(|$)/, "`$&`")}.`;
-  return `${byDefault.replace(/^- (none: )?/, (start) => (start === "- " ? "Default: " : "Without it: "))}.`;
+  if (byDefault.startsWith("- none: ")) return `${byDefault.replace("- none: ", "Without it: ")}.`;
+  return `${byDefault.replace("- ", "Default: ")}.`;
 }
 
 const wordsOf = (text: string): string[] => text.match(/\w+/g) ?? [];
 
-/** Turns paths under docs/ into links. */
+/** Turns every path of a Markdown file under docs/ in the text into a Markdown link. */
 const linked = (text: string): string =>
   text.replaceAll(/\bdocs\/([\w/-]+\.md)/g, "[docs/$1](../$1)");
 
-/** What a component is, up to the first detail. */
+/**
+ * Returns a component's summary for the index page: its doc comment up to the first period, colon,
+ * comma or parenthesis.
+ */
 const headOf = (text: string): string =>
   (/^[^.:,(]+/.exec(text)?.[0] ?? "").trim().replaceAll("\n", " ");

@@ -1,10 +1,13 @@
 import ts from "typescript";
 import { commentText, isPrivate, memberOf } from "./api.ts";
 
-/** A property in Pulumi's package schema. */
+/** The JSON description of one property in a Pulumi package schema. */
 export type Property = Readonly<Record<string, unknown>>;
 
-/** The properties of an object type, with the names of those that are required. */
+/**
+ * The properties of an object type in the Pulumi package schema, and the names of the required
+ * properties.
+ */
 export interface Fields {
   readonly properties: Readonly<Record<string, Property>>;
   readonly required: readonly string[];
@@ -12,12 +15,21 @@ export interface Fields {
 
 export const token = (name: string): string => `dockernet:index:${name}`;
 
-/** Fields that a program in another language cannot have: resources of the Node.js program. */
-const WITHOUT: Readonly<Record<string, readonly string[]>> = { Host: ["resource", "storage"] };
-/** Fields that take the place of a value or a function of the Node.js program. */
-const INSTEAD: Readonly<Record<string, Readonly<Record<string, Property>>>> = {
+/**
+ * The fields to omit from the Pulumi package schema, by type name. These fields hold resources of
+ * the Node.js program, which a program in another language cannot pass.
+ */
+const OMITTED_FIELDS: Readonly<Record<string, readonly string[]>> = {
+  Host: ["resource", "storage"],
+};
+/**
+ * Schema fields, by type name, that other languages use in place of a value or function that exists
+ * only in the Node.js program.
+ */
+const SUBSTITUTE_FIELDS: Readonly<Record<string, Readonly<Record<string, Property>>>> = {
   Host: {
-    // Not an enum: Pulumi YAML rejects an output that contains one as an argument of the same type.
+    // `kind` is a string instead of an enum, because Pulumi YAML refuses to pass an output that
+    // contains an enum to an argument, even if the types match.
     kind: {
       type: "string",
       plain: true,
@@ -40,15 +52,18 @@ const INSTEAD: Readonly<Record<string, Readonly<Record<string, Property>>>> = {
     },
   },
 };
-/** Fields that are encrypted in the state. */
+/** Matches the names of the fields that Pulumi must encrypt in its state. */
 const SECRET = /^(content|password|privateKey|privateKeyPassword)$/;
 /**
- * The type of hosts. An output is accepted for it, because practice nodes have their hosts as
- * outputs.
+ * A schema reference to the `Host` type. The reference is not marked `plain`, so a host argument
+ * accepts a Pulumi output, which is how a practice node provides its host.
  */
 const HOST = { $ref: `#/types/${token("Host")}` };
 
-/** Translates declared types, and collects the object types and enums that they refer to. */
+/**
+ * Translates TypeScript types into Pulumi schema types, and collects the object types and enums
+ * that the translated types refer to.
+ */
 export class SchemaTypes {
   private readonly checker: ts.TypeChecker;
   private readonly types = new Map<string, object>();
@@ -57,14 +72,14 @@ export class SchemaTypes {
     this.checker = checker;
   }
 
-  /** The collected types, in the order of their names. */
+  /** Returns the object types and enums that have been collected for the schema, sorted by name. */
   collected(): Record<string, object> {
     return Object.fromEntries([...this.types].sort(([a], [b]) => (a < b ? -1 : 1)));
   }
 
   /**
-   * The fields of an object type. Those of a union are the fields of all its members, required if
-   * they are in each.
+   * Translates the fields of an object type into schema properties. A union gets the fields of all
+   * its variants, and a field is required only if every variant requires the field.
    */
   fields(node: ts.TypeNode, name: string): Fields {
     const type = this.checker.getTypeFromTypeNode(node);
@@ -73,27 +88,27 @@ export class SchemaTypes {
     for (const symbol of variants.flatMap((each) => this.checker.getPropertiesOfType(each))) {
       found.set(symbol.name, [...(found.get(symbol.name) ?? []), signatureOf(symbol)]);
     }
-    for (const field of WITHOUT[name] ?? []) found.delete(field);
+    for (const field of OMITTED_FIELDS[name] ?? []) found.delete(field);
     const required = [...found].filter(
       ([, all]) => all.length === variants.length && all.every((each) => !each.questionToken),
     );
-    const instead = INSTEAD[name] ?? {};
+    const substitutes = SUBSTITUTE_FIELDS[name] ?? {};
     const properties = [...found]
-      .filter(([field]) => !(field in instead))
+      .filter(([field]) => !(field in substitutes))
       .map(([field, all]) => [field, this.field(all, `${name}${capital(field)}`)]);
     return {
-      properties: { ...Object.fromEntries(properties), ...instead },
+      properties: { ...Object.fromEntries(properties), ...substitutes },
       required: required.map(([field]) => field),
     };
   }
 
-  /** The outputs of a component. */
+  /** Translates a component's public properties, which are its outputs, into schema properties. */
   outputs(component: ts.ClassDeclaration, name: string): Record<string, Property> {
-    const open = component.members
+    const publicProperties = component.members
       .filter(ts.isPropertyDeclaration)
       .filter((each) => !isPrivate(each));
     return Object.fromEntries(
-      open.map((each) => {
+      publicProperties.map((each) => {
         const { name: field, meaning } = memberOf(each);
         const property = withoutPlain(this.property(typeOf(each), `${name}${capital(field)}`));
         return [field, { ...property, description: meaning, ...secrecy(field) }];
@@ -105,24 +120,27 @@ export class SchemaTypes {
     const [first] = declarations as [ts.PropertySignature];
     const { name: field, meaning, byDefault } = memberOf(first);
     const values = declarations.map(typeOf).filter(ts.isLiteralTypeNode);
-    const property =
-      values.length > 1 ? this.values(values, name) : this.property(typeOf(first), name);
-    const value = byDefault?.replace(/^- /, "").replaceAll(/\s+/g, " ");
-    const own = values.length > 1 ? "Selects the variant." : meaning;
-    const text =
-      byDefault === undefined || byDefault === "none" ? own : `${own} Default: ${value}.`;
-    return { ...property, ...(text !== "" && { description: text }), ...secrecy(field) };
+    const selectsVariant = values.length > 1;
+    const property = selectsVariant
+      ? this.values(values, name)
+      : this.property(typeOf(first), name);
+    const defaultText = byDefault?.replace(/^- /, "").replaceAll(/\s+/g, " ");
+    const hasDefault = byDefault !== undefined && byDefault !== "none";
+    let description = selectsVariant ? "Selects the variant." : meaning;
+    if (hasDefault) description += ` Default: ${defaultText}.`;
+    return { ...property, ...(description !== "" && { description }), ...secrecy(field) };
   }
 
   /**
-   * A type, `plain` unless it is an input or an output; `name` is for a type without a name of its
-   * own.
+   * Translates a TypeScript type into a schema property. The property is marked `plain` unless the
+   * type is a Pulumi input or output. An anonymous type is added to the schema under `name`.
    */
   private property(node: ts.TypeNode, name: string): Property {
     if (ts.isTypeReferenceNode(node)) return this.reference(node, name);
-    if (ts.isTypeOperatorNode(node)) return this.property(node.type, name); // readonly
-    // The items are inputs: for a plain list of plain objects, the SDK for Go lacks the types of
-    // the objects.
+    // The schema has no `readonly` operator, so translate the type that follows the operator.
+    if (ts.isTypeOperatorNode(node)) return this.property(node.type, name);
+    // Declare the items of a list as inputs, not as `plain`. For a plain list of plain objects, the
+    // generated Go SDK would lack the types of the objects.
     if (ts.isArrayTypeNode(node)) {
       return {
         type: "array",
@@ -191,11 +209,11 @@ export class SchemaTypes {
 
   private commentOf(node: ts.TypeReferenceNode): string {
     const symbol = this.checker.getSymbolAtLocation(node.typeName);
-    const meant =
+    const target =
       symbol && symbol.flags & ts.SymbolFlags.Alias
         ? this.checker.getAliasedSymbol(symbol)
         : symbol;
-    const [comment] = (meant?.declarations ?? [])
+    const [comment] = (target?.declarations ?? [])
       .flatMap(ts.getJSDocCommentsAndTags)
       .filter(ts.isJSDoc);
     return node.typeArguments ? "" : commentText(comment?.comment);
@@ -208,10 +226,13 @@ const SIMPLE: ReadonlyMap<ts.SyntaxKind, string> = new Map([
   [ts.SyntaxKind.BooleanKeyword, "boolean"],
 ]);
 
-/** The declaration of a field; in an intersection the one that requires it. */
+/**
+ * Returns the declaration of a field. If an intersection type declares the field several times,
+ * prefers the declaration in which the field is required.
+ */
 function signatureOf({ name, declarations = [] }: ts.Symbol): ts.PropertySignature {
   const signatures = declarations.filter(ts.isPropertySignature);
-  const [found] = [...signatures.filter((each) => !each.questionToken), ...signatures];
+  const found = signatures.find((each) => !each.questionToken) ?? signatures[0];
   if (!found) throw new Error(`${name} is not a field`);
   return found;
 }
@@ -221,7 +242,10 @@ function typeOf(member: ts.PropertySignature | ts.PropertyDeclaration): ts.TypeN
   return member.type;
 }
 
-/** Removes `plain` recursively, making the property an input or output. */
+/**
+ * Removes the `plain` flag from a schema property and its nested item types, so that the property
+ * becomes a Pulumi input or output.
+ */
 function withoutPlain({ plain: _, ...property }: Property): Property {
   const inner = Object.entries(property).filter(
     ([key]) => key === "items" || key === "additionalProperties",

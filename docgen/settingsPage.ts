@@ -4,8 +4,8 @@ import { Settings } from "../stacks/settings/schema.ts";
 type Schema = z.core.JSONSchema.JSONSchema;
 
 /**
- * The settings with their meanings, from their schema; those with the same meaning in several labs
- * share a row.
+ * Returns the text of docs/reference/settings.md, generated from the settings schema. Settings that
+ * have the same description in several labs share one table row.
  */
 export function settingsPage(): string {
   const { properties } = z.toJSONSchema(Settings, { io: "input", unrepresentable: "any" });
@@ -23,7 +23,7 @@ ${[...names].map(([meaning, each]) => `| ${each.map((name) => `\`${name}\``).joi
 `;
 }
 
-/** The paths and meanings of everything that has a description. */
+/** Returns the path and the description of every documented setting, including nested settings. */
 const settingsIn = (
   properties: Schema["properties"] = {},
   prefix = "",
@@ -32,11 +32,11 @@ const settingsIn = (
     if (typeof schema === "boolean") return [];
     const path = `${prefix}${key}`;
     const items = schema.items as Schema | undefined;
-    return [
-      ...(schema.description === undefined ? [] : [[path, meaningOf(schema)] as const]),
-      ...settingsIn(schema.properties, `${path}.`),
-      ...settingsIn(items?.properties, `${path}[].`),
-    ];
+    const settings: (readonly [string, string])[] = [];
+    if (schema.description !== undefined) settings.push([path, meaningOf(schema)]);
+    settings.push(...settingsIn(schema.properties, `${path}.`));
+    settings.push(...settingsIn(items?.properties, `${path}[].`));
+    return settings;
   });
 
 function meaningOf({
@@ -46,12 +46,12 @@ function meaningOf({
   maximum,
   default: byDefault = "",
 }: Schema): string {
-  const range = minimum === undefined || maximum === 65_535 ? [] : [`${minimum} to ${maximum}`];
-  const choice = values.length === 0 ? range : [values.map((value) => `\`${value}\``).join(" or ")];
-  const value = Array.isArray(byDefault)
+  const sentences = [description];
+  if (values.length > 0) sentences.push(values.map((value) => `\`${value}\``).join(" or "));
+  else if (minimum !== undefined && maximum !== 65_535) sentences.push(`${minimum} to ${maximum}`);
+  const defaultText = Array.isArray(byDefault)
     ? byDefault.join(", ")
     : JSON.stringify(byDefault).replace(/^"|"$|^{}$/g, "");
-  return [description, ...choice, ...(value === "" ? [] : [`Default: \`${value}\``])]
-    .map((each) => `${each}.`)
-    .join(" ");
+  if (defaultText !== "") sentences.push(`Default: \`${defaultText}\``);
+  return sentences.map((sentence) => `${sentence}.`).join(" ");
 }

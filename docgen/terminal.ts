@@ -4,18 +4,22 @@ import { createInterface } from "node:readline";
 import { PROJECT } from "../toolchain/environment.ts";
 
 /**
- * Runs shell code and returns its standard output and standard error. Rejects if the shell exits.
+ * Runs shell code and returns the combined standard output and standard error. The promise rejects
+ * if the shell exits.
  */
 export type Terminal = (code: string) => Promise<string>;
 
-/** Ends a lesson whose wait loop never finishes. */
+/** The time after which a lesson's shell is killed, so that a wait loop cannot hang forever. */
 const LIMIT_MS = 20 * 60_000;
-/** Printed at every call if another program has created rules with iptables-legacy. */
+/**
+ * iptables prints this warning on every call if another program has created rules with
+ * iptables-legacy. The warning is removed from the lesson transcripts.
+ */
 const IPTABLES_WARNING = "# Warning: iptables-legacy tables present";
 
 /**
- * Opens one shell in the checkout for all commands, so that variables last as they do for a
- * learner.
+ * Opens a single shell in the project's checkout and passes the shell to `use`. All of a lesson's
+ * commands share that shell, so shell variables persist as they do in a learner's terminal.
  */
 export async function withTerminal<T>(
   env: NodeJS.ProcessEnv,

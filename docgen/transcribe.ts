@@ -6,8 +6,8 @@ import { retell, withExamples } from "./lessons.ts";
 import { withTerminal } from "./terminal.ts";
 
 /**
- * Runs the commands of lessons and inserts their output. Needs root, and the environment that each
- * page starts with.
+ * Implements `npm run transcripts`: runs the commands on the given lesson pages and writes their
+ * output into the pages. Needs root, and the environment that each lesson starts from.
  */
 await main(async () => {
   const pages = process.argv.slice(2);
@@ -17,13 +17,13 @@ await main(async () => {
   }
   for (const page of pages) {
     const file = resolve(PROJECT, page);
-    const told = await withTerminal({}, (terminal) =>
+    const updatedPage = await withTerminal({}, (terminal) =>
       retell(withExamples(readFileSync(file, "utf8")), (code) => {
         console.log(`${page}: running ${code}`);
         return terminal(code);
       }),
     );
-    writeFileSync(file, told);
+    writeFileSync(file, updatedPage);
   }
   return 0;
 });

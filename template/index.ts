@@ -19,5 +19,5 @@ const counter = new HitCounter("hits", {
   publish: { port },
 });
 
-/** Known once the application answers. */
+/** The hit counter's URL. Pulumi resolves this output only after the web application responds. */
 export const url = counter.web.containerName.apply(() => `http://127.0.0.1:${port}/`);

@@ -1,7 +1,7 @@
 import { assignments, readScript } from "../../components/host-script/scriptText.ts";
 import { runOverSsh } from "../../lab/hosts/overSsh.ts";
 
-/** A host of a member. */
+/** A host that runs an etcd member in the benchmark. */
 export interface EtcdHost {
   readonly name: string;
   readonly address: string;
@@ -10,7 +10,10 @@ export interface EtcdHost {
 
 const SCRIPT = new URL("member.sh", import.meta.url);
 
-/** Adds and removes a member with plain commands, over one connection to each host. */
+/**
+ * Returns functions that add and remove an etcd member with plain shell commands, as the baseline
+ * for Pulumi. Each step opens one SSH connection.
+ */
 export function byHand(first: EtcdHost, member: EtcdHost, keyFile: string, signal: AbortSignal) {
   const on = ({ address, hostKey }: EtcdHost, verb: string, INITIAL = "") => {
     const access = { address, port: 22, user: "root", sudo: false, hostKey, keyFile };
@@ -23,7 +26,10 @@ export function byHand(first: EtcdHost, member: EtcdHost, keyFile: string, signa
     async add() {
       await on(member, "start", await on(first, "add"));
     },
-    /** Waits until the member takes part in the quorum, whichever subject started it. */
+    /**
+     * Waits until the new etcd member is part of the quorum, whether Pulumi or the shell commands
+     * started the member.
+     */
     healthy: () => on(member, "healthy"),
     async remove() {
       await on(first, "remove");

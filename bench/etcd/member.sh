@@ -1,11 +1,19 @@
 # shellcheck shell=sh
-# A further member of an etcd cluster by hand: the baseline of `npm run bench -- etcd`. Verbs:
-#   add      on the first host: lets the member join, and prints the members as in --initial-cluster
-#   start    on its own host: starts etcd with INITIAL, which add has printed
-#   healthy  on its own host: waits until it has a quorum and can write
-#   remove   on the first host: takes it out of the cluster
-#   stop     on its own host: stops it and removes its data
-# Variables: NAME and ADDRESS of the member; FIRST, address of a member of the cluster; INITIAL.
+# Adds a member to an etcd cluster with plain commands, as the baseline that `npm run bench -- etcd`
+# compares Pulumi with.
+#
+# Functions:
+#   add      runs on the first host: registers the new member and prints the --initial-cluster list
+#   start    runs on the new member's host: starts etcd with the member list in INITIAL
+#   healthy  runs on the new member's host: waits until the member has a quorum and can write
+#   remove   runs on the first host: removes the new member from the cluster
+#   stop     runs on the new member's host: stops etcd and deletes the member's data
+#
+# Variables:
+#   NAME     the new member's name
+#   ADDRESS  the new member's IP address
+#   FIRST    the IP address of the first host, which already runs a member
+#   INITIAL  the member list that `add` printed
 set -eu
 
 data=/var/lib/bench-etcd
@@ -15,7 +23,8 @@ ctl() {
   etcdctl --endpoints "http://$address:2379" --dial-timeout 1s "$@" </dev/null
 }
 
-# insist COMMAND...: etcd refuses a change until its members have been connected for 5 seconds.
+# insist COMMAND...: retries the command up to 300 times, because etcd refuses a membership change
+# until its members have been connected for 5 seconds.
 insist() {
   for _ in $(seq 300); do
     if said=$("$@" 2>&1); then return; fi

@@ -12,7 +12,8 @@ const id = config.require("id");
 const name = `bench-${id}`;
 const labels = { [BENCH_LABEL]: id };
 
-const [image, command] = [config.require("image"), [...COMMAND]];
+const image = config.require("image");
+const command = [...COMMAND];
 const names = Array.from(
   { length: config.requireNumber("size") },
   (_, index) => `${name}-${index + 1}`,

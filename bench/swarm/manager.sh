@@ -1,12 +1,20 @@
 # shellcheck shell=sh
-# The services of `npm run bench -- swarm` with plain commands on a manager, and what all subjects
-# wait for. Verbs:
-#   create, change, remove   with `docker service`
-#   deploy, take_down        with `docker stack`; a second deploy changes the services
-#   settle                   waits until all tasks run, and no service is being updated any more
-#   empty                    waits until no task is left
-# Variables: SERVICES, their names; REPLICAS of each; REVISION, 1 at first and 2 of a change; IMAGE;
-# NETWORK; STACK, the stack's file.
+# Runs on a swarm manager for `npm run bench -- swarm`. Manages the benchmark's services with plain
+# Docker commands, and provides the wait loops that end the timing of every compared tool.
+#
+# Functions:
+#   create, change, remove   manage the services with `docker service`
+#   deploy, take_down        manage the services with `docker stack`; a second deploy updates them
+#   settle                   waits until all swarm tasks are running and all updates are complete
+#   empty                    waits until no swarm task is left
+#
+# Variables:
+#   SERVICES  the service names, separated by spaces
+#   REPLICAS  the number of replicas of each service
+#   REVISION  1 for the first deployment, 2 for the update
+#   IMAGE     the image that the services run
+#   NETWORK   the overlay network that the services join
+#   STACK     the content of the Compose file for `docker stack deploy`
 set -eu
 
 api() { curl -sS -m 20 -g --noproxy '*' --unix-socket /var/run/docker.sock "http://engine/$1"; }
@@ -32,7 +40,7 @@ remove() { docker service rm ${SERVICES:?}; }
 deploy() { printf '%s' "${STACK:?}" | docker stack deploy --detach --resolve-image never --compose-file - bench; }
 take_down() { docker stack rm bench; }
 
-# await COMMAND: until it succeeds, for at most 10 minutes
+# await COMMAND: repeats the command until it succeeds, and fails after 10 minutes.
 await() {
   end=$(($(date +%s) + 600))
   until "$1"; do

@@ -8,22 +8,28 @@ import { type ImageOrigin, imageSource } from "../../stacks/environment/images.t
 import { inlineStack } from "../../test/support/stacks/inlineStack.ts";
 import type { Nodes } from "../nodes.ts";
 
-/** What the subjects need to know of the swarm, and of one of its managers. */
+/**
+ * The details that a benchmarked tool needs to deploy to the swarm, including SSH access to one
+ * manager.
+ */
 export interface Swarm {
   readonly address: string;
   readonly hostKey: string;
   readonly keyFile: string;
   readonly clusterId: string;
   readonly network: string;
-  /** Id of the tasks' image, which every node has. */
+  /** The id of the image that the swarm services run. Every swarm node already has the image. */
   readonly image: string;
 }
 
-/** Block of the tasks' network: its addresses are enough for 1000 tasks. */
+/**
+ * The subnet of the benchmark's overlay network. A /22 has enough addresses for 1000 swarm tasks.
+ */
 const SUBNET = "10.10.0.0/22";
 
 /**
- * Makes a swarm of practice nodes, with a network and an image on each. It is removed with them.
+ * Joins the practice nodes into a swarm, creates an overlay network and copies the test image to
+ * every node. The swarm needs no cleanup, because removing the practice nodes removes the swarm.
  */
 export async function makeSwarm(
   work: string,

@@ -1,12 +1,15 @@
 import { COMMAND } from "../sleeper.ts";
 
-/** Number of tasks of each service. */
+/** The number of replicas of each swarm service in the benchmark. */
 export const REPLICAS = 10;
 
 export const serviceNames = (count: number): string[] =>
   Array.from({ length: count }, (_, i) => `bench-${i + 1}`);
 
-/** The services as `docker stack deploy` takes them: what SwarmService sets, and nothing else. */
+/**
+ * Returns the Compose file for `docker stack deploy`. For a fair comparison, the file sets exactly
+ * the options that the SwarmService component sets.
+ */
 export function stackFile(
   services: readonly string[],
   image: string,

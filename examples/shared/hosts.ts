@@ -10,7 +10,8 @@ interface ExampleHost {
 }
 
 /**
- * Two practice nodes on one LAN. The image `node` has Docker 20.10, and `node13` has Docker 26.1.
+ * Creates two practice nodes on one LAN. `system` selects their image: `node` has Docker 20.10, and
+ * `node13` has Docker 26.1.
  */
 export function twoHosts(
   subnet: string,

@@ -4,7 +4,10 @@ import { ServiceImage } from "../../components/index.ts";
 import { imageSource, type ServiceName } from "../../stacks/environment/images.ts";
 import { chosenOrigin } from "../../toolchain/environment.ts";
 
-/** The id of an image that the labs use, so that an example needs no further download. */
+/**
+ * Returns the id of one of the images that the labs use. Reusing those images saves the examples
+ * another download.
+ */
 export function labImage(name: ServiceName): Output<string> {
   const own = imageSource(name, chosenOrigin() === "debian" ? "debian" : "official");
   const source = "context" in own ? { ...own, context: fromCheckout(own.context) } : own;

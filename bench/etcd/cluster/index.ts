@@ -3,13 +3,14 @@ import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster } from "../../../components/etcd-cluster/EtcdCluster.ts";
 import type { EtcdHost } from "../byHand.ts";
 
-Error.stackTraceLimit = 0; // as in the project's own index.ts
+// Turn off stack traces, as the project's main index.ts does, because they slow Pulumi down.
+Error.stackTraceLimit = 0;
 
 const config = new pulumi.Config();
 const privateKey = pulumi.secret(readFileSync(config.require("keyFile"), "utf8"));
 const hosts = config.requireObject<EtcdHost[]>("hosts").slice(0, config.requireNumber("members"));
 
-// Without TLS, as on the lab's practice nodes and by hand.
+// Run etcd without TLS, like the labs on practice nodes and like the benchmark's shell baseline.
 new EtcdCluster("etcd", {
   tls: false,
   members: hosts.map(({ name: memberName, address, hostKey }) => ({

@@ -5,7 +5,8 @@ import { COMMAND } from "../../sleeper.ts";
 import type { Swarm } from "../swarm.ts";
 import { REPLICAS, serviceNames } from "../workload.ts";
 
-Error.stackTraceLimit = 0; // as in the project's own index.ts
+// Turn off stack traces, as the project's main index.ts does, because they slow Pulumi down.
+Error.stackTraceLimit = 0;
 
 const config = new pulumi.Config();
 const { address, hostKey, keyFile, clusterId, network, image } =

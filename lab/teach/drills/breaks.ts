@@ -6,8 +6,10 @@ import type { EnvironmentContext } from "../../verify/findings/context.ts";
 import { type OwnedObject, owned } from "./objects.ts";
 
 /**
- * Two scripts for a host, which may call the functions of undo.sh. `undo` is safe after any part of
- * `apply`, after a repair by hand, and a second time. Nothing that `apply` does outlasts a reboot.
+ * The two shell scripts of a drill: `apply` injects a fault on a host, and `undo` removes the
+ * fault. Both scripts may call the functions in undo.sh. `undo` is safe to run after a partial
+ * `apply`, after a manual repair, and more than once. No change that `apply` makes survives a
+ * reboot.
  */
 export interface FaultScripts {
   readonly on: string | undefined;
@@ -15,17 +17,25 @@ export interface FaultScripts {
   readonly undo: string;
 }
 
-/** Plans a change; changes nothing. */
+/**
+ * Inspects an environment and returns the scripts for a drill's fault, without running the scripts.
+ */
 export type FaultPlanner = (context: EnvironmentContext) => Promise<FaultScripts>;
 
-/** Shell code with every value quoted; refuses a value that is missing. */
+/**
+ * A template tag that builds shell code with every value quoted. Throws if a value is undefined,
+ * which means that an interface or address that the drill needs is missing.
+ */
 function sh(code: TemplateStringsArray, ...values: readonly (ShellWords | undefined)[]): string {
   if (values.every((value) => value !== undefined)) return String(shell(code, ...values));
   throw new LabError("the lab is not in the state that this drill expects; run npx lab recover");
 }
 
-/** A change that disappears with its object. */
-const of =
+/**
+ * Plans a fault inside a container, namespace or network. The fault disappears when that object is
+ * removed, so both scripts first test that the object still exists.
+ */
+const faultIn =
   (
     base: string,
     plan: (object: OwnedObject) => readonly [apply: string, undo: string],
@@ -33,15 +43,18 @@ const of =
   async (context) => {
     const object = await owned(context, base);
     const [apply, undo] = plan(object);
-    const isThere = sh`${object.isThere} && has_link ${object.device.name} ${object.enter}`;
+    const objectExists = sh`${object.isThere} && has_link ${object.device.name} ${object.enter}`;
     return {
       on: object.host.on,
-      apply: `${isThere} || exit 1\n${apply}`,
-      undo: `if ${isThere}; then\n${undo}\nfi`,
+      apply: `${objectExists} || exit 1\n${apply}`,
+      undo: `if ${objectExists}; then\n${undo}\nfi`,
     };
   };
 
-/** A change that depends on another object. */
+/**
+ * Plans a fault that needs details of a second object, such as its address. Looks up the object
+ * named `base` and passes that object to `plan`.
+ */
 export const using =
   (base: string, plan: (other: OwnedObject) => FaultPlanner): FaultPlanner =>
   async (context) =>
@@ -50,36 +63,52 @@ export const using =
 export const addressOf = ({ device }: OwnedObject): string =>
   withoutPrefix(device.addresses[0] ?? "");
 
-/** Sets a property of an interface, as ip-link(8) names it. */
-const set = (enter: readonly string[], name: string | undefined, broken: string, whole: string) =>
+/**
+ * Returns two `ip link set` commands: the first gives an interface the `broken` setting, and the
+ * second restores the `healthy` setting. Both settings use the syntax of ip-link(8).
+ */
+const setLink = (
+  enter: readonly string[],
+  name: string | undefined,
+  broken: string,
+  healthy: string,
+) =>
   [
     sh`${enter} ip link set dev ${name} ${broken.split(" ")}`,
-    sh`${enter} ip link set dev ${name} ${whole.split(" ")}`,
+    sh`${enter} ip link set dev ${name} ${healthy.split(" ")}`,
   ] as const;
 
 export const loopbackDown = (base: string): FaultPlanner =>
-  of(base, ({ enter }) => set(enter, "lo", "down", "up"));
+  faultIn(base, ({ enter }) => setLink(enter, "lo", "down", "up"));
 export const down = (base: string): FaultPlanner =>
-  of(base, ({ enter, device }) => set(enter, device.name, "down", "up"));
+  faultIn(base, ({ enter, device }) => setLink(enter, device.name, "down", "up"));
 export const cableDown = (base: string): FaultPlanner =>
-  of(base, ({ peer }) => set([], peer?.name, "down", "up"));
+  faultIn(base, ({ peer }) => setLink([], peer?.name, "down", "up"));
 
-/** Detaches a container's veth peer from its bridge, and optionally attaches it to another. */
+/**
+ * Plans a fault that detaches the host's end of a container's veth pair from its bridge. If
+ * `bridge` is given, the veth is attached to that bridge instead.
+ */
 export const unplugged = (base: string, bridge?: string): FaultPlanner =>
-  of(base, ({ peer }) =>
-    set([], peer?.name, bridge ? `master ${bridge}` : "nomaster", `master ${peer?.master}`),
+  faultIn(base, ({ peer }) =>
+    setLink([], peer?.name, bridge ? `master ${bridge}` : "nomaster", `master ${peer?.master}`),
   );
 
 export const tunnelUnplugged = (base: string): FaultPlanner =>
-  of(base, ({ enter, device }) => set(enter, device.name, "nomaster", `master ${device.master}`));
+  faultIn(base, ({ enter, device }) =>
+    setLink(enter, device.name, "nomaster", `master ${device.master}`),
+  );
 
-/** Removes the address of an object, or gives it another prefix length. */
+/**
+ * Plans a fault that removes the IP address from an object's interface. If `prefix` is given, the
+ * address is added again with that prefix length.
+ */
 export const readdressed = (base: string, prefix?: number): FaultPlanner =>
-  of(base, (object) => {
+  faultIn(base, (object) => {
     const { enter, device } = object;
     const address = (verb: string, which = device.addresses[0]) =>
       sh`${enter} ip address ${verb} ${which} dev ${device.name}`;
-    // As the engine sets it.
+    // Docker gives a bridge a broadcast address, so the undo script must restore the broadcast too.
     const broadcast = device.kind === "bridge" ? " broadcast +" : "";
     if (prefix === undefined) return [address("del"), `${address("replace")}${broadcast}`];
     const wrong = `${addressOf(object)}/${prefix}`;
@@ -91,8 +120,9 @@ export const readdressed = (base: string, prefix?: number): FaultPlanner =>
   });
 
 /**
- * A change that costs the host its route to a network. Packets for it must not leave by the default
- * route meanwhile.
+ * Wraps a fault that removes the host's route to a Docker network. Adds an `unreachable` route for
+ * the duration of the drill, so that packets for the network's subnet do not leave the host by the
+ * default route.
  */
 export const unrouted =
   (base: string, plan: (base: string) => FaultPlanner): FaultPlanner =>
@@ -107,49 +137,56 @@ export const unrouted =
   };
 
 export const noDefaultRoute = (base: string): FaultPlanner =>
-  of(base, ({ enter, gateway, device }) => [
+  faultIn(base, ({ enter, gateway, device }) => [
     sh`${enter} ip route del default`,
     sh`${enter} ip link set dev ${device.name} up; ${enter} ip route replace default via ${gateway}`,
   ]);
 
-/** A fixed ARP entry for another object, with a MAC address for documentation (RFC 7042). */
+/**
+ * Plans a fault that adds a permanent ARP entry with a wrong MAC address for the object `other`.
+ * The MAC address is from the range reserved for documentation (RFC 7042).
+ */
 export const wrongNeighbour = (base: string, other: string): FaultPlanner =>
   using(other, (far) =>
-    of(base, ({ enter, device }) => [
+    faultIn(base, ({ enter, device }) => [
       sh`${enter} ip neigh replace ${addressOf(far)} dev ${device.name} lladdr 00:00:5e:00:53:01 nud permanent`,
       sh`${enter} ip neigh flush to ${addressOf(far)} nud permanent`,
     ]),
   );
 
 export const extraInterface = (base: string): FaultPlanner =>
-  of(base, ({ enter }) => [
+  faultIn(base, ({ enter }) => [
     sh`${enter} ip link add eth9 type bridge`,
     sh`if has_link eth9 ${enter}; then ${enter} ip link delete eth9; fi`,
   ]);
 
-/** Makes the line of a name in /etc/hosts a comment. */
+/** Plans a fault that comments out the line for `alias` in a container's /etc/hosts. */
 export const nameRemoved = (base: string, alias: string): FaultPlanner =>
-  of(base, ({ name }) => [
+  faultIn(base, ({ name }) => [
     sh`edit_hosts ${name} ${`/${alias}/s/^/#/`}`,
     sh`edit_hosts ${name} ${`/${alias}/s/^#//`}`,
   ]);
 
-/** Adds a line to /etc/hosts, in which a name has the address of the gateway. */
+/**
+ * Plans a fault that adds a line to a container's /etc/hosts, so that `alias` wrongly resolves to
+ * the gateway's address.
+ */
 export const nameAdded = (base: string, alias: string): FaultPlanner =>
-  of(base, ({ name, gateway }) => [
+  faultIn(base, ({ name, gateway }) => [
     sh`edit_hosts ${name} ${`$a ${gateway} ${alias}`}`,
     sh`edit_hosts ${name} ${`/^${gateway} ${alias}$/d`}`,
   ]);
 
 export const paused = (base: string): FaultPlanner =>
-  of(base, ({ name }) => [
+  faultIn(base, ({ name }) => [
     sh`docker pause ${name}`,
     sh`if says true docker inspect --format '{{.State.Paused}}' ${name}; then docker unpause ${name}; fi`,
   ]);
 
 /**
- * A firewall rule on the host of an object, `TABLE CHAIN MATCH...`. It must match only packets of
- * the environment.
+ * Plans a fault that inserts an iptables rule on the host of the object named `base`. `text`
+ * returns the rule as `TABLE CHAIN MATCH...`. The rule must match only the environment's own
+ * packets.
  */
 export const rule =
   (
@@ -159,18 +196,19 @@ export const rule =
   async (context) => {
     const object = await owned(context, base);
     const [table, ...words] = text(object, context).split(" ");
-    // A comment would give the answer away. Nobody else has this rule, because the lab works before
-    // the drill.
+    // The rule gets no identifying iptables comment, because a comment would give away the drill's
+    // solution. Deleting the rule by its text is still safe: the lab worked before the drill, so no
+    // identical rule can have existed.
     const iptables = (verb: string) => sh`iptables --wait -t ${table} ${verb} ${words}`;
-    const isThere = `command -v iptables && has_rule ${iptables("-C")}`;
+    const ruleExists = `command -v iptables && has_rule ${iptables("-C")}`;
     return {
       on: object.host.on,
       apply: iptables("-I"),
-      undo: `if ${isThere}; then ${iptables("-D")}; fi`,
+      undo: `if ${ruleExists}; then ${iptables("-D")}; fi`,
     };
   };
 
-/** Stops the etcd member on the host of an object. */
+/** Plans a fault that stops the etcd member on the host of the object named `base`. */
 export const memberStopped =
   (base: string): FaultPlanner =>
   async (context) => {

@@ -23,17 +23,27 @@ import {
 } from "./breaks.ts";
 import { nodeNamed } from "./objects.ts";
 
-/** An exercise. Its name must not give the cause away. */
+/**
+ * A troubleshooting exercise that breaks a lab on purpose. The learner sees the drill's name, so
+ * the name must not give away the cause.
+ */
 export interface Drill {
   readonly name: string;
   readonly lab: string;
-  /** 1: one command finds it. 2: two objects must be compared. 3: packets must be followed. */
+  /**
+   * The drill's difficulty:
+   *
+   * - 1: a single command reveals the cause.
+   * - 2: the learner must compare two objects.
+   * - 3: the learner must follow packets along their path.
+   */
   readonly level: 1 | 2 | 3;
   readonly breaks: FaultPlanner;
   readonly symptom: string;
   /**
-   * The object with the symptom, the check that fails (as for `lab verify --only`), and the id of
-   * the finding that names the cause.
+   * Where the drill's fault shows up. `at` is the object that has the symptom, `check` is the check
+   * that fails (in the syntax of `lab verify --only`), and `finding` is the id of the finding that
+   * names the cause.
    */
   readonly shows: { readonly at: string; readonly check: string; readonly finding: string };
   readonly hints: readonly [string, string];

@@ -14,11 +14,13 @@ import { nodeNamed } from "./objects.ts";
 
 const FUNCTIONS = readScript(new URL("undo.sh", import.meta.url));
 
-/** The drills for the labs of an environment. */
+/** Returns the drills that belong to the labs that the environment builds. */
 export const drillsOf = ({ outputs }: EnvironmentContext): Drill[] =>
   DRILLS.filter(({ lab }) => outputs.checks.some((check) => check.lab === lab));
 
-/** The whole scripts of a drill. */
+/**
+ * Returns a drill's apply and undo scripts, ready to run, with the functions of undo.sh prepended.
+ */
 export async function changeOf(
   context: EnvironmentContext,
   { breaks }: Pick<Drill, "breaks">,
@@ -27,7 +29,10 @@ export async function changeOf(
   return { on, apply: `${FUNCTIONS}\n${apply}`, undo: `${FUNCTIONS}\n${undo}` };
 }
 
-/** Breaks a healthy lab. A drill without effect is undone and refused. */
+/**
+ * Starts a drill by injecting its fault into a healthy lab. If the fault does not make the expected
+ * check fail, undoes the fault and throws.
+ */
 export async function start(
   context: EnvironmentContext,
   drill: Drill,
@@ -52,7 +57,7 @@ export async function start(
   try {
     await runLocked(environmentHost(context, on).session, apply);
     if ((await failing(context, shows.check)).length === 0)
-      throw new Error("it has no effect on this host");
+      throw new Error("the drill's fault has no effect on this host");
   } catch (error) {
     await undoDrill(environment);
     throw new LabError(`the drill ${name} did not start: ${errorTail(error, 1)}`);
@@ -64,7 +69,10 @@ function isUsersHost({ outputs }: EnvironmentContext, on: string | undefined): b
   return on !== undefined && node?.in === undefined && node?.facts.machine === undefined;
 }
 
-/** The failed checks among those of a lab, or with an id. */
+/**
+ * Runs the checks that `which` selects, by lab name or check id, and returns the results of the
+ * failed checks.
+ */
 export const failing = async (
   { outputs }: EnvironmentContext,
   which: string,
@@ -73,7 +81,7 @@ export const failing = async (
     ({ passed }) => !passed,
   );
 
-/** What is wrong behind a drill's symptom. */
+/** Diagnoses the check that a drill breaks, and returns the findings that explain the failure. */
 export async function causes(context: EnvironmentContext, { shows }: Drill): Promise<Finding[]> {
   const found = await Promise.all(
     select(context.outputs.checks, [shows.check]).map((check) => causesOf(context, check)),

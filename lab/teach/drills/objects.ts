@@ -19,23 +19,38 @@ import {
   namesOf,
 } from "../../verify/findings/context.ts";
 
-/** A container, namespace or network that carries the environment's mark, as it is now. */
+/**
+ * The live details of a container, namespace or network that carries the environment's owner mark.
+ * Drills may change only objects with that mark.
+ */
 export interface OwnedObject {
   readonly host: ObservedHost;
   readonly name: string;
-  /** The command that enters its network namespace; empty for a bridge. */
+  /**
+   * The command prefix that enters the object's network namespace. Empty for a bridge network,
+   * because the bridge is in the host's namespace.
+   */
   readonly enter: readonly string[];
-  /** A function of undo.sh with its arguments, true while this very object is there. */
+  /**
+   * A shell command that succeeds only while the object still exists. A restarted container counts
+   * as gone. The command may call the functions in undo.sh.
+   */
   readonly isThere: readonly string[];
-  /** Its end of a veth pair, its bridge, or its tunnel. */
+  /**
+   * The object's main interface: the veth end in a container or namespace, the bridge of a bridge
+   * network, or the VXLAN interface of an overlay network.
+   */
   readonly device: Interface;
-  /** The host's end of a container's veth pair. */
+  /** The host's end of the veth pair, if the object is a container. */
   readonly peer?: Interface | undefined;
   readonly gateway?: string | undefined;
   readonly subnet?: string | undefined;
 }
 
-/** The node of an object, by its name in the tutorial. */
+/**
+ * Returns the topology node of the object that the tutorial calls `base`, such as "test1". Throws
+ * if the environment has no object with that name.
+ */
 export function nodeNamed(context: EnvironmentContext, base: string): TopologyNode {
   const node = context.outputs.topology.nodes.find(({ name }) =>
     namesOf(context, base).includes(name),
@@ -44,13 +59,16 @@ export function nodeNamed(context: EnvironmentContext, base: string): TopologyNo
   return node;
 }
 
-/** Looks up an object; throws if the environment does not own it. */
+/**
+ * Inspects the container, namespace or network that the tutorial calls `base`. Throws if the object
+ * does not carry the environment's owner mark.
+ */
 export async function owned(context: EnvironmentContext, base: string): Promise<OwnedObject> {
   const { id, kind, name } = nodeNamed(context, base);
   const host = environmentHost(context, hostOf(id));
   const { session } = host;
   if (needsRoot(session)) throw new LabError("this drill needs root");
-  const found = (
+  const requireOwned = (
     marked: OwnerMarks,
     device: Interface | undefined,
     rest: Omit<OwnedObject, "host" | "name" | "device">,
@@ -67,7 +85,7 @@ export async function owned(context: EnvironmentContext, base: string): Promise<
     const [loopback, end] = await observe(session)
       .inside(name)
       .then((all) => [all[0], all.find((each) => each.kind === "veth")]);
-    return found({ mark: loopback?.alias ?? "" }, end, {
+    return requireOwned({ mark: loopback?.alias ?? "" }, end, {
       enter: netnsExec(name),
       isThere: ["has_namespace", name, markOf(context.environment)],
     });
@@ -81,16 +99,20 @@ export async function owned(context: EnvironmentContext, base: string): Promise<
     const isThere = enter
       ? ["test", "-e", enter[1].replace("--net=", "")]
       : ["has_link", network.bridge];
-    return found(network, device, { enter: enter ?? [], isThere, subnet: network.subnets[0] });
+    return requireOwned(network, device, {
+      enter: enter ?? [],
+      isThere,
+      subnet: network.subnets[0],
+    });
   }
   const container = await running(session, name);
   if (session.local && !netnsExecOfContainer(session, container))
-    throw new LabError("drills need the engine of this machine");
+    throw new LabError("drills need a Docker engine that runs directly on this machine");
   const [[cable], [loopback]] = await Promise.all([
     observe(session).cables(container),
     observe(session).inside(container),
   ]);
-  return found(container, cable?.own ?? loopback, {
+  return requireOwned(container, cable?.own ?? loopback, {
     enter: netnsExecOfProcess(container.pid),
     isThere: ["runs", container.id, String(container.pid)],
     peer: cable?.peer,

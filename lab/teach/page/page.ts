@@ -6,13 +6,13 @@ import { type Model, ofLabs } from "../picture/model.ts";
 import { drawSvg } from "../picture/svg.ts";
 import type { PageData } from "./browser/view.ts";
 
-/** The code of the page, which runs in a browser. */
+/** The entry point of the script that runs in the browser on the topology page. */
 const CODE = fileURLToPath(new URL("browser/main.ts", import.meta.url));
 const STYLES = ["page.css", "list.css", "canvas.css", "panel.css", "print.css"];
 
 /**
- * Draws the model as an interactive page: one HTML file without network requests. Values of the
- * model are never read as HTML.
+ * Renders the topology model as an interactive page: a single HTML file that makes no network
+ * requests. All values from the model are escaped, so the browser never interprets them as HTML.
  */
 export async function drawPage(
   model: Model,
@@ -31,10 +31,10 @@ export async function drawPage(
       labs.map((lab) => [lab, ofLabs(model, [lab]).nodes.map(({ id }) => id)]),
     ),
   };
-  const styles = [
-    style,
-    ...[...picture.matchAll(/<style>([^<]*)<\/style>/g)].map(([, text = ""]) => text),
-  ];
+  const pictureStyles = [...picture.matchAll(/<style>([^<]*)<\/style>/g)].map(
+    ([, text = ""]) => text,
+  );
+  const styles = [style, ...pictureStyles];
   const policy = [
     "default-src 'none'",
     `script-src ${hash(script)}`,
@@ -52,7 +52,7 @@ export async function drawPage(
         ? "as the settings say"
         : `as seen at ${escapeUTF8(readable(model.generatedAt))}`,
     picture,
-    // With `<` escaped, the JSON cannot close the script element or be read as HTML.
+    // Escape `<`, so that text in the JSON cannot close the script element or be parsed as HTML.
     data: `<script type="application/json" id="data">${JSON.stringify(data).replaceAll("<", "\\u003c")}</script>`,
     script: `<script>${script}</script>`,
   };
@@ -60,7 +60,7 @@ export async function drawPage(
 }
 
 async function bundle(entry: string): Promise<string> {
-  // Loaded on demand, so that other commands start without it.
+  // Import esbuild only when a page is built, so that the other `lab` commands start without it.
   const { buildSync } = await import("esbuild");
   const { outputFiles } = buildSync({
     entryPoints: [entry],
@@ -76,7 +76,10 @@ async function bundle(entry: string): Promise<string> {
 
 const read = (name: string): string => readFileSync(new URL(name, import.meta.url), "utf8");
 
-/** The source expression that allows an inline text (CSP Level 3, section 2.3.1). */
+/**
+ * Returns the Content Security Policy hash that allows an inline script or style with this text
+ * (CSP Level 3, section 2.3.1).
+ */
 const hash = (text: string): string =>
   `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
 

@@ -11,32 +11,37 @@ import { identityOf } from "../../verify/declared/ours.ts";
 import { pathBetween } from "../../verify/topology/paths.ts";
 import { linkId, type ModelCheck } from "./model.ts";
 
-/** Check results, each with the nodes that it concerns and the links on the path between them. */
+/**
+ * Converts check results for the diagram. Each result gets the ids of the nodes that the check
+ * tests, and of the links on the path between those nodes.
+ */
 export function withMarks(
   environment: string,
   topology: Topology,
   results: readonly CheckResult[],
 ): ModelCheck[] {
-  const find = finderIn(environment, topology);
+  const find = nodeFinder(environment, topology);
   return results.map(({ check, passed, actual }) => {
     const { id, row, lab, title } = check;
-    const nodes = [...new Set(marked(check, find))].flatMap((node) => node ?? []);
+    const nodes = [...new Set(testedNodeIds(check, find))].filter((node) => node !== undefined);
     return { id, row, lab, title, passed, actual, nodes, links: linksOf(topology, check, nodes) };
   });
 }
 
-/** Ids of the nodes that a check concerns, in the order in which packets pass them. */
-function marked(
+/**
+ * Returns the ids of the topology nodes that a check tests. If the check sends packets, the sender
+ * comes first.
+ */
+function testedNodeIds(
   check: Check,
-  { node, host, published, end }: ReturnType<typeof finderIn>,
+  { node, host, published, end }: ReturnType<typeof nodeFinder>,
 ): (string | undefined)[] {
   const { from, to, at = from, port } = check as ParticipantFields & { readonly port?: number };
   if (to) {
     const source = from ?? "host";
-    return [
-      end(source),
-      (isHost(source) ? published(to, port, hostOfSource(source)) : undefined) ?? end(to),
-    ];
+    const sender = end(source);
+    const publishedPort = isHost(source) ? published(to, port, hostOfSource(source)) : undefined;
+    return [sender, publishedPort ?? end(to)];
   }
   if (at) return [end(at)];
   if (check.kind === "store") return [host(check.on), node("member", check.on, check.on)];
@@ -47,12 +52,15 @@ function marked(
     : participants.map(({ name }) => node("member", name, name) ?? host(name));
 }
 
-function finderIn(environment: string, { nodes, links }: Topology) {
+function nodeFinder(environment: string, { nodes, links }: Topology) {
   const node = (kind: TopologyNode["kind"], name: string, on?: string) =>
     nodes.find((each) => each.kind === kind && each.name === name && each.in === hostId(on))?.id;
-  /** A host by its name; without a name, the host that runs `lab`. */
+  /** Returns the node id of the host named `on`, or of the workstation if no name is given. */
   const host = (on?: string) => nodes.find(({ id }) => id === hostId(on))?.id;
-  /** The published port of a host that it reaches at this target. */
+  /**
+   * Returns the node id of the published port that the host `on` reaches when it connects to the
+   * given address and port.
+   */
   const published = (
     to: Target,
     port: number | undefined,
@@ -62,8 +70,11 @@ function finderIn(environment: string, { nodes, links }: Topology) {
     const addresses = to.address === "127.0.0.1" ? [to.address, EVERY_ADDRESS] : [to.address];
     return addresses.map((address) => node("port", `${address}:${port}`, on)).find(Boolean);
   };
-  /** Id of the owner of an address. A name stands for the container of that name. */
-  const holder = (address: string): string | undefined =>
+  /**
+   * Returns the id of the node that has the given IP address. If `address` is a name instead,
+   * returns the id of the container with that name.
+   */
+  const addressOwner = (address: string): string | undefined =>
     links.find(({ facts }) => facts.toAddress?.startsWith(`${address}/`))?.to ??
     links.find(({ facts }) => facts.fromAddress?.replace(/\/.*/, "") === address)?.from ??
     nodes.find(
@@ -71,26 +82,31 @@ function finderIn(environment: string, { nodes, links }: Topology) {
         kind === "container" &&
         [address, objectName(identityOf(environment), address)].includes(name),
     )?.id;
-  /** Start or end of packets. */
+  /** Returns the node id for the source or the target of a check's packets. */
   const end = (place: Source | Target): string | undefined => {
     if (place === "host") return host();
     if ("container" in place) return node("container", place.container, place.on);
     if ("namespace" in place) return node("namespace", place.namespace, place.on);
     if ("host" in place) return host(place.host);
     if ("gateway" in place) return node("network", place.gateway, place.on);
-    return holder(place.address);
+    return addressOwner(place.address);
   };
   return { node, host, published, end };
 }
 
 /**
- * Ids of the links that a check marks: the whole path if packets should arrive, or the link between
- * two objects.
+ * Returns the ids of the links to highlight for a check. A check that expects packets to arrive
+ * gets every link on the path, and a check that expects packets to be blocked gets none. A check
+ * that sends no packets gets the direct link between its two objects.
  */
 function linksOf(topology: Topology, check: Check, [from, to]: readonly string[]): string[] {
   if (from === undefined || to === undefined) return [];
   if (!("to" in check))
     return topology.links.filter((link) => link.from === from && link.to === to).map(linkId);
   if ("expect" in check && ["silence", "closed", "blocked"].includes(check.expect)) return [];
-  return pathBetween(topology, from, to).hops.flatMap(({ link }) => (link ? [linkId(link)] : []));
+  const { hops } = pathBetween(topology, from, to);
+  return hops
+    .map(({ link }) => link)
+    .filter((link) => link !== undefined)
+    .map(linkId);
 }

@@ -4,10 +4,10 @@ import type { Model, ModelLink, ModelNode, State } from "./model.ts";
 import { type Frame, placesOf, routesOf } from "./places.ts";
 import { alongLink, wordsOf } from "./words.ts";
 
-/** Attributes as text, or as an HTML-like label. */
+/** Graphviz attributes by name. Each value is either plain text or an HTML-like label. */
 type Attributes = Readonly<Record<string, string | { readonly html: string }>>;
 
-const LINES: Readonly<Record<State, keyof typeof COLOURS>> = {
+const LINE_COLOURS: Readonly<Record<State, keyof typeof COLOURS>> = {
   up: "line",
   unknown: "line",
   down: "bad",
@@ -16,19 +16,22 @@ const LINES: Readonly<Record<State, keyof typeof COLOURS>> = {
   undeclared: "odd",
 };
 
-/** Draws the model in the DOT language of Graphviz (https://graphviz.org/doc/info/lang.html). */
+/**
+ * Renders the topology model in Graphviz's DOT language (https://graphviz.org/doc/info/lang.html).
+ */
 export function drawDot(model: Model): string {
   const { paper, endOf, alone } = placesOf(model);
   const drawNode = (node: ModelNode) => `${quoted(node.id)} ${list(nodeAttributes(node, model))}`;
   const drawFrame = ({ host, nodes, frames }: Frame): string[] => {
-    // Graphviz stacks unordered nodes from the bottom up.
-    const own = nodes.map(drawNode).reverse();
-    const within = [...own, ...[...frames].reverse().flatMap(drawFrame)];
+    // Graphviz stacks unconnected nodes from the bottom up, so reverse the nodes to show them in
+    // their original order.
+    const ownNodes = nodes.map(drawNode).reverse();
+    const within = [...ownNodes, ...[...frames].reverse().flatMap(drawFrame)];
     if (!host) return within;
-    const memberState = alone.has(host.id) ? [drawNode(host)] : [];
+    const hostNode = alone.has(host.id) ? [drawNode(host)] : [];
     return [
       `subgraph ${quoted(`cluster ${host.id}`)} {`,
-      ...[`graph ${list(frameAttributes(host))}`, ...memberState, ...within].map(indented),
+      ...[`graph ${list(frameAttributes(host))}`, ...hostNode, ...within].map(indented),
       "}",
     ];
   };
@@ -37,8 +40,21 @@ export function drawDot(model: Model): string {
   const routes = routesOf(model).map(
     ([bridge, host]) => `${quoted(bridge)} -> ${quoted(host)} ${list(ROUTE)}`,
   );
+  const graphAttributes: Attributes = {
+    id: "topology",
+    label: head(model),
+    labelloc: "t",
+    labeljust: "l",
+    rankdir: "LR",
+    ranksep: "0.7",
+    nodesep: "0.18",
+    pad: "0.2",
+    fontname: FONT,
+    fontsize: "13",
+    bgcolor: "transparent",
+  };
   const body = [
-    `graph ${list({ id: "topology", label: head(model), labelloc: "t", labeljust: "l", rankdir: "LR", ranksep: "0.7", nodesep: "0.18", pad: "0.2", fontname: FONT, fontsize: "13", bgcolor: "transparent" })}`,
+    `graph ${list(graphAttributes)}`,
     `node ${list({ fontname: FONT, fontsize: "11", margin: "0.12,0.06" })}`,
     `edge ${list({ fontname: FONT, fontsize: "10", arrowsize: "0.7" })}`,
     ...drawFrame(paper),
@@ -49,8 +65,8 @@ export function drawDot(model: Model): string {
 }
 
 /**
- * A wide font that Graphviz can measure without having it, so labels also fit in the font that the
- * reader's system substitutes.
+ * Graphviz can measure text in Verdana even if the font is not installed. Verdana is also wide, so
+ * the labels still fit their boxes if the reader's system substitutes another font.
  */
 const FONT = "Verdana";
 const ROUTE = { class: "route", dir: "none", style: "dotted", color: COLOURS.pale[0] };
@@ -66,7 +82,7 @@ function nodeAttributes(node: ModelNode, model: Model): Attributes {
     .join("");
   const [shape, style] = NODE_LOOKS[node.kind].dot;
   return {
-    ...common(node),
+    ...idAndClasses(node),
     shape,
     ...lineOf(node, style),
     fillcolor: fillOf(node),
@@ -75,7 +91,7 @@ function nodeAttributes(node: ModelNode, model: Model): Attributes {
 }
 
 const frameAttributes = (host: ModelNode): Attributes => ({
-  ...common(host),
+  ...idAndClasses(host),
   label: { html: `<B>${html([host.name, host.facts.address].filter(Boolean).join("  "))}</B>` },
   labeljust: "l",
   margin: "12",
@@ -86,18 +102,30 @@ const frameAttributes = (host: ModelNode): Attributes => ({
 function linkAttributes(link: ModelLink): Attributes {
   const { dot } = linkLook(link.kind);
   const label = alongLink(link);
-  return { ...common(link), ...dot, ...lineOf(link, dot.style), ...(label !== "" && { label }) };
+  return {
+    ...idAndClasses(link),
+    ...dot,
+    ...lineOf(link, dot.style),
+    ...(label !== "" && { label }),
+  };
 }
 
 const fillOf = ({ kind }: ModelNode): string => NODE_LOOKS[kind].fill[0];
 
-/** Its id, and its kind and state as CSS classes. */
-const common = ({ id, kind, state, failed }: ModelNode | ModelLink): Attributes => ({
-  id,
-  class: [kind, state, ...(failed.length > 0 ? ["failed"] : [])].join(" "),
-});
+/**
+ * Returns the Graphviz attributes that give a node or link its SVG id, and its kind and state as
+ * CSS classes.
+ */
+function idAndClasses({ id, kind, state, failed }: ModelNode | ModelLink): Attributes {
+  const classes: string[] = [kind, state];
+  if (failed.length > 0) classes.push("failed");
+  return { id, class: classes.join(" ") };
+}
 
-/** The line of an element, which shows its faults. */
+/**
+ * Returns the line style, colour and width for a node or link. The line shows faults: for example,
+ * the line is dashed for a missing object and red after a failed check.
+ */
 function lineOf({ state, failed }: ModelNode | ModelLink, style: string | undefined): Attributes {
   const styles = [
     style,
@@ -105,23 +133,24 @@ function lineOf({ state, failed }: ModelNode | ModelLink, style: string | undefi
   ].filter(Boolean);
   return {
     ...(styles.length > 0 && { style: styles.join(",") }),
-    color: COLOURS[failed.length > 0 ? "bad" : LINES[state]][0],
+    color: COLOURS[failed.length > 0 ? "bad" : LINE_COLOURS[state]][0],
     ...(failed.length > 0 && { penwidth: "2" }),
   };
 }
 
 const indented = (text: string): string => text.replace(/^/gm, "  ");
 
-const list = (attributes: Attributes): string =>
-  `[${Object.entries(attributes)
-    .map(
-      ([name, value]) => `${name}=${typeof value === "string" ? quoted(value) : `<${value.html}>`}`,
-    )
-    .join(" ")}]`;
+function list(attributes: Attributes): string {
+  const assignments = Object.entries(attributes).map(([name, value]) => {
+    const text = typeof value === "string" ? quoted(value) : `<${value.html}>`;
+    return `${name}=${text}`;
+  });
+  return `[${assignments.join(" ")}]`;
+}
 
 /**
- * A quoted string. The second backslash keeps escape sequences of labels and ids, such as `\N`,
- * literal.
+ * Quotes a string for the DOT language. Backslashes are doubled, so that Graphviz does not expand
+ * escape sequences such as `\N` in labels and ids.
  */
 const quoted = (text: string): string =>
   `"${text.replaceAll("\\", "\\\\").replaceAll('"', '\\"')}"`;

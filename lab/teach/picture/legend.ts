@@ -1,7 +1,10 @@
 import { NODE_LOOKS } from "./looks.ts";
 import type { Model, ModelLink } from "./model.ts";
 
-/** The links that have no label in the picture, or a label that needs an explanation. */
+/**
+ * The kinds of links that the legend explains, because the diagram gives them no label or a label
+ * that is not self-explanatory.
+ */
 const LINES: Readonly<
   Partial<Record<ModelLink["kind"], { readonly words: string; readonly attributes: string }>>
 > = {
@@ -12,11 +15,15 @@ const LINES: Readonly<
 const MARGIN = 14;
 const ROW = 20;
 const SAMPLE = 22;
-/** The average width of a letter, in the font of the picture. */
+/**
+ * The average width of a letter in the diagram's font, used to estimate the width of a legend
+ * entry.
+ */
 const LETTER = 6.5;
 
 /**
- * A legend of the kinds of nodes and links that a model has, as an SVG group that begins at `top`.
+ * Draws a legend for the kinds of nodes and links that occur in the model. Returns an SVG group
+ * that starts at the y coordinate `top`, and the group's height.
  */
 export function drawLegend(
   { nodes, links }: Model,

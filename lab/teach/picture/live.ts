@@ -17,7 +17,7 @@ export interface LiveObservation {
   readonly live: Readonly<Record<string, string>>;
 }
 
-/** A node, and its host if that can be inspected. */
+/** A topology node together with its host. `host` is undefined if the host cannot be inspected. */
 export interface NodeOnHost {
   readonly node: ModelNode;
   readonly host: ObservedHost | undefined;
@@ -27,10 +27,15 @@ const UNKNOWN: LiveObservation = { state: "unknown", live: {} };
 const MISSING: LiveObservation = { state: "missing", live: {} };
 const stateOf = (up: boolean): State => (up ? "up" : "down");
 
-const known = (facts: Readonly<Record<string, string | undefined>>): Record<string, string> =>
-  Object.fromEntries(
-    Object.entries(facts).flatMap(([name, value]) => (value ? [[name, value]] : [])),
-  );
+const withoutEmpty = (
+  facts: Readonly<Record<string, string | undefined>>,
+): Record<string, string> => {
+  const result: Record<string, string> = {};
+  for (const [name, value] of Object.entries(facts)) {
+    if (value) result[name] = value;
+  }
+  return result;
+};
 
 export const canBeSeen = async (host: ObservedHost): Promise<boolean> =>
   (await hostFaults(host)).length === 0;
@@ -49,26 +54,28 @@ async function observedNode({ node, host }: NodeOnHost): Promise<LiveObservation
   if (kind === "host") {
     return {
       state: stateOf(host !== undefined),
-      live: known({ route: host && (await defaultRoute(host.session)) }),
+      live: withoutEmpty({ route: host && (await defaultRoute(host.session)) }),
     };
   }
   if (!host) return UNKNOWN;
-  if (kind === "port") return seePort(host, node);
+  if (kind === "port") return inspectPort(host, node);
   if (kind === "member") {
     const member = await etcdMember(host.session);
-    return { state: stateOf(member?.healthy === true), live: known({ role: member?.role }) };
+    return { state: stateOf(member?.healthy === true), live: withoutEmpty({ role: member?.role }) };
   }
   if (await isCompletedTask({ node, host })) return { state: "up", live: { status: "completed" } };
   if (facts.keeper !== undefined)
     return { state: await presenceOf(host, "container", facts.keeper), live: {} };
-  const live =
-    kind === "namespace"
-      ? {}
-      : await (kind === "container" ? containerFacts : networkFacts)(host, name);
+  let live: LiveObservation["live"] = {};
+  if (kind === "container") live = await containerFacts(host, name);
+  else if (kind !== "namespace") live = await networkFacts(host, name);
   return { state: await presenceOf(host, kind, name), live };
 }
 
-/** A one-off task that has succeeded is no fault, and has no links to look at. */
+/**
+ * True if the node is a one-off container that has exited successfully. The diagram does not show
+ * that container as a fault, and does not inspect the container's links.
+ */
 async function isCompletedTask({ node, host }: NodeOnHost): Promise<boolean> {
   if (!host || node.facts.oneOff === undefined) return false;
   const container = (await observe(host.session).containers()).get(node.name);
@@ -91,10 +98,11 @@ async function networkFacts(
   const network = (await seen.networks()).get(name);
   if (!network) return {};
   const { id, driver, subnets, gateway, options } = network;
-  const [interfaces, firewall] = [await seen.interfaces(), await seen.firewall()];
+  const interfaces = await seen.interfaces();
+  const firewall = await seen.firewall();
   const overlay = driver === "overlay" ? await seen.overlay(network) : undefined;
   const bridge = driver === "bridge" ? network.bridge : undefined;
-  return known({
+  return withoutEmpty({
     id: id.slice(0, 12),
     driver,
     subnet: subnets.join(", "),
@@ -110,7 +118,7 @@ async function networkFacts(
   });
 }
 
-async function seePort(
+async function inspectPort(
   { session }: ObservedHost,
   { name, facts }: ModelNode,
 ): Promise<LiveObservation> {
@@ -122,7 +130,7 @@ async function seePort(
   const nat = rules && publishing(rules, facts.port ?? "")[0]?.text;
   return {
     state: stateOf(published.length > 0),
-    live: known({ published: published.join(", "), nat }),
+    live: withoutEmpty({ published: published.join(", "), nat }),
   };
 }
 
@@ -131,29 +139,31 @@ async function observedLink(
   from: NodeOnHost,
   to: NodeOnHost,
 ): Promise<LiveObservation> {
-  const [{ host }, { host: far }] = [from, to];
+  const { host } = from;
+  const { host: far } = to;
   if (!host || !far || (await isCompletedTask(from))) return UNKNOWN;
   const { kind, facts } = link;
-  if (isOnParent(kind)) return seeOnParent(host, link, from.node, to.node.name);
+  if (isOnParent(kind)) return inspectParentLink(host, link, from.node, to.node.name);
   if (kind === "veth")
     return to.node.kind === "network"
-      ? seePlug(host, link, from.node.name, to.node.name)
-      : seeCable(host, link, from.node, to.node);
+      ? inspectContainerVeth(host, link, from.node.name, to.node.name)
+      : inspectNamespaceVeth(host, link, from.node, to.node);
   if (kind === "store") {
     const store = await clusterStore(host.session);
     return store
-      ? { state: stateOf(store.url.startsWith("etcd://")), live: known({ url: store.url }) }
+      ? { state: stateOf(store.url.startsWith("etcd://")), live: withoutEmpty({ url: store.url }) }
       : UNKNOWN;
   }
-  if (kind === "vxlan") return seeTunnel(from.node.name, host, far);
+  if (kind === "vxlan") return inspectTunnel(from.node.name, host, far);
   if (kind === "peer") {
     const members = await Promise.all([host, far].map(({ session }) => etcdMember(session)));
     return { state: stateOf(members.every((member) => member !== undefined)), live: {} };
   }
   const isPort = kind === "publish";
-  const container = (await observe((isPort ? far : host).session).containers()).get(
-    (isPort ? to : from).node.name,
-  );
+  // The link of a published port ends at its container. All remaining links start at the container.
+  const containerHost = isPort ? far : host;
+  const containerName = isPort ? to.node.name : from.node.name;
+  const container = (await observe(containerHost.session).containers()).get(containerName);
   if (!container) return MISSING;
   const { running, published, addresses } = container;
   if (isPort)
@@ -164,15 +174,17 @@ async function observedLink(
   if (kind === "shares" && to.node.kind === "container") {
     return hasJoined(container) ? { state: stateOf(running), live: {} } : MISSING;
   }
-  const attached = kind === "link" || (kind === "shares" ? "host" : to.node.name) in addresses;
+  const networkName = kind === "shares" ? "host" : to.node.name;
+  const attached = kind === "link" || networkName in addresses;
   return attached ? { state: stateOf(running), live: {} } : MISSING;
 }
 
 /**
- * The interfaces in a container. Falls back to the container's own shell, which yields fewer
+ * Returns the network interfaces inside a container. If the container's network namespace cannot be
+ * inspected from the host, reads sysfs through the container's shell instead, which gives fewer
  * details.
  */
-async function insideOf(
+async function containerInterfaces(
   { session }: ObservedHost,
   container: Container,
 ): Promise<readonly Interface[]> {
@@ -182,27 +194,27 @@ async function insideOf(
 }
 
 /**
- * A container's veth pair: finds the end whose peer is a port of the bridge. An overlay's ports are
- * in its own namespace.
+ * Inspects the veth pair that connects a container to a network. Prefers the container interface
+ * whose peer is a port of the network's bridge. An overlay network keeps its bridge in a separate
+ * namespace, so the interface is then matched by its address or name.
  */
-async function seePlug(
+async function inspectContainerVeth(
   host: ObservedHost,
   { facts }: ModelLink,
   from: string,
   to: string,
 ): Promise<LiveObservation> {
   const { containers, networks, interfaces } = observe(host.session);
-  const [container, network, outside] = [
-    (await containers()).get(from),
-    (await networks()).get(to),
-    await interfaces(),
-  ];
+  const container = (await containers()).get(from);
+  const network = (await networks()).get(to);
+  const outside = await interfaces();
   if (!container || !network) return MISSING;
   if (!container.running) return { state: "down", live: {} };
   const fromAddress = container.addresses[to];
-  const inside = await insideOf(host, container);
-  // Every namespace has a loopback, so an empty list means that it could not be inspected.
-  if (inside.length === 0) return { state: "unknown", live: known({ fromAddress }) };
+  const inside = await containerInterfaces(host, container);
+  // Every network namespace has a loopback interface, so an empty interface list means that the
+  // container could not be inspected.
+  if (inside.length === 0) return { state: "unknown", live: withoutEmpty({ fromAddress }) };
   const ends = inside.map((end) => ({
     end,
     peer: outside.find(({ index }) => index === end.peer),
@@ -212,7 +224,7 @@ async function seePlug(
     ends.find((each) => fromAddress !== undefined && hasAddress(each.end, fromAddress)) ??
     ends.find((each) => each.peer?.master === undefined && each.end.name === facts.fromInterface) ??
     {};
-  if (!end) return { ...MISSING, live: known({ fromAddress }) };
+  if (!end) return { ...MISSING, live: withoutEmpty({ fromAddress }) };
   const bridged = network.driver !== "bridge" || peer?.master === network.bridge;
   const live = {
     fromInterface: end.name,
@@ -222,12 +234,15 @@ async function seePlug(
   };
   return {
     state: stateOf(isUp(end) && bridged && (!peer || isUp(peer))),
-    live: known({ ...live, ...packetsOf(end) }),
+    live: withoutEmpty({ ...live, ...packetsOf(end) }),
   };
 }
 
-/** A container's interface on its network's parent, or the parent itself. */
-async function seeOnParent(
+/**
+ * Inspects a link to a macvlan or ipvlan network. The link is either a container's interface on
+ * that network, or the network's parent interface on the host.
+ */
+async function inspectParentLink(
   host: ObservedHost,
   { facts }: ModelLink,
   from: ModelNode,
@@ -238,7 +253,7 @@ async function seeOnParent(
   if (from.kind === "container" && (!container || !(network in container.addresses)))
     return MISSING;
   if (container?.running === false) return { state: "down", live: {} };
-  const all = container ? await insideOf(host, container) : await interfaces();
+  const all = container ? await containerInterfaces(host, container) : await interfaces();
   if (all.length === 0) return UNKNOWN;
   const found = all.find(({ name }) => name === facts.fromInterface);
   if (!found) return MISSING;
@@ -247,7 +262,10 @@ async function seeOnParent(
     fromAddress: container?.addresses[network],
     fromMac: found.link.mac,
   };
-  return { state: stateOf(found.state === "up"), live: known({ ...live, ...packetsOf(found) }) };
+  return {
+    state: stateOf(found.state === "up"),
+    live: withoutEmpty({ ...live, ...packetsOf(found) }),
+  };
 }
 
 const packetsOf = ({ link: { rx, tx } }: Interface) => ({
@@ -255,45 +273,48 @@ const packetsOf = ({ link: { rx, tx } }: Interface) => ({
   txPackets: tx?.toString(),
 });
 
-/** A veth pair between two namespaces, or from the host to the namespace of an outside host. */
-async function seeCable(
+/**
+ * Inspects a veth pair that connects two network namespaces, or that connects a host to the
+ * namespace of a simulated outside host.
+ */
+async function inspectNamespaceVeth(
   { session }: ObservedHost,
   { facts }: ModelLink,
   from: ModelNode,
   to: ModelNode,
 ): Promise<LiveObservation> {
   const { interfaces, namespaces, inside } = observe(session);
-  const there = await namespaces();
-  const [own, other] = await Promise.all(
-    [from, to].map(({ kind, name }) =>
-      kind === "host" ? interfaces() : there.includes(name) ? inside(name) : [],
-    ),
+  const existingNamespaces = await namespaces();
+  const [fromInterfaces, toInterfaces] = await Promise.all(
+    [from, to].map(({ kind, name }) => {
+      if (kind === "host") return interfaces();
+      return existingNamespaces.includes(name) ? inside(name) : [];
+    }),
   );
-  const [a, b] = [
-    own?.find(({ name }) => name === facts.fromInterface),
-    other?.find(({ name }) => name === facts.toInterface),
-  ];
-  // Only the keeper can enter the namespace of an outside host, so the end on the host decides.
-  if (!a || (!b && to.facts.keeper === undefined)) return MISSING;
+  const fromEnd = fromInterfaces?.find(({ name }) => name === facts.fromInterface);
+  const toEnd = toInterfaces?.find(({ name }) => name === facts.toInterface);
+  // The namespace of a simulated outside host can be entered only from the container that keeps the
+  // namespace alive (`keeper`). In that case, judge the veth pair by the host's end alone.
+  if (!fromEnd || (!toEnd && to.facts.keeper === undefined)) return MISSING;
   const addressed = ({ addresses }: Interface, expected: string | undefined) =>
     expected !== undefined && addresses.includes(expected);
-  const whole =
-    isUp(a) &&
-    addressed(a, facts.fromAddress) &&
-    (!b || (isUp(b) && addressed(b, facts.toAddress)));
+  const works =
+    isUp(fromEnd) &&
+    addressed(fromEnd, facts.fromAddress) &&
+    (!toEnd || (isUp(toEnd) && addressed(toEnd, facts.toAddress)));
   return {
-    state: stateOf(whole),
-    live: known({
-      fromAddress: a.addresses.join(", ") || "no address",
-      fromMac: a.link.mac,
-      toAddress: b && (b.addresses.join(", ") || "no address"),
-      toMac: b?.link.mac,
-      ...packetsOf(a),
+    state: stateOf(works),
+    live: withoutEmpty({
+      fromAddress: fromEnd.addresses.join(", ") || "no address",
+      fromMac: fromEnd.link.mac,
+      toAddress: toEnd && (toEnd.addresses.join(", ") || "no address"),
+      toMac: toEnd?.link.mac,
+      ...packetsOf(fromEnd),
     }),
   };
 }
 
-async function seeTunnel(
+async function inspectTunnel(
   name: string,
   ...hosts: readonly ObservedHost[]
 ): Promise<LiveObservation> {

@@ -14,7 +14,10 @@ import { withMarks } from "./checkMarks.ts";
 import { canBeSeen, type LiveObservation, type NodeOnHost, seeLink, seeNode } from "./live.ts";
 import { linkId, type Model, type ModelCheck, offlineModel } from "./model.ts";
 
-/** The topology with its live state and the results of its checks. */
+/**
+ * Inspects the hosts and runs the environment's checks. Returns the topology with the live state of
+ * every node and link, and with the check results.
+ */
 export async function liveModel(environment: string, outputs: Outputs): Promise<Model> {
   const { topology } = outputs;
   const generatedAt = new Date().toISOString().replace(/\.\d+/, "");
@@ -23,29 +26,30 @@ export async function liveModel(environment: string, outputs: Outputs): Promise<
     await Promise.all(hosts.map(async (host) => ((await canBeSeen(host)) ? [host] : [])))
   ).flat();
   const own = await withUnexpected(environment, topology, reached);
-  const whole = offlineModel(
+  const fullModel = offlineModel(
     environment,
     await withUndeclared(environment, topology, own, reached),
   );
-  const answering = hosts.includes(here) ? reached : [here, ...reached];
+  const inspectableHosts = hosts.includes(here) ? reached : [here, ...reached];
   const places = new Map(
-    whole.nodes.map((node): [string, NodeOnHost] => {
+    fullModel.nodes.map((node): [string, NodeOnHost] => {
       const on = hostOf(node.id);
-      return [node.id, { node, host: answering.find((host) => host.on === on) }];
+      return [node.id, { node, host: inspectableHosts.find((host) => host.on === on) }];
     }),
   );
   const placeOf = (id: string) => places.get(id) as NodeOnHost;
   const [nodes, links] = await Promise.all([
-    Promise.all(whole.nodes.map(({ id }) => seeNode(placeOf(id)))),
-    Promise.all(whole.links.map((link) => seeLink(link, placeOf(link.from), placeOf(link.to)))),
+    Promise.all(fullModel.nodes.map(({ id }) => seeNode(placeOf(id)))),
+    Promise.all(fullModel.links.map((link) => seeLink(link, placeOf(link.from), placeOf(link.to)))),
   ]);
-  // Afterwards: checks send packets and briefly run a container.
+  // Run the checks only after the hosts have been inspected. Checks send packets and briefly run a
+  // container, which would otherwise show up in the diagram.
   const checks = withMarks(environment, topology, await verify(outputs));
   const declaredIds = idsOf(topology);
   const ownIds = idsOf(own);
   const failures = checks.filter(({ passed }) => !passed);
   const drill = readJournal(environment);
-  const seen = <T extends { readonly id: string }>(
+  const withLiveState = <T extends { readonly id: string }>(
     part: T,
     found: LiveObservation | undefined,
   ) => ({
@@ -58,11 +62,11 @@ export async function liveModel(environment: string, outputs: Outputs): Promise<
     failed: failures.filter((check) => blames(check, part.id)).map(({ id }) => id),
   });
   return {
-    ...whole,
+    ...fullModel,
     live: true,
     generatedAt,
-    nodes: whole.nodes.map((node, index) => seen(node, nodes[index])),
-    links: whole.links.map((link, index) => seen(link, links[index])),
+    nodes: fullModel.nodes.map((node, index) => withLiveState(node, nodes[index])),
+    links: fullModel.links.map((link, index) => withLiveState(link, links[index])),
     checks,
   };
 }
@@ -70,11 +74,17 @@ export async function liveModel(environment: string, outputs: Outputs): Promise<
 const idsOf = ({ nodes, links }: Topology): Set<string> =>
   new Set([...nodes.map(({ id }) => id), ...links.map(linkId)]);
 
-/** Whether a failed check concerns a part: its links if it is about a path, else its nodes. */
+/**
+ * True if a failed check should mark the node or link with this id as failed. A check that tests a
+ * path marks the path's links, and any other check marks the nodes that it tests.
+ */
 const blames = ({ nodes, links }: ModelCheck, id: string): boolean =>
   (links.length > 0 ? links : nodes).includes(id);
 
-/** The topology plus objects that carry the environment's labels and are not in it. */
+/**
+ * Returns the topology extended by the objects that carry the environment's labels but are not
+ * declared in the environment's settings.
+ */
 async function withUnexpected(
   environment: string,
   topology: Topology,
@@ -101,7 +111,10 @@ async function withUnexpected(
   return { nodes, links };
 }
 
-/** Adds to `own` the containers and links that somebody has connected to the environment. */
+/**
+ * Returns the topology `own` extended by the network connections that the settings do not declare,
+ * such as a container that someone attached to one of the environment's networks by hand.
+ */
 async function withUndeclared(
   environment: string,
   declared: Topology,
@@ -111,9 +124,8 @@ async function withUndeclared(
   const nodes = new Map(own.nodes.map((each) => [each.id, each]));
   const links = [...own.links];
   for (const host of hosts) {
-    for (const { container, network } of (await ifSeen(
-      undeclaredOn(environment, declared, host),
-    )) ?? []) {
+    const undeclared = (await ifSeen(undeclaredOn(environment, declared, host))) ?? [];
+    for (const { container, network } of undeclared) {
       const from = node("container", container, host.on, {});
       const to = node("network", network, host.on, {});
       for (const end of [from, to]) if (!nodes.has(end.id)) nodes.set(end.id, end);

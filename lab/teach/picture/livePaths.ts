@@ -10,8 +10,8 @@ import { environmentNamespaceGraph } from "../../verify/findings/inventory.ts";
 import type { LivePath, LivePaths, Model } from "./model.ts";
 
 /**
- * The kernels' paths between the hosts, containers and namespaces of a picture, as `lab explain`
- * traces them. Sends nothing.
+ * Traces the packet path between every pair of hosts, containers and namespaces in the diagram.
+ * Like `lab explain`, the trace reads the kernels' networking state. No packets are sent.
  */
 export async function livePaths(context: EnvironmentContext, { nodes }: Model): Promise<LivePaths> {
   const graph = environmentNamespaceGraph(context);
@@ -43,26 +43,20 @@ async function pathOf(
   if (!path) return { steps: [], blocked: `${to.name} has no address` };
   const drop = await certainDrop(path);
   const down = path.hops.find(({ device }) => device.state === "down");
-  const cut = path.hops.findIndex((hop) => hop === down || hop === drop?.after);
+  const blockedIndex = path.hops.findIndex((hop) => hop === down || hop === drop?.after);
+  const reachedHops = blockedIndex < 0 ? path.hops : path.hops.slice(0, blockedIndex + 1);
   const steps: { to: string; by: string }[] = [];
   let entries: string[] = [];
-  for (const hop of path.hops
-    .slice(0, cut < 0 ? undefined : cut + 1)
-    .filter(({ isTunnelled }) => !isTunnelled)) {
+  for (const hop of reachedHops.filter(({ isTunnelled }) => !isTunnelled)) {
     const id = await objectOf(graph, hop, path.hops);
     entries.push([hop.device.name, ...hop.entries].join("; "));
     if (!drawn.has(id) || id === (steps.at(-1)?.to ?? from.id)) continue;
     steps.push({ to: id, by: entries.join(" → ") });
     entries = [];
   }
-  if (cut >= 0)
-    return {
-      steps,
-      blocked:
-        down && path.hops[cut] === down
-          ? `${nameOf(down)} is down`
-          : `a rule drops it: ${drop?.rule.text}`,
-    };
+  if (down && path.hops[blockedIndex] === down)
+    return { steps, blocked: `${nameOf(down)} is down` };
+  if (blockedIndex >= 0) return { steps, blocked: `a rule drops it: ${drop?.rule.text}` };
   const blocked =
     endingOf(path) ??
     (isAstray(path, to.netns) ? `${path.flow.destination} leads to ${path.at.name}` : undefined);

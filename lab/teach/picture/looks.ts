@@ -3,29 +3,34 @@ import type { TopologyLink, TopologyNode } from "../../../stacks/topology/topolo
 
 type Colour = readonly [light: string, dark: string];
 
-/** The colours of lines and texts. */
+/** The diagram's background, text and line colours, each for the light and the dark theme. */
 export const COLOURS = {
   paper: ["#f6f8fa", "#161b22"],
   ink: ["#1f2328", "#e6edf3"],
   line: ["#57606a", "#9198a1"],
-  /** What is missing, and routes. */
+  /** The colour of missing objects, and of the dotted lines that show routes. */
   pale: ["#8c959f", "#656c76"],
-  /** What is down or failed. */
+  /** The colour of objects that are down or have a failed check. */
   bad: ["#cf222e", "#ff7b72"],
-  /** What is unexpected or undeclared. */
+  /** The colour of objects that exist but are not declared in the settings. */
   odd: ["#bc4c00", "#ffa657"],
 } as const satisfies Record<string, Colour>;
 
 interface NodeLook {
   readonly words: readonly [one: string, many: string];
   readonly fill: Colour;
-  /** Shape and style in DOT. */
+  /** The node's shape and style in Graphviz's DOT language. */
   readonly dot: readonly [shape: string, style: string];
-  /** Brackets around the label in Mermaid, which select the shape. */
+  /**
+   * The brackets around the node's label in Mermaid, where the brackets select the node's shape.
+   */
   readonly mermaid: readonly [open: string, close: string];
 }
 
-/** The name and style of each kind of node, in list order. */
+/**
+ * The display name and style of each kind of topology node. Lists and legends show the kinds in
+ * this order.
+ */
 export const NODE_LOOKS: Readonly<Record<TopologyNode["kind"], NodeLook>> = {
   container: {
     words: ["container", "Containers"],
@@ -66,14 +71,20 @@ export const NODE_LOOKS: Readonly<Record<TopologyNode["kind"], NodeLook>> = {
 };
 
 interface LinkLook {
-  /** As seen from the node it starts at and from the node it leads to. */
+  /**
+   * Two phrases that describe the link: one for the node where the link starts, and one for the
+   * node where the link ends.
+   */
   readonly words: readonly [from: string, to: string];
-  /** DOT attributes; `constraint: false` keeps a link out of the ranking of nodes. */
+  /**
+   * The link's Graphviz attributes. With `constraint: false`, the link does not affect the columns
+   * in which Graphviz places the nodes.
+   */
   readonly dot: Readonly<Record<string, string>>;
-  /** Arrow in Mermaid. */
+  /** The Mermaid arrow syntax that draws the link. */
   readonly mermaid: string;
   /**
-   * Label of every link of this kind.
+   * The text that the diagram writes along every link of this kind.
    * @default - none
    */
   readonly along?: string;

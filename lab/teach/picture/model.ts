@@ -2,42 +2,53 @@ import * as z from "zod";
 import { type Topology, TopologyLink, TopologyNode } from "../../../stacks/topology/topology.ts";
 
 /**
- * Live state of a node or link.
+ * The live state of a node or link in the topology.
  *
- * - `up`, `down`: exists, and works or does not
- * - `missing`: in the settings, but does not exist
- * - `unexpected`: carries the environment's labels, but is not in the settings
- * - `undeclared`: somebody else's container on a network of the environment, or a link that the
- *   settings do not have
- * - `unknown`: not inspected, or could not be inspected
+ * - `up`: the object exists and works.
+ * - `down`: the object exists but does not work.
+ * - `missing`: the settings declare the object, but the object does not exist.
+ * - `unexpected`: the object carries the environment's labels, but the settings do not declare it.
+ * - `undeclared`: the object is someone else's container on one of the environment's networks, or a
+ *   link that the settings do not declare.
+ * - `unknown`: the object was not inspected, or could not be inspected.
  */
 export const State = z.enum(["up", "down", "missing", "unexpected", "undeclared", "unknown"]);
 export type State = z.infer<typeof State>;
 
-/** Fields that an inspection adds. */
-const seen = {
+/** The fields that inspecting the hosts adds to every topology node and link. */
+const liveFields = {
   state: State,
   /**
-   * Facts as found, with the names of {@link TopologyNode} and {@link TopologyLink}, and also:
-   * `address`, `mac`, `health`, `status`, `id` (in the engine), `role` (of a member), `vni`, `mtu`
-   * and `fdb` (of the bridge of an overlay network), `fromMac`, `toMac`, `rxPackets` and
-   * `txPackets` (of the end `from`), `published`, `route` (a host's default route), `nat` (the rule
-   * that translates addresses of a network or port) and `isolation` (the rule that isolates the
-   * bridge of a network from others), and the `symptom` of a running drill.
+   * The facts observed on the host. The keys are the fact names of {@link TopologyNode} and
+   * {@link TopologyLink}, plus these:
+   *
+   * - `address`, `mac`, `health`, `status`, `published`: the object's current values.
+   * - `id`: the object's id in the Docker engine.
+   * - `role`: an etcd member's role.
+   * - `vni`, `mtu`, `fdb`: the VXLAN id, MTU and forwarding table of an overlay network's bridge.
+   * - `fromMac`, `toMac`: the MAC addresses at the two ends of a link.
+   * - `rxPackets`, `txPackets`: the packet counters at a link's `from` end.
+   * - `route`: a host's default route.
+   * - `nat`: the firewall rule that translates the addresses of a network or published port.
+   * - `isolation`: the firewall rule that isolates a network's bridge from other bridges.
+   * - `symptom`: the symptom of the running drill.
    */
   live: z.record(z.string(), z.string()),
-  /** Ids of the failed checks that concern it. */
+  /** The ids of the failed checks that test this node or link. */
   failed: z.array(z.string()),
 };
 
-export const ModelNode = TopologyNode.extend(seen);
+export const ModelNode = TopologyNode.extend(liveFields);
 export type ModelNode = z.infer<typeof ModelNode>;
 
-/** `id` is unique among nodes and links: `KIND:FROM->TO`. */
-export const ModelLink = TopologyLink.extend({ id: z.string(), ...seen });
+/**
+ * A topology link with its live state. The link's `id` has the form `KIND:FROM->TO`, and is unique
+ * among all nodes and links.
+ */
+export const ModelLink = TopologyLink.extend({ id: z.string(), ...liveFields });
 export type ModelLink = z.infer<typeof ModelLink>;
 
-/** The result of a check, and the ids of the nodes and links that it concerns. */
+/** The result of a check, with the ids of the nodes and links that the check tests. */
 export const ModelCheck = z.strictObject({
   id: z.string(),
   row: z.string(),
@@ -51,15 +62,19 @@ export const ModelCheck = z.strictObject({
 export type ModelCheck = z.infer<typeof ModelCheck>;
 
 /**
- * The input of `lab graph` and its JSON output: the topology of an environment with its live state.
+ * An environment's topology with its live state. `lab graph` draws every diagram from this model,
+ * and prints the model as its JSON output.
  */
 export const Model = z.strictObject({
   environment: z.string(),
-  /** Whether the hosts were inspected; if not, every state is `unknown` and there are no checks. */
+  /**
+   * True if the hosts were inspected. If false, every node and link has the state `unknown`, and
+   * the list of checks is empty.
+   */
   live: z.boolean(),
   /**
-   * Time of the inspection, in ISO 8601; omitted if nothing was inspected, so that the same state
-   * has the same output.
+   * The time at which the hosts were inspected, in ISO 8601. Omitted if the hosts were not
+   * inspected, so that the same Pulumi state always produces the same output.
    */
   generatedAt: z.string().optional(),
   nodes: z.array(ModelNode),
@@ -71,23 +86,26 @@ export type Model = z.infer<typeof Model>;
 export const linkId = ({ kind, from, to }: Pick<TopologyLink, "kind" | "from" | "to">): string =>
   `${kind}:${from}->${to}`;
 
-const unseen = () => ({ state: "unknown" as const, live: {}, failed: [] });
+const notInspected = () => ({ state: "unknown" as const, live: {}, failed: [] });
 
 export const offlineModel = (environment: string, { nodes, links }: Topology): Model => ({
   environment,
   live: false,
-  nodes: nodes.map((node) => ({ ...node, ...unseen() })),
-  links: links.map((link) => ({ ...link, id: linkId(link), ...unseen() })),
+  nodes: nodes.map((node) => ({ ...node, ...notInspected() })),
+  links: links.map((link) => ({ ...link, id: linkId(link), ...notInspected() })),
   checks: [],
 });
 
-/** Returns a live fact, or else the fact from the settings. */
+/**
+ * Returns one fact of a node or link: the value observed on the host, or else the value from the
+ * settings.
+ */
 export const factOf = ({ live, facts }: ModelNode | ModelLink, name: string): string | undefined =>
   live[name] ?? facts[name];
 
 /**
- * Restricts a model to the nodes of labs, the nodes that contain or connect to them, and the links
- * between these.
+ * Filters a topology model to the given labs. Keeps the labs' nodes, the nodes that contain those
+ * nodes, the connected nodes that belong to no lab, and the links between all kept nodes.
  */
 export function ofLabs(model: Model, labs: readonly string[]): Model {
   const byId = new Map(model.nodes.map((node) => [node.id, node]));
@@ -97,13 +115,13 @@ export function ofLabs(model: Model, labs: readonly string[]): Model {
     kept.add(id);
     keep(byId.get(id)?.in);
   };
-  const own = new Set(
+  const labNodeIds = new Set(
     model.nodes.filter(({ lab }) => lab !== undefined && labs.includes(lab)).map(({ id }) => id),
   );
-  for (const id of own) keep(id);
+  for (const id of labNodeIds) keep(id);
   for (const { from, to } of model.links) {
-    if (own.has(from) && byId.get(to)?.lab === undefined) keep(to);
-    if (own.has(to) && byId.get(from)?.lab === undefined) keep(from);
+    if (labNodeIds.has(from) && byId.get(to)?.lab === undefined) keep(to);
+    if (labNodeIds.has(to) && byId.get(from)?.lab === undefined) keep(from);
   }
   return {
     ...model,
@@ -113,11 +131,17 @@ export function ofLabs(model: Model, labs: readonly string[]): Model {
   };
 }
 
-/** A path traced in the kernel: the nodes after the first, and why it is blocked, if it is. */
+/**
+ * A packet path that was traced from the kernels' networking state. `steps` lists the nodes after
+ * the sender, and `blocked` gives the reason if the packet cannot arrive.
+ */
 export interface LivePath {
   readonly steps: readonly { readonly to: string; readonly by: string }[];
   readonly blocked: string | undefined;
 }
 
-/** By the ids of both ends, with a space between them. */
+/**
+ * The traced packet paths. Each key is the sender's node id and the receiver's node id, separated
+ * by a space.
+ */
 export type LivePaths = Readonly<Record<string, LivePath>>;

@@ -8,14 +8,16 @@ import { COLOURS, NODE_LOOKS } from "./looks.ts";
 import type { Model } from "./model.ts";
 import { sentenceOf } from "./words.ts";
 
-/** The colours as variables, which follow the reader's theme, and the rules that use them. */
+/**
+ * Returns the diagram's CSS: colour variables that follow the reader's light or dark theme, and the
+ * rules from picture.css that use the variables.
+ */
 function style(): string {
   const variable = (name: string, [light, dark]: readonly [string, string]) =>
     `--${name}: light-dark(${light}, ${dark});`;
+  const colourVariables = Object.entries(COLOURS).map(([name, colour]) => variable(name, colour));
   return [
-    `svg.topology { ${Object.entries(COLOURS)
-      .map(([name, colour]) => variable(name, colour))
-      .join(" ")} }`,
+    `svg.topology { ${colourVariables.join(" ")} }`,
     ...Object.entries(NODE_LOOKS).map(
       ([kind, { fill }]) => `.${kind} { ${variable("kind", fill)} }`,
     ),
@@ -23,7 +25,7 @@ function style(): string {
   ].join("\n");
 }
 
-/** The picture with a legend below it, for a file of its own. */
+/** Renders the topology model as a standalone SVG file, with a legend below the diagram. */
 export async function drawSvgWithLegend(model: Model): Promise<string> {
   const picture = await drawSvg(model);
   const [viewBox = "", width = "", height = ""] =
@@ -37,8 +39,9 @@ export async function drawSvgWithLegend(model: Model): Promise<string> {
 }
 
 /**
- * Draws the model as a self-contained picture that follows the reader's light or dark theme. Every
- * node and link is an element with the model's id, and with its kind and state as classes.
+ * Renders the topology model as a self-contained SVG diagram that follows the reader's light or
+ * dark theme. The SVG element of each node and link has the id from the model, and has the kind and
+ * state as CSS classes.
  */
 export async function drawSvg(model: Model): Promise<string> {
   const drawn = (await instance()).renderString(drawDot(model), { format: "svg" });
@@ -47,11 +50,14 @@ export async function drawSvg(model: Model): Promise<string> {
   );
   const { nodes, links, environment, generatedAt, checks } = model;
   const failed = checks.filter(({ passed }) => !passed);
-  const summary = [
+  const summaryParts = [
     `${nodes.length} nodes and ${links.length} links`,
     generatedAt === undefined ? "as the settings say" : `as they were at ${generatedAt}`,
-    ...(failed.length > 0 ? [`failed checks: ${failed.map(({ title }) => title).join("; ")}`] : []),
-  ].join(", ");
+  ];
+  if (failed.length > 0) {
+    summaryParts.push(`failed checks: ${failed.map(({ title }) => title).join("; ")}`);
+  }
+  const summary = summaryParts.join(", ");
   return (
     drawn
       .replace(
@@ -66,7 +72,8 @@ export async function drawSvg(model: Model): Promise<string> {
           `<style>\n${style()}</style>`,
         ].join("\n"),
       )
-      // Graphviz writes DOT names into titles, which browsers show as tooltips.
+      // Graphviz puts internal DOT names into <title> elements, which browsers show as tooltips.
+      // Replace each title with a readable description.
       .replace(
         /(<g id="([^"]*)" class="[^"]*">)\s*<title>[^<]*<\/title>/g,
         (_, start: string, id: string) => {

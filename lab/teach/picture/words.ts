@@ -9,21 +9,26 @@ export interface NodeLabel {
 }
 
 export function wordsOf(node: ModelNode, model: Model): NodeLabel {
-  const ends = model.links.flatMap((link) => endsAt(link, node.id));
+  const ends = model.links.flatMap((link) => interfaceLines(link, node.id));
   return {
-    // A member of etcd has the name of its host.
+    // An etcd member has the same name as its host, so label the member "etcd" instead.
     name: node.kind === "member" ? "etcd" : node.name,
-    lines: [...own(node), ...ends, ...troubleOf(node), ...symptomOf(node)].filter(
+    lines: [...detailLines(node), ...ends, ...troubleOf(node), ...symptomOf(node)].filter(
       (line) => line !== "",
     ),
   };
 }
 
-/** Wrapped to the width of a node. */
-const symptomOf = ({ live }: ModelNode): string[] =>
-  (live.symptom && `drill: ${live.symptom}`.match(/\S.{0,32}(?=\s|$)/g)) || [];
+/**
+ * Returns the symptom of the running drill as label lines, wrapped to the width of a diagram node.
+ * Returns no lines if the node has no symptom.
+ */
+function symptomOf({ live }: ModelNode): string[] {
+  if (!live.symptom) return [];
+  return `drill: ${live.symptom}`.match(/\S.{0,32}(?=\s|$)/g) ?? [];
+}
 
-function own(node: ModelNode): string[] {
+function detailLines(node: ModelNode): string[] {
   const fact = (name: string) => factOf(node, name) ?? "";
   const { kind } = node;
   if (kind === "network") return networkLines(node);
@@ -50,7 +55,8 @@ const namespaceLine = (node: ModelNode): string =>
   node.in === undefined ? "network namespace, outside" : "network namespace";
 
 function networkLines(node: ModelNode): string[] {
-  const [driver, subnet] = [factOf(node, "driver"), factOf(node, "subnet") ?? ""];
+  const driver = factOf(node, "driver");
+  const subnet = factOf(node, "subnet") ?? "";
   if (driver === "null") return ["no network at all"];
   if (driver === "host") return ["the host's own: routes, NAT"];
   const bridge = [factOf(node, "interface") ?? factOf(node, "parent"), factOf(node, "gateway")]
@@ -66,10 +72,10 @@ function networkLines(node: ModelNode): string[] {
 }
 
 /**
- * Interfaces of a link at a node, with their addresses. For a bridge these are ports, which have
- * none.
+ * Returns a label line with the interface name and address that a link has at the node `id`.
+ * Returns no line for the link's end at a bridge, because a bridge port has no address.
  */
-function endsAt({ from, to, kind, ...link }: ModelLink, id: string): string[] {
+function interfaceLines({ from, to, kind, ...link }: ModelLink, id: string): string[] {
   if (!INTERFACE_LINKS.some((each) => each === kind)) return [];
   const fact = (name: string) => factOf({ from, to, kind, ...link }, name);
   const end = (side: "from" | "to") =>
@@ -94,14 +100,15 @@ export function alongLink(link: ModelLink): string {
   return linkLook(link.kind).along ?? "";
 }
 
-/** Describes a node or link in a sentence, for screen readers and tooltips. */
+/** Describes a node or link in one line of text, for screen readers and tooltips. */
 export function sentenceOf(part: ModelNode | ModelLink, model: Model): string {
   if (!("from" in part)) {
     const { name, lines } = wordsOf(part, model);
     return [`${part.kind} ${name}`, ...lines].join(", ");
   }
   const nameOf = (id: string) => model.nodes.find((node) => node.id === id)?.name ?? id;
-  // Sorted by name, as in a state, so that a picture does not depend on the source of the facts.
+  // Sort the facts by name, as the Pulumi state does, so that the diagram is identical whether or
+  // not the facts were read from the state.
   const known = Object.entries({ ...part.facts, ...part.live }).sort(([a], [b]) =>
     a < b ? -1 : 1,
   );

@@ -4,8 +4,8 @@ type Properties = Readonly<
 >;
 
 /**
- * Creates an element: functions are listeners, all other properties are attributes. Strings are
- * inserted as text, not HTML.
+ * Creates an HTML element. A property whose value is a function becomes an event listener, and
+ * every other property becomes an attribute. String children are inserted as text, never as HTML.
  */
 export function h<K extends keyof HTMLElementTagNameMap>(
   tag: K,
@@ -18,7 +18,7 @@ export function h<K extends keyof HTMLElementTagNameMap>(
   return element;
 }
 
-/** As {@link h}, for SVG elements. */
+/** Creates an SVG element. Takes the same arguments as {@link h}, which creates HTML elements. */
 export function svg<K extends keyof SVGElementTagNameMap>(
   tag: K,
   properties: Properties = {},
@@ -44,7 +44,10 @@ export function byId<T extends HTMLElement>(id: string): T {
   return element as T;
 }
 
-/** A sign with its meaning as text for screen readers; `shown` makes the text visible. */
+/**
+ * Creates a ✓ or ✕ icon with a text label. Only screen readers get the label, unless `shown` is
+ * true.
+ */
 export const sign = (kind: "passed" | "failed", words: string, shown = false): HTMLElement =>
   h(
     "span",

@@ -7,17 +7,21 @@ import { makeTree } from "./tree.ts";
 import { factsOf, troubleOf, type View } from "./view.ts";
 import { kindsWords, kindWords, NODE_KIND_ORDER } from "./words.ts";
 
-/** Same as in page.css. */
+/**
+ * The media query for the page's one-column layout. Keep the query identical to the one in
+ * page.css.
+ */
 const NARROW = "(width < 44rem), (height < 26rem)";
 
 /**
- * The list of all objects, with a search. It offers everything in the picture to keyboards and
- * screen readers.
+ * Sets up the searchable list of all objects on the topology page. The list makes every object in
+ * the diagram accessible to keyboard and screen reader users.
  */
 export function makeList(view: View, choose: (id: string) => void) {
   const search = byId<HTMLInputElement>("search");
   const fold = byId<HTMLDetailsElement>("fold");
-  // In a one-column layout the list would push the picture out of view.
+  // Start with the object list collapsed in the one-column layout, where an open list would push
+  // the diagram off the screen.
   fold.open = !matchMedia(NARROW).matches;
   const items = new Map<string, HTMLElement>();
   const tree = makeTree(byId("tree"), (item) => {
@@ -59,7 +63,8 @@ export function makeList(view: View, choose: (id: string) => void) {
           note === undefined ? undefined : h("span", { class: "note" }, note),
         ),
       ],
-      // A single child, such as the host in a practice node, needs no heading.
+      // Group the children under one heading per kind. An only child, such as the host inside a
+      // practice node, needs no heading.
       children.length > 1
         ? kinds.flatMap(([first, ...more]) =>
             first ? [group(kindsWords(first.kind), [first, ...more])] : [],
@@ -82,7 +87,10 @@ export function makeList(view: View, choose: (id: string) => void) {
     tree.focus(tree.rows().find((item) => item.dataset.match) ?? tree.rows()[0]);
   });
 
-  /** Shows the objects that match the search and the lab, with their ancestors. */
+  /**
+   * Hides all list items except the objects that match the search text and the selected lab, and
+   * the ancestors of those objects.
+   */
   function filter(): void {
     const words = search.value.toLowerCase().split(/\s+/);
     const all = [...byId("tree").querySelectorAll<HTMLElement>("[role=treeitem]")];
@@ -99,9 +107,9 @@ export function makeList(view: View, choose: (id: string) => void) {
       item.dataset.match = "yes";
     }
     for (const item of all) {
-      const holds = item.querySelector("[data-match]") !== null;
-      item.hidden = !item.dataset.match && !holds;
-      if (holds && search.value !== "") tree.open(item);
+      const containsMatch = item.querySelector("[data-match]") !== null;
+      item.hidden = !item.dataset.match && !containsMatch;
+      if (containsMatch && search.value !== "") tree.open(item);
     }
     const narrowed = search.value !== "" || state.lab !== undefined;
     byId("matches").textContent = narrowed
@@ -115,7 +123,9 @@ export function makeList(view: View, choose: (id: string) => void) {
     filter();
     for (const [id, item] of items) {
       item.setAttribute("aria-selected", String(id === next.select || id === next.to));
-      item.dataset.end = id === next.to ? "to" : id === next.select ? "from" : "";
+      if (id === next.to) item.dataset.end = "to";
+      else if (id === next.select) item.dataset.end = "from";
+      else item.dataset.end = "";
     }
     const item = items.get(next.to ?? next.select ?? "");
     if (item) tree.reveal(item);

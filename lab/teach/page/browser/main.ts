@@ -12,7 +12,7 @@ import { kindWords } from "./words.ts";
 
 const data: PageData = JSON.parse(byId("data").textContent);
 const view = new View(data);
-/** Whether the next object chosen is the other end of a path. */
+/** True while the page waits for the user to choose the destination of a path. */
 let picking = false;
 
 const list = makeList(view, choose);
@@ -39,7 +39,9 @@ makeTheme();
 render();
 if (data.played) makePlayer(data.played, picture.showPacket);
 
-/** State from the fragment, without objects that do not exist. */
+/**
+ * Reads the current selection from the URL fragment, ignoring objects and labs that do not exist.
+ */
 function current(): PageSelection {
   const { select, to, lab } = parseFragment(location.hash);
   const known = (id: string | undefined) => view.node(id)?.id;
@@ -83,17 +85,27 @@ function render(): void {
   panel.show(state);
   const { live, checks } = view.model;
   const failed = checks.some(({ passed }) => !passed);
-  byId("summary").className = failed ? "failed" : live ? "passed" : "";
-  byId("summary").textContent = `${failed ? "✕ " : live ? "✓ " : ""}${summaryOf(view)}`;
+  const summary = byId("summary");
+  if (failed) {
+    summary.className = "failed";
+    summary.textContent = `✕ ${summaryOf(view)}`;
+  } else if (live) {
+    summary.className = "passed";
+    summary.textContent = `✓ ${summaryOf(view)}`;
+  } else {
+    summary.className = "";
+    summary.textContent = summaryOf(view);
+  }
   const asked = parseFragment(location.hash);
   const unknown = [asked.select, asked.to].filter((id) => id !== undefined && !view.node(id));
   byId("unknown").textContent =
     unknown.length > 0 ? `This environment has no object ${unknown.join(" and no ")}.` : "";
-  say(words(state));
+  say(describeSelection(state));
 }
 
-function words({ select, to }: PageSelection): string {
-  const [from, end] = [view.node(select), view.node(to)];
+function describeSelection({ select, to }: PageSelection): string {
+  const from = view.node(select);
+  const end = view.node(to);
   if (!from) return "";
   if (!end)
     return [`${from.name}, ${kindWords(from.kind)}`, troubleOf(from)].filter(Boolean).join(", ");

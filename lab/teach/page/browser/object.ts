@@ -5,43 +5,45 @@ import type { PageSelection } from "./state.ts";
 import { factsOf, troubleOf, type View } from "./view.ts";
 import { factWords, kindWords, linkFacts, linkWords } from "./words.ts";
 
+/**
+ * Returns a function that renders the side panel for a selected object: the object's facts,
+ * connections and checks.
+ */
 export function makeObject(view: View, { go, pick }: Actions, { name, checkList, command }: Parts) {
   const { live, links, checks } = view.model;
 
   function connections(
     state: PageSelection,
-    { id, name: own, in: holder }: ModelNode,
+    { id, name: ownName, in: parentId }: ModelNode,
   ): HTMLElement {
     const items = links
       .filter(({ from, to }) => from === id || to === id)
       .map((link) => {
         const outgoing = link.from === id;
         const far = outgoing ? link.to : link.from;
-        const facts = linkFacts(factsOf(link), outgoing, own, view.node(far)?.name ?? far);
+        const facts = linkFacts(factsOf(link), outgoing, ownName, view.node(far)?.name ?? far);
         const trouble = troubleOf(link);
         const words = [`${linkWords(link.kind, outgoing)} `, name(far, state), " "];
         const line = h("p", {}, ...words, trouble ? sign("failed", trouble, true) : undefined);
         return h("li", {}, line, facts.length > 0 ? factList(facts) : undefined);
       });
-    const inside =
-      holder === undefined ? [] : [h("li", {}, h("p", {}, "inside ", name(holder, state)))];
-    const all = [...inside, ...items];
-    return all.length > 0 ? h("ul", { class: "plain" }, ...all) : none("None.");
+    if (parentId !== undefined) {
+      items.unshift(h("li", {}, h("p", {}, "inside ", name(parentId, state))));
+    }
+    return items.length > 0 ? h("ul", { class: "plain" }, ...items) : none("None.");
   }
 
   return (state: PageSelection, node: ModelNode): HTMLElement[] => {
-    const about = view.checksOf(node.id);
+    const nodeChecks = view.checksOf(node.id);
     const facts = Object.entries(factsOf(node)).map(
       ([key, value]) => [factWords(key), value] as const,
     );
     const toPath = button("Path to…", (event) => pick((event as MouseEvent).detail === 0));
     toPath.id = "pick";
+    const kicker = [kindWords(node.kind)];
+    if (node.lab) kicker.push(`lab ${node.lab}`);
     return [
-      h(
-        "p",
-        { class: "kicker" },
-        [kindWords(node.kind), ...(node.lab ? [`lab ${node.lab}`] : [])].join(" · "),
-      ),
+      h("p", { class: "kicker" }, kicker.join(" · ")),
       h("h2", { tabindex: -1 }, node.name, " ", stateSign(node)),
       h(
         "div",
@@ -55,8 +57,8 @@ export function makeObject(view: View, { go, pick }: Actions, { name, checkList,
       h("h3", {}, "Connections"),
       connections(state, node),
       h("h3", {}, "Checks"),
-      about.length > 0
-        ? checkList(about, state)
+      nodeChecks.length > 0
+        ? checkList(nodeChecks, state)
         : none(checks.length > 0 ? "No checks for this object." : "Not run."),
     ];
   };

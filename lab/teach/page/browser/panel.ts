@@ -6,19 +6,23 @@ import { summaryOf, type View } from "./view.ts";
 import { makeWay } from "./way.ts";
 import { kindWords, NODE_KIND_ORDER } from "./words.ts";
 
-/** The panel beside the picture: the whole environment, an object, or a path. */
+/**
+ * Sets up the side panel next to the diagram. Depending on the selection, the panel describes the
+ * whole environment, one object, or the path between two objects.
+ */
 export function makePanel(view: View, actions: Actions) {
   const panel = byId("panel");
   const { nodes, checks, live } = view.model;
   const parts = makeParts(view, actions);
-  const object = makeObject(view, actions, parts);
-  const way = makeWay(view, actions, parts);
+  const objectDetails = makeObject(view, actions, parts);
+  const pathDetails = makeWay(view, actions, parts);
 
   function show(state: PageSelection): void {
-    const [from, to] = [view.node(state.select), view.node(state.to)];
-    panel.replaceChildren(
-      ...(from && to ? way(state, from, to) : from ? object(state, from) : overview(state)),
-    );
+    const from = view.node(state.select);
+    const to = view.node(state.to);
+    if (from && to) panel.replaceChildren(...pathDetails(state, from, to));
+    else if (from) panel.replaceChildren(...objectDetails(state, from));
+    else panel.replaceChildren(...overview(state));
     byId("side").scrollTop = 0;
   }
 
@@ -27,18 +31,23 @@ export function makePanel(view: View, actions: Actions) {
     const labs = [...new Set(checks.map(({ lab }) => lab))].filter(
       (lab) => state.lab === undefined || lab === state.lab,
     );
-    return [
+    const elements: HTMLElement[] = [
       h("h2", { tabindex: -1 }, summaryOf(view)),
       live
-        ? h("p", {}, HOW)
-        : h("p", {}, "This topology comes from the settings; the hosts were not inspected. ", HOW),
-      ...(failed.length > 0 ? [h("h3", {}, "Failed"), parts.checkList(failed, state)] : []),
-      ...undeclaredLinks(state),
-      ...(labs.length > 0 ? [h("h3", {}, "Checks by lab")] : []),
-      ...labs.map((lab) => ofLab(lab, state)),
-      h("h3", {}, "Legend"),
-      legend(),
+        ? h("p", {}, USAGE_HINT)
+        : h(
+            "p",
+            {},
+            "This topology comes from the settings; the hosts were not inspected. ",
+            USAGE_HINT,
+          ),
     ];
+    if (failed.length > 0) elements.push(h("h3", {}, "Failed"), parts.checkList(failed, state));
+    elements.push(...undeclaredLinks(state));
+    if (labs.length > 0) elements.push(h("h3", {}, "Checks by lab"));
+    elements.push(...labs.map((lab) => labResults(lab, state)));
+    elements.push(h("h3", {}, "Legend"), legend());
+    return elements;
   }
 
   function undeclaredLinks(state: PageSelection): HTMLElement[] {
@@ -52,7 +61,7 @@ export function makePanel(view: View, actions: Actions) {
       : [h("h3", {}, "Undeclared links"), h("ul", { class: "plain" }, ...items)];
   }
 
-  function ofLab(lab: string, state: PageSelection): HTMLElement {
+  function labResults(lab: string, state: PageSelection): HTMLElement {
     const all = checks.filter((check) => check.lab === lab);
     const failed = all.filter(({ passed }) => !passed).length;
     const result =
@@ -76,4 +85,4 @@ export function makePanel(view: View, actions: Actions) {
   return { show };
 }
 
-const HOW = "Choose an object, in the list or in the picture.";
+const USAGE_HINT = "Choose an object, in the list or in the picture.";

@@ -4,16 +4,18 @@ import { h, sign } from "./dom.ts";
 import type { PageSelection } from "./state.ts";
 import type { View } from "./view.ts";
 
-/** Actions of the page that the panel can call. */
+/** The actions that the side panel can trigger on the topology page. */
 export interface Actions {
+  /** Changes the page's selection. */
   readonly go: (state: PageSelection) => void;
-  /** Uses the next object chosen as the other end of a path. */
+  /** Makes the next object that the user chooses the destination of a path. */
   readonly pick: (byKeyboard: boolean) => void;
+  /** Announces a message to screen readers. */
   readonly say: (words: string) => void;
 }
 
 export function makeParts(view: View, { go, say }: Actions) {
-  /** A button with the name of an object; selects the object. */
+  /** Creates a button that shows an object's name and selects the object when clicked. */
   function name(id: string, state: PageSelection): HTMLElement | string {
     const node = view.node(id);
     const click = () => go({ lab: view.inLab(id, state.lab) ? state.lab : undefined, select: id });
@@ -38,7 +40,10 @@ export function makeParts(view: View, { go, say }: Actions) {
       }),
     );
 
-  /** A `lab explain` command for these objects, with a copy button. */
+  /**
+   * Creates an element that shows the `lab explain` command for the given objects, with a button
+   * that copies the command.
+   */
   function command(...objects: readonly ModelNode[]): HTMLElement {
     const text = [
       "npx lab explain",
@@ -49,10 +54,10 @@ export function makeParts(view: View, { go, say }: Actions) {
     const label = `Copy the command ${text}`;
     const copy = h(
       "button",
-      { type: "button", "aria-label": label, click: () => void copied() },
+      { type: "button", "aria-label": label, click: () => void copyToClipboard() },
       "Copy",
     );
-    async function copied(): Promise<void> {
+    async function copyToClipboard(): Promise<void> {
       try {
         await navigator.clipboard.writeText(text);
         copy.textContent = "Copied";
@@ -80,6 +85,6 @@ export function stateSign({ state }: ModelNode): HTMLElement | undefined {
   return state === "up" ? sign("passed", "up", true) : sign("failed", state, true);
 }
 
-/** The colour of a kind of object in the picture. */
+/** Creates a small swatch in the colour that the diagram uses for this kind of object. */
 export const mark = (kind: ModelNode["kind"]): HTMLElement =>
   h("span", { class: `mark ${kind}`, "aria-hidden": "true" });

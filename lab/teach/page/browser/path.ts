@@ -5,31 +5,42 @@ import { factWords, linkFacts } from "./words.ts";
 
 type Facts = readonly (readonly [name: string, value: string])[];
 
-/** One step of a path, as listed. */
+/** One hop of a packet's path, as the side panel lists the hop. */
 export interface Step {
   readonly from: string;
   readonly to: string;
-  /** The link that the packet takes; undefined if a kernel forwards it. */
+  /**
+   * The link that the packet crosses in this hop. Undefined if a kernel forwards the packet
+   * instead.
+   */
   readonly link: ModelLink | undefined;
   readonly by: string;
   readonly facts: Facts;
-  /** What is wrong with the link or its end; empty if no fault is known. */
+  /**
+   * Describes the faults of the hop's link and of the hop's destination. Empty if no fault is
+   * known.
+   */
   readonly trouble: string;
 }
 
-/** A path from one object to another, with its live state. */
+/**
+ * The path that a packet takes from one object to another, with the faults found along the path.
+ */
 export interface Route {
   readonly steps: readonly Step[];
-  /** Why packets cannot arrive. */
+  /** The reason why packets cannot reach the destination. Undefined if the path is not blocked. */
   readonly blocked: string | undefined;
-  /** The last node that a packet reaches if it does not arrive. */
+  /** The id of the last node that a packet reaches on a blocked path. */
   readonly at: string | undefined;
-  /** Descriptions of what does not work on the path. */
+  /** One description for each node or link on the path that does not work. */
   readonly broken: readonly string[];
 }
 
-/** Facts of an object that concern a packet on its way: addresses, rules and table entries. */
-const ON_THE_WAY = ["interface", "subnet", "gateway", "vni", "fdb", "nat", "isolation", "route"];
+/**
+ * The names of the facts that the panel shows for each hop of a path: the addresses, firewall rules
+ * and table entries that affect a passing packet.
+ */
+const HOP_FACTS = ["interface", "subnet", "gateway", "vni", "fdb", "nat", "isolation", "route"];
 
 function observedPath({ paths, model }: View, start: string, end: string): Path | undefined {
   const { steps, blocked } = paths[`${start} ${end}`] ?? {};
@@ -40,41 +51,41 @@ function observedPath({ paths, model }: View, start: string, end: string): Path 
     );
     return { from, to, by, link };
   });
-  return (
-    hops &&
-    (blocked === undefined
-      ? { hops }
-      : { hops, blocked, at: hops.at(-1)?.to ?? start, astray: false })
-  );
+  if (!hops) return undefined;
+  if (blocked === undefined) return { hops };
+  return { hops, blocked, at: hops.at(-1)?.to ?? start, astray: false };
 }
 
 export function routeBetween(view: View, from: string, to: string): Route {
   const path = observedPath(view, from, to) ?? pathBetween(view.model, from, to);
   const steps = path.hops.map((hop): Step => {
     const link = view.model.links.find((each) => each === hop.link);
-    const [start, end] = [view.node(hop.from), view.node(hop.to)];
-    const ends =
+    const start = view.node(hop.from);
+    const end = view.node(hop.to);
+    const endFacts =
       link && start && end
         ? linkFacts(factsOf(link), link.from === hop.from, view.label(start), view.label(end))
         : [];
-    const known = end ? Object.entries(factsOf(end)) : [];
-    const told = known.filter(([name]) => ON_THE_WAY.includes(name));
+    const nodeFacts = end ? Object.entries(factsOf(end)) : [];
+    const hopFacts = nodeFacts.filter(([name]) => HOP_FACTS.includes(name));
     const trouble = [link, end]
-      .flatMap((each) => (each ? [troubleOf(each)] : []))
+      .filter((each) => each !== undefined)
+      .map(troubleOf)
       .filter((each) => each !== "");
     return {
       ...hop,
       link,
-      facts: [...ends, ...told.map(([name, value]) => [factWords(name), value] as const)],
+      facts: [...endFacts, ...hopFacts.map(([name, value]) => [factWords(name), value] as const)],
       trouble: [...new Set(trouble)].join(", "),
     };
   });
-  const [blocked, at] = path.blocked === undefined ? [] : [path.blocked, path.at];
-  const passed = [from, ...steps.map((step) => step.to)].flatMap((id) => view.node(id) ?? []);
-  const broken = [
-    ...passed.filter(isDead).map((node) => `${view.label(node)} is ${node.state}`),
-    ...steps.flatMap(({ link, by }) => (link && isCut(link) ? [`${by} (${troubleOf(link)})`] : [])),
-  ];
+  const { blocked } = path;
+  const at = path.blocked === undefined ? undefined : path.at;
+  const visited = [from, ...steps.map((step) => step.to)].flatMap((id) => view.node(id) ?? []);
+  const broken = visited.filter(isDead).map((node) => `${view.label(node)} is ${node.state}`);
+  for (const { link, by } of steps) {
+    if (link && isCut(link)) broken.push(`${by} (${troubleOf(link)})`);
+  }
   return { steps, blocked, at, broken };
 }
 

@@ -6,17 +6,20 @@ import { troubleOf, type View } from "./view.ts";
 import { type Box, makeViewport } from "./viewport.ts";
 import { kindWords } from "./words.ts";
 
-const TOWARDS: Readonly<Record<string, Direction>> = {
+const ARROW_DIRECTIONS: Readonly<Record<string, Direction>> = {
   ArrowLeft: [-1, 0],
   ArrowRight: [1, 0],
   ArrowUp: [0, -1],
   ArrowDown: [0, 1],
 };
-/** How far Shift plus an arrow key pans, as a fraction of the visible area. */
+/** How far Shift plus an arrow key pans the diagram, as a fraction of the visible area. */
 const PAN = 0.2;
 const NARROW_PX = 900;
 
-/** The picture: selectable objects, highlighted paths, and a viewport that pans and zooms. */
+/**
+ * Makes the SVG diagram interactive: the user can select objects, see paths highlighted, pan and
+ * zoom.
+ */
 export function makePicture(view: View, choose: (id: string) => void) {
   const frame = byId("picture");
   const root = frame.querySelector("svg");
@@ -25,20 +28,20 @@ export function makePicture(view: View, choose: (id: string) => void) {
   const drawn = new Map(
     [...root.querySelectorAll<SVGGElement>("g[id]")].map((element) => [element.id, element]),
   );
-  const nodes = new Map(
-    view.model.nodes.flatMap(({ id }) => {
-      const element = drawn.get(id);
-      return element ? [[id, element] as const] : [];
-    }),
-  );
+  const nodes = new Map<string, SVGGElement>();
+  for (const { id } of view.model.nodes) {
+    const element = drawn.get(id);
+    if (element) nodes.set(id, element);
+  }
   const viewport = makeViewport(root);
   const marks = svg("g", { class: "marks", "aria-hidden": "true" });
   const packet = svg("g", { "aria-hidden": "true" });
   plane.append(marks, packet);
 
   /**
-   * The bounding box in coordinates of the picture: Graphviz draws below the axis and moves
-   * everything up.
+   * Returns an element's bounding box in the coordinates of the SVG's viewBox. Graphviz draws at
+   * negative y coordinates and translates the whole graph into view, so that translation must be
+   * added.
    */
   function boxOf(element: SVGGElement): Box {
     const { x, y, width, height } = element.getBBox();
@@ -64,20 +67,23 @@ export function makePicture(view: View, choose: (id: string) => void) {
     );
     if (trouble) element.append(badge(element.getBBox()));
   }
-  stop([...nodes.values()][0]);
+  setTabStop([...nodes.values()][0]);
 
-  /** The element of an object. A practice node is a container and is drawn as its host. */
+  /**
+   * Returns the SVG element that shows an object. For a practice node's container, falls back to
+   * the element of the host inside the container, because both are drawn as one.
+   */
   function elementOf(id: string): SVGGElement | undefined {
     return nodes.get(id) ?? nodes.get(view.model.nodes.find((node) => node.in === id)?.id ?? "");
   }
 
-  function stop(element: SVGGElement | undefined): void {
+  function setTabStop(element: SVGGElement | undefined): void {
     for (const each of nodes.values()) each.setAttribute("tabindex", each === element ? "0" : "-1");
   }
 
   function focus(element: SVGGElement | undefined): void {
     if (!element) return;
-    stop(element);
+    setTabStop(element);
     element.focus({ preventScroll: true });
     viewport.reveal(boxOf(element));
   }
@@ -85,13 +91,13 @@ export function makePicture(view: View, choose: (id: string) => void) {
   root.addEventListener("click", (event) => {
     const element = (event.target as Element).closest<SVGGElement>(".object");
     if (!element) return;
-    stop(element);
+    setTabStop(element);
     choose(element.id);
   });
 
   frame.addEventListener("keydown", (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
-    const towards = TOWARDS[event.key];
+    const towards = ARROW_DIRECTIONS[event.key];
     const element = (event.target as Element).closest<SVGGElement>(".object");
     if (towards && event.shiftKey) viewport.pan(towards[0] * PAN, towards[1] * PAN);
     else if (towards && element)
@@ -115,9 +121,12 @@ export function makePicture(view: View, choose: (id: string) => void) {
         ? [state.select, ...route.steps.flatMap(({ from, to, link }) => [from, to, link?.id])]
         : [],
     );
-    const elements = new Set(
-      [...onPath].flatMap((id) => (id === undefined ? [] : (drawn.get(id) ?? elementOf(id) ?? []))),
-    );
+    const elements = new Set<SVGGElement>();
+    for (const id of onPath) {
+      if (id === undefined) continue;
+      const element = drawn.get(id) ?? elementOf(id);
+      if (element) elements.add(element);
+    }
     for (const [id, element] of drawn) {
       const known = nodes.has(id) || view.model.links.some((link) => link.id === id);
       element.classList.toggle(
@@ -134,16 +143,14 @@ export function makePicture(view: View, choose: (id: string) => void) {
       drawn.get(link.id)?.classList.toggle("against", link.from !== from);
       drawn.get(link.id)?.classList.toggle("broken", isCut(link));
     }
-    marks.replaceChildren(
-      ...ring(state.select, "from"),
-      ...ring(state.to, "to"),
-      ...(route?.blocked && route.at ? ring(route.at, "blocked") : []),
-    );
+    const rings = [...ring(state.select, "from"), ...ring(state.to, "to")];
+    if (route?.blocked && route.at) rings.push(...ring(route.at, "blocked"));
+    marks.replaceChildren(...rings);
     const start = state.select === undefined ? undefined : elementOf(state.select);
     if (lab !== state.lab) fitLab(state.lab);
     else if (route)
       viewport.fit(
-        around([...elements].filter((each) => !each.classList.contains("host")).map(boxOf)),
+        boundingBox([...elements].filter((each) => !each.classList.contains("host")).map(boxOf)),
       );
     else if (start) viewport.focus(boxOf(start));
     lab = state.lab;
@@ -157,8 +164,9 @@ export function makePicture(view: View, choose: (id: string) => void) {
   }
 
   /**
-   * The area of the failed checks and the faulty objects; of the first of these if all do not fit.
-   * Undefined if nothing is wrong.
+   * Returns the area of the diagram that contains all failed checks and faulty objects. If that
+   * area is too large to show at a readable size, returns only the area of the first problem.
+   * Returns undefined if nothing is wrong.
    */
   function troubleBox(): Box | undefined {
     const { checks, nodes: allNodes, links } = view.model;
@@ -172,7 +180,8 @@ export function makePicture(view: View, choose: (id: string) => void) {
       .filter((each) => each.length > 0);
     const [first] = boxes;
     if (!first) return undefined;
-    return [around(boxes.flat()), around(first)].find(viewport.fitsReadably) ?? first[0];
+    const candidates = [boundingBox(boxes.flat()), boundingBox(first)];
+    return candidates.find(viewport.fitsReadably) ?? first[0];
   }
 
   function showTrouble(): void {
@@ -181,10 +190,12 @@ export function makePicture(view: View, choose: (id: string) => void) {
   }
 
   function fitLab(lab: string | undefined): void {
-    const own = view.model.nodes.filter(({ id, kind }) => kind !== "host" && view.inLab(id, lab));
-    const elements = own.flatMap(({ id }) => elementOf(id) ?? []);
+    const labNodes = view.model.nodes.filter(
+      ({ id, kind }) => kind !== "host" && view.inLab(id, lab),
+    );
+    const elements = labNodes.flatMap(({ id }) => elementOf(id) ?? []);
     if (lab === undefined || elements.length === 0) viewport.whole();
-    else viewport.fit(around(elements.map(boxOf)));
+    else viewport.fit(boundingBox(elements.map(boxOf)));
   }
 
   function ring(id: string | undefined, end: string): SVGElement[] {
@@ -203,13 +214,14 @@ export function makePicture(view: View, choose: (id: string) => void) {
     ];
   }
 
-  function showPacket(id: string, way: readonly string[]): void {
+  function showPacket(id: string, pathNodes: readonly string[]): void {
     if (!packet.hasChildNodes())
-      viewport.fit(around(way.flatMap((each) => elementOf(each) ?? []).map(boxOf)));
+      viewport.fit(boundingBox(pathNodes.flatMap((each) => elementOf(each) ?? []).map(boxOf)));
     packet.replaceChildren(...ring(id, "packet"));
   }
 
-  // On a phone the picture opens whole, so that a finger can scroll the page.
+  // Zoom in at the start only on wide screens. On a phone, a zoomed diagram would capture the
+  // swipes that should scroll the page.
   if (innerWidth >= NARROW_PX) viewport.open(troubleBox());
 
   return { show, showPacket, showTrouble };
@@ -217,12 +229,11 @@ export function makePicture(view: View, choose: (id: string) => void) {
 
 const isShown = (element: SVGGElement): boolean => !element.classList.contains("dim");
 
-function around(boxes: readonly Box[]): Box {
-  const [x, y] = [Math.min(...boxes.map((box) => box.x)), Math.min(...boxes.map((box) => box.y))];
-  const [right, bottom] = [
-    Math.max(...boxes.map((b) => b.x + b.width)),
-    Math.max(...boxes.map((b) => b.y + b.height)),
-  ];
+function boundingBox(boxes: readonly Box[]): Box {
+  const x = Math.min(...boxes.map((box) => box.x));
+  const y = Math.min(...boxes.map((box) => box.y));
+  const right = Math.max(...boxes.map((box) => box.x + box.width));
+  const bottom = Math.max(...boxes.map((box) => box.y + box.height));
   return { x, y, width: right - x, height: bottom - y };
 }
 

@@ -4,12 +4,15 @@ import type { PlayedHop } from "./view.ts";
 
 const HOP_MS = 900;
 
-/** Plays a capture hop by hop. `mark` shows in the picture where the packet is. */
+/**
+ * Adds controls that replay a packet capture hop by hop. The callback `mark` highlights the
+ * packet's current position in the diagram.
+ */
 export function makePlayer(
   hops: readonly PlayedHop[],
-  mark: (node: string, way: readonly string[]) => void,
+  mark: (node: string, pathNodes: readonly string[]) => void,
 ): void {
-  const way = [...new Set(hops.map(({ node }) => node))];
+  const pathNodes = [...new Set(hops.map(({ node }) => node))];
   const status = h("div", { role: "status" });
   const play = button("Play", () => (timer === undefined ? start() : pause()));
   let at = 0;
@@ -24,7 +27,7 @@ export function makePlayer(
       h("p", {}, hop.at),
       h("p", { class: "note" }, hop.text),
     );
-    mark(hop.node, way);
+    mark(hop.node, pathNodes);
     if (at === hops.length - 1) pause();
   }
   function start(): void {

@@ -1,25 +1,33 @@
-/** The selection on the page, kept in the fragment of its address so that links can point at it. */
+/**
+ * The user's selection on the topology page. The selection is stored in the URL fragment, so that a
+ * link can open the page with the same selection.
+ */
 export interface PageSelection {
   readonly select?: string | undefined;
-  /** Id of the object at the other end of the path. */
+  /** The id of the path's destination, if the page shows a path from the selected object. */
   readonly to?: string | undefined;
-  /** The only lab whose objects are shown. */
+  /** The lab that the page is filtered to. Undefined if the page shows the objects of all labs. */
   readonly lab?: string | undefined;
 }
 
 const KEYS = ["select", "to", "lab"] as const;
 
-/** Reads a fragment such as `#select=container:web&to=host:`. */
+/** Parses a URL fragment such as `#select=container:web&to=host:` into a selection. */
 export function parseFragment(fragment: string): PageSelection {
   const given = new URLSearchParams(fragment.replace(/^#/, ""));
   const value = (key: string) => given.get(key) ?? undefined;
   return { select: value("select"), to: value("to"), lab: value("lab") };
 }
 
-/** The fragment of a state, with the colons of ids unescaped; empty without a selection. */
-export const writeState = (state: PageSelection): string =>
-  KEYS.flatMap((key) =>
-    state[key] === undefined ? [] : [`${key}=${encodeURIComponent(state[key])}`],
-  )
-    .join("&")
-    .replaceAll("%3A", ":");
+/**
+ * Returns the URL fragment for a selection, or an empty string if nothing is selected. The colons
+ * in object ids stay unescaped, to keep the URL readable.
+ */
+export function writeState(state: PageSelection): string {
+  const parameters: string[] = [];
+  for (const key of KEYS) {
+    const value = state[key];
+    if (value !== undefined) parameters.push(`${key}=${encodeURIComponent(value)}`);
+  }
+  return parameters.join("&").replaceAll("%3A", ":");
+}

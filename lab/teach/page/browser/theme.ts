@@ -3,8 +3,8 @@ import { byId } from "./dom.ts";
 const KEY = "dockernet.theme";
 
 /**
- * The switch between light and dark: starts with the system's preference and remembers the user's
- * choice.
+ * Sets up the button that switches between the light and dark themes. The page follows the system's
+ * preference until the user chooses a theme, and then remembers the user's choice.
  */
 export function makeTheme(): void {
   const button = byId("theme");
@@ -28,7 +28,10 @@ export function makeTheme(): void {
   }
 }
 
-/** A browser may refuse to store data for a local file, with an error. */
+/**
+ * Returns the theme saved in localStorage. A browser may deny storage to a page that was opened
+ * from a local file, so an error counts as no saved theme.
+ */
 function remembered(): string | undefined {
   try {
     return localStorage.getItem(KEY) ?? undefined;
@@ -41,6 +44,6 @@ function remember(theme: string): void {
   try {
     localStorage.setItem(KEY, theme);
   } catch {
-    // The choice then lasts for this visit only.
+    // The browser denied access to localStorage, so the chosen theme lasts only for this visit.
   }
 }

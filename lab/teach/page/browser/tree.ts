@@ -3,8 +3,9 @@ import { h } from "./dom.ts";
 const ITEM = "[role=treeitem]";
 
 /**
- * A tree with one tab stop, as in WAI-ARIA's authoring practices: arrow keys move and fold, Home
- * and End go to its ends, Enter and Space activate.
+ * Turns `root` into a tree widget with a single tab stop, following the WAI-ARIA authoring
+ * practices. The arrow keys move the focus and expand or collapse items, Home and End jump to the
+ * first and last item, and Enter and Space activate an item.
  */
 export function makeTree(root: HTMLElement, activate: (item: HTMLElement) => void) {
   root.setAttribute("role", "tree");
@@ -34,27 +35,30 @@ export function makeTree(root: HTMLElement, activate: (item: HTMLElement) => voi
   const open = (item: HTMLElement): void => fold(item, true);
   const toggle = (item: HTMLElement): void => fold(item, isOpen(item) !== "true");
 
-  function stop(item: HTMLElement | undefined): void {
+  function setTabStop(item: HTMLElement | undefined): void {
     for (const each of root.querySelectorAll<HTMLElement>(ITEM))
       each.tabIndex = each === item ? 0 : -1;
   }
 
   function focus(item: HTMLElement | null | undefined): void {
     if (!item) return;
-    stop(item);
+    setTabStop(item);
     item.focus();
   }
 
-  /** Ensures that the tab stop is visible. */
+  /**
+   * Moves the tree's tab stop to the first visible item if no visible item has the tab stop, so
+   * that the Tab key can still reach the tree.
+   */
   function settle(): void {
     const visible = rows();
-    if (!visible.some((each) => each.tabIndex === 0)) stop(visible[0]);
+    if (!visible.some((each) => each.tabIndex === 0)) setTabStop(visible[0]);
   }
 
-  /** Unfolds the ancestors of an item and scrolls it into view. */
+  /** Expands the ancestors of a tree item and scrolls the item into view. */
   function reveal(item: HTMLElement): void {
     for (let each = parentOf(item); each; each = parentOf(each)) open(each);
-    if (!root.contains(document.activeElement)) stop(item);
+    if (!root.contains(document.activeElement)) setTabStop(item);
     item.firstElementChild?.scrollIntoView({ block: "nearest" });
   }
 

@@ -2,7 +2,7 @@ import { counted } from "../../../../components/lib/util/lists.ts";
 import type { LivePaths, Model, ModelCheck, ModelLink, ModelNode } from "../../picture/model.ts";
 import { kindWords } from "./words.ts";
 
-/** A captured packet at one interface. */
+/** One step in the replay of a packet capture: a packet that was seen at one interface. */
 export interface PlayedHop {
   readonly packet: string;
   readonly node: string;
@@ -14,7 +14,10 @@ export interface PageData {
   readonly played?: readonly PlayedHop[] | undefined;
   readonly paths?: LivePaths | undefined;
   readonly model: Model;
-  /** Ids of each lab's nodes, with the nodes that contain or connect to them. */
+  /**
+   * The node ids to show for each lab: the lab's own nodes, plus the nodes that contain them or
+   * connect to them.
+   */
   readonly labs: Readonly<Record<string, readonly string[]>>;
 }
 
@@ -35,7 +38,10 @@ export class View {
     return this.#nodes.get(id ?? "");
   }
 
-  /** The name of a node, made unique if another node has the same name. */
+  /**
+   * Returns a node's display name. If another node has the same name, adds the node's kind or host
+   * to tell the two apart.
+   */
   label({ id, kind, name }: ModelNode): string {
     const namesakes = this.model.nodes.filter((each) => each.name === name && each.id !== id);
     if (namesakes.length === 0) return name;
@@ -45,8 +51,8 @@ export class View {
   }
 
   /**
-   * The address or subnet of a node, if known; for a container, the address of one of its veth
-   * interfaces.
+   * Returns a node's IP address or subnet, if known. For a container, returns the address of one of
+   * the container's veth interfaces.
    */
   addressOf(node: ModelNode): string | undefined {
     const { address, subnet } = factsOf(node);
@@ -62,8 +68,8 @@ export class View {
   }
 
   hostOf(id: string): ModelNode | undefined {
-    const around = this.node(this.node(id)?.in);
-    return around === undefined || around.kind === "host" ? around : this.hostOf(around.id);
+    const parent = this.node(this.node(id)?.in);
+    return parent === undefined || parent.kind === "host" ? parent : this.hostOf(parent.id);
   }
 
   checksOf(id: string): readonly ModelCheck[] {
@@ -75,7 +81,10 @@ export class View {
   }
 }
 
-/** Facts, with live values in place of those from the settings. */
+/**
+ * Returns all facts of a node or link. A value observed on the host overrides the value from the
+ * settings.
+ */
 export const factsOf = ({
   facts,
   live,
@@ -84,12 +93,15 @@ export const factsOf = ({
   ...live,
 });
 
-/** Describes the faults of a node or link, for a mark beside its name; empty without faults. */
+/**
+ * Returns a short text about the faults of a node or link, such as "down, 2 checks failed". Returns
+ * an empty string if the node or link has no faults.
+ */
 export function troubleOf({ state, failed }: ModelNode | ModelLink): string {
-  return [
-    ...(state === "up" || state === "unknown" ? [] : [state]),
-    ...(failed.length > 0 ? [`${counted(failed.length, "check")} failed`] : []),
-  ].join(", ");
+  const faults: string[] = [];
+  if (state !== "up" && state !== "unknown") faults.push(state);
+  if (failed.length > 0) faults.push(`${counted(failed.length, "check")} failed`);
+  return faults.join(", ");
 }
 
 export function summaryOf({ model: { checks, live } }: View): string {

@@ -5,13 +5,17 @@ import { type Route, routeBetween, type Step } from "./path.ts";
 import type { PageSelection } from "./state.ts";
 import type { View } from "./view.ts";
 
+/**
+ * Returns a function that renders the side panel for a path between two objects: the hops of the
+ * outbound path and of the return path.
+ */
 export function makeWay(view: View, { go }: Actions, { name, command }: Parts) {
-  function way(
+  function hopList(
     state: PageSelection,
     from: ModelNode,
     { steps, blocked, at, broken }: Route,
   ): HTMLElement[] {
-    const end = (id: string) =>
+    const stopSign = (id: string) =>
       blocked !== undefined && id === at ? sign("failed", "stops here", true) : undefined;
     const hop = ({ to, by, facts, trouble }: Step) =>
       h(
@@ -25,19 +29,18 @@ export function makeWay(view: View, { go }: Actions, { name, command }: Parts) {
           name(to, state),
           " ",
           trouble ? sign("failed", trouble, true) : undefined,
-          end(to),
+          stopSign(to),
         ),
       );
-    const verdicts = [
-      ...(blocked ? [`No path: ${blocked}.`] : []),
-      ...broken.map((each) => `Broken: ${each}.`),
-    ];
+    const verdicts: string[] = [];
+    if (blocked) verdicts.push(`No path: ${blocked}.`);
+    for (const fault of broken) verdicts.push(`Broken: ${fault}.`);
     return [
       ...verdicts.map((verdict) => h("p", { class: "verdict" }, sign("failed", ""), verdict)),
       h(
         "ol",
         { class: "hops" },
-        h("li", {}, h("p", {}, name(from.id, state), " ", stateSign(from), end(from.id))),
+        h("li", {}, h("p", {}, name(from.id, state), " ", stateSign(from), stopSign(from.id))),
         ...steps.map(hop),
       ),
     ];
@@ -56,9 +59,9 @@ export function makeWay(view: View, { go }: Actions, { name, command }: Parts) {
       h("div", { class: "actions" }, swap, close),
       command(from, to),
       h("h3", {}, "Outbound"),
-      ...way(state, from, routeBetween(view, from.id, to.id)),
+      ...hopList(state, from, routeBetween(view, from.id, to.id)),
       h("h3", {}, "Return"),
-      ...way(state, to, routeBetween(view, to.id, from.id)),
+      ...hopList(state, to, routeBetween(view, to.id, from.id)),
     ];
   };
 }

@@ -4,15 +4,18 @@ import { linkLook, NODE_LOOKS } from "../../picture/looks.ts";
 export const kindWords = (kind: TopologyNode["kind"]): string => NODE_LOOKS[kind].words[0];
 export const kindsWords = (kind: TopologyNode["kind"]): string => NODE_LOOKS[kind].words[1];
 
-/** Kinds of objects, in the order of lists. */
+/** The kinds of objects, in the order in which the object list and the legend show them. */
 export const NODE_KIND_ORDER = Object.keys(NODE_LOOKS) as TopologyNode["kind"][];
 
-/** Description of a link, as seen from one of its ends. */
+/**
+ * Returns the phrase that describes a link from one of its ends, such as "forwards to". `outgoing`
+ * is true for the end at which the link starts.
+ */
 export const linkWords = (kind: TopologyLink["kind"], outgoing: boolean): string =>
   linkLook(kind).words[outgoing ? 0 : 1];
 
-/** Facts whose names are abbreviations. */
-const SHORT: Readonly<Record<string, string>> = {
+/** The display text for the abbreviations and short words that occur in fact names. */
+const DISPLAY_WORDS: Readonly<Record<string, string>> = {
   nat: "NAT rule",
   isolation: "isolation rule",
   route: "default route",
@@ -24,18 +27,19 @@ const SHORT: Readonly<Record<string, string>> = {
   id: "ID",
 };
 
-/** The name of a fact in words: `rxPackets` becomes `rx packets`. */
+/** Converts a fact's camelCase name into a display label: `rxPackets` becomes `rx packets`. */
 export const factWords = (name: string): string =>
   name
     .replace(/([a-z])([A-Z])/g, "$1 $2")
     .toLowerCase()
     .split(" ")
-    .map((word) => SHORT[word] ?? word)
+    .map((word) => DISPLAY_WORDS[word] ?? word)
     .join(" ");
 
 /**
- * Facts of a link: each end with its interface, address and MAC address, this end first; then all
- * others.
+ * Returns a link's facts as rows for the side panel. The first rows give the interface, IP address
+ * and MAC address of each end, starting with the end at the node `own`. The link's other facts
+ * follow.
  */
 export function linkFacts(
   facts: Readonly<Record<string, string>>,
@@ -50,14 +54,11 @@ export function linkFacts(
     [far, end(outgoing ? "to" : "from")],
   ];
   const { rxPackets, txPackets } = facts;
-  // Counters of the interface that the link starts from.
+  // The packet counters belong to the interface at the link's `from` end.
   const packets = `${rxPackets ?? "?"} received, ${txPackets ?? "?"} sent by ${outgoing ? own : far}`;
   const others = Object.entries(facts).filter(([name]) => !/^(from|to|rx|tx)[A-Z]/.test(name));
-  return [
-    ...ends.filter(([, value]) => value !== ""),
-    ...others.map(([name, value]): [string, string] => [factWords(name), value]),
-    ...(rxPackets !== undefined || txPackets !== undefined
-      ? [["packets", packets] as [string, string]]
-      : []),
-  ];
+  const rows = ends.filter(([, value]) => value !== "");
+  for (const [name, value] of others) rows.push([factWords(name), value]);
+  if (rxPackets !== undefined || txPackets !== undefined) rows.push(["packets", packets]);
+  return rows;
 }
