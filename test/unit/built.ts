@@ -4,14 +4,14 @@ import { parseConfig } from "../../stacks/settings/config.ts";
 import { recordRequests, recordResources, settled } from "./mocks.ts";
 import { TOGETHER } from "./together.ts";
 
-/** Settings of all labs that fit in one environment. */
+/** Settings that enable all the labs that can be built together in one environment. */
 export const ALL_LABS = { labs: JSON.stringify(TOGETHER) };
-/** The same, with the namespaces on a practice node. */
+/** The settings of ALL_LABS, with the namespaces lab placed on a practice node. */
 export const EVERYTHING = { ...ALL_LABS, namespaces: '{"host":"docker-node1"}' };
 
 /**
- * Runs the program under Pulumi's mocks; returns its outputs, its settings, and what it has
- * registered.
+ * Runs the Pulumi program under Pulumi's mocks. Returns the program's outputs, the parsed settings,
+ * and the resources and registration requests that the mocks recorded.
  */
 export async function built(
   stack: string,

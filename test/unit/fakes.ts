@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { scratchFolder } from "../support/workshop.ts";
 
-/** A folder of shell scripts that stand in for programs. */
+/** Creates a scratch folder for shell scripts that stand in for real programs. */
 export function fakePrograms() {
   const folder = scratchFolder();
   const PATH = [folder, process.env.PATH].join(delimiter);
@@ -12,7 +12,7 @@ export function fakePrograms() {
     PATH,
     program: (name: string, script: string): void =>
       writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 }),
-    /** Runs a script that finds them first. */
+    /** Runs a shell script with the fake programs first on PATH. */
     sh(input: string, { verb = "", env = {} as NodeJS.ProcessEnv } = {}) {
       const args = verb ? ["-s", "--", verb] : ["-s"];
       const { status, stdout, stderr } = spawnSync("sh", args, {
@@ -25,9 +25,13 @@ export function fakePrograms() {
   };
 }
 
-/** Such a folder, which this process finds first in each test of the suite that calls this. */
+/**
+ * Creates a folder of fake programs, and puts the folder first on this process's PATH during each
+ * test of the calling suite.
+ */
 export function fakeProgramsHere(): ReturnType<typeof fakePrograms> {
-  const [fakes, { PATH }] = [fakePrograms(), process.env];
+  const fakes = fakePrograms();
+  const { PATH } = process.env;
   beforeEach(() => {
     process.env.PATH = fakes.PATH;
   });

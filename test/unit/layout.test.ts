@@ -7,8 +7,8 @@ import { FILES_OF, TIERS } from "../runner/tiers.ts";
 const IMPORTED = /\b(?:from|import)\s*\(?\s*"(\.[^"]+)"/g;
 
 /**
- * Files of the project that a source file imports; `loaded` leaves out those of which it imports
- * only types.
+ * Returns the project files that a source file imports. If `loaded` is true, type-only imports are
+ * left out.
  */
 function importsOf(file: string, loaded = false): string[] {
   if (!/\.c?(ts|js)$/.test(file)) return [];
@@ -17,9 +17,9 @@ function importsOf(file: string, loaded = false): string[] {
   return [...text.matchAll(IMPORTED)].map(([, name = ""]) => join(dirname(file), name));
 }
 
-/** The folders of lab/, lowest first. Each may import only from those before it. */
+/** The folders of lab/, lowest layer first. A folder may import only from earlier folders. */
 const LAYERS = ["hosts", "network", "verify", "operate", "teach", "commands"];
-/** Files of a verb that import from another verb's folder, and why. */
+/** The subcommand files that may import from another subcommand's folder, each with its reason. */
 const EXCEPTIONS: Readonly<Record<string, string>> = {
   "lab/commands/capture/command.ts": "takes the names that explain takes",
   "lab/commands/restore/command.ts": "ends with a recovery",
@@ -51,7 +51,8 @@ const imports = files.flatMap((file) =>
 );
 
 /**
- * The folder of lab/ that a file is in, for a verb's with `commands/`; undefined for other files.
+ * Returns the folder of lab/ that contains a file, such as `hosts` or `commands/verify`. Returns
+ * undefined for a file that is in no folder of lab/.
  */
 const folderOf = (file: string): string | undefined =>
   /^lab\/(commands\/[^/]+|[^/]+)\//.exec(file)?.[1];
@@ -62,43 +63,46 @@ const layerOf = (file: string): number =>
 const inFolder = (folder: string) => files.filter((file) => file.startsWith(folder));
 const textOf = (file: string) => readFileSync(join(PROJECT, file), "utf8");
 
-/** These files, and all that they import directly or not, types included. */
+/** Returns the `roots` and every file that they import, directly or indirectly, even for types. */
 function reachedFrom(roots: readonly string[]): string[] {
   const reached = new Set(roots);
   for (const file of reached) for (const imported of importsOf(file)) reached.add(imported);
   return [...reached];
 }
 
-/** Whether a file loads one of Pulumi's packages, and not only its types. */
+/** Returns true if a file imports a Pulumi package at run time, not just the package's types. */
 const loadsPulumi = (file: string): boolean =>
   /^import (?!type )[^;]*"@pulumi\//m.test(textOf(file));
 
-const told = (found: readonly Import[]) =>
+const formatImports = (found: readonly Import[]) =>
   found.map(([file, imported]) => `${file} imports ${imported}`);
 
 describe("the layout of the sources", () => {
-  it("has imports that can be parsed", () => {
+  it("has only relative imports that resolve to known files", () => {
     assert.ok(imports.length > 500);
     const importable = [...files, "package.json"];
-    assert.deepEqual(told(imports.filter(([, imported]) => !importable.includes(imported))), []);
+    assert.deepEqual(
+      formatImports(imports.filter(([, imported]) => !importable.includes(imported))),
+      [],
+    );
   });
 
-  it("lists every folder of lab/", () => {
+  it("assigns every folder of lab/ to a layer", () => {
     const folders = new Set(files.flatMap((file) => /^lab\/([^/]+)\//.exec(file)?.[1] ?? []));
     assert.deepEqual([...folders].sort(), LAYERS.toSorted());
   });
 
-  it("lets no folder of lab/ import from a higher folder, or from an entry file", () => {
+  it("lets no folder of lab/ import from a higher layer, or from a file directly in lab/", () => {
     const inLab = imports.filter(
       ([file, imported]) => layerOf(file) >= 0 && imported.startsWith("lab/"),
     );
     const upward = inLab.filter(
       ([file, imported]) => layerOf(imported) < 0 || layerOf(imported) > layerOf(file),
     );
-    assert.deepEqual(told(upward), []);
+    assert.deepEqual(formatImports(upward), []);
   });
 
-  it("keeps labs, settings and the toolchain out of lab/network, also by way of other files", () => {
+  it("lets lab/network import only from lab/hosts and components, even indirectly", () => {
     const reached = reachedFrom(inFolder("lab/network/"));
     assert.deepEqual(
       reached.filter((file) => !/^(lab\/(network|hosts)|components)\//.test(file)),
@@ -106,7 +110,7 @@ describe("the layout of the sources", () => {
     );
   });
 
-  it("keeps labs, settings and the state out of the package's command", () => {
+  it("keeps stacks/ and lab/{verify,operate,teach} out of the npm package's command", () => {
     const reached = reachedFrom(["lab/standalone.ts"]);
     assert.deepEqual(
       reached.filter((file) => /^(stacks|lab\/(verify|operate|teach))\//.test(file)),
@@ -114,7 +118,7 @@ describe("the layout of the sources", () => {
     );
   });
 
-  it("has no Pulumi in components/lib/util, and no loose file beside it but the one that a lesson imports", () => {
+  it("keeps Pulumi out of components/lib/util, and only cidr.ts directly in components/lib", () => {
     assert.deepEqual(reachedFrom(inFolder("components/lib/util/")).filter(loadsPulumi), []);
     assert.deepEqual(readdirSync(join(PROJECT, "components/lib")).sort(), [
       "cidr.ts",
@@ -123,7 +127,7 @@ describe("the layout of the sources", () => {
     ]);
   });
 
-  it("names the release that needs each file of compat/", () => {
+  it("has a `Needed by:` comment with a release number in every file of compat/", () => {
     const compat = files.filter((file) => /^(components|stacks)\/compat\//.test(file));
     assert.notEqual(compat.length, 0);
     assert.deepEqual(
@@ -132,12 +136,13 @@ describe("the layout of the sources", () => {
     );
   });
 
-  it("lets no verb import from another one's folder without a reason", () => {
+  it("lets no subcommand import from another subcommand, except as listed in EXCEPTIONS", () => {
     const across = imports.filter(([file, imported]) => {
-      const [from, to] = [folderOf(file), folderOf(imported)];
+      const from = folderOf(file);
+      const to = folderOf(imported);
       return isVerb(from) && isVerb(to) && from !== to;
     });
-    assert.deepEqual(told(across.filter(([file]) => !(file in EXCEPTIONS))), []);
+    assert.deepEqual(formatImports(across.filter(([file]) => !(file in EXCEPTIONS))), []);
     const used = new Set(across.map(([file]) => file));
     assert.deepEqual(
       Object.keys(EXCEPTIONS).filter((file) => !used.has(file)),
@@ -147,19 +152,21 @@ describe("the layout of the sources", () => {
 
   it("lets components import from neither stacks nor lab, and stacks not from lab", () => {
     const wrong = (from: string, to: RegExp) =>
-      told(imports.filter(([file, imported]) => file.startsWith(from) && to.test(imported)));
+      formatImports(
+        imports.filter(([file, imported]) => file.startsWith(from) && to.test(imported)),
+      );
     assert.deepEqual(wrong("components/", /^(stacks|lab|test)\//), []);
     assert.deepEqual(wrong("stacks/", /^(lab|test)\//), []);
     assert.deepEqual(wrong("toolchain/", /^(lab|test)\//), []);
     assert.deepEqual(wrong("lab/", /^test\//), []);
   });
 
-  it("has verbs that only the lab command imports, and their tests", () => {
+  it("lets only lab/lab.ts, lab/standalone.ts and tests import a subcommand from outside", () => {
     const outside = imports.filter(
       ([file, imported]) => isVerb(folderOf(imported)) && !isVerb(folderOf(file)),
     );
     assert.deepEqual(
-      told(
+      formatImports(
         outside.filter(
           ([file]) =>
             !["lab/lab.ts", "lab/standalone.ts"].includes(file) && !file.startsWith("test/"),
@@ -169,7 +176,7 @@ describe("the layout of the sources", () => {
     );
   });
 
-  it("has no cycles of files that load each other, and in the product none of types either", () => {
+  it("has no import cycles, counting type-only imports in components, stacks and lab", () => {
     const done = new Set<string>();
     const circles: string[] = [];
     const walk = (file: string, trail: readonly string[]): void => {
@@ -184,7 +191,7 @@ describe("the layout of the sources", () => {
     assert.deepEqual(circles, []);
   });
 
-  it("has every test file in a stage, and in the tier of a release", () => {
+  it("assigns every test file to exactly one stage, and runs them all in the release tier", () => {
     const found = (patterns: readonly string[]) => globSync(patterns, { cwd: PROJECT }).sort();
     const all = found(["test/**/*.test.ts"]);
     assert.deepEqual(found(Object.values(FILES_OF).flat()), all);

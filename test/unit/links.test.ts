@@ -22,7 +22,7 @@ const linksOf = (from: string) =>
   }));
 
 describe("the manual", () => {
-  const pages = found("*.md", "{docs,components,offline,template,examples}/**/*.md");
+  const pages = found("*.md", "*/README.md", "{docs,components,offline,template,examples}/**/*.md");
 
   it("links to existing files and headings only", () => {
     const links = pages.flatMap(linksOf);
@@ -30,7 +30,7 @@ describe("the manual", () => {
     assert.deepEqual(links.filter(isBroken), []);
   });
 
-  it("has every page that a message or a comment names", () => {
+  it("contains every docs/ page and heading that a source file or another page mentions", () => {
     const sources = found(
       "*.{ts,js,yaml}",
       "{bench,components,docgen,examples,lab,offline,template,toolchain}/**/*.{ts,js,cjs,sh,yaml}",
@@ -49,7 +49,7 @@ describe("the manual", () => {
     assert.deepEqual(named.filter(isBroken), []);
   });
 
-  it("has an index that leads to every page in one click", () => {
+  it("links to every page from docs/README.md", () => {
     const listed = ["docs/README.md", ...linksOf("docs/README.md").map(({ file }) => file)];
     assert.deepEqual(
       found("docs/**/*.md").filter((page) => !listed.includes(page)),

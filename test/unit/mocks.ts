@@ -5,12 +5,13 @@ import { assignments, readScript, withVerbs } from "../../components/host-script
 
 export type Registered = pulumi.runtime.MockResourceArgs;
 
-/** Enables Pulumi's test mode and returns the (live) list of all resources registered since. */
+/** Enables Pulumi's mocks, and returns a list that grows as resources are registered. */
 export async function recordResources(
   identity = { project: "dockernet", stack: "practice" },
 ): Promise<Registered[]> {
   const seen: Registered[] = [];
-  issuedCertificates(); // now, since it takes longer than `settled` waits
+  // Issue the certificates up front, because issuing them takes longer than `settled` waits.
+  issuedCertificates();
   await pulumi.runtime.setMocks(
     {
       newResource: (args) => {
@@ -41,8 +42,8 @@ const CERTIFICATES = new URL("../../components/etcd-cluster/certificates.sh", im
 let issued: string | undefined;
 
 /**
- * What the script prints that makes certificates, for a member NAME. Components compare them with
- * their keys.
+ * Returns the cached output of certificates.sh for a single member called NAME. The certificates
+ * must be real, because components check that each certificate matches its key.
  */
 export function issuedCertificates(): string {
   const variables = { MEMBERS: "NAME 127.0.0.1", ROTATION: "", DAYS: "1", TOKEN: "t" };
@@ -51,7 +52,10 @@ export function issuedCertificates(): string {
   return issued;
 }
 
-/** As that, for the members of a script. */
+/**
+ * Returns the output of `issuedCertificates`, with one member line for each of the script's
+ * MEMBERS.
+ */
 function certificatesFor(script: string): string {
   const members = /^MEMBERS='([^']*)'/m.exec(script)?.[1]?.split("\n") ?? [];
   return issuedCertificates().replace(/^member \S+ \S+ (.*)$/m, (_, pair) =>
@@ -59,17 +63,17 @@ function certificatesFor(script: string): string {
   );
 }
 
-/** Output of a script, by the name of its step. */
+/** Returns the fake output of a host script, chosen by the script's resource name. */
 const printedBy = (name: string): string => {
   if (/^swarm-\S*node\d/.test(name)) return "cluster c1\ntoken SWMTKN-1-abc-def\nnode n1";
   return name.includes("-creation") ? "etcd-cluster-0123456789ab" : "key\nssh-ed25519 AAAA";
 };
 
-/** The settled value of an output. */
+/** Returns a promise for the value of a Pulumi output. */
 export const resolved = <T>(output: pulumi.Output<T>): Promise<T> =>
   new Promise((resolve) => output.apply((value) => resolve(value as T)));
 
-/** Inputs of the resource of this name and type; fails the test unless there is exactly one. */
+/** Returns the inputs of the resource with this type and name. Throws unless exactly one exists. */
 export function inputsOf(
   seen: readonly Registered[],
   type: string,
@@ -81,13 +85,13 @@ export function inputsOf(
   return found[0]?.inputs ?? {};
 }
 
-/** A text among the inputs of a resource, secret or not. */
+/** Returns a resource input as a string, and unwraps the input first if it is a secret. */
 export const textOf = (input: unknown): string =>
   String(typeof input === "object" && input !== null && "value" in input ? input.value : input);
 
 /**
- * The message with which a component refuses its arguments; fails if it does not, or if scripts
- * were registered before.
+ * Returns the message of the error that `make` throws. Fails the test if `make` does not throw, or
+ * if any script resource has already been registered.
  */
 export function refusalOf(seen: readonly Registered[], make: () => unknown): string {
   try {
@@ -100,7 +104,7 @@ export function refusalOf(seen: readonly Registered[], make: () => unknown): str
 }
 
 /**
- * Waits for all registrations of a program: until none was added for a few turns of the event loop.
+ * Waits until a program has registered all its resources, meaning that none was added for 50 ms.
  */
 export async function settled(seen: readonly Registered[]): Promise<void> {
   for (let count = -1; count !== seen.length; ) {
@@ -109,7 +113,7 @@ export async function settled(seen: readonly Registered[]): Promise<void> {
   }
 }
 
-/** A request to register a resource, with the options that mocks do not get. */
+/** A resource registration request. Unlike the mocks' arguments, it includes resource options. */
 export interface Request {
   readonly getType: () => string;
   readonly getName: () => string;
@@ -126,7 +130,7 @@ export interface Request {
   }[];
 }
 
-/** The (live) list of requests that reach the mocks from now on. */
+/** Returns a list that collects every registration request that reaches the mocks from now on. */
 export function recordRequests(): Request[] {
   const requests: Request[] = [];
   const monitor = pulumi.runtime.getMonitor() as unknown as {

@@ -28,15 +28,15 @@ const SETTINGS: Readonly<Record<string, string>>[] = [
 ];
 
 /**
- * The resources of all labs, as the states of users have them: their types from the outermost one,
- * and their names.
+ * Returns every resource of all labs as `OuterType$InnerType::name`, which is how users' Pulumi
+ * states identify the resource.
  */
 async function names(): Promise<string[]> {
   const all = new Set<string>();
   for (const settings of SETTINGS) {
     const { requests } = await built("practice", settings);
     const typesOf = (each: Request): string => {
-      // The mocks' URN of a parent has its own type, but not those of all around it.
+      // Under mocks, a parent's URN lacks some of its ancestors' types, so walk up the parents.
       const [types = "", name] = each.getParent().split("::").slice(2);
       const parent = requests.find(
         (other) => other.getName() === name && other.getType() === types.split("$").at(-1),
@@ -48,8 +48,8 @@ async function names(): Promise<string[]> {
   return [...all].sort();
 }
 
-describe("what users have in their state", () => {
-  it("keeps its names", async () => {
+describe("the resources in users' Pulumi states", () => {
+  it("keep the types and names that stored.json records", async () => {
     const recorded: string[] = JSON.parse(
       readFileSync(new URL("stored.json", import.meta.url), "utf8"),
     );
@@ -57,13 +57,14 @@ describe("what users have in their state", () => {
     assert.deepEqual(
       recorded.filter((name) => !now.includes(name)),
       [],
-      "these would be deleted with their data: give what has taken their place an alias (componentOptions), or change the state " +
-        "(components/compat/); then replace them in stored.json",
+      "an upgrade would delete these resources with their data. Give their successors an " +
+        "alias (componentOptions) or migrate the state (components/compat/), then update " +
+        "stored.json",
     );
     assert.deepEqual(
       now.filter((name) => !recorded.includes(name)),
       [],
-      "these are new: add them to stored.json",
+      "these resources are new: add them to stored.json",
     );
   });
 });

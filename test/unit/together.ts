@@ -1,7 +1,7 @@
 import { LAB_NAMES } from "../../stacks/labs/index.ts";
 
 /**
- * The labs that one environment can have together: all but `swarm` and `etcd`, which exclude
- * `overlay`, and `app`, which needs a file.
+ * The labs that can be built together in one environment. `swarm` and `etcd` are left out because
+ * they conflict with `overlay`, and `app` because it needs a Compose file.
  */
 export const TOGETHER = LAB_NAMES.filter((name) => !["swarm", "etcd", "app"].includes(name));

@@ -3,12 +3,12 @@ import { median, report } from "../../../bench/compare.ts";
 import { stackFile } from "../../../bench/swarm/workload.ts";
 import { type ServiceShape, serviceParts } from "../../../components/swarm-service/spec.ts";
 
-describe("the report of a benchmark", () => {
-  it("has medians, of an even number of values too", () => {
+describe("the benchmark report", () => {
+  it("computes the median of an odd or even number of values, and undefined for no values", () => {
     assert.deepEqual([median([]), median([3, 1, 2]), median([4, 1, 2, 3])], [undefined, 2, 2.5]);
   });
 
-  it("compares the first subject with each other, where both have a task", () => {
+  it("shows the ratio of the first subject to another subject only for tasks that both ran", () => {
     const of = (subject: string, task: string, ...all: number[]) =>
       all.map((seconds) => ({ subject, size: 10, task, seconds, MiB: 1 }));
     const timings = [
@@ -25,8 +25,8 @@ describe("the report of a benchmark", () => {
   });
 });
 
-describe("the services of the benchmark as a stack's file", () => {
-  it("are those that SwarmService makes", () => {
+describe("the benchmark's `docker stack` file", () => {
+  it("describes the same service spec that SwarmService creates", () => {
     const { services, networks } = JSON.parse(stackFile(["bench-1"], "sha256:0", "bench", 2));
     const { deploy, ...container } = services["bench-1"];
     const shape = {

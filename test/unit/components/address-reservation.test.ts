@@ -8,7 +8,7 @@ const RESERVATION = new URL(
   "../../../components/address-reservation/reservation.sh",
   import.meta.url,
 );
-/** Output of an engine and a host without conflicts. */
+/** The baseline output of the fake `docker` and `ip`, to which the tests add conflicts. */
 const ENGINE = [
   "172.17.0.0/16 docker0 / bridge",
   "10.1.0.0/24 br-0123456789ab / theirs",
@@ -30,7 +30,7 @@ const RULES = [
   "32767:\tfrom all lookup default",
 ];
 
-describe("the check for conflicting addresses", () => {
+describe("the address conflict check (reservation.sh)", () => {
   const { program, sh } = fakePrograms();
   const print = (lines: readonly string[]) => `cat <<'END'\n${lines.join("\n")}\nEND`;
 
@@ -63,7 +63,7 @@ describe("the check for conflicting addresses", () => {
   const occupied = (lines: readonly string[]) => lines.map((line) => line.split(" ")[0]);
   const SUBNET = "10.77.7.0/24";
 
-  it("fails if the engine does not describe its networks, and blames no route of theirs", () => {
+  it("exits with 3 and reports no conflict if `docker network inspect` fails or times out", () => {
     program("ip", print(ROUTES));
     const variables = { OWNER: "dockernet/mine", SUBNETS: "10.2.0.0/24", PORTS: "", NAMES: "" };
     for (const code of [1, 124]) {
@@ -78,7 +78,7 @@ describe("the check for conflicting addresses", () => {
     }
   });
 
-  it("asks again if a network is removed while the engine describes them", () => {
+  it("retries if a network is removed during `docker network inspect`", () => {
     program(
       "docker",
       `case $* in *removed) : >"$0.gone"; exit 1 ;; *kept) echo 10.9.0.0/24 br-1 / one ;;
@@ -92,7 +92,7 @@ describe("the check for conflicting addresses", () => {
     assert.equal(stdout, "10.9.0.0/24 br-1 / one\n");
   });
 
-  it("takes nothing for free while ip or ss fails", () => {
+  it("fails instead of reporting a subnet or port as free if `ip` or `ss` fails", () => {
     for (const failing of ["ip", "ss"]) {
       for (const name of ["docker", "ip", "ss"]) program(name, name === failing ? "exit 1" : "");
       const variables = { OWNER: "dockernet/mine", SUBNETS: SUBNET, PORTS: "0.0.0.0:80" };
@@ -106,28 +106,30 @@ describe("the check for conflicting addresses", () => {
 
   const KERNEL = "proto kernel scope link src 10.77.7.1";
   const NEXT = ["nexthop via 192.168.5.7 dev eth0 weight 1", "nexthop via 192.168.5.8"];
-  /** A route that is named as ip prints it. */
+  /**
+   * Builds a test case for a route. The conflict message must quote the route as `ip` prints it.
+   */
   const route = (line: string, end = "") =>
     [{ routes: [`${line} ${end}`] }, "route", line] as const;
   const rule = (line: string) => [{ rules: [`100:\t${line}`] }, "rule", line] as const;
-  const held: readonly [
+  const conflicts: readonly [
     what: string,
     host: Parameters<typeof obstacles>[1],
     kind: string,
     named: string,
   ][] = [
-    ["a bridge that is named like one of Docker's", ...route(`10.77.7.0/24 dev br-lan ${KERNEL}`)],
+    ["a host bridge with a Docker-like name", ...route(`10.77.7.0/24 dev br-lan ${KERNEL}`)],
     [
-      "a bridge without a network of the engine",
+      "a bridge that belongs to no Docker network",
       ...route(`10.77.7.0/24 dev docker9 ${KERNEL}`, "linkdown "),
     ],
     [
-      "a route behind a bridge of the engine",
+      "a route via a gateway on a Docker bridge",
       ...route("10.77.7.0/24 via 10.1.0.9 dev br-0123456789ab"),
     ],
-    ["another table", ...route("10.64.0.0/10 via 192.168.5.7 dev wg0 table 51820")],
+    ["a route in another table", ...route("10.64.0.0/10 via 192.168.5.7 dev wg0 table 51820")],
     [
-      "a route with two ways",
+      "a multipath route",
       { routes: [["10.77.0.0/16 proto static", ...NEXT].join(" \\\t")] },
       "route",
       ["10.77.0.0/16 proto static", ...NEXT].join(" "),
@@ -136,16 +138,16 @@ describe("the check for conflicting addresses", () => {
     ["a route of the type blackhole", ...route("blackhole 10.77.7.0/25")],
     ["a route of the type prohibit", ...route("prohibit 10.77.7.0/25")],
     [
-      "an address without a route",
+      "a host address that has no subnet route",
       { routes: ["local 10.77.7.9 dev lo table local proto kernel scope host src 10.77.7.9 "] },
       "address",
       "10.77.7.9 dev lo",
     ],
-    ["a rule that sends it to another table", ...rule("from all to 10.77.0.0/16 lookup vpn")],
-    ["a rule that refuses it", ...rule("from all to 10.77.7.7 prohibit")],
+    ["a policy rule that selects another table", ...rule("from all to 10.77.0.0/16 lookup vpn")],
+    ["a policy rule of the type prohibit", ...rule("from all to 10.77.7.7 prohibit")],
   ];
-  for (const [what, host, kind, named] of held) {
-    it(`finds ${what}`, () => {
+  for (const [what, host, kind, named] of conflicts) {
+    it(`reports a subnet that overlaps ${what}`, () => {
       const found = obstacles(SUBNET, host);
       assert.deepEqual(occupied(found), [`subnet/${SUBNET}`]);
       naming(kind, `(${named})`)({ message: found.join() });
@@ -153,22 +155,22 @@ describe("the check for conflicting addresses", () => {
     });
   }
 
-  const free: readonly [what: string, host: Parameters<typeof obstacles>[1]][] = [
+  const nonConflicts: readonly [what: string, host: Parameters<typeof obstacles>[1]][] = [
     [
-      "default routes, whole and in halves",
+      "default routes, including a pair of /1 routes",
       { routes: ["default dev wg0 table 7 ", "0.0.0.0/1 dev tun0 ", "128.0.0.0/1 dev tun0 "] },
     ],
     [
       "unreachable and local default routes",
       { routes: ["unreachable default metric 4278198272 ", "local default dev lo table 100 "] },
     ],
-    ["a route that leaves it to another table", { routes: ["throw 10.77.7.0/24 table 52 "] }],
+    ["a route of the type throw", { routes: ["throw 10.77.7.0/24 table 52 "] }],
     [
-      "a rule that leads to the main table",
+      "a policy rule that selects the main table",
       { rules: ["9:\tfrom all to 10.77.7.0/24 lookup main suppress_prefixlength 0"] },
     ],
     [
-      "a rule for all other addresses",
+      "policy rules that negate the subnet or match it only as the source",
       {
         rules: [
           "9:\tnot from all to 10.77.7.0/24 lookup 51820",
@@ -177,7 +179,7 @@ describe("the check for conflicting addresses", () => {
       },
     ],
     [
-      "the owner's own interface",
+      "routes on an interface that the environment owns",
       {
         interfaces: "veth-outside",
         routes: [
@@ -187,11 +189,11 @@ describe("the check for conflicting addresses", () => {
       },
     ],
   ];
-  for (const [what, host] of free) {
-    it(`ignores ${what}`, () => assert.deepEqual(obstacles(SUBNET, host), []));
+  for (const [what, host] of nonConflicts) {
+    it(`reports no conflict for ${what}`, () => assert.deepEqual(obstacles(SUBNET, host), []));
   }
 
-  it("finds a publish address that no interface has, once for all ports", () => {
+  it("reports a publish address that is on no host interface once, not once per port", () => {
     program("docker", "exit 0");
     program("ss", "exit 0");
     const route =
@@ -202,7 +204,7 @@ describe("the check for conflicting addresses", () => {
     assert.deepEqual(occupied(look("10.1.2.3:80 10.1.2.3:81")), ["address/10.1.2.3"]);
   });
 
-  it("names the owner of networks of the engine, and not their interface", () => {
+  it("reports an overlapping Docker network by name, and skips the environment's networks", () => {
     const found = obstacles("10.1.0.128/25 10.2.0.0/24 172.17.5.0/24");
     assert.deepEqual(occupied(found), ["subnet/10.1.0.128/25", "subnet/172.17.5.0/24"]);
     assert.match(found.join(), / theirs \(10\.1\.0\.0\/24\),.* bridge \(172\.17\.0\.0\/16\)$/);
@@ -221,7 +223,7 @@ describe("the check for conflicting addresses", () => {
     return run({ NAMES });
   };
 
-  it("finds names of objects that do not have the owner's labels, also next to one that has them", () => {
+  it("reports a name as taken if any object with that name lacks the environment's labels", () => {
     const found = names(existing);
     assert.deepEqual(occupied(found), [
       "container/web",
@@ -234,14 +236,14 @@ describe("the check for conflicting addresses", () => {
   });
 
   for (const name of ["container/web", "network/lan", "volume/hits", "service/web"]) {
-    it(`finds ${name} when no other name is reserved`, () => {
+    it(`reports ${name} as taken when it is the only reserved name`, () => {
       program("docker", `case $1 in ${existing.join("\n")} esac`);
       program("ip", "exit 0");
       assert.deepEqual(occupied(run({ NAMES: name })), [name]);
     });
   }
 
-  it("refuses with the conflict's sentence, and with the way out of its kind", () => {
+  it("suggests removing the object for a name conflict, and other settings for a subnet conflict", () => {
     const refusal = (env: Record<string, string>) =>
       sh(`set -eu\n${readScript(RESERVATION)}\ncheck`, { env: { OWNER: "p/s", ...env } }).stderr;
     names(existing);
@@ -253,7 +255,7 @@ describe("the check for conflicting addresses", () => {
     );
   });
 
-  it("fails if the engine does not list all names, since they may be taken", () => {
+  it("fails if Docker cannot list volumes or services, unless the node is not a swarm manager", () => {
     assert.throws(() => names([...existing.slice(0, 2), "volume) exit 1 ;;"]));
     const managers = (said: string) => () =>
       names([...existing.slice(0, 3), `service) echo "${said}" >&2; exit 1 ;;`]);
@@ -261,7 +263,7 @@ describe("the check for conflicting addresses", () => {
     assert.equal(managers("This node is not a swarm manager.")().length, 4);
   });
 
-  it("refuses values that another setting has used until now, and nothing else", () => {
+  it("refuses a subnet or port only if a different setting used it in the previous update", () => {
     const before =
       "ports.subnet 10.61.1.0/24\ncounter.subnet 10.61.2.0/24\nports.port 80\ncounter.port 5000";
     const check = (SETTINGS: string, PULUMI_COMMAND_STDOUT = before) =>
@@ -281,7 +283,7 @@ describe("the check for conflicting addresses", () => {
     assert.equal(check("counter.port 80", ""), "");
   });
 
-  it("fails if no engine answers, because it could not identify the engine's bridges", () => {
+  it("exits with 3 if the engine does not respond, because Docker's bridges are then unknown", () => {
     const routes = ["10.77.7.0/24 dev br-lan "];
     assert.equal(obstacles(SUBNET, { routes }).length, 1);
     assert.throws(() => obstacles(SUBNET, { routes }, "exit 1"), { actual: 3 });

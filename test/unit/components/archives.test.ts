@@ -14,7 +14,7 @@ import { fakePrograms } from "../fakes.ts";
 const ENGINE = readScript(new URL("../../../components/docker-engine/engine.sh", import.meta.url));
 const LOGIN = "ann:hunter2\\t$x";
 
-describe("an archive that a host downloads", () => {
+describe("downloading the Docker archive on a host", () => {
   let archive: Buffer;
   let address: string;
   let isCutOff: boolean;
@@ -22,7 +22,8 @@ describe("an archive that a host downloads", () => {
   const mirror = createServer(({ url, headers }, response) => {
     if (headers.authorization !== `Basic ${btoa(LOGIN)}`) return response.writeHead(401).end();
     if (url !== "/docker.tgz") return response.writeHead(404).end();
-    const [start, size] = [Number(/\d+/.exec(headers.range ?? "0")), archive.length];
+    const start = Number(/\d+/.exec(headers.range ?? "0"));
+    const size = archive.length;
     starts.push(start);
     const range = {
       "content-range": `bytes ${start}-${size - 1}/${size}`,
@@ -43,12 +44,14 @@ describe("an archive that a host downloads", () => {
     address = `127.0.0.1:${(mirror.address() as AddressInfo).port}`;
   });
   beforeEach(() => {
-    [isCutOff, starts] = [false, []];
+    isCutOff = false;
+    starts = [];
   });
   after(() => mirror.close());
 
   function host() {
-    const [{ program, folder, PATH }, downloads] = [fakePrograms(), scratchFolder()];
+    const { program, folder, PATH } = fakePrograms();
+    const downloads = scratchFolder();
     program("sleep", "");
     for (const name of ["curl", "sed", "grep"])
       program(name, `echo "$*" >>${folder}/arguments; PATH=\${PATH#*:} exec ${name} "$@"`);
@@ -71,7 +74,7 @@ describe("an archive that a host downloads", () => {
     return { program, folder, downloads, install };
   }
 
-  const isDiscreet = ({
+  const hidesPassword = ({
     stdout,
     stderr,
   }: {
@@ -83,7 +86,7 @@ describe("an archive that a host downloads", () => {
     return true;
   };
 
-  it("is installed without output, and its password is in no argument or file", async () => {
+  it("installs silently, and keeps the URL's password out of arguments and the unit file", async () => {
     const { install, folder, downloads } = host();
     assert.equal(await install(), "");
     assert.deepEqual([existsSync(join(folder, "dockerd")), readdirSync(downloads)], [true, []]);
@@ -91,10 +94,10 @@ describe("an archive that a host downloads", () => {
       assert.doesNotMatch(readFileSync(join(folder, file), "utf8"), /hunter2/);
   });
 
-  it("stays in a private folder if it is cut off, and the next run continues it", async () => {
+  it("keeps an interrupted download in a private folder, and resumes it on the next run", async () => {
     const { install, downloads } = host();
     isCutOff = true;
-    await assert.rejects(install(), isDiscreet);
+    await assert.rejects(install(), hidesPassword);
     const modes = readdirSync(downloads).map(
       (name) => statSync(join(downloads, name)).mode & 0o777,
     );
@@ -104,7 +107,7 @@ describe("an archive that a host downloads", () => {
     assert.deepEqual([starts, readdirSync(downloads)], [[0, 10, 20, 30, 40, 50], []]);
   });
 
-  it("leaves no download if it is refused, and the error has no password or token", async () => {
+  it("deletes the download and hides credentials if the URL, checksum or version is wrong", async () => {
     const { install, downloads } = host();
     const wrong: Record<string, string>[] = [
       { URL: `http://${LOGIN}@${address}/[absent` },
@@ -114,18 +117,18 @@ describe("an archive that a host downloads", () => {
       { VERSION: "4.5.6" },
     ];
     for (const variables of wrong) {
-      await assert.rejects(install(variables), isDiscreet);
+      await assert.rejects(install(variables), hidesPassword);
       assert.deepEqual(readdirSync(downloads), []);
     }
   });
 
-  it("hides a password that curl takes for a host", async () => {
+  it("hides a password that curl mistakes for the host name and prints in its error", async () => {
     const { install, program } = host();
     program("curl", "echo 'curl: (6) Could not resolve host: hunter2' >&2; exit 6");
     for (const mark of "/?#@")
       await assert.rejects(
         install({ URL: `http://ann:a@hunter2${mark}hunter2@${address}/docker.tgz` }),
-        isDiscreet,
+        hidesPassword,
       );
   });
 });

@@ -8,10 +8,13 @@ import { fakeProgramsHere } from "../fakes.ts";
 const LATE =
   "attaching to network failed, make sure your network options are correct: context deadline exceeded";
 
-describe("the start of a container that was connected again", () => {
+describe("starting a container that was reconnected to a network", () => {
   const { folder, program } = fakeProgramsHere();
 
-  /** The number of attempts and the error, if the engine fails this often for this cause. */
+  /**
+   * Starts a container with a fake `docker` that fails `failures` times with `cause`. Returns the
+   * number of attempts and the final error, if any.
+   */
   function started(failures: number, cause: string) {
     const log = join(folder, "log");
     writeFileSync(log, "");
@@ -29,17 +32,17 @@ describe("the start of a container that was connected again", () => {
     return [readFileSync(log, "utf8").length, error];
   }
 
-  it("is tried again while the swarm is late with its network, three times at most", () => {
+  it("makes up to three attempts if attaching to the swarm network times out", () => {
     assert.deepEqual(started(1, LATE), [2, undefined]);
     assert.deepEqual(started(9, LATE), [3, LATE]);
   });
 
-  it("is tried again if the engine has just removed its copy of the network, but not for an unknown name", () => {
+  it("retries after `network ID not found`, but not after `network NAME not found`", () => {
     assert.deepEqual(started(1, "network 25lvbemil917qfi5fzzxtsxah not found"), [2, undefined]);
     assert.deepEqual(started(1, "network demo not found"), [1, "network demo not found"]);
   });
 
-  it("fails at once with any other cause", () => {
+  it("fails without a retry on any other error", () => {
     assert.deepEqual(started(1, "port is already allocated"), [1, "port is already allocated"]);
   });
 });

@@ -24,7 +24,7 @@ const SCRIPT = new URL("../../../components/etcd-cluster/certificates.sh", impor
 const DAY_MS = 86_400_000;
 const BOTH = "node1 10.0.0.1\nnode2 10.0.0.2";
 
-/** Runs the script, after it had printed something the last time. */
+/** Runs `up` of certificates.sh. `last` is the script's output from the previous update. */
 function issue(
   variables: Readonly<Record<string, string>> = {},
   last = "",
@@ -50,7 +50,7 @@ describe("the certificates of an etcd cluster", () => {
   const made = readCertificates(first);
   const certificate = (name: string) => new X509Certificate(made.members[name]?.certificate ?? "");
 
-  it("belong to their keys and to one CA, and a member's is for its addresses", () => {
+  it("match their keys, share one CA, and list the member's addresses in a member certificate", () => {
     for (const { certificate: own, key } of [made.client, ...Object.values(made.members)]) {
       assert.equal(
         credentialsProblem({ caCertificate: made.ca, certificate: own, key }),
@@ -66,7 +66,7 @@ describe("the certificates of an etcd cluster", () => {
     assert.deepEqual([client.keyUsage, client.subjectAltName], [["1.3.6.1.5.5.7.3.2"], undefined]);
   });
 
-  it("are kept while nothing changes; a new address has a new one", () => {
+  it("are kept across updates, and only a member whose address changed gets a new certificate", () => {
     assert.equal(printed({}, first), first);
     const moved = printed({ MEMBERS: "node1 10.0.0.1\nnode2 10.0.0.9" }, first).split("\n");
     const changed = first.split("\n").filter((line) => !moved.includes(line));
@@ -76,7 +76,7 @@ describe("the certificates of an etcd cluster", () => {
     );
   });
 
-  it("are renewed with another rotation, in which old and new ones trust each other", () => {
+  it("are renewed when the rotation changes, and stay trusted until the following rotation", () => {
     const rotated = readCertificates(printed({ ROTATION: "2027" }, first));
     const trusts = (ca: string, own: string) =>
       certificatesIn(ca)?.some((each) => new X509Certificate(own).verify(each.publicKey));
@@ -89,20 +89,20 @@ describe("the certificates of an etcd cluster", () => {
     assert.equal(trusts(readCertificates(again).ca, made.client.certificate), false);
   });
 
-  it("are renewed by the same CA if they are to be valid for another time", () => {
+  it("are reissued by the same CA when the validity period changes", () => {
     const longer = readCertificates(printed({ DAYS: "30" }, first));
     assert.deepEqual(subjects(longer.ca), subjects(made.ca));
     assert.notEqual(longer.client.certificate, made.client.certificate);
   });
 
-  describe("with an openssl that spells out the curve", () => {
+  describe("with an openssl that writes explicit curve parameters", () => {
     const { program, PATH } = fakePrograms();
     const real = spawnSync("sh", ["-c", "command -v openssl"], { encoding: "utf8" }).stdout.trim();
     const madeWith = (verb: string, option: string, variables = {}, last = "") => {
       program("openssl", `[ "$1" != ${verb} ] || set -- "$@" ${option}; exec ${real} "$@"`);
       return printed({ ...variables, PATH }, last);
     };
-    /** The object identifier of P-256 in DER (RFC 5480). */
+    /** The DER-encoded object identifier of the P-256 curve (RFC 5480). */
     const P256 = Buffer.from("06082a8648ce3d030107", "hex");
     const named = (text: string) => [
       ...new Set(
@@ -112,11 +112,11 @@ describe("the certificates of an etcd cluster", () => {
       ),
     ];
 
-    it("name their curve, as etcd demands", () => {
+    it("still use a named curve, which etcd requires", () => {
       assert.deepEqual(named(madeWith("genpkey", "-pkeyopt ec_param_enc:explicit")), [true]);
     });
 
-    it("are replaced if they do not, and the others are kept", () => {
+    it("are replaced if they have explicit parameters, while those with a named curve are kept", () => {
       const rejected = madeWith("ecparam", "-param_enc explicit");
       assert.deepEqual([named(rejected), named(printed({}, rejected))], [[false], [true]]);
       const three = { MEMBERS: `${BOTH}\nnode3 10.0.0.3` };
@@ -139,7 +139,7 @@ describe("the certificates of an etcd cluster", () => {
     const replaced = (last: string, variables = {}) =>
       printed({ ...variables, DISCARDED: early(last).join(" ") }, last);
 
-    it("are valid for a host whose clock is behind by as much as the refusal allows", () => {
+    it("are backdated far enough for a host whose clock is behind by the allowed maximum", () => {
       const { client } = readCertificates(printed());
       assert.ok(
         Number(new X509Certificate(client.certificate).validFromDate) / 1_000 <=
@@ -147,7 +147,7 @@ describe("the certificates of an etcd cluster", () => {
       );
     });
 
-    it("are refused for a host that is more than an hour behind, or ahead by their whole validity", () => {
+    it("are not issued if a host's clock is over an hour behind, or ahead by the validity period", () => {
       const isRefused = (offsetSec: number | undefined) =>
         clocksProblem([{ hostName: "a", offsetSec }], 1) !== undefined;
       assert.deepEqual([-3_601, 86_400].map(isRefused), [true, true]);
@@ -172,7 +172,7 @@ describe("the certificates of an etcd cluster", () => {
       assert.equal(credentialsProblem({ caCertificate: ca, ...client }), undefined);
     });
 
-    it("keep their valid CAs after a rotation with a clock that was ahead", () => {
+    it("keep trusting the earlier CAs when a rotation dated in the future is repaired", () => {
       const rotation = { ROTATION: "2027" };
       const healed = replaced(issuedAhead(rotation, first), rotation);
       assert.deepEqual(early(healed), []);
@@ -183,14 +183,14 @@ describe("the certificates of an etcd cluster", () => {
       );
     });
 
-    it("are kept if they are valid by the clock of one host, or if a clock is unknown", () => {
+    it("are kept if they are valid by at least one host's clock, or if a host's clock is unknown", () => {
       const behind = nowSec() - TWO_HOURS;
       assert.equal(serialsNotValidYet(first, behind, [0, 0]).length, 5);
       assert.deepEqual(serialsNotValidYet(first, behind, [0, TWO_HOURS]), []);
       assert.deepEqual(serialsNotValidYet(first, behind, [0, undefined]), []);
     });
 
-    it("are a problem on a host if only their CA is not valid yet", () => {
+    it("are reported as a problem if the certificate is valid but its CA is not valid yet", () => {
       const { ca, client } = readCertificates(printed({ ROTATION: "2027" }, issuedAhead()));
       const [finding] = judgeCertificates([
         { whose: "engine", certificate: client.certificate, ca },
@@ -199,7 +199,7 @@ describe("the certificates of an etcd cluster", () => {
       assert.match(finding?.fix ?? "", /timedatectl/);
     });
 
-    it("are judged by the clock of their host", () => {
+    it("are checked against the host's clock, not the workstation's", () => {
       const levelAt = (hostSec: number) => {
         const line = `certificate engine ${btoa(made.client.certificate)} ${btoa(made.ca)} ${Math.floor(hostSec)}`;
         return judgeCertificates(certificatesOf(readFacts(line)))[0]?.level;
@@ -208,11 +208,11 @@ describe("the certificates of an etcd cluster", () => {
     });
   });
 
-  it("have names that openssl takes, whatever the token", () => {
+  it("are issued even if the cluster token is 100 characters long", () => {
     assert.match(printed({ TOKEN: "t".repeat(100), MEMBERS: "node1 10.0.0.1" }), /^member node1 /m);
   });
 
-  describe("on a host", () => {
+  describe("when diagnosed on a host", () => {
     const now = new Date();
     const own = (whose: "etcd" | "engine" = "etcd", ca = made.ca): HostCertificate => ({
       whose,
@@ -226,14 +226,14 @@ describe("the certificates of an etcd cluster", () => {
         .map(({ level }) => level)
         .join();
 
-    it("are a problem outside of their time, and a warning in its last 30 days", () => {
+    it("give a problem outside their validity period, and a warning in the last 30 days", () => {
       assert.deepEqual(
         [-1, 300, 340, 366].map((days) => levels(own(), days)),
         ["problem", "ok", "warning", "problem"],
       );
     });
 
-    it("are read from the facts of a host, with the days that are left", () => {
+    it("are read from the host's facts, and the finding gives the days until expiry", () => {
       const facts = readFacts(`certificate etcd ${btoa(own().certificate)} ${btoa(made.ca)}`);
       assert.match(
         judgeCertificates(certificatesOf(facts), undefined, later(340))[0]?.what ?? "",
@@ -241,7 +241,7 @@ describe("the certificates of an etcd cluster", () => {
       );
     });
 
-    it("are a problem if they are of another CA, for another address, or damaged; none are none", () => {
+    it("give a problem for a wrong CA, a wrong etcd address or damage, and no finding if absent", () => {
       assert.equal(levels(own("engine"), 0, "10.0.0.7"), "ok");
       assert.equal(levels(own("engine", readCertificates(printed({})).ca)), "problem");
       assert.equal(levels(own(), 0, "10.0.0.7"), "problem");

@@ -6,14 +6,14 @@ import { inputsOf, type Registered, recordResources, resolved } from "../mocks.t
 
 const NETWORK = "docker:index/network:Network";
 
-/** The problem with an output, as a user's program reports it. */
+/** Returns the error with which a Pulumi output rejects. Fails the test if the output resolves. */
 const failure = (output: pulumi.Output<unknown>): Promise<unknown> =>
   (output as unknown as { promise: () => Promise<unknown> }).promise().then(
     () => assert.fail("no error"),
     (error: unknown) => error,
   );
 
-describe("arguments of a component", () => {
+describe("validation of a component's arguments", () => {
   let seen: Registered[];
   beforeEach(async () => {
     seen = await recordResources();
@@ -22,14 +22,14 @@ describe("arguments of a component", () => {
   const tooLong = (text: string) =>
     text.length > 3 ? `expected 1 to 3 letters, got ${text}` : undefined;
 
-  it("are refused immediately if plain, and when they are known if they are outputs", async () => {
+  it("throws at once for an invalid plain value, and on resolution for an invalid output", async () => {
     assert.throws(() => checked(component(), "four", tooLong), pulumi.ResourceError);
     const late = await failure(checked(component(), pulumi.output("four"), tooLong));
     assert.ok(late instanceof pulumi.RunError);
     assert.equal(late.message, "expected 1 to 3 letters, got four");
   });
 
-  it("are validated together, and one output among them makes all of them wait", async () => {
+  it("validates an object as a whole, and waits if any nested value is an output or promise", async () => {
     const problemOf = ({ one, others }: { one: string; others: string[] }) =>
       tooLong([one, ...others].join(""));
     assert.throws(() => checked(component(), { one: "ab", others: ["cd"] }, problemOf), /got abcd/);
@@ -42,7 +42,7 @@ describe("arguments of a component", () => {
     assert.match(String(await failure(checked(component(), wrong, problemOf))), /got abcd/);
   });
 
-  it("are refused with the parser's message if they cannot be parsed", () => {
+  it("refuses a malformed subnet with the parser's message, and declares no network", () => {
     const network = () => new BridgeNetwork("net", { networkName: "net", subnet: "10.0.0.1/24" });
     assert.throws(
       network,
@@ -52,7 +52,7 @@ describe("arguments of a component", () => {
     assert.ok(seen.every(({ type }) => type !== NETWORK));
   });
 
-  it("may be outputs, without labels too, and the component's outputs are known when it exists", async () => {
+  it("accepts outputs as arguments and omitted labels, and resolves the component's outputs", async () => {
     const net = new BridgeNetwork("net", {
       networkName: pulumi.output("mine"),
       subnet: pulumi.output("10.0.0.0/24"),

@@ -27,7 +27,7 @@ describe("components", () => {
   });
   const made = () => seen.map(({ type, name }) => `${type} ${name}`);
 
-  it("BridgeNetwork creates one bridge, and gives it the first address of its subnet", async () => {
+  it("BridgeNetwork creates one bridge network whose gateway is the subnet's first address", async () => {
     const lab = new BridgeNetwork("lab", {
       networkName: "lab-net",
       subnet: "172.30.5.0/24",
@@ -48,7 +48,7 @@ describe("components", () => {
     });
   });
 
-  it("BridgeNetwork passes a range, an IPv6 block and options, and leaves the block to the engine if it has none", async () => {
+  it("BridgeNetwork passes on ipRange, ipv6 and options, and lets Docker choose an omitted subnet", async () => {
     const blocks = { subnet: "172.30.5.0/24", ipRange: "172.30.5.128/25", ipv6: "fd00:1::/64" };
     const both = new BridgeNetwork("both", {
       networkName: "both",
@@ -70,11 +70,12 @@ describe("components", () => {
         { subnet: blocks.ipv6, gateway: "fd00:1::1" },
       ],
     });
-    assert.equal((labels as unknown[]).length, 1); // for a change of the options
+    // The only label is a hash of the options, so that changing an option replaces the network.
+    assert.equal((labels as unknown[]).length, 1);
     assert.equal(inputsOf(seen, NETWORK, "free").ipamConfigs, undefined);
   });
 
-  it("MacvlanNetwork creates one network on its parent, in mode bridge, with the first address as the router's", async () => {
+  it("MacvlanNetwork defaults to bridge mode and the first address as gateway, and accepts overrides", async () => {
     const lan = new MacvlanNetwork("lan", {
       networkName: "lan-net",
       parent: "eth1",
@@ -102,7 +103,7 @@ describe("components", () => {
     ]);
   });
 
-  it("ServiceImage pulls a reference and keeps it when the stack is destroyed", async () => {
+  it("ServiceImage pulls an image by reference, and keeps the image when the stack is destroyed", async () => {
     const image = new ServiceImage("redis", { source: { reference: "redis:7@sha256:abc" } });
     assert.equal(await resolved(image.imageId), "sha256:redis");
     assert.deepEqual(inputsOf(seen, IMAGE, "redis"), {
@@ -111,12 +112,13 @@ describe("components", () => {
     });
   });
 
-  it("ServiceImage builds a folder, and its name and triggers follow the content and the base", async () => {
+  it("ServiceImage builds from a folder, with a tag and trigger that hash the content and base image", async () => {
     const context = fileURLToPath(new URL("../../../images/web", import.meta.url));
     const build = (base: string) =>
       new ServiceImage(base, { source: { repository: "dockernet/web", context, base } });
     await Promise.all([build("one"), build("two")].map(({ imageId }) => resolved(imageId)));
-    const [one, two] = [inputsOf(seen, IMAGE, "one"), inputsOf(seen, IMAGE, "two")];
+    const one = inputsOf(seen, IMAGE, "one");
+    const two = inputsOf(seen, IMAGE, "two");
     const hash = (one.triggers as { context: string }).context;
     assert.deepEqual(one, {
       name: `dockernet/web:${hash}`,
@@ -136,7 +138,7 @@ describe("components", () => {
     labels: LABELS,
   };
 
-  it("Container runs one hardened container that waits for its health check", async () => {
+  it("Container declares one hardened container with the given health check", async () => {
     const service = new Container("web", {
       ...nginx,
       capabilities: ["CHOWN"],
@@ -167,7 +169,7 @@ describe("components", () => {
     });
   });
 
-  it("Container has the address that it is given, on a user-defined network only", async () => {
+  it("Container sets a static address on a user-defined network, but not on the network none", async () => {
     const fixed = new Container("fixed", { ...nginx, address: "172.30.5.9" });
     const bare = new Container("bare", { ...nginx, network: "none", address: "172.30.5.9" });
     await Promise.all([fixed, bare].map(({ containerName }) => resolved(containerName)));
@@ -188,7 +190,7 @@ describe("components", () => {
     assert.deepEqual(inputsOf(seen, CONTAINER, "open").ports, [{ ...port, ip: "0.0.0.0" }]);
   });
 
-  it("Container without a health check turns off the image's, unless it is asked for", async () => {
+  it("Container without a health check disables the image's check, unless imageHealthcheck is set or stayUpSec is 0", async () => {
     const { healthcheck: _, ...plain } = nginx;
     await Promise.all(
       [
@@ -197,13 +199,14 @@ describe("components", () => {
         new Container("sleeper", { ...plain, stayUpSec: 0 }),
       ].map(({ containerId }) => resolved(containerId)),
     );
-    const [own, image] = [inputsOf(seen, CONTAINER, "plain"), inputsOf(seen, CONTAINER, "image")];
+    const own = inputsOf(seen, CONTAINER, "plain");
+    const image = inputsOf(seen, CONTAINER, "image");
     assert.deepEqual(own.healthcheck, { tests: ["NONE"] });
     assert.equal(inputsOf(seen, CONTAINER, "sleeper").healthcheck, undefined);
     assert.equal(image.healthcheck, undefined);
   });
 
-  it("Container publishes ranges, of both protocols", async () => {
+  it("Container publishes port ranges, and both TCP and UDP ports", async () => {
     const ports = [
       { port: 8001, containerPort: 81, lastPort: 8002 },
       { port: 5300, containerPort: 53, protocol: "udp" },
@@ -223,7 +226,7 @@ describe("components", () => {
     );
   });
 
-  it("Container mounts volumes, folders of the host and memory, and joins networks with its aliases", async () => {
+  it("Container mounts volumes, host folders and tmpfs, and has its alias on every network", async () => {
     const mounts = [
       { type: "bind", source: "/etc/app", target: "/app", readOnly: true },
       { type: "tmpfs", target: "/run" },
@@ -245,7 +248,7 @@ describe("components", () => {
     ]);
   });
 
-  it("Container drops the listed capabilities, with or without the prefix of their names", async () => {
+  it("Container drops and adds the listed capabilities, with or without the CAP_ prefix", async () => {
     const drop = (dropCapabilities: string[], capabilities: string[] = []) =>
       new Container(`drop-${dropCapabilities.length}`, { ...nginx, dropCapabilities, capabilities })
         .containerId;
@@ -255,7 +258,7 @@ describe("components", () => {
     assert.deepEqual(capabilities, { drops: ["CAP_NET_RAW"], adds: ["CAP_SYS_TIME"] });
   });
 
-  it("HitCounter publishes only the web container, and keeps the hits on a volume", async () => {
+  it("HitCounter publishes only the web container's port, and stores Redis's data on a volume", async () => {
     const counter = new HitCounter("hits", {
       network: "lab-net",
       images: { redis: "sha256:r", web: "sha256:w" },
@@ -269,10 +272,8 @@ describe("components", () => {
       ),
       ["redis", "flask-redis"],
     );
-    const [redis, web] = [
-      inputsOf(seen, CONTAINER, "hits-redis"),
-      inputsOf(seen, CONTAINER, "hits"),
-    ];
+    const redis = inputsOf(seen, CONTAINER, "hits-redis");
+    const web = inputsOf(seen, CONTAINER, "hits");
     assert.equal(redis.ports, undefined);
     assert.deepEqual(redis.volumes, [{ volumeName: "redis-hits", containerPath: "/data" }]);
     assert.deepEqual(web.ports, [
@@ -284,7 +285,7 @@ describe("components", () => {
 
   const script = new URL("../../../components/network-namespace/namespace.sh", import.meta.url);
 
-  it("HostScript sends variables, script and verbs by stdin, and keeps the command short", async () => {
+  it("HostScript sends the variables and the script on stdin, not on the command line", async () => {
     const variables = { B: "it's", A: pulumi.output("$(1)") };
     const made = new HostScript("thing", {
       host: LOCAL,
@@ -309,7 +310,7 @@ describe("components", () => {
     });
   });
 
-  it("HostScript gives each step an id of its own, which a file name can have, for any resource name", async () => {
+  it("HostScript derives a unique STEP id, usable as a file name, from any resource name", async () => {
     const names = ["team/web", "team-web", "team web", `long-${"n".repeat(300)}`];
     const steps = names.map(async (name) => {
       await resolved(new HostScript(name, { host: LOCAL, script }).stdout);
@@ -321,7 +322,7 @@ describe("components", () => {
     assert.equal(new Set(await Promise.all(steps)).size, names.length);
   });
 
-  it("HostScript over SSH pins the host key, and replaces for another address", async () => {
+  it("HostScript over SSH pins the host key, and is replaced when the host's address changes", async () => {
     const connection = {
       host: "10.0.0.1",
       privateKey: pulumi.secret("key"),
@@ -338,7 +339,7 @@ describe("components", () => {
     assert.match(JSON.stringify(inputs.connection), /ssh-ed25519 AAAA/);
   });
 
-  it("NetworkNamespace and VethPair create one script each, identified by what it creates", async () => {
+  it("NetworkNamespace and VethPair each run one script, with their names as replacement triggers", async () => {
     const namespace = new NetworkNamespace("test1", {
       host: LOCAL,
       namespace: "test1",
@@ -363,7 +364,7 @@ describe("components", () => {
     );
   });
 
-  it("VethPair gives both ends one MTU, the usual one by default", async () => {
+  it("VethPair passes the given MTU to its script, and 1500 by default", async () => {
     const ends = [
       { namespace: "test1", interface: "veth-test1", address: "192.168.1.1/24" },
       { namespace: "test2", interface: "veth-test2", address: "192.168.1.2/24" },
@@ -377,7 +378,7 @@ describe("components", () => {
     assert.match(String(inputsOf(seen, COMMAND, "small").stdin), /^MTU='1400'$/m);
   });
 
-  it("EndpointRelease acts when it is deleted, and is created after the containers", async () => {
+  it("EndpointRelease declares a script that disconnects endpoints and runs on delete", async () => {
     const network = pulumi.output("lab-net");
     new EndpointRelease("release", { host: LOCAL, network, label: "lab=1", containers: [] });
     await settled(seen);

@@ -21,7 +21,7 @@ const SCRIPT = withVerbs(
 );
 type Files = Record<string, string>;
 
-describe("the copies of a Compose project's files on a host", function () {
+describe("copying a Compose project's files to a host (copies.sh)", function () {
   this.timeout(20_000);
   let home: string;
   let copies: string;
@@ -31,7 +31,7 @@ describe("the copies of a Compose project's files on a host", function () {
     home = scratchFolder();
     copies = join(home, ".local/share/dockernet/compose/shop/files");
     fakes = fakePrograms();
-    // A user other than root has the copies in the home folder.
+    // Simulate a non-root user, for whom the script stores the copies in the home folder.
     fakes.program("id", "echo 1000");
     fakes.program("docker", "");
   });
@@ -49,7 +49,7 @@ describe("the copies of a Compose project's files on a host", function () {
     return fakes.sh(`${assignments(variables)}\n${SCRIPT}`, { verb, env: { HOME: home } });
   }
 
-  /** Returns the id that the script prints. */
+  /** Runs the script, asserts that it succeeds, and returns the printed id of the copies. */
   function succeeds(...args: Parameters<typeof run>): string | undefined {
     const { status, stdout, stderr } = run(...args);
     assert.equal(status, 0, stderr);
@@ -74,7 +74,7 @@ describe("the copies of a Compose project's files on a host", function () {
     "data/bin/run.sh": "#!",
   };
 
-  it("have the content and the execute bit of the local files, behind a private folder", () => {
+  it("copies each file's content and execute bit into a folder that only the user can enter", () => {
     succeeds("up", FILES);
     assert.deepEqual(onHost(), FILES);
     const modeOf = (path: string) => statSync(join(copies, path)).mode & 0o777;
@@ -84,24 +84,24 @@ describe("the copies of a Compose project's files on a host", function () {
     );
   });
 
-  it("follow a local change and a local deletion, and keep their id", () => {
+  it("applies local changes and deletions on update, and keeps the same id", () => {
     const id = succeeds("up", FILES);
     assert.equal(succeeds("update", { "app.conf": "two" }), id);
     assert.deepEqual(onHost(), { "app.conf": "two" });
   });
 
-  it("leave nothing behind in a destroy if the host has changed nothing", () => {
+  it("removes all files and folders on destroy if nothing was changed on the host", () => {
     succeeds("up", FILES);
     succeeds("down", FILES);
     assert.deepEqual(readdirSync(join(home, ".local/share")), []);
   });
 
-  it("work for a mounted folder that has no files", () => {
+  it("accepts an empty mounted folder, and does not report the folder as lost", () => {
     succeeds("up", {});
     assert.doesNotMatch(run("holds", {}).stderr, /lost/);
   });
 
-  it("keep the files that the host has changed or added, through updates, a destroy and a new up", () => {
+  it("keeps files that were changed or added on the host, across update, destroy and up", () => {
     const data = { "data/db": "rows", "data/new": "upload" };
     succeeds("up", FILES);
     writeFiles(copies, data);
@@ -115,14 +115,14 @@ describe("the copies of a Compose project's files on a host", function () {
     assert.deepEqual(onHost(), { ...FILES, ...data });
   });
 
-  it("do not restore a file that the host has deleted", () => {
+  it("does not restore a file that was deleted on the host", () => {
     succeeds("up", FILES);
     rmSync(join(copies, "data/db"));
     succeeds("update", { ...FILES, "app.conf": "two" });
     assert.ok(!existsSync(join(copies, "data/db")));
   });
 
-  it("refuse a file that has changed on both sides, change nothing, and take the file once the host's file is moved away", () => {
+  it("refuses the whole update if a file changed on both sides, until the host's copy is moved away", () => {
     const changed = { ...FILES, "app.conf": "two", "data/db": "other seed" };
     succeeds("up", FILES);
     writeFiles(copies, { "data/db": "rows" });
@@ -134,14 +134,14 @@ describe("the copies of a Compose project's files on a host", function () {
     assert.deepEqual(onHost(), changed);
   });
 
-  it("refuse a new local file whose path the host already has", () => {
+  it("refuses a new local file if a file already exists at that path on the host", () => {
     succeeds("up", FILES);
     writeFiles(copies, { "data/new": "upload" });
     assert.equal(run("update", { ...FILES, "data/new": "local" }).status, 1);
     assert.equal(onHost()["data/new"], "upload");
   });
 
-  it("neither overwrite nor delete a SQLite database whose rows are only in its journal", () => {
+  it("neither overwrites nor deletes a SQLite database that has changes in its -wal file", () => {
     succeeds("up", FILES);
     writeFiles(copies, { "data/db-wal": "rows" });
     assert.equal(run("update", { ...FILES, "data/db": "other seed" }).status, 1);
@@ -149,7 +149,7 @@ describe("the copies of a Compose project's files on a host", function () {
     assert.deepEqual(onHost(), { "data/db": "seed", "data/db-wal": "rows" });
   });
 
-  it("neither write nor delete through a symlink that a container has made", () => {
+  it("neither writes nor deletes through a symlink that a container created", () => {
     succeeds("up", FILES);
     const elsewhere = join(home, "elsewhere");
     renameSync(join(copies, "data/bin"), elsewhere);
@@ -159,18 +159,18 @@ describe("the copies of a Compose project's files on a host", function () {
     assert.equal(readFileSync(join(elsewhere, "run.sh"), "utf8"), "#!");
   });
 
-  it("are drift if a mounted path is lost, and come back with another id", () => {
+  it("reports drift if a mounted file is lost, and restores the file under a new id", () => {
     const id = succeeds("up", FILES);
     assert.doesNotMatch(run("holds", FILES).stderr, /lost/);
     rmSync(join(copies, "app.conf"));
-    // The engine does this when it starts the container.
+    // Docker creates a folder in place of a missing bind source when it starts the container.
     mkdirSync(join(copies, "app.conf"));
     assert.match(run("holds", FILES).stderr, /> lost .*app\.conf/);
     assert.notEqual(succeeds("update", FILES), id);
     assert.deepEqual(onHost(), FILES);
   });
 
-  it("refuse a user whose folder differs from the folder that the containers mount", () => {
+  it("refuses to update if the containers mount the copies from another user's folder", () => {
     fakes.program(
       "docker",
       "case $1 in ps) echo abc ;; *) echo /var/lib/dockernet/compose/shop/files/data ;; esac",

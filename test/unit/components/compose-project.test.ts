@@ -32,25 +32,25 @@ const fixture = () => everything("shop", { IMAGE: image, SUBNET: "10.64.1", PORT
 describe("ComposeProject", function () {
   this.timeout(30_000);
 
-  describe("refuses before any change", () => {
+  describe("refuses, before changing anything,", () => {
     const waitsForJob = {
       image,
       depends_on: { job: { condition: "service_completed_successfully" } },
     };
     const withJob = (job: object) => ({ services: { web: waitsForJob, job: { image, ...job } } });
     const REFUSALS: Record<string, [model: object | string, ...named: string[]]> = {
-      "a broken file, in Compose's words": [
+      "a file with an unknown key, quoting Compose's error": [
         "services:\n  web: {image: a, portz: []}\n",
         "services.web",
         "portz",
       ],
-      "a file that is no YAML": ["services: [\n", "yaml"],
-      "unsupported keys, all at once": [
+      "a file that is not valid YAML": ["services: [\n", "yaml"],
+      "several unsupported keys, naming all of them in one error": [
         withWeb({ pids_limit: 5, oom_score_adj: 1 }),
         "services.web.oom_score_adj",
         "services.web.pids_limit",
       ],
-      "an unsupported key in a list": [
+      "an unsupported key inside a list item": [
         withWeb({ volumes: ["./a:/a:z"] }),
         "services.web.volumes.bind.selinux",
         "chcon",
@@ -72,7 +72,7 @@ describe("ComposeProject", function () {
         "services.web.environment.KEY",
         "DOCKERNET_UNSET",
       ],
-      "a port that lacks its variable": [
+      "a port that uses an unset variable": [
         withWeb({ ports: ["80:8$DOCKERNET_UNSET"] }),
         "DOCKERNET_UNSET",
       ],
@@ -96,17 +96,17 @@ describe("ComposeProject", function () {
         "services.web.platform",
         "wasi/wasm",
       ],
-      "a pull at each start": [withWeb({ pull_policy: "always" }), "services.web.pull_policy"],
+      "pull_policy: always": [withWeb({ pull_policy: "always" }), "services.web.pull_policy"],
       "a build from a URL": [
         withWeb({ build: "https://example.test/a.git" }),
         "services.web.build.context",
       ],
-      "a build without its folder": [
+      "a build whose context folder is missing": [
         withWeb({ build: "missing" }),
         "services.web.build.context",
         "missing",
       ],
-      "a build without its Dockerfile": [withWeb({ build: "." }), "services.web.build.dockerfile"],
+      "a build with no Dockerfile": [withWeb({ build: "." }), "services.web.build.dockerfile"],
       "an empty entrypoint without a command": [
         withWeb({ entrypoint: [] }),
         "services.web.entrypoint",
@@ -115,7 +115,7 @@ describe("ComposeProject", function () {
         withWeb({ security_opt: ["seccomp=profile.json"] }),
         "services.web.security_opt",
       ],
-      "a job that is restarted": [withJob({ restart: "always" }), "services.job.restart"],
+      "a job with restart: always": [withJob({ restart: "always" }), "services.job.restart"],
       "a job with a health check": [
         withJob({ healthcheck: { test: "true" } }),
         "services.job.healthcheck",
@@ -124,12 +124,12 @@ describe("ComposeProject", function () {
         withWeb({ healthcheck: { interval: "1s" } }),
         "services.web.healthcheck.test",
       ],
-      "a range of host ports for one port": [
+      "a range of host ports for a single container port": [
         withWeb({ ports: ["9000-9005:80"] }),
         "services.web.ports",
         "9000-9005",
       ],
-      "replicas with one host port": [
+      "several replicas that publish the same host port": [
         withWeb({ scale: 2, ports: ["8080:80"] }),
         "services.web.ports",
         "8080",
@@ -143,12 +143,12 @@ describe("ComposeProject", function () {
         withWeb({ extra_hosts: ["a=127.0.0.2", "a=127.0.0.3"] }),
         "services.web.extra_hosts",
       ],
-      "a memory limit that is no whole MiB": [
+      "a memory limit that is not a whole number of MiB": [
         withWeb({ mem_limit: 100_000_000 }),
         "services.web.mem_limit",
         "96m",
       ],
-      "a network of another driver": [
+      "a network with the macvlan driver": [
         withWeb({}, { networks: { default: { driver: "macvlan" } } }),
         "networks.default.driver",
       ],
@@ -156,7 +156,7 @@ describe("ComposeProject", function () {
         withWeb({}, { networks: { default: { enable_ipv6: true } } }),
         "networks.default.enable_ipv6",
       ],
-      "a subnet that is none": [
+      "a malformed subnet": [
         withWeb({}, { networks: { default: { ipam: { config: [{ subnet: "a" }] } } } }),
         "networks.default.ipam",
       ],
@@ -170,7 +170,7 @@ describe("ComposeProject", function () {
       });
     }
 
-    it("no file, a missing file, and a pipe", () => {
+    it("an empty list of files, a missing file, and a named pipe", () => {
       const pipe = join(dirname(writeProject({})), "pipe");
       execFileSync("mkfifo", [pipe]);
       for (const files of [[], ["/missing.yaml"], [pipe]]) {
@@ -182,8 +182,8 @@ describe("ComposeProject", function () {
     });
   });
 
-  describe("lets Compose read", () => {
-    it("later files, profiles, env files and the project's name", () => {
+  describe("when reading a project with Compose", () => {
+    it("applies additional files, profiles, env files and the project name", () => {
       const file = writeProject(withWeb({ hostname: "$HOST" }), {
         "more.yaml": { services: { debug: { image, profiles: ["debug"] } } },
         "prod.env": "HOST=prod\n",
@@ -201,7 +201,7 @@ describe("ComposeProject", function () {
       );
     });
 
-    it("$PWD as the project's folder", () => {
+    it("expands $PWD to the project's folder", () => {
       const file = writeProject(withWeb({ volumes: ["$PWD/data:/data"] }));
       assert.equal(
         readFile(file).model.services.web?.volumes?.[0]?.source,
@@ -209,7 +209,7 @@ describe("ComposeProject", function () {
       );
     });
 
-    it("an unset variable and an unsupported key in a service of an inactive profile", () => {
+    it("ignores an unset variable and an unsupported key in a service of an inactive profile", () => {
       const debug = {
         image,
         profiles: ["debug"],
@@ -222,7 +222,7 @@ describe("ComposeProject", function () {
       );
     });
 
-    it("a project with an unlisted override file, and warns of that file", () => {
+    it("warns about a compose.override.yaml that exists but is not listed in `files`", () => {
       const file = writeProject(withWeb({}), { "compose.override.yaml": withWeb({}) });
       const override = join(dirname(file), "compose.override.yaml");
       assert.deepEqual(
@@ -233,7 +233,7 @@ describe("ComposeProject", function () {
     });
   });
 
-  describe("the search for Compose", () => {
+  describe("when searching for the Compose program", () => {
     const { program } = fakeProgramsHere();
     const VERSIONS = {
       "1.29.2": false,
@@ -243,7 +243,7 @@ describe("ComposeProject", function () {
       "": false,
     };
     for (const [version, isTaken] of Object.entries(VERSIONS)) {
-      it(`${isTaken ? "takes" : "passes over"} a program that prints the version "${version}"`, () => {
+      it(`${isTaken ? "accepts" : "skips"} a program that prints the version "${version}"`, () => {
         program("docker", "exit 1");
         program("docker-compose", `echo ${version}`);
         assert.deepEqual(findCompose(), isTaken ? ["docker-compose"] : undefined);
@@ -251,7 +251,7 @@ describe("ComposeProject", function () {
     }
   });
 
-  it("has every supported key in a fixture", () => {
+  it("supports no Compose key that the test fixtures leave unused", () => {
     const file = fixture();
     const options = [
       "--file",
@@ -272,13 +272,14 @@ describe("ComposeProject", function () {
             (value): value is Record<string, unknown> =>
               typeof value === "object" && value !== null,
           );
-        const found = maps.flatMap((map) =>
-          key === "*" ? Object.values(map) : key in map ? [map[key]] : [],
-        );
+        const found = maps.flatMap((map) => {
+          if (key === "*") return Object.values(map);
+          return key in map ? [map[key]] : [];
+        });
         if (found.length === 0) return `${path}${key}`;
         return inner === true ? [] : unused(inner, found, `${path}${key}.`);
       });
-    // Compose prints this key only if it is false.
+    // `compose config` prints create_host_path only if it is false, so search the fixture's text.
     assert.match(readFileSync(file, "utf8"), /create_host_path: true/);
     assert.deepEqual(
       unused(SUPPORTED, [model], "").filter((path) => !path.endsWith(".create_host_path")),
@@ -286,7 +287,7 @@ describe("ComposeProject", function () {
     );
   });
 
-  describe("under mocks", () => {
+  describe("under Pulumi's mocks", () => {
     async function declared(file: string, more = {}, opts = () => ({})) {
       const seen = await recordResources();
       await resolved(new ComposeProject("shop", { files: [file], ...more }, opts()).services);
@@ -294,7 +295,7 @@ describe("ComposeProject", function () {
       return { seen, container: (name: string) => inputsOf(seen, CONTAINER, `shop-${name}-1`) };
     }
 
-    it("passes on the keys that the tests' engine cannot apply", async () => {
+    it("passes on privileged, runtime and memory reservations, which the test engine cannot apply", async () => {
       const { container } = await declared(join(dirname(fixture()), "mocked.yaml"));
       const { privileged, runtime, memoryReservation } = container("special");
       assert.deepEqual(
@@ -303,7 +304,7 @@ describe("ComposeProject", function () {
       );
     });
 
-    it("publishes a port without an address on publishAddress, by default on the loopback", async () => {
+    it("publishes a port that has no address on publishAddress, which defaults to 127.0.0.1", async () => {
       const file = writeProject(withWeb({ ports: ["80:80", "127.0.0.2:81:81"] }));
       const addresses = async (more: object) =>
         ((await declared(file, more)).container("web").ports as { ip: string }[]).map(
@@ -313,7 +314,7 @@ describe("ComposeProject", function () {
       assert.deepEqual(await addresses({ publishAddress: "0.0.0.0" }), ["0.0.0.0", "127.0.0.2"]);
     });
 
-    it("declares one image for all services that name it, also if a service builds that image", async () => {
+    it("declares one image for all services that share an image name, whether pulled or built", async () => {
       const services = {
         a: { image },
         b: { image },
@@ -327,7 +328,7 @@ describe("ComposeProject", function () {
       assert.equal(container("user").image, container("built").image);
     });
 
-    it("runs the command as the entrypoint if the file empties the entrypoint", async () => {
+    it("uses the command as the entrypoint if the file sets an empty entrypoint", async () => {
       const { container } = await declared(
         writeProject(withWeb({ entrypoint: [], command: ["serve", "-v"] })),
       );
@@ -337,7 +338,7 @@ describe("ComposeProject", function () {
       );
     });
 
-    it("mounts a secret that is binary or under a mount, and writes any other secret", async () => {
+    it("bind-mounts a secret that is binary or lies under a mount, and uploads other secrets", async () => {
       const web = {
         secrets: ["text", "binary", { source: "text", target: "/data/key" }],
         volumes: ["/data"],
@@ -358,7 +359,7 @@ describe("ComposeProject", function () {
       );
     });
 
-    it("copies the paths of the project's folder to a RemoteEngine, and leaves other paths to that host", async () => {
+    it("copies bind sources inside the project's folder to a RemoteEngine, and leaves other paths unchanged", async () => {
       const volumes = [
         "./site:/site",
         "/var/run/docker.sock:/var/run/docker.sock",
@@ -384,7 +385,7 @@ describe("ComposeProject", function () {
     });
   });
 
-  describe("the files for a host", () => {
+  describe("when collecting the files to copy to a host", () => {
     const read = (files: Parameters<typeof writeProject>[1], prepare = (_folder: string) => {}) => {
       const file = writeProject(
         withWeb({ volumes: ["./site:/site", "./missing:/missing"] }),
@@ -394,7 +395,7 @@ describe("ComposeProject", function () {
       return readMountedFiles(readFile(file), ["web"]);
     };
 
-    it("are the regular files under the mounted paths", () => {
+    it("returns only the regular files under the mounted paths", () => {
       const { mounts, files } = read({ "site/a b": "1", "site/inner/c": "", other: "2" });
       assert.deepEqual(
         [mounts, files.map(({ path }) => path)],
@@ -405,7 +406,7 @@ describe("ComposeProject", function () {
       );
     });
 
-    it("are refused if a secret that must be mounted is outside of the project's folder", () => {
+    it("refuses a secret that must be mounted but lies outside the project's folder", () => {
       const secrets = { key: { file: "../key" } };
       const file = writeProject(withWeb({ read_only: true, secrets: ["key"] }, { secrets }), {
         "../key": "a",
@@ -416,7 +417,7 @@ describe("ComposeProject", function () {
       );
     });
 
-    it("are refused past the limits of size and number", () => {
+    it("refuses files that exceed the limit on total size or on the number of files", () => {
       assert.equal(read({ "site/a": Buffer.alloc(MOST_COPIED_MIB * 2 ** 20) }).files.length, 1);
       assert.throws(
         () => read({ "site/a": Buffer.alloc(MOST_COPIED_MIB * 2 ** 20 + 1) }),
@@ -429,7 +430,7 @@ describe("ComposeProject", function () {
       assert.throws(() => read(Object.fromEntries(many)), naming(`${MOST_COPIED_FILES}`));
     });
 
-    it("are refused with a symlink, a pipe, a newline in a name, or an open SQLite database", () => {
+    it("refuses a symlink, a named pipe, a newline in a name, and an open SQLite database", () => {
       assert.throws(
         () => read({ "site/a": "" }, (folder) => symlinkSync("/etc", join(folder, "site/link"))),
         naming("site/link"),

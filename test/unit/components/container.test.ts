@@ -9,7 +9,7 @@ import { timeLimitSec } from "../../../components/container/wait.ts";
 import { naming } from "../../support/assertions.ts";
 import { inputsOf, type Registered, recordResources, refusalOf, resolved } from "../mocks.ts";
 
-describe("the arguments of a Container", () => {
+describe("Container's argument handling", () => {
   let seen: Registered[];
   beforeEach(async () => {
     seen = await recordResources();
@@ -22,7 +22,7 @@ describe("the arguments of a Container", () => {
     return inputsOf(seen, "docker:index/container:Container", "it");
   };
 
-  it("bring KILL with SETUID, if init has to pass signals on without it", async () => {
+  it("adds KILL along with SETUID, unless init is off or dropCapabilities lists KILL", async () => {
     const cases = [
       [{}, ["CAP_SETUID", "CAP_KILL"]],
       [{ init: false }, ["CAP_SETUID"]],
@@ -34,7 +34,7 @@ describe("the arguments of a Container", () => {
     }
   });
 
-  it("wait for all retries of a health check", async () => {
+  it("allows time for all retries of the health check, unless healthTimeoutSec is set", async () => {
     const healthcheck = {
       tests: ["CMD", "true"],
       interval: "1m30s",
@@ -45,7 +45,7 @@ describe("the arguments of a Container", () => {
     assert.equal(await timeLimitSec({ healthcheck, healthTimeoutSec: 7 }), 7);
   });
 
-  it("resolve the paths of binds on this host", async () => {
+  it("resolves ~ and relative bind sources to absolute paths on the workstation", async () => {
     const mounts = ["~/a", ".", "./b/c"].map((source) => ({
       type: "bind" as const,
       source,
@@ -56,7 +56,7 @@ describe("the arguments of a Container", () => {
     assert.deepEqual(paths, [join(homedir(), "a"), resolve(), resolve("b/c")]);
   });
 
-  it("are refused with the wrong value", () => {
+  it("refuses invalid arguments with an error that names the wrong value or setting", () => {
     const wrong: readonly (readonly [Partial<ContainerArgs>, string])[] = [
       [{ command: ["redis-server", "--save", ""] }, "entrypoint"],
       [{ workingDir: "app" }, '"app"'],
@@ -74,11 +74,11 @@ describe("the arguments of a Container", () => {
       naming(value)({ message: refusalOf(seen, () => make(args)) });
   });
 
-  it("have the working directory as the engine stores it", async () => {
+  it("normalizes the slashes in workingDir, as Docker does", async () => {
     assert.equal((await inputsFor({ workingDir: "/srv//app/" })).workingDir, "/srv/app");
   });
 
-  it("have the same digests in any order, except the words of a health check", () => {
+  it("computes digests that ignore the order of capabilities, but not of health check arguments", () => {
     const [one, other] = [
       ["a", "b"],
       ["b", "a"],
@@ -87,7 +87,7 @@ describe("the arguments of a Container", () => {
     assert.notEqual(one?.get("healthcheck"), other?.get("healthcheck"));
   });
 
-  it("have the digests that existing containers carry, or an upgrade would replace them", async () => {
+  it("computes the same digests as earlier releases, so that an upgrade replaces no container", async () => {
     const inputs = await inputsFor({
       healthcheck: "true",
       cpus: 1,
@@ -111,26 +111,31 @@ describe("the arguments of a Container", () => {
   });
 });
 
-describe("an anonymous volume", () => {
+describe("an existing anonymous volume", () => {
   const cases = [
-    ["of the image is mounted", true, {}, true],
-    ["of the program is mounted", false, { volumes: [{ containerPath: "/data/" }] }, true],
-    ["is left when the program removes its mount", false, {}, false],
+    ["stays mounted if the image declares it", true, {}, true],
     [
-      "is left for a named one",
+      "stays mounted if the program declares it",
+      false,
+      { volumes: [{ containerPath: "/data/" }] },
+      true,
+    ],
+    ["is unmounted if the program no longer declares it", false, {}, false],
+    [
+      "is unmounted if a named volume takes its path",
       true,
       { volumes: [{ containerPath: "/data", volumeName: "named" }] },
       false,
     ],
     [
-      "is left for a bind",
+      "is unmounted if a bind mount takes its path",
       true,
       { volumes: [{ containerPath: "/data", hostPath: "/srv" }] },
       false,
     ],
-    ["is left for memory", true, { tmpfs: { "/data": "" } }, false],
+    ["is unmounted if a tmpfs takes its path", true, { tmpfs: { "/data": "" } }, false],
     [
-      "is left for the mount of a transformation",
+      "is unmounted if a mount added by a Pulumi transformation takes its path",
       true,
       { mounts: [{ type: "bind", target: "/data" }] },
       false,
@@ -144,7 +149,7 @@ describe("an anonymous volume", () => {
   }
 });
 
-describe("the report of a failed start", () => {
+describe("the error report for a container that failed to start", () => {
   const NO_SHELL =
     'OCI runtime exec failed: exec: "sh": executable file not found in $PATH: unknown';
   const cases = [
@@ -158,7 +163,7 @@ describe("the report of a failed start", () => {
     { named: undefined, output: "\u001b[31msyntax error", code: 2 },
   ];
   for (const { named, output = "", code, probe, args = {} } of cases) {
-    it(`names ${named ?? "no argument"} for ${JSON.stringify(output || probe || args)}`, () => {
+    it(`suggests ${named ?? "no argument"} for ${JSON.stringify(output || probe || args)}`, () => {
       const Health = { Status: "starting", Log: probe ? [{ ExitCode: -1, Output: probe }] : null };
       const State = {
         Status: code === undefined ? "running" : "exited",

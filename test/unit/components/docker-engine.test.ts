@@ -14,16 +14,17 @@ const SPIES = ["install", "start", "remove"]
   .map((verb) => `${verb}_engine() { echo ${verb}; }`)
   .join("; ");
 
-/** A host whose programs are these; all calls of apt-get are in its log. */
+/** Creates a fake host with the given fake programs. The fake apt-get logs every call. */
 function host(programs: Readonly<Record<string, string>> = {}) {
-  const [{ program, sh, folder }, state] = [fakePrograms(), scratchFolder()];
+  const { program, sh, folder } = fakePrograms();
+  const state = scratchFolder();
   const all = { "apt-get": 'echo "$*" >>"$0.log"', id: "echo 0", systemctl: "", ...programs };
   for (const [name, text] of Object.entries(all)) program(name, text);
   const log = join(folder, "apt-get.log");
   const paths = `ARCHIVE_HOME=${folder}/archive LINKS=${folder}/dockerd UNIT_FILE=${folder}/unit`;
   return {
     state,
-    /** Leaves what an installation has written before its first program. */
+    /** Writes the state files that an installation creates before it installs any program. */
     begin(source: string) {
       writeFileSync(join(state, "owner"), "dockernet/mine");
       writeFileSync(join(state, "source"), source);
@@ -41,13 +42,13 @@ function host(programs: Readonly<Record<string, string>> = {}) {
   };
 }
 
-describe("a missing Docker engine", () => {
+describe("installing a missing Docker engine", () => {
   const source = (candidate: string, clusterStore: boolean) =>
     host({ "apt-cache": `echo "  Candidate: ${candidate}"` })
       .run("choose_source", clusterStore)
       .stdout.trim();
 
-  it("comes from the distribution's package if its version fits, and else from the archive", () => {
+  it("uses the distribution's package if its version is suitable, and otherwise the archive", () => {
     const candidates = ["20.10.24+dfsg1-1", "1:26.1.5+dfsg1-9", "(none)"];
     assert.deepEqual(
       [true, false].map((clusterStore) => candidates.map((each) => source(each, clusterStore))),
@@ -66,7 +67,7 @@ describe("a missing Docker engine", () => {
     assert.deepEqual(aptCalls(), ["cloud-init status --wait", "-qq update"]);
   });
 
-  it("is refused on a kernel without xt_addrtype, unless that cannot be seen", () => {
+  it("refuses a kernel without xt_addrtype, but proceeds if the kernel config is unavailable", () => {
     const text = ENGINE.replaceAll(/\/var\/lib\/docker\b|\/sys\/module/g, scratchFolder()).replace(
       "/run/systemd/system",
       "/",
@@ -86,7 +87,7 @@ describe("a missing Docker engine", () => {
     assert.match(refused.stderr, /xt_addrtype.*kernel-modules-extra-6\.12\.0-el10/);
   });
 
-  it("needs a checksum of an unknown version, and 20.10 for a cluster store", () => {
+  it("requires a checksum for an unknown version, and version 20.10 for a cluster store", () => {
     for (const clusterStore of [true, false])
       assert.equal(engineSourceProblem({ clusterStore }), undefined);
     assert.match(engineSourceProblem({ archive: { version: "27.0.1" } }) ?? "", /SHA-256/);
@@ -111,7 +112,7 @@ describe("a Docker engine that this stack has not installed", () => {
   });
 
   for (const source of ["archive", "package"]) {
-    it(`is left alone if it came after an interrupted installation from the ${source}`, () => {
+    it(`is left alone if it appeared after this stack's interrupted ${source} installation`, () => {
       const { run, state, begin } = host({
         dockerd: "echo Docker version 26.1.5, build x",
         "dpkg-query": "echo installed",
@@ -124,7 +125,7 @@ describe("a Docker engine that this stack has not installed", () => {
 });
 
 describe("a Docker engine that this stack has installed", () => {
-  it("is outside lib, unless an earlier release has left its folder, link or unit", () => {
+  it("is in /usr/local, or in /usr/local/lib if an earlier release left a folder, symlink or unit", () => {
     const home = (left: string) => {
       const { sh, folder } = fakePrograms();
       const text = ENGINE.replaceAll(
@@ -145,14 +146,14 @@ describe("a Docker engine that this stack has installed", () => {
       assert.equal(home(left), "/usr/local/lib/dockernet-engine", left);
   });
 
-  it("stays, with its mark, if dpkg cannot be asked", () => {
+  it("is kept on destroy, with its owner mark, if dpkg-query fails", () => {
     const { run, state, begin } = host({ dockerd: "", "dpkg-query": "exit 2" });
     begin("package");
     const { status, stdout } = run(`${SPIES}; down`);
     assert.deepEqual([status, stdout, existsSync(join(state, "owner"))], [3, "", true]);
   });
 
-  it("stays if it does not say what it holds", () => {
+  it("is kept on destroy if `docker` fails to report whether the engine is in use", () => {
     const { run, state, begin, aptCalls } = host({
       dockerd: "",
       docker: "exit 1",
@@ -179,7 +180,7 @@ describe("the launcher of an engine with a cluster store", () => {
       .split("\n");
   };
 
-  it("passes all options unless the version is known to lack stores", () => {
+  it("passes all options to dockerd if the version supports cluster stores or is unknown", () => {
     for (const version of ["20.10.24+dfsg1", "dev"])
       assert.deepEqual(launched(version), [
         "--cluster-store=x",
@@ -188,14 +189,14 @@ describe("the launcher of an engine with a cluster store", () => {
       ]);
   });
 
-  it("leaves out the store after an upgrade, which may have moved the program", () => {
+  it("drops the cluster store options for Docker 23 or later, even if dockerd has moved", () => {
     assert.deepEqual(launched("23.0.1"), ["--label=a b"]);
     assert.deepEqual(launched("28.5.2", "/missing/sbin/dockerd"), ["--label=a b"]);
   });
 });
 
-describe("the source of etcd by default", () => {
-  it("is the archive on a host without apt", () => {
+describe("the default installation source of etcd", () => {
+  it("is the package on a host with apt, and the archive on a host without apt", () => {
     const choice = script("etcd-cluster/install.sh").replace("[ -x /usr/bin/etcd ]", "false");
     const source = (hasApt: boolean) => {
       const text = choice.replace(/^has_apt\(\).*/m, `has_apt() { ${hasApt}; }`);

@@ -10,20 +10,21 @@ const SCRIPT = pathToFileURL(join(PROJECT, "components/cluster-store-engine/endp
 const HERE = "10.0.0.11";
 const THERE = "10.0.0.12";
 
-/** An endpoint in the store. */
 interface Endpoint {
   readonly name: string;
   readonly locator: string;
 }
 
-describe("endpoints in a cluster store", () => {
+describe("releasing stale endpoints in a cluster store", () => {
   const { folder, program, sh } = fakePrograms();
 
   /**
-   * What the engine is asked to do if the store has these endpoints, `running` are on the network,
-   * those and `later` at the second look, and `stopped` exist.
+   * Runs `release_endpoints` against a fake store that holds `endpoints`, and returns the changes
+   * that the script requested from docker and etcdctl. `running` names the containers on the
+   * network, `later` the containers that have joined by the script's second listing, and `stopped`
+   * the containers that exist but do not run.
    */
-  function asked(
+  function requestedChanges(
     endpoints: readonly Endpoint[],
     {
       running = "",
@@ -72,43 +73,45 @@ describe("endpoints in a cluster store", () => {
   const own = { name: "web", locator: HERE };
   const others = { name: "web", locator: THERE };
 
-  it("are removed if their container is of this host and does not run, under another name while it exists", () => {
-    assert.deepEqual(asked([own]), ["network disconnect --force n1 web"]);
-    assert.deepEqual(asked([own], { stopped: "web", running: "redis" }), [
+  it("disconnects the endpoint of a missing local container, and briefly renames a stopped one", () => {
+    assert.deepEqual(requestedChanges([own]), ["network disconnect --force n1 web"]);
+    assert.deepEqual(requestedChanges([own], { stopped: "web", running: "redis" }), [
       "rename web web.released",
       "network disconnect --force n1 web",
       "rename web.released web",
     ]);
   });
 
-  it("are kept if another container's id starts with their name", () => {
-    assert.deepEqual(asked([{ name: "db", locator: HERE }], { warns: true }), []);
+  it("keeps an endpoint and warns if its name is a prefix of another container's id", () => {
+    assert.deepEqual(requestedChanges([{ name: "db", locator: HERE }], { warns: true }), []);
   });
 
-  it("are kept if the engine does not say whether their container exists", () => {
-    assert.deepEqual(asked([{ name: "slow", locator: HERE }], { warns: true }), []);
+  it("keeps an endpoint and warns if inspecting its container times out", () => {
+    assert.deepEqual(requestedChanges([{ name: "slow", locator: HERE }], { warns: true }), []);
   });
 
-  it("of an engine that was upgraded are left to the other engines, as those of no host", () => {
-    assert.deepEqual(asked([own, others], { version: "26.1.5" }), [
+  it("sets the locator of local endpoints to 0.0.0.0 if the engine is too new for cluster stores", () => {
+    assert.deepEqual(requestedChanges([own, others], { version: "26.1.5" }), [
       '/docker/network/v1.0/endpoint/n1/0 {"name":"web","locator":"0.0.0.0"}',
     ]);
   });
 
-  it("are kept if their container runs, or runs soon after", () => {
-    assert.deepEqual(asked([own], { running: "web" }), []);
-    assert.deepEqual(asked([own], { later: "web" }), []);
+  it("keeps an endpoint whose container is running or starts moments later", () => {
+    assert.deepEqual(requestedChanges([own], { running: "web" }), []);
+    assert.deepEqual(requestedChanges([own], { later: "web" }), []);
   });
 
-  it("of another host are kept, also if a stopped container here has that name, unless that host is gone", () => {
-    assert.deepEqual(asked([others], { stopped: "web" }), []);
-    assert.deepEqual(asked([others], { stopped: "web", addresses: "" }), []);
-    assert.deepEqual(asked([others], { addresses: HERE }), ["network disconnect --force n1 web"]);
+  it("keeps another host's endpoint despite a stopped local namesake, unless that host is gone", () => {
+    assert.deepEqual(requestedChanges([others], { stopped: "web" }), []);
+    assert.deepEqual(requestedChanges([others], { stopped: "web", addresses: "" }), []);
+    assert.deepEqual(requestedChanges([others], { addresses: HERE }), [
+      "network disconnect --force n1 web",
+    ]);
   });
 });
 
-describe("an engine that sends packets to a host's old address", () => {
-  it("starts the containers that it has stopped, also if its restart fails", () => {
+describe("repairing an engine that sends packets to another host's old address", () => {
+  it("starts the stopped containers again even if the engine's restart fails", () => {
     const { folder, program, sh } = fakePrograms();
     program("docker", 'if [ "$1" = ps ]; then echo web; else echo "$*" >>"$0.log"; fi');
     const script = readScript(

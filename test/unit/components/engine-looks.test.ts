@@ -9,10 +9,10 @@ import { fakePrograms } from "../fakes.ts";
 const SILENT =
   "Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?";
 const MINE = "dockernet/practice";
-/** Commands that change something on an engine. */
+/** Matches the docker commands that change something on an engine. */
 const CHANGES = /\b(rm|disconnect|leave|init|join(?!-)|create|rename|run|update)\b/;
 
-describe("a script that asks an engine", () => {
+describe("host scripts that query a Docker engine", () => {
   const { folder, program, sh } = fakePrograms();
   const data = join(folder, "data");
   const log = join(folder, "log");
@@ -24,8 +24,8 @@ describe("a script that asks an engine", () => {
   });
 
   /**
-   * Runs a verb of a script with these programs; returns its exit code, its output and what it
-   * changed.
+   * Runs a verb of a script with a fake `docker` and `curl`. Returns the exit code, stderr, and the
+   * docker commands that would have changed the engine.
    */
   function run(
     file: string,
@@ -57,13 +57,13 @@ describe("a script that asks an engine", () => {
     ["swarm-service/service.sh", { NAME: "web", OWNER: MINE }],
     ["swarm-cluster/node.sh", { OWNER: MINE }],
   ];
-  /** An engine that has no object; `$3` is the first argument after `inspect --format`. */
+  /** A fake `docker` for an engine without objects. `inspect` fails with the message `$WORDS`. */
   const EMPTY = `case "$*" in
     *DockerRootDir*) echo ${data} ;; *LocalNodeState*) echo inactive ;;
     *inspect*) for name in "$@"; do :; done; echo "Error response from daemon: $WORDS" >&2; exit 1 ;;
     esac`;
   for (const [file, variables] of FORGETS) {
-    it(`forgets nothing if the engine does not answer: ${file}`, () => {
+    it(`down fails if the engine is unreachable, but succeeds if the object is gone: ${file}`, () => {
       const { status, stderr, changed } = run(file, "down", variables, {
         docker: `echo '${SILENT}' >&2; exit 1`,
       });
@@ -77,7 +77,7 @@ describe("a script that asks an engine", () => {
     });
   }
 
-  it("takes a volume only if there is none, it has the mark, or it has none and its container", () => {
+  it("accept a volume that is absent, has our owner mark, or is unmarked and used by our container", () => {
     const ENGINES = [
       ["echo 'Error: No such volume: hits' >&2; exit 1", 0],
       [`echo ${MINE}`, 0],
@@ -97,7 +97,7 @@ describe("a script that asks an engine", () => {
     }
   });
 
-  describe("of a swarm's node", () => {
+  describe("on a swarm node", () => {
     const OTHER = "10.0.0.12";
     const node = {
       ADDRESS: "10.0.0.11",
@@ -137,7 +137,7 @@ describe("a script that asks an engine", () => {
       };
     };
 
-    it("leaves a swarm, and creates one, only if the engine says that it is in none", () => {
+    it("run `swarm init` only if the node is inactive, and change nothing in any other state", () => {
       for (const state of ["error", "locked", "pending", ""]) {
         assert.deepEqual(changes(state), { ok: false, changed: [] }, state);
       }
@@ -145,7 +145,7 @@ describe("a script that asks an engine", () => {
       assert.deepEqual(changes("inactive"), { ok: true, changed: ["swarm init"] });
     });
 
-    it("finishes a leave that has timed out, and repeats no other", () => {
+    it("retry `swarm leave` and remove leftover tasks after a timeout, but not after other errors", () => {
       const leaves = (error: string) => {
         rmSync(data, { recursive: true, force: true });
         mkdirSync(join(data, "dockernet-swarm"), { recursive: true });
@@ -162,7 +162,7 @@ describe("a script that asks an engine", () => {
       assert.deepEqual(leaves("This node is not part of a swarm"), [leave]);
     });
 
-    it("starts only containers with a restart policy that the engine could not attach", () => {
+    it("start only containers that have a restart policy and failed to attach to a network", () => {
       const script = readScript(
         pathToFileURL(join(PROJECT, "components/swarm-cluster/reattach.sh")),
       );
@@ -190,13 +190,13 @@ describe("a script that asks an engine", () => {
       }
     });
 
-    it("stays in a swarm that the state does not know yet, if the first up fails", () => {
+    it("do not leave a swarm that is not yet in the Pulumi state when the first up fails", () => {
       assert.deepEqual(changes("pending", { verb: "up" }), { ok: false, changed: [] });
       const variables = { JOIN: OTHER, TOKEN: "t", CLUSTER: "c2" };
       assert.deepEqual(changes("active", { verb: "up", variables }), { ok: false, changed: [] });
     });
 
-    it("creates no second swarm while another manager is silent, which may have the first", () => {
+    it("create no swarm on update while another manager is unreachable or listens on port 2377", () => {
       const curl = `echo "* connect to ${OTHER} port 2377 failed: No route to host"; exit 7`;
       assert.deepEqual(changes("inactive", { curl }), { ok: false, changed: [] });
       assert.deepEqual(changes("inactive", { curl: "exit 28" }), { ok: false, changed: [] });
@@ -207,7 +207,7 @@ describe("a script that asks an engine", () => {
       });
     });
 
-    it("keeps the swarm of another environment, and of a manager that is to join another one", () => {
+    it("never leave another environment's swarm, and refuse to move a manager to another swarm", () => {
       assert.deepEqual(changes("active", { owner: "dockernet/other" }), { ok: false, changed: [] });
       assert.deepEqual(changes("active", { owner: "dockernet/other", verb: "down" }), {
         ok: true,
@@ -222,7 +222,7 @@ describe("a script that asks an engine", () => {
     });
   });
 
-  it("keeps a service that the state does not know yet, if the first up fails", () => {
+  it("do not remove a service that is not yet in the Pulumi state when the first up fails", () => {
     const variables = {
       NAME: "web",
       OWNER: MINE,
@@ -237,7 +237,7 @@ describe("a script that asks an engine", () => {
     assert.deepEqual([status, changed], [1, []]);
   });
 
-  it("calls the disk of a virtual machine damaged only if qemu-img has looked at it", () => {
+  it("report a VM's disk as damaged if qemu-img finds corruption, but not if qemu-img cannot run", () => {
     mkdirSync(join(folder, "vm"));
     for (const file of ["disk.qcow2", "disk.raw", "vmlinuz", "initrd", "arguments", "settings.tar"])
       writeFileSync(join(folder, "vm", file), "x");
@@ -256,7 +256,7 @@ describe("a script that asks an engine", () => {
     }
   });
 
-  it("starts only containers again that the engine stopped in its start, and none if that time is not known", () => {
+  it("restart only containers that exited during the engine's start, and none if the start time is unknown", () => {
     const ago = (seconds: number) => new Date(Date.now() - seconds * 1000);
     const exited = { now: ago(5), long: ago(500) };
     const lines = Object.entries(exited).map(
@@ -279,8 +279,9 @@ describe("a script that asks an engine", () => {
     assert.equal(started(""), "");
   });
 
-  it("keeps the unit and the data of an etcd member that belong to someone else", () => {
-    const [unit, data] = [join(folder, "unit"), join(folder, "private")];
+  it("refuse an etcd unit of another environment, and etcd data with another cluster's token", () => {
+    const unit = join(folder, "unit");
+    const data = join(folder, "private");
     writeFileSync(unit, "# Owner: dockernet/other\n");
     mkdirSync(data);
     writeFileSync(join(data, "token"), "theirs\n");
@@ -297,8 +298,9 @@ describe("a script that asks an engine", () => {
     );
   });
 
-  it("removes a docker_gwbridge that came with it, also if that was in use in a replacement, and no older one", () => {
-    const [older, own] = ["a1", "b2"];
+  it("remove a docker_gwbridge created after setup once it is unused, but never a pre-existing one", () => {
+    const older = "a1";
+    const own = "b2";
     program(
       "docker",
       `case "$*" in *ls*) cat ${folder}/ids ;; *inspect*) cat ${folder}/bridge ;; *) echo "$*" >>${log} ;; esac`,

@@ -11,7 +11,7 @@ const hex = (address: string) =>
 const route = (base: string, mask: string, gateway = "0.0.0.0", device = "eth0") =>
   [device, hex(base), hex(gateway), 1, 0, 0, 0, hex(mask)].join("\t");
 
-/** A host with these routes and a default one, at which `client` has logged in. */
+/** Creates a fake host with a default route plus `routes`, and an SSH login from `client`. */
 function host(client: string, ...routes: readonly string[]) {
   const { sh, folder } = fakePrograms();
   const config = join(folder, "config.json");
@@ -27,8 +27,8 @@ function host(client: string, ...routes: readonly string[]) {
   };
 }
 
-describe("the subnets of an engine", () => {
-  it("endanger only addresses that its next bridges would take", () => {
+describe("choosing the default subnets of a Docker engine", () => {
+  it("flags the SSH client's address only if one of Docker's next bridges would cover it", () => {
     const endangered = (...of: Parameters<typeof host>) =>
       host(...of)
         .run("endangered_address")
@@ -42,7 +42,7 @@ describe("the subnets of an engine", () => {
     assert.equal(endangered("192.168.1.5", route("172.16.0.0", "255.240.0.0")), "192.168.1.5");
   });
 
-  it("leave out the login's address, peers and routes", () => {
+  it("writes address pools that avoid the SSH client, the peers and the host's routes", () => {
     const { run, config } = host("172.17.5.5", route("172.19.4.0", "255.255.255.0", "10.0.0.1"));
     run("PEERS='172.18.0.7 172.21.0.7'; write_pools");
     const [first, second] = JSON.parse(readFileSync(config, "utf8"))["default-address-pools"];
@@ -51,7 +51,7 @@ describe("the subnets of an engine", () => {
     assert.equal(existsSync(config), false);
   });
 
-  it("never change a daemon.json of the host's owner, and are refused unless it has its own", () => {
+  it("never changes an existing daemon.json, and fails unless that file sets the subnets itself", () => {
     for (const [text, status] of [
       ['{"debug": true}', 1],
       ['{"bip": "10.9.0.1/24"}', 0],
@@ -65,7 +65,7 @@ describe("the subnets of an engine", () => {
     }
   });
 
-  it("are refused if docker0 has taken a peer's address", () => {
+  it("fails if the host routes a peer's address into docker0", () => {
     const bridge = route("172.17.0.0", "255.255.0.0", "0.0.0.0", "docker0");
     const { run } = host("10.1.2.3", bridge, route("172.17.8.0", "255.255.255.0", "10.0.0.1"));
     const status = (peer: string) => run(`PEERS=${peer}; check_peers`).status;

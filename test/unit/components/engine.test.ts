@@ -8,7 +8,7 @@ import { RemoteEngine } from "../../../components/RemoteEngine.ts";
 import { fakeProgramsHere } from "../fakes.ts";
 import { recordResources } from "../mocks.ts";
 
-describe("the engine of a provider", () => {
+describe("Engine, which queries the engine of a Docker provider", () => {
   const { program } = fakeProgramsHere();
   async function engineWith(
     script: string,
@@ -23,12 +23,12 @@ describe("the engine of a provider", () => {
     return new Engine(shell ?? assert.fail(), process.env);
   }
 
-  it("reports a failure as one, and not as a missing container", async () => {
+  it("throws on a connection error instead of reporting the container as missing", async () => {
     const engine = await engineWith('echo []; echo "cannot connect to $DOCKER_HOST" >&2; exit 1');
     await assert.rejects(engine.inspect("it"), /none\.sock/);
   });
 
-  it("takes a container for missing only if it says so for each, whatever ssh adds", async () => {
+  it("ignores ssh warnings, but throws unless Docker reports each absent container as missing", async () => {
     const engine = await engineWith(
       'echo []; printf "ControlSocket x already exists\\nError: No such container: a\\n" >&2; exit 1',
     );
@@ -36,7 +36,7 @@ describe("the engine of a provider", () => {
     await assert.rejects(engine.inspectAll(["a", "b"]));
   });
 
-  it("has a time limit that follows its host's slowness", async () => {
+  it("scales its timeout by the host's `slowness`", async () => {
     await recordResources();
     program("ssh", "exec sleep 5");
     const connection = { host: "127.0.0.1", hostKey: "ssh-ed25519 AAAA" };
@@ -49,7 +49,7 @@ describe("the engine of a provider", () => {
     await assert.rejects(new Engine(shell ?? assert.fail(), process.env).inspect("it"), / 0\.06 s/);
   });
 
-  it("has the provider's certificates in files while it is asked", async () => {
+  it("writes the provider's TLS certificates to files that exist only while docker runs", async () => {
     const settings = {
       host: "tcp://127.0.0.1:1",
       caMaterial: "A",

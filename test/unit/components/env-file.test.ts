@@ -4,14 +4,14 @@ import { join } from "node:path";
 import { type EnvFile, readEnvFile } from "../../../components/container/envFile.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
-describe("an env file", () => {
+describe("reading an env file", () => {
   function read(text: string): EnvFile {
     const file = join(scratchFolder(), ".env");
     writeFileSync(file, text);
     return readEnvFile(file);
   }
 
-  it("has values as Compose reads them", () => {
+  it("parses quotes, comments, escapes and separators as Compose does", () => {
     for (const [text, variables] of [
       ["\ufeff# comment\r\n\r\nA=a#b\r\nB=b # comment\r\n", { A: "a#b", B: "b" }],
       ["export A = c=d\nB=", { A: "c=d", B: "" }],
@@ -35,7 +35,7 @@ describe("an env file", () => {
     assert.doesNotMatch(warnings.join(), /hunter2/);
   }
 
-  it("keeps the values of earlier releases, and warns without them where Compose differs", () => {
+  it("parses like earlier releases where Compose differs, and warns without printing the value", () => {
     assertWarns("A=$$hunter2", { A: "$$hunter2" });
     assertWarns("A=$hunter2", { A: "$hunter2" });
     assertWarns('A="hunter2\\a"', { A: "hunter2\\a" });
@@ -45,16 +45,16 @@ describe("an env file", () => {
     assertWarns("A:hunter2=b", { "A:hunter2": "b" });
   });
 
-  it("warns of a variable that is not expanded", () => {
+  it("warns that a $variable in a value is not expanded", () => {
     assertWarns("A: $hunter2", { A: "$hunter2" });
   });
 
-  it("ends no line at a carriage return, like Compose, and warns of that", () => {
+  it("does not end a line at a lone carriage return, like Compose, and warns about it", () => {
     assertWarns("A=1\rB=hunter2", { A: "1\rB=hunter2" });
     assertWarns("# comment\rA=hunter2", {});
   });
 
-  it("is refused with the number of a wrong line, and without its text", () => {
+  it("refuses a malformed line, and reports the line's number but not its text", () => {
     for (const line of ['KEY="hunter2', "my hunter2"]) {
       assert.throws(
         () => read(`A=1\n${line}\n`),

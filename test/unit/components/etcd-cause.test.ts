@@ -24,8 +24,8 @@ const REFUSED = peerError("dial tcp 10.0.0.3:2380: connect: connection refused")
 const WRONG_SOURCE = "x509: certificate is valid for 10.0.0.2, 127.0.0.1, not 10.0.0.22";
 
 /**
- * The error of a cluster without a quorum, whose member node1 has logged `earlier`, and logs
- * `lines` while the script watches.
+ * Returns the error that quorum.sh prints for a cluster without a quorum. The log of member node1
+ * already contains `earlier`, and gains `lines` while the script watches the log.
  */
 function failure(
   lines: readonly string[],
@@ -55,10 +55,15 @@ describe("the error of an etcd cluster without a quorum", () => {
   for (const [what, line, values, advisesRecover] of [
     ["a certificate that is not valid yet", outsideValidity("before"), ["timedatectl"], false],
     ["an expired certificate", outsideValidity("after"), ["rotation"], false],
-    ["another CA", peerError("x509: certificate signed by unknown authority"), ["rotation"], false],
-    ["a peer that does not run", REFUSED, ["node3", "2380"], true],
     [
-      "a peer that does not answer",
+      "an unknown CA",
+      peerError("x509: certificate signed by unknown authority"),
+      ["rotation"],
+      false,
+    ],
+    ["a peer that refuses connections", REFUSED, ["node3", "2380"], true],
+    [
+      "a peer that times out",
       peerError("dial tcp 10.0.0.2:2380: i/o timeout"),
       ["node2", "2380"],
       true,
@@ -89,17 +94,17 @@ describe("the error of an etcd cluster without a quorum", () => {
     });
   }
 
-  it("shows a peer's rejection if no line has a reason", () => {
+  it("shows the rejected TLS connection if no log line gives a more specific cause", () => {
     naming(REJECTED, "Fix:", "date -u")({ message: failure([REJECTED, ELECTION]) });
   });
 
-  it("shows the end of the log, and no fix, if only an earlier line has a cause", () => {
+  it("shows the end of the log and no fix if a cause was logged only before the script watched", () => {
     const message = failure([ELECTION], [REFUSED]);
     naming(ELECTION)({ message });
     assert.doesNotMatch(message, /Fix:/);
   });
 
-  it("does not advise continuing from one member if the log cannot be read", () => {
+  it("does not suggest `lab recover` if the member's log cannot be read", () => {
     assert.doesNotMatch(failure([], [], "systemd"), /lab recover/);
   });
 });

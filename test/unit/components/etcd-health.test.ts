@@ -7,21 +7,25 @@ import type { Check } from "../../../stacks/checks/kinds.ts";
 const SCRIPT = new URL("../../../components/etcd-cluster/etcdctl.sh", import.meta.url);
 const URL_1 = "http://10.0.0.1:2379";
 
-describe("a member of etcd", () => {
+describe("an etcd member", () => {
   for (const [what, said, has] of [
-    ["answers", `${URL_1} is healthy: successfully committed proposal: took = 18.2ms`, true],
     [
-      "is in an alarm, as 3.5 and later say it",
+      "reports that it is healthy",
+      `${URL_1} is healthy: successfully committed proposal: took = 18.2ms`,
+      true,
+    ],
+    [
+      "reports an active alarm, in the format of etcd 3.5 and later",
       `${URL_1} is unhealthy: failed to commit proposal: Active Alarm(s): NOSPACE `,
       true,
     ],
     [
-      "has none",
+      "times out committing a proposal",
       `${URL_1} is unhealthy: failed to commit proposal: context deadline exceeded`,
       false,
     ],
     [
-      "does not tell of its alarms",
+      "cannot fetch the alarm list",
       `${URL_1} is unhealthy: failed to commit proposal: Unable to fetch the alarm list`,
       false,
     ],
@@ -35,11 +39,11 @@ describe("a member of etcd", () => {
 
   const row = "8e9e05c52164694d, started, a, http://10.0.0.1:2380, http://10.0.0.1:2379";
   for (const [what, known, id, expected] of [
-    ["a learner", `${row}, true`, "8e9e05c52164694d", "learner"],
-    ["a voter", `${row}, false`, "8e9e05c52164694d", "voter"],
-    ["a voter, as versions without learners say it", row, "8e9e05c52164694d", "voter"],
-    ["of unknown standing before its log has a record", `${row}, false`, "", ""],
-    ["of unknown standing while its cluster does not answer", "", "8e9e05c52164694d", ""],
+    ["a learner if the member list flags it as one", `${row}, true`, "8e9e05c52164694d", "learner"],
+    ["a voter if its learner flag is false", `${row}, false`, "8e9e05c52164694d", "voter"],
+    ["a voter if its etcd version has no learner flag", row, "8e9e05c52164694d", "voter"],
+    ["of unknown role until its log records a member id", `${row}, false`, "", ""],
+    ["of unknown role while its cluster does not respond", "", "8e9e05c52164694d", ""],
   ] as const) {
     it(`is ${what}`, async () => {
       const script = `for each in cluster membership; do . "$0/$each.sh"; done; CLUSTER=
@@ -51,7 +55,7 @@ describe("a member of etcd", () => {
     });
   }
 
-  it("passes its check only if its alarms can be read", async () => {
+  it("passes the quorum check only if its alarm list can be read and is empty", async () => {
     const members = { a: URL_1 };
     const check = {
       kind: "quorum",

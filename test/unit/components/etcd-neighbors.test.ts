@@ -15,7 +15,7 @@ const VARIABLES = {
 };
 const PATHS = `STATE=./dockernet-etcd-a PRIVATE=./private/dockernet-etcd-a LEDGER=. MASK_RECORD=record
   UNIT_OVERRIDE=override PACKAGED_SETTINGS=settings PACKAGED_DATA=default`;
-/** One unit, whose state is in files. */
+/** A fake systemctl that manages a single unit and keeps the unit's state in files. */
 const SYSTEMCTL = `case $1 in
   is-active) cat active ;;
   is-enabled) if [ -L override ]; then echo masked; else cat enabled; fi ;;
@@ -27,7 +27,7 @@ const SYSTEMCTL = `case $1 in
 
 type Files = Readonly<Record<string, string>>;
 
-/** The host of the member `a`, in a folder with these files. */
+/** Creates a fake host for the etcd member `a`, in a folder that contains `files`. */
 function host(files: Files) {
   const { folder, program, sh } = fakePrograms();
   const path = (name: string): string => join(folder, name);
@@ -53,7 +53,7 @@ function host(files: Files) {
   return { path, run, unitAfter };
 }
 
-describe("the unit of etcd's package", () => {
+describe("the systemd unit of the distribution's etcd package", () => {
   const running = { active: "active", enabled: "enabled", "dockernet-etcd-a/data/member/wal": "" };
   const stray = { ...running, installed: "etcd-server", "default/db": "" };
   const settings = "ETCD_NAME=theirs";
@@ -62,7 +62,7 @@ describe("the unit of etcd's package", () => {
     ["unused", {}, "masked inactive", "disabled inactive"],
     ["only stopped", { enabled: "enabled" }, "masked inactive", "enabled inactive"],
     [
-      "started by an update of a package that was installed here",
+      "started by an upgrade of the package that dockernet installed",
       stray,
       "masked inactive",
       "disabled inactive",
@@ -70,7 +70,7 @@ describe("the unit of etcd's package", () => {
     ["started by the host's owner", running, "enabled active", "enabled active"],
     ["configured by the host's owner", { ...stray, settings }, "enabled active", "enabled active"],
     [
-      "configured, and stopped for now",
+      "configured by the host's owner, but stopped",
       { enabled: "enabled", settings },
       "enabled inactive",
       "enabled inactive",
@@ -83,7 +83,7 @@ describe("the unit of etcd's package", () => {
     ],
   ];
   for (const [what, files, beside, after] of cases) {
-    it(`is ${beside} beside a member and ${after} afterwards, if it was ${what}`, () => {
+    it(`is ${beside} while a member exists and ${after} afterwards, if it was ${what}`, () => {
       const { unitAfter } = host(files);
       assert.deepEqual(
         [unitAfter("keep_packaged_off"), unitAfter("unmask_packaged")],
@@ -92,21 +92,21 @@ describe("the unit of etcd's package", () => {
     });
   }
 
-  it("keeps a mask of the host's owner", () => {
+  it("stays masked if the host's owner masked it", () => {
     assert.equal(
       host({}).unitAfter("systemctl mask; keep_packaged_off; unmask_packaged"),
       "masked inactive",
     );
   });
 
-  it("is left alone by a member on other ports", () => {
+  it("is left alone if the member uses other ports", () => {
     assert.equal(
       host(stray).unitAfter("CLIENT_PORT=12379 PEER_PORT=12380; keep_packaged_off"),
       "enabled active",
     );
   });
 
-  it("loses its data only if that is newer than the member, and has never had a key", () => {
+  it("has its data deleted only if the data is newer than the member and never held a key", () => {
     const keepsData = (answer: string, createdSec: number): boolean => {
       const { path, unitAfter } = host({ ...stray, answer });
       utimesSync(path("default"), createdSec, createdSec);
@@ -122,7 +122,7 @@ describe("the unit of etcd's package", () => {
     assert.equal(keepsData("", 2000), true);
   });
 
-  it("is masked during an installation, and no longer once a failed one is undone", () => {
+  it("is masked during an installation, and unmasked when a failed installation is undone", () => {
     const { run, unitAfter } = host({ unfinished: "" });
     assert.equal(
       run("need_programs() { packaged_state; exit 1; }; install_package").stdout,
@@ -131,7 +131,7 @@ describe("the unit of etcd's package", () => {
     assert.equal(unitAfter("unmask_packaged"), "disabled inactive");
   });
 
-  it("needs no systemctl", () => {
+  it("is skipped without an error on a host that has no systemctl", () => {
     const without = "has_program() { false; }; systemctl() { return 127; }; need_programs() { :; }";
     assert.equal(
       host({ unfinished: "" }).run(
@@ -143,7 +143,7 @@ describe("the unit of etcd's package", () => {
 });
 
 describe("an etcd member", () => {
-  it("runs while it waits for a quorum, but not in a crash loop", () => {
+  it("counts as running while it waits for a quorum, but not while it is in a crash loop", () => {
     const runs = (pid: string): boolean =>
       host({ active: "activating" }).run(
         `next=7; sleep() { next=8; }; main_pid() { echo ${pid}; }; running`,
@@ -151,7 +151,7 @@ describe("an etcd member", () => {
     assert.deepEqual(["7", "0", "$next"].map(runs), [true, false, false]);
   });
 
-  it("has lost its quorum if it says so, and not if it is silent", () => {
+  it("counts as drifted if it reports no leader, but not if it does not respond", () => {
     const probe = (answer: string) =>
       host({ answer }).run("ELECTION_SEC=0; drifted() { exit 7; }; holds_quorum").status;
     assert.deepEqual(['"Leader" : 105', '"Leader" : 0', ""].map(probe), [0, 7, 1]);
@@ -162,14 +162,14 @@ describe("an etcd member", () => {
     [`dockernet-etcd-${name}/arguments`]: `--listen-client-urls https://127.0.0.1:${port} --enable-v2`,
   });
 
-  it("names the environment whose stopped member has its name or its port", () => {
+  it("is refused, naming the owner, if another environment's stopped member has its name or port", () => {
     for (const files of [other("a", 12379), other("b", 2379)]) {
       const { status, stderr } = host(files).run("check_owner");
       assert.deepEqual([status, stderr.includes("p/first")], [1, true]);
     }
   });
 
-  it("shares a host with a member on other ports, and may get another owner", () => {
+  it("is accepted beside a member on other ports, or under a new owner if the token matches", () => {
     for (const files of [
       other("b", 23790),
       { ...other("a", 2379), "dockernet-etcd-a/token": "t" },
@@ -180,7 +180,10 @@ describe("an etcd member", () => {
 });
 
 describe("an installation of etcd's package that did not finish", () => {
-  /** What is installed when the next run asks only for programs that the host has. */
+  /**
+   * Returns the packages that the next run installs when that run needs only programs that the host
+   * already has.
+   */
   function installedNext(files: Files): string {
     const fakeApt =
       'dpkg() { :; }; fetch_lists() { :; }; apt_get() { :; }; install_packages() { echo "$*"; }';
@@ -194,14 +197,14 @@ describe("an installation of etcd's package that did not finish", () => {
     return stdout.trim();
   }
 
-  it("is continued if the run was cut off, and the unit is still masked", () => {
+  it("is resumed if the run was interrupted, which leaves the unit masked", () => {
     assert.equal(
       installedNext({ "needs.etcd": "etcd-server\netcd-client" }),
       "etcd-server etcd-client",
     );
   });
 
-  it("is not continued if the run failed and was undone, because the unmasked unit would take the member's port", () => {
+  it("is not resumed after a rollback, because the unmasked unit would take the member's port", () => {
     assert.equal(installedNext({}), "");
   });
 });

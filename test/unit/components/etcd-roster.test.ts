@@ -27,7 +27,7 @@ const member = (
   made,
 });
 
-/** The stored text for these members, after the text `last`. */
+/** Returns the roster text to store for `members`, given the previous roster text `last`. */
 const roster = (
   members: readonly RosterMember[],
   last = "",
@@ -43,13 +43,13 @@ function decisions(text: string) {
 describe("the roster of an etcd cluster", () => {
   const both = [member(1, "a"), member(2, "b")];
 
-  it("says that a cluster is the first one, and that it may be alive from then on", () => {
+  it("records `exists no` in the first update, and `exists yes` in later updates", () => {
     const first = roster(both);
     assert.deepEqual(decisions(first), { exists: "no", alone: "", former: [] });
     assert.deepEqual(decisions(roster(both, first)), { exists: "yes", alone: "", former: [] });
   });
 
-  it("names the survivor of two, and goes on naming it", () => {
+  it("names the survivor when one of two hosts is replaced, and keeps naming it in later updates", () => {
     const lost = roster([member(1, "a"), member(2, "c")], roster(both));
     assert.equal(readRoster(lost).alone, "node1 lost-b");
     const later = roster([member(1, "a"), member(2, "c")], lost);
@@ -57,7 +57,7 @@ describe("the roster of an etcd cluster", () => {
     assert.equal(readRoster(roster([member(1, "d"), member(2, "c")], later)).alone, "node2 lost-a");
   });
 
-  it("names the member that it is asked to continue from, once for each time that it is asked", () => {
+  it("names the continueFrom member, with a new timestamp only when the request is made anew", () => {
     const next = (last: string, from = "") => roster(both, last, "t", from);
     const asked = next(next(""), "node2").replace(/^(alone node2) .+/m, "$1 earlier");
     assert.equal(readRoster(asked).alone, "node2 earlier");
@@ -66,7 +66,7 @@ describe("the roster of an etcd cluster", () => {
     assert.match(readRoster(next(next(asked), "node2")).alone, /^node2 \d{4}-/);
   });
 
-  it("names no survivor if the others have a quorum, if members are removed, or if a host is not one of Pulumi's", () => {
+  it("names no survivor if a quorum remains, members are removed, or Pulumi did not create the host", () => {
     const three = [...both, member(3, "c")];
     const before = roster(three);
     assert.equal(readRoster(roster([member(1, "x"), ...three.slice(1)], before)).alone, "");
@@ -78,7 +78,7 @@ describe("the roster of an etcd cluster", () => {
     );
   });
 
-  it("says that a cluster is gone if the hosts of all members were replaced, with their addresses or without", () => {
+  it("records `exists lost` if all hosts were replaced, whether or not their addresses changed", () => {
     const before = roster(both);
     assert.deepEqual(decisions(roster([member(1, "x"), member(2, "y")], before)), {
       exists: "lost",
@@ -92,13 +92,13 @@ describe("the roster of an etcd cluster", () => {
     assert.equal(readRoster(roster(moved, before)).exists, "lost");
   });
 
-  it("says that a cluster may live while one host is left, or was not Pulumi's to replace", () => {
+  it("records `exists yes` if one host remains, or if Pulumi did not create the earlier host", () => {
     assert.equal(readRoster(roster([member(1, "a"), member(2, "y")], roster(both))).exists, "yes");
     const own = (number: number) => [member(number, `10.0.0.${number}`, { made: false })];
     assert.equal(readRoster(roster(own(2), roster(own(1)))).exists, "yes");
   });
 
-  it("knows no member of a cluster with another token", () => {
+  it("starts afresh, with no former members, when the cluster token changes", () => {
     assert.deepEqual(decisions(roster([member(1, "a")], roster(both), "u")), {
       exists: "no",
       alone: "",
@@ -106,7 +106,7 @@ describe("the roster of an etcd cluster", () => {
     });
   });
 
-  it("remembers former members by their addresses, in the form that states have", () => {
+  it("records former members with their URLs, in the format of existing Pulumi states", () => {
     const line = (at: number, host: string) =>
       `node${at} http://10.0.0.${at}:2379 http://10.0.0.${at}:2380 ${host} made`;
     const moved = roster([member(1, "a"), member(3, "c")], roster(both, "", "t"), "t");
@@ -129,13 +129,13 @@ describe("the roster of an etcd cluster", () => {
     assert.deepEqual([names.length, names[0], names.at(-1)], [20, "node29", "node10"]);
   });
 
-  it("does not take a member that it cannot read for a lost one", () => {
+  it("throws on a malformed member line instead of treating the member as lost", () => {
     assert.throws(() => roster(both, roster(both).replaceAll(" made", "")), /node1/);
   });
 });
 
-describe("a roster and the script of earlier releases", () => {
-  /** Mostly the first value, so that settings resemble the previous ones. */
+describe("the roster code and the roster script of earlier releases", () => {
+  /** Generates `usual` four times out of five, so that consecutive settings are similar. */
   const usually = <T>(usual: T, ...others: T[]): fc.Arbitrary<T> =>
     fc.oneof(
       { weight: 4, arbitrary: fc.constant(usual) },
@@ -177,7 +177,7 @@ describe("a roster and the script of earlier releases", () => {
     return { text: stdout.trimEnd(), warns: stderr !== "" };
   }
 
-  it("store the same text, and warn of the same losses, after any changes", function () {
+  it("store the same text and warn in the same cases, for any sequence of settings", function () {
     this.timeout(60_000);
     const texts: string[] = [];
     const agree = (history: readonly RosterSettings[]): void => {

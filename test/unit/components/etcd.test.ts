@@ -37,7 +37,8 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
   beforeEach(async () => {
     seen = await recordResources();
     warnings = [];
-    console.warn = (text: string) => warnings.push(text); // Pulumi's warnings go there under its mocks
+    // Under Pulumi's mocks, pulumi.log.warn writes to console.warn.
+    console.warn = (text: string) => warnings.push(text);
   });
   afterEach(() => {
     console.warn = warn;
@@ -51,8 +52,9 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
     assert.deepEqual([1, 2, 3, 4, 5, 6, 7].filter(evenSizeWarning), [2, 4, 6]);
   });
 
-  it("members of a cluster with a slow host have longer times between elections, unless their flags say otherwise", async () => {
-    const [first, second] = [member(1), member(2)];
+  it("a slow host lengthens every member's election timeout and heartbeat, unless flags set them", async () => {
+    const first = member(1);
+    const second = member(2);
     const slow = { ...second, host: { ...second.host, slowness: 6 } as Host };
     const flagsOf = async (args: Partial<EtcdClusterArgs>) => {
       seen = await recordResources();
@@ -72,7 +74,7 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
     );
   });
 
-  it("a cluster without the v2 API runs etcd 3.6", async () => {
+  it("a cluster accepts etcd 3.6 if the v2 API is disabled", async () => {
     cluster({
       source: { kind: "archive", version: "3.6.0", sha256: { amd64: SHA256 } },
       enableV2: false,
@@ -117,7 +119,7 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
     );
   });
 
-  it("EtcdCluster has certificates of its own, and none without TLS", async () => {
+  it("EtcdCluster issues its own certificates by default, and none with tls: false", async () => {
     const own = cluster();
     const plain = new EtcdCluster("plain", { members: members(2), tls: false });
     await settled(seen);
@@ -149,7 +151,7 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
     );
   });
 
-  it("EtcdCluster says what its quorum is", async () => {
+  it("EtcdCluster's quorum output gives the members, the quorum size and the failure tolerance", async () => {
     const { quorum } = cluster({ members: members(3) });
     assert.equal(
       await resolved(quorum),
@@ -157,7 +159,7 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
     );
   });
 
-  it("a member of a host that is gone is no longer one, and another host checks the quorum", async () => {
+  it("a member whose host is marked gone is dropped, and the next member checks the quorum", async () => {
     const [first, ...others] = members(3) as [ReturnType<typeof member>, ReturnType<typeof member>];
     const gone = { ...first, host: { ...first.host, gone: true } as Host };
     const { quorum } = cluster({ members: [gone, ...others] });
@@ -174,7 +176,7 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
     assert.match(scriptOf("etcd-docker-node3"), /^PEERS='docker-node3 .*\ndocker-node1 /m);
   });
 
-  it("the token of a cluster is kept, and another prefix draws another one", () => {
+  it("the cluster token is kept across updates, and regenerated when its prefix changes", () => {
     const drawn = (prefix: string, last: string) =>
       spawnSync("sh", ["-c", ". ./creation.sh; up"], {
         cwd: new URL("../../../components/etcd-cluster/", import.meta.url),
@@ -187,7 +189,7 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
     assert.match(drawn("other", token), /^other-/);
   });
 
-  it("EtcdCluster of an even size causes a warning, and is created", async () => {
+  it("EtcdCluster warns about an even number of members, but still creates the cluster", async () => {
     for (const size of [2, 3]) new EtcdCluster(`etcd${size}`, { members: members(size) });
     await settled(seen);
     assert.deepEqual(warnings, [`warning: [runtime] etcd cluster etcd2: ${evenSizeWarning(2)}`]);
@@ -203,7 +205,7 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
       ...args,
     });
 
-  it("ClusterStoreEngine opens no socket by default, and is replaced for another cluster only", async () => {
+  it("ClusterStoreEngine opens no extra socket by default, and is replaced only for a new host or cluster", async () => {
     engine();
     await settled(seen);
     assert.match(scriptOf("engine"), /^LISTEN=''\nOWNER='[^']+\/[^']+'\nPORT='2375'$/m);
@@ -213,7 +215,7 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
     ]);
   });
 
-  it("ClusterStoreEngine warns of a socket that gives root to its clients", async () => {
+  it("ClusterStoreEngine warns about a TCP socket, which gives root access, but not a Unix socket", async () => {
     engine({ listen: ["tcp://0.0.0.0:2375", "unix:///run/other.sock"] });
     await settled(seen);
     assert.match(

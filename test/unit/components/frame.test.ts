@@ -6,7 +6,7 @@ import { unframed, unframedBytes } from "../../../components/host-script/frame.t
 import { withVerbs } from "../../../components/host-script/scriptText.ts";
 import { quote } from "../../../components/lib/util/quote.ts";
 
-/** Runs a verb of a script with these commands as its `up`, like HostScript. */
+/** Runs a verb the way HostScript does, on a script whose `up` function has the body `up`. */
 function runVerb(
   up: string,
   { verb = "up", before = "", after = "", expected = "", previous = "" } = {},
@@ -26,8 +26,8 @@ function runVerb(
   return { stdout, stderr, status, text: unframed(stdout) };
 }
 
-describe("the output of a script", () => {
-  it("is what it printed, whatever its login shell prints before and after it", () => {
+describe("the output of a host script, framed by markers", () => {
+  it("excludes anything that the login shell prints before or after the script", () => {
     for (const before of [
       "",
       "echo Welcome to the host; ",
@@ -41,7 +41,7 @@ describe("the output of a script", () => {
           before + after,
         );
   });
-  it("is passed to its next run as it was printed, with long lines joined, and unchanged without marks", () => {
+  it("is passed to the next run with folded lines rejoined, or unchanged if it has no markers", () => {
     const tell = 'printf "%s\\n" "$PULUMI_COMMAND_STDOUT"';
     const long = 'awk \'BEGIN { while (i++ < 20000) printf "x"; print "\\nend" }\'';
     for (const before of ["", "echo Welcome; "]) {
@@ -55,7 +55,7 @@ describe("the output of a script", () => {
     assert.equal(runVerb(tell, { previous: "one two" }).text, "one two");
     assert.equal(runVerb(tell).text, "");
   });
-  it("is undefined if the shell never ran it", () => {
+  it("is undefined if the markers are missing or incomplete", () => {
     for (const printed of [
       undefined,
       "",
@@ -64,7 +64,7 @@ describe("the output of a script", () => {
     ])
       assert.equal(unframed(printed), undefined);
   });
-  it("is complete, in lines that the command provider can read, on both streams", () => {
+  it("is folded into lines under 64 KiB on stdout and stderr, without losing a character", () => {
     const { stdout, stderr, text } = runVerb(
       `awk 'BEGIN { while (i++ < 40000) printf "aé"; print ""; print "end" }' | tee /dev/fd/2`,
     );
@@ -74,7 +74,7 @@ describe("the output of a script", () => {
     assert.equal(stderr.replaceAll("\n", ""), `${"aé".repeat(40_000)}end`);
     assert.ok(!`${stdout}${stderr}`.includes("\ufffd"));
   });
-  it("is refused, and the creation undone, if it does not match the expected pattern", () => {
+  it("fails the script if it does not match the expected pattern, and only `up` is rolled back", () => {
     const wrong = runVerb("echo WARNING: no such thing; echo abc", { expected: "[a-c]+" });
     assert.deepEqual([wrong.status, wrong.text], [1, undefined]);
     assert.match(wrong.stderr, /^.+: WARNING: no such thing\ndown\n$/);
@@ -82,7 +82,7 @@ describe("the output of a script", () => {
     assert.equal(runVerb("echo abc", { expected: "[a-c]+" }).text, "abc");
     assert.doesNotMatch(runVerb("echo x", { expected: "[a-c]+", verb: "update" }).stderr, /down/);
   });
-  it("is printed without the marks when it failed, and no file remains", () => {
+  it("is printed without markers if the script fails, and no temporary file remains", () => {
     const { stdout, stderr, status } = runVerb("echo half; echo why >&2; return 3");
     assert.deepEqual([stdout, stderr, status], ["half\ndown\n", "why\n", 3]);
     for (const folder of ["/run", "/run/lock", tmpdir()])
@@ -92,13 +92,13 @@ describe("the output of a script", () => {
         folder,
       );
   });
-  it("has files that other users can read, whatever the umask there", () => {
+  it("reports umask 0022 even if the login shell has umask 077", () => {
     assert.equal(runVerb("umask", { before: "umask 077; " }).text, "0022");
   });
 });
 
-describe("bytes in a frame", () => {
-  it("arrive unchanged, also if they look like marks", () => {
+describe("binary data in a frame", () => {
+  it("arrives unchanged, even if it contains text that looks like the frame's markers", () => {
     const frame = "noise\n<dockernet:1>\nsize é\n</dockernet:1>\n";
     const bytes = Buffer.concat([
       Buffer.from([0, 255, 128]),

@@ -24,12 +24,12 @@ describe("on a host whose sudo leaves /usr/local out of PATH", () => {
     program("sudo", `shift; PATH=${env.PATH} exec "$@"`);
   });
 
-  it("the scripts of components and their probes have it, after the host's own folders", () => {
+  it("host scripts and drift probes get /usr/local/bin appended to PATH", () => {
     for (const verb of ["up", "holds"])
       assert.match(sh(scriptWith(TELL), { verb, env }).stdout, COMPLETE);
   });
 
-  it("the copy of an image has it", () => {
+  it("the image copy script gets /usr/local/bin appended to PATH", () => {
     const login = assignments({
       NAME: "h",
       SSH_OPTIONS: "-q",
@@ -41,7 +41,7 @@ describe("on a host whose sudo leaves /usr/local out of PATH", () => {
     assert.match(sh(`${login}\n${script}\nENGINE_IN_USE=:; there '${TELL}'`).stdout, COMPLETE);
   });
 
-  it("the commands, facts and captures of lab have it", async () => {
+  it("the `lab` command's SSH calls, facts and captures get /usr/local/bin appended to PATH", async () => {
     const access = {
       address: "127.0.0.1",
       port: 22,
@@ -58,14 +58,15 @@ describe("on a host whose sudo leaves /usr/local out of PATH", () => {
   });
 });
 
-describe("the lock of a step", () => {
+describe("the lock file of a host script", () => {
   const { sh } = fakePrograms();
 
-  it("is in a folder of the user who cannot write to /run, and never in a shared one", () => {
+  it("is in XDG_RUNTIME_DIR or HOME if /run is not writable, and never in a shared folder", () => {
     const script = scriptWith(`echo "\${held-}"`).replace(" /run/ ", " /absent/ ");
     const lock = (env: NodeJS.ProcessEnv) =>
       unframed(sh(script, { verb: "up", env }).stdout) ?? assert.fail();
-    const [HOME, XDG_RUNTIME_DIR] = [scratchFolder(), scratchFolder()];
+    const HOME = scratchFolder();
+    const XDG_RUNTIME_DIR = scratchFolder();
     assert.deepEqual([lock({ HOME, XDG_RUNTIME_DIR }), lock({ HOME })].map(dirname), [
       XDG_RUNTIME_DIR,
       HOME,
@@ -73,7 +74,7 @@ describe("the lock of a step", () => {
     assert.deepEqual([readdirSync(HOME), readdirSync(XDG_RUNTIME_DIR), lock({})], [[], [], ""]);
   });
 
-  it("is held by a verb that outlives its shell, as after the time limit of uutils", () => {
+  it("stays locked while a verb outlives its killed shell, as happens with uutils' timeout", () => {
     const up = `kill -9 $$; while [ -e /proc/$$/fd/8 ]; do sleep 0.01; done
       flock -n "$held" true || echo held >&7; tidy`;
     const { stdout } = sh(`exec 7>&1\n${scriptWith(up)}`, {

@@ -7,8 +7,8 @@ import { scratchFolder } from "../../support/workshop.ts";
 
 const SCRIPT = new URL("../../../components/image-copy/send.sh", import.meta.url);
 /**
- * An engine that knows images by file names, and another one behind ssh, whose `docker load` prints
- * LOADS.
+ * A fake `docker` that plays both the source engine and the target engine behind ssh. Each image is
+ * a file in $STORE, and `docker load` prints $LOADS.
  */
 const DOCKER = `#!/bin/sh
 echo "$1" >>"$JOURNAL"
@@ -27,7 +27,7 @@ const [manifest = "", config = "", other = "", loaded = ""] = ["a", "b", "c", "d
   digit.repeat(64),
 );
 
-describe("an image that is sent to another engine", () => {
+describe("copying an image to another engine", () => {
   let scratch: string;
   beforeEach(() => {
     scratch = scratchFolder();
@@ -60,17 +60,17 @@ describe("an image that is sent to another engine", () => {
     });
   const loads = () => readFileSync(join(scratch, "journal"), "utf8").match(/^load$/gm)?.length ?? 0;
 
-  it("is not sent if an engine with the same kind of store has it", async () => {
+  it("sends nothing if the target already has the image under the same id", async () => {
     there(manifest);
     assert.equal(await send(), `sha256:${manifest}`);
     assert.equal(loads(), 0);
   });
 
   for (const [what, name] of [
-    ["its configuration, as engines before 25 write it", `${config}.json`],
-    ["its configuration", `blobs/sha256/${config}`],
+    ["its config, in the archive format before Docker 25", `${config}.json`],
+    ["its config, in the OCI archive format", `blobs/sha256/${config}`],
   ] as const) {
-    it(`is not sent if an engine knows it by the digest of ${what}`, async () => {
+    it(`sends nothing if the target has the image under the digest of ${what}`, async () => {
       archive([{ Config: `blobs/sha256/${other}` }, { Config: name }]);
       there(config);
       assert.equal(await send(), `sha256:${config}`);
@@ -79,13 +79,13 @@ describe("an image that is sent to another engine", () => {
   }
 
   for (const said of [`Loaded image ID: sha256:${loaded}`, "Loaded image: dockernet:tiny"]) {
-    it(`has the id that the other engine assigns: ${said.slice(0, 28)}`, async () => {
+    it(`returns the target's image id when docker load prints: ${said.slice(0, 28)}`, async () => {
       assert.equal(await send(said), `sha256:${loaded}`);
       assert.equal(loads(), 1);
     });
   }
 
-  it("is refused with the engine's message if it did not load it", async () => {
+  it("fails with the target engine's message if the image was not loaded", async () => {
     const reason = /docker-node1: .* sha256:a+: no space left on device/;
     await assert.rejects(send("no space left on device"), ({ stderr }: { stderr: string }) =>
       reason.test(stderr),

@@ -48,7 +48,7 @@ describe("components of the single-host labs", () => {
     assert.deepEqual(c?.capabilities, { drops: ["ALL"], adds: ["CAP_NET_ADMIN"] });
   });
 
-  it("OutsideHost uses the first two addresses of its block", async () => {
+  it("OutsideHost gives its veth pair the first two addresses of the subnet", async () => {
     const args = {
       containerName: "outside",
       image: "sha256:box",
@@ -63,7 +63,7 @@ describe("components of the single-host labs", () => {
     assert.match(JSON.stringify(healthcheck), /10\.9\.0\.2:8080/);
   });
 
-  it("LinkedContainer runs docker with a script, and is replaced for any other setting", async () => {
+  it("LinkedContainer is created by a script, and is replaced when any of its settings changes", async () => {
     const made = new LinkedContainer("test8", {
       host: LOCAL,
       containerName: "test8",
@@ -86,7 +86,7 @@ describe("components of the single-host labs", () => {
     ]);
   });
 
-  it("AddressReservation passes all names, blocks, ports and interfaces to its script", async () => {
+  it("AddressReservation passes all names, subnets, ports and interfaces to its script", async () => {
     const identity = { project: "dockernet", stack: "mine" };
     const subnets = ["10.0.0.0/24", "10.0.1.0/24"];
     new AddressReservation("reservation", {
@@ -117,7 +117,7 @@ describe("components of the single-host labs", () => {
 });
 
 describe("names and addresses of the single-host labs", () => {
-  it("an interface has the tutorial's name in practice, and elsewhere a unique one that fits", () => {
+  it("uses the tutorial's interface name in the stack `practice`, and a short unique name elsewhere", () => {
     const name = (stack: string, base = "veth-outside") =>
       interfaceName({ project: "dockernet", stack }, base);
     assert.equal(name("practice"), "veth-outside");

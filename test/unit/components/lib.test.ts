@@ -30,7 +30,7 @@ import { contentHash } from "../../../components/service-image/contentHash.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
 describe("cidr", () => {
-  it("refuses values that are not IPv4 blocks", () => {
+  it("refuses values that are not IPv4 subnets in CIDR notation", () => {
     const wrong = [
       "",
       "10.0.0.0",
@@ -50,14 +50,14 @@ describe("cidr", () => {
     }
   });
 
-  it("refuses host bits and suggests the block", () => {
+  it("refuses a subnet with host bits set, and suggests the network address", () => {
     assert.throws(
       () => parseCidr("172.20.8.9/24"),
       /expected the network address 172\.20\.8\.0\/24, got 172\.20\.8\.9/,
     );
   });
 
-  it("returns host addresses, and refuses those outside", () => {
+  it("returns a subnet's host address by index, and refuses an index outside the subnet", () => {
     assert.equal(hostAddress("172.30.5.0/24", 1), "172.30.5.1");
     assert.equal(hostAddress("10.0.0.0/8", 256), "10.0.1.0");
     assert.equal(lastHostAddress("10.0.0.16/28", 1), "10.0.0.30");
@@ -65,7 +65,7 @@ describe("cidr", () => {
     assert.throws(() => hostAddress("10.0.0.0/30", 0), /has no host 0/);
   });
 
-  it("distinguishes hosts from the first and last address of a block and from outside addresses", () => {
+  it("does not count the network address, the broadcast address or an outside address as a host", () => {
     assert.deepEqual(
       ["10.1.0.0", "10.1.0.1", "10.1.0.254", "10.1.0.255", "10.1.1.1", "host"].map((each) =>
         isHostOf("10.1.0.0/24", each),
@@ -74,7 +74,7 @@ describe("cidr", () => {
     );
   });
 
-  it("finds the block of an address", () => {
+  it("computes the subnet of an address with a prefix length, and refuses malformed input", () => {
     assert.deepEqual(
       ["192.168.1.1/24", "192.168.1.129/25", "255.255.255.255/32", "10.9.8.7/0"].map(networkOf),
       ["192.168.1.0/24", "192.168.1.128/25", "255.255.255.255/32", "0.0.0.0/0"],
@@ -91,7 +91,7 @@ describe("cidr", () => {
     }
   });
 
-  it("accepts two hosts of one block for a veth pair, and nothing else", () => {
+  it("accepts two host addresses of a /30 for a veth pair, and refuses a /31", () => {
     assert.equal(cableProblem(["10.0.0.1/30", "10.0.0.2/30"]), undefined);
     assert.match(
       cableProblem(["10.0.0.1/31", "10.0.0.0/31"]) ?? "",
@@ -99,16 +99,17 @@ describe("cidr", () => {
     );
   });
 
-  it("detects an overlap from either side", () => {
+  it("detects overlapping subnets in either argument order", () => {
     assert.equal(overlap("10.0.0.0/8", "10.9.0.0/16"), true);
     assert.equal(overlap("10.9.0.0/16", "10.0.0.0/8"), true);
     assert.equal(overlap("10.0.0.0/24", "10.0.1.0/24"), false);
   });
 
-  it("divides a block into parts inside it that do not overlap", () => {
+  it("splits a subnet into smaller subnets that lie inside it and do not overlap", () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 255 }), fc.integer({ min: 0, max: 255 }), (a, b) => {
-        const [x, y] = [subBlock("10.7.0.0/16", 24, a), subBlock("10.7.0.0/16", 24, b)];
+        const x = subBlock("10.7.0.0/16", 24, a);
+        const y = subBlock("10.7.0.0/16", 24, b);
         assert.ok(overlap("10.7.0.0/16", x));
         assert.equal(overlap(x, y), a === b);
       }),
@@ -123,7 +124,7 @@ describe("identity", () => {
     stack: fc.string({ minLength: 1 }),
   });
 
-  it("uses the tutorial's names for practice and unique ones for every other environment", () => {
+  it("uses the tutorial's object names in the stack `practice`, and prefixed names elsewhere", () => {
     assert.equal(objectName({ project: "dockernet", stack: "practice" }, "web"), "web");
     assert.equal(
       objectName({ project: "dockernet", stack: "basics" }, "web"),
@@ -149,7 +150,7 @@ describe("identity", () => {
     );
   });
 
-  it("gives an environment the subnet and port that its state has", () => {
+  it("derives the same default subnet and port that existing Pulumi states have recorded", () => {
     const first = (stack: string) =>
       [defaultSubnet, defaultPort].map((of) => of({ project: "dockernet", stack }, 0));
     assert.deepEqual(first("basics"), ["10.230.112.0/24", 27824]);
@@ -168,7 +169,7 @@ describe("identity", () => {
 describe("kernel names", () => {
   const wrong = ["", ".", "..", "a b", "a/b", "a:b", "-a", "tab\t"];
 
-  it("are 1 to 15 bytes for an interface", () => {
+  it("must be 1 to 15 bytes long for an interface, without spaces, slashes or colons", () => {
     for (const right of ["a", "veth-test1", "x".repeat(15), "é".repeat(7)]) {
       assert.equal(interfaceNameProblem(right), undefined, right);
     }
@@ -177,7 +178,7 @@ describe("kernel names", () => {
     }
   });
 
-  it("are file names for a namespace", () => {
+  it("must be file names of at most 255 bytes for a namespace", () => {
     for (const right of ["test1", "dockernet-my.stack-test1", "x".repeat(255)]) {
       assert.equal(namespaceNameProblem(right), undefined, right);
     }
@@ -196,9 +197,10 @@ describe("contentHash", () => {
     writeFileSync(join(folder, "sub", "b"), "2");
   });
 
-  it("changes with a content, a name, a path and the salt, and with nothing else", () => {
+  it("changes with the salt, a file's content, a new file or symlink and the execute bit, but not other mode bits", () => {
     const first = contentHash(folder);
-    // The value of the releases: another one would rebuild images, and replace their containers.
+    // Released versions compute this hash. A different hash would rebuild users' images and replace
+    // their containers.
     assert.equal(first, "3cae0931a675");
     assert.equal(contentHash(folder), first);
     const hashes = [first, contentHash(folder, "salt")];
@@ -215,7 +217,7 @@ describe("contentHash", () => {
     assert.equal(contentHash(folder), hashes.at(-1));
   });
 
-  it("leaves out what .dockerignore excludes, except the Dockerfile", () => {
+  it("ignores the files that .dockerignore excludes, except the Dockerfile", () => {
     const context = scratchFolder();
     mkdirSync(join(context, "cache", "deep"), { recursive: true });
     writeFileSync(
@@ -233,7 +235,7 @@ describe("contentHash", () => {
 });
 
 describe("quote", () => {
-  it("gives sh the same string back, for any content", () => {
+  it("quotes any ASCII string so that sh reads the string back unchanged", () => {
     const text = fc.string({ unit: "binary-ascii" }).filter((each) => !each.includes("\0"));
     fc.assert(
       fc.property(text, (value) => {
@@ -246,11 +248,12 @@ describe("quote", () => {
 });
 
 describe("the health check of a container", () => {
-  it("runs at once until it passes, then waits before the next probe, until one fails", () => {
+  it("probes without delay while failing, and sleeps before each probe that follows a pass", () => {
     const folder = scratchFolder();
     const up = join(folder, "it's up");
     const [, command = ""] = healthProbe(`[ -e ${quote(up)} ]`, 5).tests;
-    // A folder stands for the container's /dev/shm, and sleeps are recorded.
+    // A scratch folder stands in for the container's /dev/shm, and `sleep` only prints its
+    // argument.
     const script = `sleep() { echo "slept $1"; }; ${command.replaceAll("/dev/shm", folder)}`;
     const probe = () => {
       const { status, stdout } = spawnSync("sh", ["-c", script], { encoding: "utf8" });

@@ -4,8 +4,10 @@ import { assess } from "../../../components/host-script/drift.ts";
 import { masked, secretsOf } from "../../../components/host-script/masking.ts";
 import { assignments, withVerbs } from "../../../components/host-script/scriptText.ts";
 
-describe("the reason of a probe", () => {
-  /** The answer of a script whose variable SECRET has this value. */
+describe("masking secrets in a drift probe's message", () => {
+  /**
+   * Runs the shell code `holds` as a drift probe with a secret variable, and returns the result.
+   */
   async function answerOf(holds: string, SECRET: string) {
     const stdin = `${assignments({ NAME: "db", SECRET })}\n${withVerbs(`holds() { ${holds}; }`)}`;
     const { answer } = await assess({
@@ -20,7 +22,7 @@ describe("the reason of a probe", () => {
     return answer;
   }
 
-  it("has no secret variable, also if only a part of it fits in the line", async () => {
+  it("masks a secret variable, even if the message's length limit cuts the secret off", async () => {
     for (const secret of [
       "hunter2",
       "a",
@@ -37,7 +39,7 @@ describe("the reason of a probe", () => {
     }
   });
 
-  it("has none if the probe fails, and no secret output", async () => {
+  it("masks secret variables and the script's secret output when the probe fails", async () => {
     const holds = 'set -- $PULUMI_COMMAND_STDOUT; echo "$SECRET: bad $1 $2x, $2"; false';
     assert.deepEqual(await answerOf(holds, "hunter2"), {
       kind: "unknown",
@@ -45,7 +47,7 @@ describe("the reason of a probe", () => {
     });
   });
 
-  it("has no value that the program has changed or removed since", async () => {
+  it("treats a variable's previous value as secret if the program has changed or removed it", async () => {
     const last = {
       urn: "",
       stdin: `${assignments({ A: "old", B: "gone", C: "same" })}\nup() { :; }\nD='text'\n`,
@@ -56,7 +58,7 @@ describe("the reason of a probe", () => {
     ]);
   });
 
-  it("has no part of secrets that overlap, and not the login of a URL that the script has filled in", () => {
+  it("masks overlapping secrets entirely, and the credentials of a URL whose {arch} was filled in", () => {
     assert.equal(masked("<abcdefgh>", ["abcde", "defgh", ""]), "<[secret]>");
     assert.equal(
       masked("https://me:pw@mirror/arm64", ["https://me:pw@mirror/{arch}"]),

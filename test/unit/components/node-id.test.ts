@@ -6,7 +6,7 @@ import {
 } from "../../../components/lib/util/kernelNames.ts";
 import { hostId, hostOf, nodeId, parseNodeId } from "../../../components/lib/util/nodeId.ts";
 
-describe("the id of a node", () => {
+describe("the id of a topology node", () => {
   const cases: readonly (readonly [
     id: string,
     kind: string,
@@ -22,13 +22,13 @@ describe("the id of a node", () => {
     ["namespace:50%25@vm", "namespace", "50%", "vm"],
   ];
   for (const [id, kind, name, on] of cases) {
-    it(id, () => {
+    it(`is formatted as, and parsed from, ${id}`, () => {
       assert.equal(nodeId(kind, name, on), id);
       assert.deepEqual(parseNodeId(id), { kind, name, on });
     });
   }
 
-  it("returns the parts that it was built from, and differs for other parts", () => {
+  it("parses back to the kind, name and host that it was built from, for any strings", () => {
     const part = fc.oneof(fc.string(), fc.stringMatching(/^[%@:a240]*$/));
     const host = fc.option(part, { nil: undefined });
     const kind = fc.constantFrom("container", "network", "namespace", "port");
@@ -47,7 +47,7 @@ describe("the id of a node", () => {
     assert.notEqual(nodeId("namespace", "a@b", undefined), nodeId("namespace", "a", "b"));
   });
 
-  it("returns the host that a node is, or is on", () => {
+  it("yields the host's name for a remote host or a node on it, and undefined for a local node", () => {
     assert.deepEqual(
       [hostId(undefined), hostId("vm"), nodeId("member", "a", "vm"), "container:web"].map(hostOf),
       [undefined, "vm", "vm", undefined],

@@ -13,7 +13,7 @@ import { inputsOf, type Registered, recordRequests, recordResources, settled } f
 
 const require = createRequire(import.meta.url);
 
-describe("older versions of Pulumi", () => {
+describe("for compatibility with older Pulumi versions, the components", () => {
   let seen: Registered[];
   let warnings: string[];
   beforeEach(async () => {
@@ -28,8 +28,9 @@ describe("older versions of Pulumi", () => {
     new RemoteEngine("far", { host: { kind: "ssh", connection }, address });
 
   /**
-   * The triggers that a program sends in a preview. Unlike the mocks, a real CLI accepts outputs
-   * with their dependencies.
+   * Returns the replacement triggers that `program` sends in a preview. Turns on
+   * `supportsOutputValues`, because a real CLI accepts outputs with their dependencies and the
+   * mocks do not.
    */
   async function previewedTriggers(program: () => unknown): Promise<unknown[]> {
     const store = require("@pulumi/pulumi/runtime/state").getStore();
@@ -41,7 +42,7 @@ describe("older versions of Pulumi", () => {
     return requests.flatMap((request) => request.getReplacementTrigger()?.toJavaScript() ?? []);
   }
 
-  it("get the bare value as the trigger of an engine and of a component on it", async () => {
+  it("send a plain value as the replacement trigger of a RemoteEngine and of an image on it", async () => {
     const source = { reference: "nginx" };
     const triggers = await previewedTriggers(
       () => new ServiceImage("nginx", { source }, engine(connection.host).options),
@@ -50,7 +51,7 @@ describe("older versions of Pulumi", () => {
     assert.deepEqual(warnings, []);
   });
 
-  it("get the bare value as the trigger of a container", async () => {
+  it("send a plain value as the replacement trigger of a Container", async () => {
     const args = { containerName: "web", image: "sha256:1", network: "bridge" };
     const triggers = await previewedTriggers(
       () => new Container("web", args, { replacementTrigger: connection.host }),
@@ -58,19 +59,19 @@ describe("older versions of Pulumi", () => {
     assert.deepEqual(triggers, ["10.0.0.9"]);
   });
 
-  it("get a secret trigger as a secret", async () => {
+  it("send a secret replacement trigger as a secret", async () => {
     const triggers = await previewedTriggers(() => engine(pulumi.secret("10.0.0.9")));
     assert.deepEqual(triggers.map(pulumi.runtime.isRpcSecret), [true]);
   });
 
-  it("get an unknown trigger as unknown", async () => {
+  it("send an unknown replacement trigger as unknown", async () => {
     const triggers = await previewedTriggers(() =>
       engine(pulumi.output<string>(require("@pulumi/pulumi").unknown)),
     );
     assert.deepEqual(triggers, [pulumi.runtime.unknownValue]);
   });
 
-  it("cause one warning if the CLI ignores triggers", async () => {
+  it("warn once if the Pulumi CLI does not support replacement triggers", async () => {
     const deny = (_: unknown, answer: (error: null, response: object) => void) =>
       answer(null, { getHassupport: () => false });
     mock.method(pulumi.runtime.getMonitor() ?? assert.fail(), "supportsFeature", deny);
@@ -79,7 +80,7 @@ describe("older versions of Pulumi", () => {
     assert.match(warnings.join(), /3\.212\.0/);
   });
 
-  it("build an image without provenance, which @pulumi/docker 5.0.0 lacks", async () => {
+  it("omit the provenance option and warn if @pulumi/docker is 5.0.0, which lacks it", async () => {
     mock.property(require("@pulumi/docker/package.json"), "version", "5.0.0");
     const context = scratchFolder();
     writeFileSync(join(context, "Dockerfile"), "FROM scratch\n");

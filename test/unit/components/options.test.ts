@@ -29,7 +29,7 @@ const CHILDREN = [
 ];
 const COMMAND = "command:local:Command";
 
-describe("options of a component", () => {
+describe("resource options given to a component", () => {
   let seen: Registered[];
   let requests: Request[];
   beforeEach(async () => {
@@ -41,7 +41,7 @@ describe("options of a component", () => {
     assert.fail(`${type} ${name}`);
   const names = (urns: readonly string[]) => urns.map((urn) => urn.split("::").at(-1));
 
-  it("order its children, not the component itself", async () => {
+  it("dependsOn applies to the component's children, not to the component itself", async () => {
     const first = new docker.Volume("first", {});
     const network = { networkName: "net", subnet: "172.30.5.0/24", labels: LABELS };
     new BridgeNetwork("net", network, { dependsOn: [first] });
@@ -59,7 +59,7 @@ describe("options of a component", () => {
     assert.deepEqual(request("BridgeNetwork", "net").getDependenciesList(), []);
   });
 
-  it("reach the children of nested components, in addition to their own order", async () => {
+  it("dependsOn and deletedWith reach nested components' children, which keep their own dependencies", async () => {
     const first = new docker.Volume("first", {});
     const args = {
       network: "net",
@@ -79,7 +79,7 @@ describe("options of a component", () => {
     assert.equal(request("HitCounter", "hits").getDeletedwith(), "");
   });
 
-  it("let a container depend on its own parent, and so on the parent's other children", async function () {
+  it("dependsOn may name a container's own parent, and then covers the parent's other children", async function () {
     this.timeout(10_000);
     const parent = new pulumi.ComponentResource("test:index:App", "app");
     new docker.Volume("first", {}, { parent });
@@ -95,7 +95,7 @@ describe("options of a component", () => {
     );
   });
 
-  it("for an engine place a component's children on it, and delete them with its host", async () => {
+  it("RemoteEngine.options puts the children on that engine, and deletes them with the host", async () => {
     const resource = new docker.Container("host", { image: "sha256:1" });
     const storage = new docker.Volume("storage", {});
     const connection = { host: "10.0.0.9", hostKey: "ssh-ed25519 AAAA", privateKey: "k" };
@@ -118,8 +118,8 @@ describe("options of a component", () => {
   });
 
   /**
-   * Creates three components with these options; returns the requests for them and for their
-   * children.
+   * Creates three components with `opts`. Returns the registration requests of the components
+   * (`top`) and of their children.
    */
   async function made(opts: pulumi.ComponentResourceOptions) {
     const end = (namespace: string, address: string) => ({ namespace, interface: "veth", address });
@@ -143,13 +143,13 @@ describe("options of a component", () => {
     return { top, children };
   }
 
-  it("protect protects every child but the record that a container is ready", async () => {
+  it("protect covers every child except the resource that records a container's readiness", async () => {
     const { top, children } = await made({ protect: true });
     for (const request of [...top, ...children])
       assert.equal(request.getProtect(), !request.getName().endsWith("-ready"), request.getName());
   });
 
-  it("providers and provider reach the children of that provider, and no others", async () => {
+  it("a Docker provider in `provider` or `providers` reaches only the Docker children", async () => {
     for (const given of ["provider", "providers"]) {
       const provider = new docker.Provider(given, { host: "ssh://root@10.0.0.9" });
       const { children } = await made(
@@ -165,7 +165,7 @@ describe("options of a component", () => {
     }
   });
 
-  it("aliases rename the children, too: their names begin with the component's", async () => {
+  it("aliases also cover the children, because their names start with the component's name", async () => {
     const { top, children } = await made({ aliases: [{ name: "old" }] });
     for (const request of top) {
       const [alias] = request.getAliasesList();
@@ -179,7 +179,7 @@ describe("options of a component", () => {
     }
   });
 
-  it("transformations change the children, and what they add to a list is kept", async () => {
+  it("transformations apply to the children, and add to ignoreChanges and replaceOnChanges", async () => {
     const { children } = await made({
       transformations: [
         ({ type, props, opts }) =>
@@ -203,13 +203,13 @@ describe("options of a component", () => {
     }
   });
 
-  it("transforms are on the component only, once: the engine runs them for its children (mocks have no such engine)", () => {
+  it("transforms stay on the component, because Pulumi itself applies them to the children", () => {
     const transforms: pulumi.ResourceTransform[] = [async ({ props, opts }) => ({ props, opts })];
     assert.deepEqual(componentOptions({ transforms }).transforms, transforms);
     assert.equal(childOptions<pulumi.ResourceOptions>({ transforms }, {}).transforms, undefined);
   });
 
-  it("ignoreChanges stays on the component, as for every component of Pulumi", async () => {
+  it("ignoreChanges stays on the component, as for any Pulumi component", async () => {
     const { top, children } = await made({ ignoreChanges: ["mine"] });
     for (const request of top) assert.deepEqual(request.getIgnorechangesList(), ["mine"]);
     for (const request of children)
@@ -217,8 +217,8 @@ describe("options of a component", () => {
   });
 });
 
-describe("arguments that are left out", () => {
-  it("are this program's owner mark, this host, and the container's name as hostname", async () => {
+describe("omitted arguments", () => {
+  it("default to this stack as owner, the local host, and the container's name as hostname", async () => {
     const seen = await recordResources();
     new NetworkNamespace("test1", { namespace: "test1" });
     new LinkedContainer("a", {

@@ -14,7 +14,7 @@ import { fakePrograms } from "../fakes.ts";
 import { inputsOf, type Registered, recordRequests, recordResources, settled } from "../mocks.ts";
 
 type Inputs = Record<string, unknown>;
-/** A secret, as passed to the mocks. */
+/** A Pulumi secret as the mocks receive it: an object that wraps the plain value. */
 type Secret = { readonly value: Inputs };
 
 const LOCAL = "command:local:Command";
@@ -31,7 +31,7 @@ const JUMP = {
   keyFile: "/keys/jump",
 };
 
-describe("practice nodes, and similar hosts", () => {
+describe("practice nodes and other SSH hosts", () => {
   let seen: Registered[];
   beforeEach(async () => {
     seen = await recordResources();
@@ -71,7 +71,7 @@ describe("practice nodes, and similar hosts", () => {
     assert.deepEqual([made.userHost.connection.user, made.userHost.sudo], ["lab", true]);
   });
 
-  it("PracticeNode keeps its image, and its volume whatever labels it gets", async () => {
+  it("PracticeNode ignores changes to its container's image and to its volume's labels", async () => {
     const requests = recordRequests();
     node();
     await settled(seen);
@@ -83,7 +83,7 @@ describe("practice nodes, and similar hosts", () => {
     assert.deepEqual(ignored("docker:index/volume:Volume"), ["labels"]);
   });
 
-  it("PracticeNode waits for its container, and again for a new one", async () => {
+  it("PracticeNode waits up to 60 s for its container, with a script tied to the container's id", async () => {
     node();
     await settled(seen);
     const { stdin, create } = inputsOf(seen, LOCAL, "node1");
@@ -102,7 +102,7 @@ describe("practice nodes, and similar hosts", () => {
     assert.equal(inputsOf(seen, LOCAL, "key").logging, "none");
   });
 
-  it("SshKey refuses a file that it has not written, and removes its own with the folders made for it", () => {
+  it("SshKey never touches a file that it did not write, and removes its own file and new folders", () => {
     const work = scratchFolder();
     const text = withVerbs(
       readScript(new URL("../../../components/ssh-key/file.sh", import.meta.url)),
@@ -115,7 +115,8 @@ describe("practice nodes, and similar hosts", () => {
         env: { ...process.env, PULUMI_COMMAND_STDOUT },
       });
     };
-    const [theirs, own] = [join(work, "id_ed25519"), join(work, "new", "keys", "id")];
+    const theirs = join(work, "id_ed25519");
+    const own = join(work, "new", "keys", "id");
     writeFileSync(theirs, "theirs");
     assert.match(run("up", theirs, "ours").stderr, /id_ed25519: it exists already/);
     assert.equal(run("down", theirs, "ours").status, 0);
@@ -135,7 +136,7 @@ describe("practice nodes, and similar hosts", () => {
     ...more,
   });
 
-  it("HostScript runs sudo with timeout inside, which could not kill root's process from outside", async () => {
+  it("HostScript runs timeout inside sudo, so that timeout is allowed to kill root's process", async () => {
     script(ssh({ sudo: true }));
     await settled(seen);
     const { create, update, delete: down } = inputsOf(seen, REMOTE, "s");
@@ -145,7 +146,7 @@ describe("practice nodes, and similar hosts", () => {
     );
   });
 
-  it("HostScript stops connecting after a few attempts, unless given more time", async () => {
+  it("HostScript limits SSH connection attempts by default to 4 failures and 3 s per attempt", async () => {
     script(ssh());
     await settled(seen);
     const { dialErrorLimit, perDialTimeout } = (
@@ -154,7 +155,7 @@ describe("practice nodes, and similar hosts", () => {
     assert.deepEqual([dialErrorLimit, perDialTimeout], [4, 3]);
   });
 
-  it("HostScript connects through a jump host with its key pinned and separate limits, and has none by default", async () => {
+  it("HostScript uses a jump host only if given, with a pinned key and separate dial limits", async () => {
     script(ssh({ jump: JUMP, bootSec: 60 }));
     await settled(seen);
     const { proxy, ...connection } = (inputsOf(seen, REMOTE, "s") as { connection: Secret })
@@ -171,7 +172,7 @@ describe("practice nodes, and similar hosts", () => {
     );
   });
 
-  it("HostScript uses the SSH agent if there is no key, and keeps nothing of it in the state", async () => {
+  it("HostScript without a private key relies on the SSH agent, and records no key or agent socket", async () => {
     const { privateKey: _, ...connection } = CONNECTION;
     const { privateKey: __, keyFile: ___, ...jump } = JUMP;
     script({ kind: "ssh", connection, jump });
@@ -180,13 +181,13 @@ describe("practice nodes, and similar hosts", () => {
     assert.doesNotMatch(JSON.stringify(inputs), /privateKey|agentSocketPath/);
   });
 
-  it("HostScript gives no verb to a host that is gone, so that no connection is opened", async () => {
+  it("HostScript declares no commands for a host marked gone, so that no connection is opened", async () => {
     script(ssh({ gone: true }));
     await settled(seen);
     assert.deepEqual(Object.keys(inputsOf(seen, REMOTE, "s")), ["connection"]);
   });
 
-  it("dialLimits wait for the given time, and at most five seconds longer", () => {
+  it("dialLimits allows retries for at least bootSec, and at most five seconds longer", () => {
     for (const bootSec of [0, 1, 10, 60, 300]) {
       const { dialErrorLimit } = dialLimits(bootSec);
       const pauses = Array.from({ length: dialErrorLimit }, (_, i) => Math.min(0.1 * 1.5 ** i, 5));
@@ -195,7 +196,7 @@ describe("practice nodes, and similar hosts", () => {
     }
   });
 
-  it("RemoteEngine reaches an engine behind a jump host, without a private key among its options", async () => {
+  it("RemoteEngine reaches an engine through a jump host, and puts no private key in the ssh options", async () => {
     new RemoteEngine("engine", { host: ssh({ jump: JUMP, keyFile: "/keys/id" }) });
     await settled(seen);
     const { sshOpts, host } = inputsOf(seen, "pulumi:providers:docker", "engine");
@@ -211,7 +212,7 @@ describe("practice nodes, and similar hosts", () => {
     assert.equal(String(sshOpts).includes(JUMP.privateKey), false);
   });
 
-  it("RemoteEngine trusts the pinned key and none of the user's, with a socket that depends on the key", async () => {
+  it("RemoteEngine pins the host key, ignores the user's ssh config, and has a control socket per key", async () => {
     const engine = (name: string, hostKey: string) =>
       new RemoteEngine(name, {
         host: {
@@ -236,7 +237,7 @@ describe("practice nodes, and similar hosts", () => {
     assert.notEqual(socket(one), socket(two));
   });
 
-  it("gives up an SSH login that neither ends nor fails, as when the host vanishes", () => {
+  it("the wait for a node times out if the SSH login hangs, as when the host vanishes", () => {
     const { program, PATH } = fakePrograms();
     program("ssh", "exec sleep 20");
     const script = readScript(

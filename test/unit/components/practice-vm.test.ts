@@ -27,11 +27,11 @@ describe("practice nodes that are virtual machines", () => {
       owner: "dockernet/practice",
       ...more,
     });
-  /** The text of a script, which is secret if one of its variables is. */
+  /** Returns a script's text, which is wrapped as a secret if any of its variables is secret. */
   const textOf = (stdin: unknown): string =>
     typeof stdin === "string" ? stdin : String((stdin as { value: string }).value);
 
-  it("PracticeVm is one script on this host, and yields the same host as a container", async () => {
+  it("PracticeVm runs a local script with default sizes, and exposes an SSH host like PracticeNode", async () => {
     const made = vm();
     await settled(seen);
     const { kind, resource, sudo, storage } = made.host;
@@ -54,7 +54,7 @@ describe("practice nodes that are virtual machines", () => {
     }
   });
 
-  it("PracticeVm is a new machine if its disk or address changes, and the same with more memory", async () => {
+  it("PracticeVm is replaced if its disk or address changes, but not for more memory or CPUs", async () => {
     const triggers = [];
     for (const more of [
       {},
@@ -74,7 +74,7 @@ describe("practice nodes that are virtual machines", () => {
     );
   });
 
-  it("PracticeVm waits longer where it is in software emulation, and again for a new machine", async () => {
+  it("PracticeVm waits 60 s for the VM, or 600 s under emulation, with a script tied to the VM's id", async () => {
     vm();
     await settled(seen);
     const { stdin, create } = inputsOf(seen, LOCAL, "node1-ready");
@@ -84,7 +84,7 @@ describe("practice nodes that are virtual machines", () => {
     assert.equal(create, "timeout -k 30 630 sh -s -- up");
   });
 
-  it("VmDisk is made of an image, which is built on that of a practice node", async () => {
+  it("VmDisk passes its image to its script, and the VM image is based on the practice node image", async () => {
     new VmDisk("vm-disk", { image: "sha256:1" });
     await settled(seen);
     assert.match(String(inputsOf(seen, LOCAL, "vm-disk").stdin), /^IMAGE='sha256:1'$/m);

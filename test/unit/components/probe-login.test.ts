@@ -5,7 +5,7 @@ import { globSync, readdirSync } from "node:fs";
 import { eventually } from "../../support/assertions.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
-/** Holds the keys of a login until its input ends. It opens no connection. */
+/** A program that holds the key files of an SSH login until its stdin ends, without connecting. */
 const PROGRAM = `
 import { once } from "node:events";
 import { withLogin } from "${new URL("../../../components/host-script/login.ts", import.meta.url)}";
@@ -15,11 +15,11 @@ await withLogin({ ...login, proxy: login }, 1, async () => {
   await once(process.stdin.resume(), "end");
 });`;
 
-describe("the copies of private keys for a probe", function () {
+describe("the temporary private key files of a drift probe", function () {
   this.timeout(30_000);
 
   for (const signal of ["SIGINT", "SIGKILL", undefined] as const) {
-    it(`are removed after ${signal ?? "the probe"}`, async () => {
+    it(`are removed after ${signal ?? "the probe ends normally"}`, async () => {
       const TMPDIR = scratchFolder();
       const env = { PATH: process.env.PATH, TMPDIR };
       const program = spawn(process.execPath, ["--input-type=module", "-e", PROGRAM], {

@@ -35,8 +35,8 @@ const ENDS = ["a", "b"].map((each, index) => ({
 }));
 
 /**
- * Inputs of each component; `key` and `node` stand for an SshKey and a PracticeNode that were
- * created before.
+ * Valid inputs for each component. The strings "key" and "node" are placeholders for the URNs of an
+ * SshKey and a PracticeNode that the test creates first.
  */
 const INPUTS: Readonly<Record<string, object>> = {
   SshKey: { file: ".keys/id" },
@@ -111,7 +111,7 @@ const INPUTS: Readonly<Record<string, object>> = {
   VethPair: { ends: ENDS },
 };
 
-describe("the provider for other languages", () => {
+describe("the Pulumi provider that offers the components to other languages", () => {
   let seen: Registered[];
   let requests: Request[];
   let provider: DockernetProvider;
@@ -135,8 +135,8 @@ describe("the provider for other languages", () => {
     return { urn: urn as string, state };
   };
   /**
-   * The inputs with the URNs of what was created before, as the engine sends references to
-   * resources.
+   * Returns the inputs with each placeholder replaced by a URN, which is how the Pulumi engine
+   * sends a reference to a resource.
    */
   const referring = (inputs: object): object =>
     JSON.parse(JSON.stringify(inputs), (_, value) => references[value] ?? value);
@@ -162,7 +162,7 @@ describe("the provider for other languages", () => {
     );
   };
 
-  it("takes a health check as a command or as an object, and no other value", async () => {
+  it("accepts a health check object, and refuses a number or an unknown key", async () => {
     const healthcheck = { tests: ["CMD", "true"], retries: 2 };
     await make("Container", { ...INPUTS.Container, healthcheck });
     assert.deepEqual(
@@ -178,7 +178,7 @@ describe("the provider for other languages", () => {
     );
   });
 
-  it("creates every component of its schema, with its outputs", async () => {
+  it("creates every component in the schema, and returns all of the declared outputs", async () => {
     assert.deepEqual(
       Object.keys(JSON.parse(SCHEMA_TEXT).resources).sort(),
       tokens(Object.keys(INPUTS)).sort(),
@@ -198,7 +198,7 @@ describe("the provider for other languages", () => {
     }
   });
 
-  it("names a practice node as the host of others, with its user, and keeps its keys", async () => {
+  it("exposes a practice node as a host reference without keys, which other components can use", async () => {
     await prepare();
     const { state } = await make("PracticeNode", { ...NODE, userKey: references.key }, "node2");
     assert.deepEqual(Object.keys(state.host).sort(), ["kind", "name", "node"]);
@@ -222,7 +222,7 @@ describe("the provider for other languages", () => {
     assert.ok(inputsOf(seen, "command:remote:Command", "other@node1"));
   });
 
-  it("passes options to the class", async () => {
+  it("passes the protect and aliases options on to the component", async () => {
     const protect = true;
     await make("BridgeNetwork", INPUTS.BridgeNetwork ?? {}, "net", {
       protect,
@@ -240,7 +240,7 @@ describe("the provider for other languages", () => {
     );
   });
 
-  it("keeps a secret secret, also one that the program did not mark", async () => {
+  it("keeps secret inputs secret, and marks private keys as secret even if the program did not", async () => {
     const connection = { ...SSH.connection, privateKey: "swordfish" };
     await make("NetworkNamespace", {
       namespace: pulumi.secret("ns"),
@@ -258,7 +258,7 @@ describe("the provider for other languages", () => {
     assert.equal(await pulumi.isSecret(state.publicKey), false);
   });
 
-  it("keeps an unknown input unknown, also a part of a list that is an output", async () => {
+  it("keeps an unknown input unknown, even inside a list that is itself an output", async () => {
     const name = pulumi.output(unknown) as unknown as pulumi.Output<string>;
     const { state } = await make("BridgeNetwork", { networkName: name, subnet: "172.30.5.0/24" });
     assert.deepEqual(await known(state.networkName), false);
@@ -335,11 +335,11 @@ describe("the provider for other languages", () => {
     ],
     ["VethPair", { ends: ENDS.slice(1) }, "ends:", "2", "1"],
   ] as const) {
-    it(`refuses in one line, without a secret: ${component}, ${named.join(" ")}`, () =>
+    it(`refuses a bad input with a one-line error free of secrets: ${component}, ${named.join(" ")}`, () =>
       refusal(component, inputs, ...named));
   }
 
-  it("has no other resource", async () => {
+  it("refuses a resource type that is not in the schema", async () => {
     await assert.rejects(make("HostScript", {}), naming("dockernet:index:HostScript"));
   });
 });
@@ -347,8 +347,8 @@ describe("the provider for other languages", () => {
 const RUN_PLUGIN = fileURLToPath(import.meta.resolve("@pulumi/pulumi/cmd/run-plugin/index.js"));
 
 /**
- * What Pulumi's language host runs for a folder with PulumiPlugin.yaml: by itself, and with the
- * project's commands.
+ * The node arguments with which Pulumi's language host starts a folder that has a
+ * PulumiPlugin.yaml, both in plain Pulumi and under the project's commands.
  */
 const STARTS = {
   "Pulumi's SDK": [RUN_PLUGIN],
@@ -356,15 +356,15 @@ const STARTS = {
   "the project's commands": [join(PROJECT, "toolchain", "runProgram.cjs")],
 };
 
-describe("the project's folder as a package for pulumi package add", () => {
+describe("the project's folder as a package for `pulumi package add`", () => {
   for (const [who, start] of Object.entries(STARTS)) {
-    it(`is a provider that ${who} can start, also for a program with a tsconfig of its own`, async () => {
+    it(`serves its schema when started by ${who}, even from a program with its own tsconfig`, async () => {
       const cwd = scratchFolder();
       writeFileSync(
         join(cwd, "tsconfig.json"),
         '{ "compilerOptions": { "module": "commonjs" }, "files": [] }',
       );
-      // The engine's address is for creations only.
+      // The provider needs the Pulumi engine's address only to create resources, so pass "none".
       const plugin = spawn(process.execPath, [...start, PROJECT, "none"], {
         cwd,
         stdio: ["ignore", "pipe", "inherit"],
@@ -391,7 +391,7 @@ describe("the project's folder as a package for pulumi package add", () => {
 
 const tokens = (names: readonly string[]) => names.map((name) => `dockernet:index:${name}`);
 
-/** Whether an output is known. */
+/** Returns true if the output's value is known. */
 const known = async (output: unknown): Promise<boolean> => {
   const { promise } = output as { readonly promise: (withUnknowns: boolean) => Promise<unknown> };
   const value = await promise(true);

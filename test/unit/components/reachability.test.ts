@@ -10,9 +10,11 @@ import {
 } from "../../../components/reachability/connect.ts";
 import {
   type ExpectedReachability,
+  isHiddenFromHost,
   ownEndpoints,
   type ReachabilityQuestion,
   routesOf,
+  senderCommands,
   violationsOf,
 } from "../../../components/reachability/expectation.ts";
 
@@ -21,6 +23,7 @@ const QUESTION = {
   to: { name: "db", addresses: { back: "172.30.2.2" }, published: [] },
   port: 5432,
   visibleNetworks: ["back"],
+  hiddenNetworks: [],
   hostAddresses: ["172.30.1.1"],
   isOnHost: false,
 };
@@ -34,10 +37,10 @@ const ON_BOTH = {
 };
 
 /**
- * The ids of the breaches, if the sender reaches the addresses `open`, and the target listens on
- * the addresses `listening`.
+ * Returns the ids of the violated expectations, given that the sender reaches the addresses in
+ * `open` and the target listens on the addresses in `listening`.
  */
-function judged(
+function violationIds(
   question: ReachabilityQuestion,
   expected: ExpectedReachability,
   open: string[],
@@ -55,32 +58,32 @@ function judged(
   return violationsOf(question, expected, printed.join("\n")).map(({ id }) => id);
 }
 
-describe("an expectation between two containers", () => {
+describe("a reachability expectation between two containers", () => {
   it("holds if the port is open or blocked as expected", () => {
-    assert.deepEqual(judged(ON_BOTH, "open", ["172.30.2.2"]), []);
-    assert.deepEqual(judged(QUESTION, "blocked", []), []);
+    assert.deepEqual(violationIds(ON_BOTH, "open", ["172.30.2.2"]), []);
+    assert.deepEqual(violationIds(QUESTION, "blocked", []), []);
   });
 
-  it("tells a missing network from a lost packet", () => {
-    assert.deepEqual(judged(QUESTION, "open", []), ["no-shared-network"]);
-    assert.deepEqual(judged(ON_BOTH, "open", []), ["packet-lost"]);
+  it("distinguishes a missing shared network from a lost packet", () => {
+    assert.deepEqual(violationIds(QUESTION, "open", []), ["no-shared-network"]);
+    assert.deepEqual(violationIds(ON_BOTH, "open", []), ["packet-lost"]);
   });
 
   it("reports a shared network, a route and a published port as separate leaks", () => {
     const both = ["172.30.2.2", "172.30.1.1"];
-    assert.deepEqual(judged(ON_BOTH, "blocked", ["172.30.2.2"]), ["leak-network"]);
-    assert.deepEqual(judged(publishing("0.0.0.0"), "blocked", both), [
+    assert.deepEqual(violationIds(ON_BOTH, "blocked", ["172.30.2.2"]), ["leak-network"]);
+    assert.deepEqual(violationIds(publishing("0.0.0.0"), "blocked", both), [
       "leak-route",
       "leak-published",
     ]);
   });
 
-  it("does not count a port as blocked if the target does not listen there", () => {
-    assert.deepEqual(judged(QUESTION, "blocked", [], []), ["listener-missing"]);
-    assert.deepEqual(judged(QUESTION, "blocked", [], ["127.0.0.1"]), ["listener-address"]);
+  it("does not count a port as blocked if the target is not listening on its network address", () => {
+    assert.deepEqual(violationIds(QUESTION, "blocked", [], []), ["listener-missing"]);
+    assert.deepEqual(violationIds(QUESTION, "blocked", [], ["127.0.0.1"]), ["listener-address"]);
   });
 
-  it("tries no address that may be a stranger's", () => {
+  it("tries no address that might belong to something other than the target", () => {
     const addresses = (question: ReachabilityQuestion) =>
       routesOf(question).map(({ address }) => address);
     assert.deepEqual(addresses({ ...QUESTION, visibleNetworks: [] }), []);
@@ -92,7 +95,24 @@ describe("an expectation between two containers", () => {
     ]);
   });
 
-  it("has no verdict if a probe has not run", () => {
+  it("checks the route first only for an address on a hidden network that the sender is not on", () => {
+    const commandCount = (question: ReachabilityQuestion) =>
+      senderCommands(question, routesOf(question), "id", "image").length;
+    assert.equal(commandCount(QUESTION), 1);
+    assert.equal(commandCount({ ...QUESTION, hiddenNetworks: ["back"] }), 2);
+    assert.equal(commandCount({ ...ON_BOTH, hiddenNetworks: ["back"] }), 1);
+  });
+
+  it("counts overlays and bridges without a host address as hidden from the host", () => {
+    const option = "com.docker.network.bridge";
+    assert.ok(isHiddenFromHost("overlay", {}));
+    assert.ok(isHiddenFromHost("bridge", { [`${option}.gateway_mode_ipv4`]: "isolated" }));
+    assert.ok(isHiddenFromHost("bridge", { [`${option}.inhibit_ipv4`]: "true" }));
+    assert.ok(!isHiddenFromHost("bridge", {}));
+    assert.ok(!isHiddenFromHost("macvlan", {}));
+  });
+
+  it("throws ProbeFailure instead of giving a verdict if a probe's output is missing", () => {
     const onlyTarget = ownEndpoints(QUESTION).map(
       ({ address }) => `<dockernet:tcp> target ${address} 5432 open`,
     );
@@ -109,7 +129,7 @@ describe("the TCP probe", () => {
     return endpoints.map((endpoint) => outcomeIn(printed, "test", endpoint));
   };
 
-  it("tells an open port from a port that refuses", async () => {
+  it("distinguishes an open port from a port that refuses connections", async () => {
     const server = createServer((socket) => socket.on("error", () => undefined).end()).listen(
       0,
       "127.0.0.1",
@@ -126,7 +146,7 @@ describe("the TCP probe", () => {
     }
   });
 
-  it("has no outcome where its programs are missing", () =>
+  it("throws ProbeFailure if the programs that it needs are not on PATH", () =>
     assert.rejects(
       outcomesOf([{ address: "127.0.0.1", port: 1 }], { PATH: "/nowhere" }),
       ProbeFailure,

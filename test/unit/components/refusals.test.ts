@@ -44,7 +44,7 @@ const credentials = {
 };
 const LONG = "sixteen-bytes-ab";
 
-/** Arguments that are wrong, and what the refusal must name. */
+/** A test case: invalid arguments, and the text that the error message must contain. */
 type Row = readonly [wrong: object, named: string];
 const RESERVED: Row = [{ subnet: "240.0.0.0/24" }, "240.0.0.0/4"];
 const OVERLAY: readonly Row[] = [
@@ -58,7 +58,7 @@ const ON_A_HOST: readonly Row[] = [
   [{ ipRange: "172.30.4.0/23" }, "172.30.4.0/23"],
 ];
 
-/** For each component: arguments that it takes, then the changes of them that it refuses. */
+/** For each component: valid arguments, followed by overrides that the component must refuse. */
 const REFUSALS: Record<string, readonly [object, ...Row[]]> = {
   BridgeNetwork: [
     network,
@@ -213,9 +213,9 @@ const REFUSALS: Record<string, readonly [object, ...Row[]]> = {
   ],
 };
 
-describe("wrong arguments", () => {
+describe("a component with invalid arguments", () => {
   for (const [name, [right, ...rows]] of Object.entries(REFUSALS)) {
-    it(`${name} names them, shows no key, and creates nothing`, async () => {
+    it(`${name} throws an error that names the bad value, leaks no secret, and creates nothing`, async () => {
       const Component = Reflect.get(components, name);
       const seen = await recordResources();
       for (const [wrong, named] of rows) {

@@ -6,7 +6,7 @@ import { runOrUndefined, which } from "../../../toolchain/run.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
 describe("run", () => {
-  it("returns the output of a command, and throws that of a failed one", async () => {
+  it("returns a command's trimmed stdout, and throws with its stderr if the command fails", async () => {
     assert.equal(await run("sh", ["-c", "echo ' one '; echo two >&2"]), "one");
     await assert.rejects(run("sh", ["-c", "echo broken >&2; exit 3"]), /broken/);
     assert.equal(await runOrUndefined("no-such-command", []), undefined);
@@ -25,7 +25,7 @@ describe("which", () => {
     process.env.PATH = path;
   });
 
-  it("finds the first program on PATH that can be run, without the folders to pass over", () => {
+  it("finds the first executable file on PATH, and skips folders that the caller excludes", () => {
     const [folder = "", plain = "", one = "", other = ""] = ["a", "b", "c", "d"].map((name) =>
       join(scratch, name),
     );

@@ -24,9 +24,9 @@ const textOf = (file: string) => readFileSync(join(PROJECT, file), "utf8");
 const functionsOf = (text: string) =>
   [...text.matchAll(/^([a-z_]+)\(\)/gm)].map(([, name = ""]) => name);
 const VERBS = "components/host-script/verbs.sh";
-/** The first line of each text. */
+/** The line that readScript puts at the top of every script. */
 const ECHO = `echo() { printf '%s\\n' "$*"; }\n`;
-/** The scripts of components and the lab command, without those that others include. */
+/** The shell scripts in components/ and lab/, except the scripts that other scripts include. */
 const scripts = ["components", "lab"]
   .flatMap((folder) =>
     readdirSync(join(PROJECT, folder), { recursive: true, encoding: "utf8" }).map((file) =>
@@ -39,7 +39,7 @@ const scripts = ["components", "lab"]
   )
   .filter((file) => file !== VERBS);
 
-describe("the text of a script", () => {
+describe("shell scripts, as assembled for a host", () => {
   const { folder, program, sh } = fakePrograms();
   const file = (name: string, text: string) => {
     writeFileSync(join(folder, name), text);
@@ -48,7 +48,7 @@ describe("the text of a script", () => {
   const run = (script: URL, call: string, variables: Record<string, string> = {}) =>
     sh(`${assignments(variables)}\n${readScript(script)}\n${call}\n`);
 
-  it("has each included file in the place of its line, relative to the including one, without directives", () => {
+  it("have relative includes inlined recursively, and the includes' shellcheck directives removed", () => {
     file("inner.sh", "# shellcheck shell=sh\ninner() { :; }\n\n");
     file(
       "outer.sh",
@@ -64,7 +64,7 @@ describe("the text of a script", () => {
     );
   });
 
-  it("has an echo that prints any value unchanged", () => {
+  it("define an echo that prints backslashes and a leading -n unchanged", () => {
     const value = '-n \\.\\c\\n"';
     assert.equal(
       run(file("echo.sh", ""), 'echo "$VALUE" "$VALUE"', { VALUE: value }).stdout,
@@ -72,15 +72,15 @@ describe("the text of a script", () => {
     );
   });
 
-  it("fails for a file that does not exist", () => {
+  it("cannot be read if an included file does not exist", () => {
     assert.throws(() => readScript(file("broken.sh", ". ./absent.sh\n")), /ENOENT.*absent\.sh/);
   });
 
-  it("has variables in one order, each quoted", () => {
+  it("get their variables sorted by name and single-quoted", () => {
     assert.equal(assignments({ B: "it's", A: "$(1)" }), "A='$(1)'\nB='it'\\''s'");
   });
 
-  it("can be parsed, and includes every shared function that it calls", () => {
+  it("all pass `sh -n`, and include every shared function that they call", () => {
     assert.ok(scripts.length > 20, scripts.join());
     const shared = SHARED.flatMap((each) => functionsOf(textOf(each)));
     for (const each of scripts) {
@@ -102,14 +102,15 @@ describe("the text of a script", () => {
     }
   });
 
-  it("is sent without comments and empty lines, and is the same program", () => {
+  it("are sent without comments and empty lines, but with the same code", () => {
     const minified = (input: string) => {
       const { status, stdout, stderr } = spawnSync("shfmt", ["-ln", "posix", "-mn"], {
         input,
         encoding: "utf8",
       });
       assert.equal(status, 0, stderr);
-      return stdout.replaceAll(/[\s;]+/g, ""); // shfmt breaks a line where a comment was
+      // Ignore whitespace and semicolons, because shfmt leaves a line break in place of a comment.
+      return stdout.replaceAll(/[\s;]+/g, "");
     };
     for (const each of scripts) {
       const text = readScript(urlOf(each));
@@ -122,7 +123,7 @@ describe("the text of a script", () => {
     }
   });
 
-  it("defines no function twice, nor one of verbs.sh", () => {
+  it("define no function twice, and redefine no function of verbs.sh", () => {
     for (const each of scripts) {
       const all = functionsOf(withVerbs(readScript(urlOf(each))));
       assert.deepEqual(
@@ -133,7 +134,7 @@ describe("the text of a script", () => {
     }
   });
 
-  it("ends with the subject and the reason when it refuses, with exit code 1 or the given one", () => {
+  it("print `SUBJECT: reason` when they refuse, and exit with 1 or the given code", () => {
     const prelude = urlOf("components/host-script/prelude.sh");
     const refused = (call: string) => run(prelude, call, { SUBJECT: "thing web" });
     assert.deepEqual(refused('refuse "port 80 is taken"'), {
@@ -149,7 +150,7 @@ describe("the text of a script", () => {
     assert.equal(refused("require_program sh dash").status, 0);
   });
 
-  it("takes settings for the same that differ in comments only", () => {
+  it("treat two settings files as equal if the files differ only in comments", () => {
     const [one = "", two = "", three = ""] = [
       "# Owner: a\nx",
       "# Owner: b\nx",
@@ -166,7 +167,7 @@ describe("the text of a script", () => {
     );
   });
 
-  it("looks by its checks, and tells what passed, what failed and what is unknown", () => {
+  it("report each check as passed, failed or unknown with the verb `look`", () => {
     const script = file(
       "look.sh",
       `${textOf("components/host-script/look.sh")}
@@ -185,14 +186,14 @@ check_unknown() { echo "no lists" >&2; exit 3; }
     assert.match(run(script, "look good").stderr, /LOOK_SEC/);
   });
 
-  it("never fails without a message", () => {
+  it("print the exit code if a command fails without a message", () => {
     const script = "check() { :; }\nup() { text=$(false); }\ndown() { :; }";
     const { status, stderr } = sh(withVerbs(script), { verb: "up" });
     assert.equal(status, 1);
     assert.match(stderr, /exit code 1/);
   });
 
-  it("has the cluster store from the engine itself, whatever the docker command shows", () => {
+  it("read the cluster store from the engine's /info API, not from `docker info`", () => {
     const shown = (answer: string, version = "20.10.24") => {
       program(
         "docker",
@@ -215,7 +216,7 @@ check_unknown() { echo "no lists" >&2; exit 3; }
     assert.equal(shown("", ""), undefined);
   });
 
-  it("refuses an engine without cluster stores, which it asks with the time limit of a look", () => {
+  it("refuse an engine that is too new for cluster stores, and query it within LOOK_SEC", () => {
     program("docker", "echo 28.0.0 1.48");
     program("timeout", `echo "$1" >>${folder}/limits\nshift\nexec "$@"`);
     const look = {
@@ -228,7 +229,7 @@ check_unknown() { echo "no lists" >&2; exit 3; }
     assert.equal(readFileSync(join(folder, "limits"), "utf8"), "6\n");
   });
 
-  it("prints the interfaces that carry a mark, and removes the owner's only", () => {
+  it("list the interfaces that have an owner mark, and claim one only if the mark matches exactly", () => {
     const line = (name: string, alias: string) =>
       `7: ${name}@if2: <UP> mtu 1500 \\    link/ether 02:00:00:00:00:01 \\    alias ${alias}`;
     const veths = `cat <<'END'\n${line("veth-a", "dockernet/mine")}\n${line("veth-b", "dockernet/mine ")}\nEND`;
@@ -248,7 +249,7 @@ check_unknown() { echo "no lists" >&2; exit 3; }
     );
   });
 
-  it("prints no single owner for an object whose parts have different marks", () => {
+  it("list all owners of an object whose parts have different owner marks, and `-` for no mark", () => {
     const owned = urlOf("components/host-script/owned.sh");
     assert.equal(
       run(owned, "found kind name \"$(printf 'b\\na\\nb\\n' | agreed)\"; found kind other ''")
@@ -263,7 +264,7 @@ check_unknown() { echo "no lists" >&2; exit 3; }
     );
   });
 
-  it("waits for another apt process, as on a host that has just started", () => {
+  it("wait and retry while another process holds apt's lock, as on a freshly booted host", () => {
     const lock = "E: Could not get lock /var/lib/apt/lists/lock. It is held by process 9 (apt-get)";
     program(
       "apt-get",
@@ -275,7 +276,7 @@ check_unknown() { echo "no lists" >&2; exit 3; }
     assert.match(stderr, /waits .*: Could not get lock/);
   });
 
-  it("counts only threads in lost namespaces as stray, also if the first one is in a network's", () => {
+  it("count only dockerd threads in deleted namespaces as stray, wherever the main thread is", () => {
     for (const [threads, count] of [
       ["2 1 1 1", 0],
       ["2 1 1 3", 1],
@@ -291,7 +292,7 @@ check_unknown() { echo "no lists" >&2; exit 3; }
     }
   });
 
-  it("counts no thread as stray on an engine that has run no container, where stat fails", () => {
+  it("count no thread as stray if stat fails because the engine has never run a container", () => {
     program("stat", 'readlink "/proc/$PPID/ns/net"; exit 1');
     const strays = run(
       urlOf("components/cluster-store-engine/strays.sh"),
@@ -301,10 +302,10 @@ check_unknown() { echo "no lists" >&2; exit 3; }
     assert.deepEqual([strays.status, strays.stdout], [0, "0\n"]);
   });
 
-  describe("that restarts an engine", () => {
+  describe("restart.sh, which restarts an engine,", () => {
     const restart = urlOf("components/cluster-store-engine/restart.sh");
 
-    it("waits while another one uses the engine", () => {
+    it("waits while another script is using the engine", () => {
       const { stdout: inUse } = run(
         urlOf("components/host-script/engineInUse.sh"),
         'echo "$ENGINE_IN_USE"',
@@ -325,7 +326,7 @@ check_unknown() { echo "no lists" >&2; exit 3; }
       return status === 0 ? JSON.parse(stdout) : undefined;
     };
 
-    it("adds live-restore to the settings, and loses none of them", () => {
+    it("adds live-restore to daemon.json, and keeps all existing settings", () => {
       for (const empty of [undefined, "", " \n", "{ }\n"])
         assert.deepEqual(settings(empty), { "live-restore": true }, empty);
       const own = {
@@ -343,8 +344,9 @@ check_unknown() { echo "no lists" >&2; exit 3; }
       assert.deepEqual(settings(JSON.stringify(nested)), { ...nested, "live-restore": true });
     });
 
-    it("lends it to any settings, and returns the file as it was, also through a link", () => {
-      const [path, link] = [join(folder, "own.json"), join(folder, "daemon.json")];
+    it("enables live-restore temporarily, then restores daemon.json exactly, even a symlink", () => {
+      const path = join(folder, "own.json");
+      const link = join(folder, "daemon.json");
       const own = '{\n  "labels-regex": "^(app|team)\\\\.",\n\t"mtu": 1400 }';
       for (const text of [own, undefined]) {
         for (const each of [path, link]) rmSync(each, { force: true });
@@ -364,13 +366,13 @@ check_unknown() { echo "no lists" >&2; exit 3; }
       }
     });
 
-    it("does not lend it to an engine that has it on its command line, which would not start", () => {
+    it("does not add live-restore if dockerd has the flag, because dockerd would then not start", () => {
       const engine = `systemctl() { echo "ExecStart={ argv[]=/usr/bin/dockerd --live-restore ; }"; }; CONFIG=${folder}/none.json`;
       assert.equal(run(restart, `${engine}; lend_live_restore`).status, 0);
       assert.equal(existsSync(join(folder, "none.json")), false);
     });
 
-    it("leaves settings alone that set it themselves, or that it cannot read", () => {
+    it("leaves daemon.json alone if it already sets live-restore or is not a valid JSON object", () => {
       for (const text of [
         '{"live-restore":false}',
         '{"live-restore":true}',

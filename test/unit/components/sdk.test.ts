@@ -5,13 +5,13 @@ import * as sdk from "../../../components/lib/pulumi/sdk.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { recordResources } from "../mocks.ts";
 
-describe("the SDK's internals", function () {
+describe("the Pulumi SDK's internals", function () {
   this.timeout(20_000);
   beforeEach(() => recordResources());
   const component = (type: string, name: string, opts = {}) =>
     new pulumi.ComponentResource(`t:i:${type}`, name, {}, opts);
 
-  it("are used in one file only", () => {
+  it("are used only in lib/pulumi/sdk.ts", () => {
     const internals =
       /@pulumi\/pulumi\/(?!provider\/|errors)|getMonitor|pulumi:pulumi:read|["'.]__[a-z]|\.isKnown|\.promise\(/;
     const files = globSync(`${PROJECT}/{components,stacks}/**/*.ts`).filter((file) =>
@@ -23,7 +23,7 @@ describe("the SDK's internals", function () {
     );
   });
 
-  it("give the URNs that follow from a parent's alias", async () => {
+  it("yield every URN that a child may have through its own and its parent's aliases", async () => {
     const parent = component("App", "shop", { aliases: [{ name: "store", type: "t:i:Old" }] });
     const child = component("Db", "shop-db", { parent, aliases: [{ name: "sql" }] });
     const urns = (await sdk.possibleUrns(child)).map((urn) => urn.replace(/.*?t:i:/, ""));
@@ -35,13 +35,13 @@ describe("the SDK's internals", function () {
     ]);
   });
 
-  it("tell an unknown value, and mocks", async () => {
+  it("detect unknown values, and yield no connection under mocks", async () => {
     assert.equal(await sdk.valueIfKnown({ part: sdk.unknown }), undefined);
     assert.equal(sdk.isUnknown(await sdk.valueWithUnknowns(pulumi.output(sdk.unknown))), true);
     assert.equal(sdk.connection(), undefined);
   });
 
-  it("fail if one is gone, or is used too early", () => {
+  it("cause an error if a private field is missing, or ignoreChanges is read too early", () => {
     const changed = component("App", "changed");
     Reflect.deleteProperty(changed, "__data");
     assert.throws(() => sdk.declaredLater(changed, async () => undefined), /__data/);

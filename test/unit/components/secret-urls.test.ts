@@ -14,7 +14,7 @@ import { type Registered, recordResources, refusalOf, resolved, settled } from "
 const host = { kind: "local" } as const;
 const IDENTITY = { project: "dockernet", stack: "mine" };
 
-/** For each input that has the password, whether it is a secret. */
+/** Returns, for each resource input that contains the password, true if the input is a secret. */
 const secrecy = (seen: readonly Registered[]): boolean[] =>
   seen
     .flatMap(({ inputs }) => Object.values(inputs))
@@ -22,7 +22,7 @@ const secrecy = (seen: readonly Registered[]): boolean[] =>
     .map((value) => pulumi.runtime.isRpcSecret(value));
 
 describe("the URL of an archive", () => {
-  it("is a secret if it is given as one, or has a login or a query", async () => {
+  it("is a secret if it is passed as a secret, or contains credentials or a query string", async () => {
     for (const url of [
       pulumi.secret("https://mirror/hush"),
       "https://me:hush@mirror/a",
@@ -41,17 +41,15 @@ describe("the URL of an archive", () => {
     }
   });
 
-  it("is refused without its password", async () => {
+  it("has its password hidden in the error for an unsupported scheme", async () => {
     const make = () =>
       new DockerEngine("engine", { host, archive: { url: "ftp://me:hush@mirror/a" } });
     assert.doesNotMatch(refusalOf(await recordResources(), make), /hush/);
   });
 
-  it("may be encrypted in the settings", () => {
-    const [engine, archive] = [
-      "engine: { url: { secure: AAAB } }",
-      "archive: { version: 3.5.21, url: { secure: AAAB } }",
-    ];
+  it("may be an encrypted value in the settings file", () => {
+    const engine = "engine: { url: { secure: AAAB } }";
+    const archive = "archive: { version: 3.5.21, url: { secure: AAAB } }";
     for (const [lab, own] of Object.entries({
       overlay: `${engine}, ${archive}`,
       swarm: engine,
@@ -65,7 +63,7 @@ describe("the URL of an archive", () => {
     }
   });
 
-  it("stays secret from the settings to the scripts, and is in no output", async () => {
+  it("stays secret from the settings to the scripts, and appears in no stack output", async () => {
     const seen = await recordResources(IDENTITY);
     const url = "https://mirror/hush";
     const keyFile = join(scratchFolder(), "key");

@@ -24,11 +24,11 @@ describe("sshOptions", () => {
 
   const socket = (options: readonly string[]) =>
     options.find((each) => each.startsWith("ControlPath="));
-  /** The options as parsed by ssh. */
+  /** Returns the configuration that `ssh -G` derives from the options. */
   const read = (options: readonly string[]) =>
     String(execFileSync("ssh", ["-G", ...options, "10.0.0.9"], { stdio: "pipe" }));
 
-  it("are unchanged without a jump host: an environment would show a change", () => {
+  it("stay exactly as released without a jump host, so that existing environments show no diff", () => {
     const options = sshOptions({ ...TARGET, keyFile: "/keys/id" });
     assert.equal(socket(options), "ControlPath=~/.dockernet-4bbfc54fb12d-%r");
     assert.deepEqual(
@@ -55,7 +55,7 @@ describe("sshOptions", () => {
     );
   });
 
-  it("are of a login that neither ssh nor a shell takes for something else", () => {
+  it("refuse a user, address, port or key that ssh or a shell could misinterpret", () => {
     const accepted = [
       {},
       { user: "ann" },
@@ -79,13 +79,13 @@ describe("sshOptions", () => {
       assert.ok(loginProblem({ ...TARGET, ...login }), JSON.stringify(login));
   });
 
-  it("use the agent without a key file, and none of the user's own files", () => {
+  it("use the SSH agent if no key file is given, and never the user's default key files", () => {
     const printed = read(sshOptions(TARGET));
     assert.match(printed, /^identitiesonly no$/m);
     assert.deepEqual(printed.match(/^identityfile .*$/gm), ["identityfile none"]);
   });
 
-  it("use a separate connection for another jump host, or another key of it", () => {
+  it("use a different control socket if the jump host's address, host key or key file differs", () => {
     const sockets = [
       undefined,
       JUMP,
@@ -96,7 +96,7 @@ describe("sshOptions", () => {
     assert.equal(new Set(sockets).size, sockets.length);
   });
 
-  it("pin the jump host's key, and try no other key of the user's", () => {
+  it("pin the jump host's host key, and log in there only with the given key file", () => {
     const keyFile = join(work, "jump");
     writeFileSync(keyFile, "");
     const command = jumpCommand({ ...JUMP, keyFile }, "10.0.0.9:22");
@@ -115,11 +115,11 @@ describe("sshOptions", () => {
     assert.match(printed, /^knownhostscommand \/usr\/bin\/env echo %H ssh-ed25519 AAAAjump$/m);
   });
 
-  // The outer ssh is the real one; the jump ssh that it starts prints its arguments.
+  // The test runs the real ssh, whose ProxyCommand starts a fake ssh that records its arguments.
   for (const shell of ["sh", "bash", "dash", "fish", "zsh", "csh", "tcsh"]) {
     const path = which(shell);
     if (path === undefined) continue;
-    it(`are parsed correctly by ${shell}, in a folder of any name`, () => {
+    it(`pass a key path with special characters through the ProxyCommand under ${shell}`, () => {
       const keyFile = join(work, `a b%20%h;c"d'e$HOME ${shell}`, "id");
       const bin = join(work, `bin-${shell}`);
       mkdirSync(bin);

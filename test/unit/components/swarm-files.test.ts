@@ -35,7 +35,10 @@ describe("secrets and configs of SwarmService", () => {
       image: "sha256:0",
       ...args,
     });
-  /** What the script gets: the service's specification, and a line for each file. */
+  /**
+   * Declares a service and returns the input of its script: the container spec, and one line for
+   * each secret or config.
+   */
   const sent = async (args: Partial<SwarmServiceArgs>) => {
     const made = service(args);
     await settled(seen);
@@ -52,7 +55,7 @@ describe("secrets and configs of SwarmService", () => {
   });
   const holder = { serviceName: "web", clusterId: "c1", labels: {} };
 
-  it("are encrypted in the state with all of the script, and the service's id is not", async () => {
+  it("make the whole script a Pulumi secret, but not the service's id", async () => {
     const { made, stdin } = await sent({ secrets: [{ name: "password", content: PASSWORD }] });
     assert.equal(typeof stdin, "object", "a text with a content is secret");
     assert.equal(await pulumi.isSecret(made.serviceId), false);
@@ -62,7 +65,7 @@ describe("secrets and configs of SwarmService", () => {
     }
   });
 
-  it("are created under a name with a hash of their content, and referred to by it", async () => {
+  it("are created under a name that includes a content hash, and the service uses that name", async () => {
     const { files, container } = await sent({
       secrets: [{ name: "password", content: PASSWORD, mode: "0400", uid: 65534 }],
       configs: [
@@ -104,7 +107,7 @@ describe("secrets and configs of SwarmService", () => {
     ]);
   });
 
-  it("are not created if the swarm has them already", async () => {
+  it("are only referenced, not created, if `existing` names one in the swarm", async () => {
     const { files, container } = await sent({
       secrets: [{ name: "key", existing: pulumi.output("by-hand") }],
     });
@@ -113,7 +116,7 @@ describe("secrets and configs of SwarmService", () => {
     assert.equal(container.Secrets[0].File.Name, "key");
   });
 
-  it("have another name for another content, swarm or service, and one that the engine takes", () => {
+  it("get a new name for another content, swarm or kind, within Docker's 64-character limit", () => {
     const name = (content: string, other = {}) =>
       nameInSwarm("secret", known(content), { ...holder, ...other });
     const names = [
@@ -127,7 +130,7 @@ describe("secrets and configs of SwarmService", () => {
     assert.match(name("a", { serviceName: "s".repeat(63) }), /^s{51}\.[0-9a-f]{12}$/);
   });
 
-  it("do not make a service without them secret, nor change its specification", async () => {
+  it("leave the script non-secret and the spec unchanged for a service that has none", async () => {
     const { stdin, container, files } = await sent({});
     assert.equal(typeof stdin, "string");
     assert.deepEqual(files, [""]);
@@ -137,24 +140,28 @@ describe("secrets and configs of SwarmService", () => {
   for (const [what, file, message] of [
     ["a name with a slash", { name: "a/b", content: "x" }, /secret a\/b: .*name .* 64 /],
     [
-      "neither content nor another one",
+      "neither `content` nor `existing`",
       { name: "a" },
       /secret a: expected either content or existing/,
     ],
-    ["both", { name: "a", content: "x", existing: "b" }, /expected either content or existing/],
-    ["an empty content", { name: "a", content: "" }, /expected 1 to 511999 bytes, got 0/],
     [
-      "one that is too large",
+      "both `content` and `existing`",
+      { name: "a", content: "x", existing: "b" },
+      /expected either content or existing/,
+    ],
+    ["empty content", { name: "a", content: "" }, /expected 1 to 511999 bytes, got 0/],
+    [
+      "content over the size limit",
       { name: "a", content: "ä".repeat(256_000) },
       /expected 1 to 511999 bytes, got 512000/,
     ],
     [
-      "wrong permissions",
+      "a mode that is not octal",
       { name: "a", content: "x", mode: "rw" },
       /expected permissions such as 0440, got "rw"/,
     ],
-    ["a user by name", { name: "a", content: "x", uid: -1 }, /user .* -1/],
-    ["a folder", { name: "a", content: "x", target: "/etc/" }, /path .*"\/etc\/"/],
+    ["a negative uid", { name: "a", content: "x", uid: -1 }, /user .* -1/],
+    ["a folder as the target", { name: "a", content: "x", target: "/etc/" }, /path .*"\/etc\/"/],
   ] as const) {
     it(`are refused with ${what}`, () => {
       assert.match(
@@ -164,7 +171,7 @@ describe("secrets and configs of SwarmService", () => {
     });
   }
 
-  it("are refused if two have one name or one path, and a config without a whole path", () => {
+  it("are refused if two share a name or a path, or if a config's target is a relative path", () => {
     const two = [known("x"), known("y", { name: "other", target: "password" })];
     assert.match(filesProblem("secret", two) ?? "", /two secrets .* password/);
     assert.match(filesProblem("secret", [known("x"), known("x")]) ?? "", /cannot both be password/);
@@ -176,7 +183,7 @@ describe("secrets and configs of SwarmService", () => {
     assert.equal(filesProblem("secret", [known("x", { target: "/etc/a" })]), undefined);
   });
 
-  it("never show a content in an error", () => {
+  it("never have their content shown in an error", () => {
     const problem = filesProblem("secret", [known(PASSWORD, { mode: "?", existing: "b" })]) ?? "";
     assert.doesNotMatch(problem, /correct|horse/);
   });

@@ -42,7 +42,7 @@ describe("the components of Swarm mode", () => {
   });
   const scriptOf = (name: string): string => textOf(inputsOf(seen, REMOTE, name).stdin);
 
-  it("SwarmCluster lets every node join the first manager with a token that is secret", async () => {
+  it("SwarmCluster joins the other nodes to the first manager, and keeps the join token secret", async () => {
     const cluster = new SwarmCluster("swarm", {
       nodes: [manager(1), node(2, { labels: { disk: "ssd" } })],
     });
@@ -66,7 +66,7 @@ describe("the components of Swarm mode", () => {
     assert.equal(await resolved(cluster.clusterId), "c1");
   });
 
-  it("SwarmCluster's first manager knows the others, so that it makes no second swarm when its host was lost", async () => {
+  it("SwarmCluster gives the first manager the others' addresses, so a rebuilt host starts no second swarm", async () => {
     new SwarmCluster("swarm", { nodes: [manager(2), manager(1), manager(3)] });
     await settled(seen);
     assert.match(scriptOf("swarm-node2"), /^OTHERS='10\.0\.0\.11 10\.0\.0\.13'$/m);
@@ -76,7 +76,7 @@ describe("the components of Swarm mode", () => {
     assert.deepEqual([1, 2, 3, 4].filter(managersWarning), [2, 4]);
   });
 
-  it("a node is a line of a script, with its labels sorted", () => {
+  it("nodeLine prints a node's id, name, role, availability and sorted labels", () => {
     assert.equal(nodeLine("x", { nodeName: "a", address: "10.0.0.1" }), "x a worker active");
     const labels = { z: "1", a: "2" };
     const drained = {
@@ -89,7 +89,7 @@ describe("the components of Swarm mode", () => {
     assert.equal(nodeLine("x", drained), "x a manager drain a=2 z=1");
   });
 
-  it("SwarmNetwork is made on the manager, and used on each user before its outputs are known", async () => {
+  it("SwarmNetwork declares one script on the manager, and one for each host in `users`", async () => {
     const args = { networkName: "demo", manager: host("10.0.0.11"), clusterId: "c1", mtu: 1400 };
     new SwarmNetwork("demo", { ...args, users: [{ host: host("10.0.0.12"), image: "sha256:0" }] });
     await settled(seen);
@@ -128,7 +128,7 @@ describe("the components of Swarm mode", () => {
       ...args,
     });
 
-  it("SwarmService is one value for the engine's API, with its owner's labels", async () => {
+  it("SwarmService passes one JSON spec to its script, with the owner labels added", async () => {
     service({ labels: { a: "b" }, replicas: 2 });
     await settled(seen);
     assert.match(scriptOf("web"), /^OWNER='dockernet\/practice'$/m);
@@ -139,14 +139,14 @@ describe("the components of Swarm mode", () => {
       "dockernet.stack": "practice",
     });
     assert.deepEqual(spec.Mode, { Replicated: { Replicas: 2 } });
-    // Pulumi keeps the arguments of before if an update fails, and so does the engine.
+    // Pulumi keeps the previous arguments if an update fails, so Swarm must roll back to match.
     assert.deepEqual(
       [spec.UpdateConfig.FailureAction, spec.RollbackConfig.FailureAction],
       ["rollback", "pause"],
     );
   });
 
-  it("a service of an earlier release stays byte for byte what its engine has, or all its tasks would be replaced", () => {
+  it("a service's spec matches earlier releases byte for byte, so an upgrade replaces no task", () => {
     const labels = { a: "b" };
     const shape: ServiceShape = {
       serviceName: "web",
@@ -204,11 +204,11 @@ describe("the components of Swarm mode", () => {
     );
   });
 
-  /** The specification of a service with these arguments. */
+  /** Returns the parsed Swarm spec of a service with the given arguments. */
   const specOf = (args: Partial<ServiceShape>) =>
     JSON.parse(serviceParts({ serviceName: "web", image: "sha256:0", ...args }, "c1").spec);
 
-  it("a service has ports, mounts, capabilities and limits as a container has them", () => {
+  it("a service takes the same ports, mounts, capabilities and limits as a Container", () => {
     const { TaskTemplate: task, EndpointSpec: endpoint } = specOf({
       publish: [{ port: 53, containerPort: 1053, lastPort: 54, protocol: "udp" }],
       volume: { name: "v", path: "/v", labels: { a: "b" } },
@@ -250,7 +250,7 @@ describe("the components of Swarm mode", () => {
     assert.equal(task.RestartPolicy.Condition, "none");
   });
 
-  it("a job runs again only if it is replaced, which any change of its specification does", async () => {
+  it("a job has one replica and no restarts, and any change to its spec replaces the job", async () => {
     service({ job: true });
     await settled(seen);
     const [spec = ""] = (inputsOf(seen, REMOTE, "web").triggers as string[]).slice(-1);
@@ -261,7 +261,7 @@ describe("the components of Swarm mode", () => {
     );
   });
 
-  it("an update of several tasks leaves a load balancer time to find each host again", () => {
+  it("a rolling update of tasks with host ports pauses 10 s by default, for a load balancer's sake", () => {
     const host = { port: 8080, containerPort: 80 };
     const shape = { update: {}, publish: [host], replicas: 2 };
     assert.equal(updateDelaySec(shape), 10);
@@ -273,10 +273,10 @@ describe("the components of Swarm mode", () => {
   });
 });
 
-describe("the lab swarm on hosts of the user's", () => {
+describe("the swarm lab on the user's own hosts", () => {
   const keyFile = join(scratchFolder(), "key");
 
-  it("needs free names there, and publishes its port, which is open to all, only if publishAddress is", async () => {
+  it("reserves its names on each host, and publishes its port only if publishAddress is 0.0.0.0", async () => {
     spawnSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", keyFile]);
     const hosts = [1, 2].map((at) => ({
       name: `h${at}`,

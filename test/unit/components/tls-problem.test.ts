@@ -10,14 +10,14 @@ const RESET =
   "error #0: write tcp 127.0.0.1:50712->127.0.0.1:2379: write: connection reset by peer";
 const DOWN = "error #0: dial tcp 127.0.0.1:2379: connect: connection refused";
 
-describe("why a member of etcd with TLS does not answer", () => {
+describe("diagnosing an etcd member that does not respond over TLS", () => {
   const { folder, program, sh } = fakePrograms();
 
   /**
-   * Runs tls_problem with an etcdctl that fails with these texts, one a call; returns what it says
-   * and the number of calls.
+   * Runs tls_problem with a fake etcdctl that fails with the next of `texts` on each call. Returns
+   * the function's output and the number of etcdctl calls.
    */
-  const told = (...texts: string[]) => {
+  const diagnose = (...texts: string[]) => {
     const lines = texts.map((text, index) => `${index}) echo '${text}' ;;`).join("\n");
     program(
       "etcdctl",
@@ -32,17 +32,17 @@ describe("why a member of etcd with TLS does not answer", () => {
   };
 
   for (const [what, texts, said] of [
-    ["is a refused certificate, as etcdctl says", [REFUSED], /refuses the certificate/],
+    ["reports a rejected certificate from etcdctl's error", [REFUSED], /refuses the certificate/],
     [
-      "is a refused certificate, also after requests that were cut off",
+      "retries after connection resets, and then reports the rejected certificate",
       [RESET, RESET, REFUSED],
       /refuses the certificate/,
     ],
-    ["is not TLS if the connection is refused", [DOWN], /^$/],
-    ["is not known if the connection is reset each time", Array(5).fill(RESET), /^$/],
+    ["reports no TLS problem if the connection is refused", [DOWN], /^$/],
+    ["reports nothing after five connection resets", Array(5).fill(RESET), /^$/],
   ] as const) {
     it(what, () => {
-      const found = told(...texts);
+      const found = diagnose(...texts);
       assert.match(found.said, said);
       assert.equal(found.calls, texts.length);
     });

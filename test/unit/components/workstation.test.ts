@@ -18,7 +18,10 @@ const CERTIFICATES: HostScriptArgs = {
 };
 const KEY: HostScriptArgs = { script: scriptOf("ssh-key/generate.sh") };
 
-/** Creates a script as the command provider does, outside of the process group of the tests. */
+/**
+ * Runs a HostScript's create command as the command provider would. The command gets its own
+ * process group, so that its signals cannot reach the tests.
+ */
 async function created(args: HostScriptArgs): Promise<SpawnSyncReturns<string>> {
   const seen = await recordResources();
   await resolved(new HostScript("thing", args).stdout);
@@ -28,9 +31,10 @@ async function created(args: HostScriptArgs): Promise<SpawnSyncReturns<string>> 
   return spawnSync(shell, words, options);
 }
 
-describe("a workstation without GNU's programs", function () {
+describe("a workstation without GNU tools", function () {
   this.timeout(30_000);
-  const [{ PATH }, without] = [process.env, pathWithoutGnu()];
+  const { PATH } = process.env;
+  const without = pathWithoutGnu();
   let fakes: ReturnType<typeof fakePrograms>;
   beforeEach(() => {
     fakes = fakePrograms();
@@ -40,7 +44,7 @@ describe("a workstation without GNU's programs", function () {
     process.env.PATH = PATH;
   });
 
-  it("makes keys, certificates, and the token and roster of a cluster", async () => {
+  it("can create SSH keys, certificates, and the token and roster of an etcd cluster", async () => {
     const roster = { TEXT: "token t\nmember one a b c own" };
     const scripts: readonly (readonly [HostScriptArgs, RegExp])[] = [
       [KEY, /^ssh-ed25519 /m],
@@ -68,7 +72,7 @@ describe("a workstation without GNU's programs", function () {
     }
   });
 
-  it("asks its engine", async () => {
+  it("can check the owner of a volume on the local engine", async () => {
     fakes.program("docker", "echo own/dev");
     const free = (OWNER: string) =>
       created({
@@ -78,7 +82,7 @@ describe("a workstation without GNU's programs", function () {
     assert.deepEqual([(await free("own/dev")).status, (await free("own/other")).status], [0, 1]);
   });
 
-  it("finds drift", async () => {
+  it("can run a drift probe", async () => {
     const { answer } = ask({
       script: withVerbs("holds() { drifted gone; }"),
       place: { slowness: 1 },
@@ -86,8 +90,9 @@ describe("a workstation without GNU's programs", function () {
     assert.deepEqual(await answer, { kind: "drifted", reason: "gone" });
   });
 
-  it("undoes a creation at its time limit", async () => {
-    const [file, FILE] = [join(fakes.folder, "slow.sh"), join(fakes.folder, "undone")];
+  it("rolls back a creation that exceeds its time limit", async () => {
+    const file = join(fakes.folder, "slow.sh");
+    const FILE = join(fakes.folder, "undone");
     writeFileSync(file, 'check() { :; }\nup() { sleep 60; }\ndown() { : >"$FILE"; }\n');
     const { status } = await created({
       script: pathToFileURL(file),
@@ -97,7 +102,7 @@ describe("a workstation without GNU's programs", function () {
     assert.deepEqual([status, existsSync(FILE)], [124, true]);
   });
 
-  it("has the exit codes of timeout", () => {
+  it("gets a substitute for `timeout` with the same exit codes as GNU's", () => {
     const codes = {
       "9 sh -c 'exit 7'": 7,
       "--foreground 0.01 sleep 60": 124,
@@ -115,7 +120,7 @@ describe("a workstation without GNU's programs", function () {
     ["ssh-keygen", KEY],
     ["openssl", CERTIFICATES],
   ] as const) {
-    it(`keeps no key of ${program} if the script is ended`, async () => {
+    it(`is left with no temporary key file if the script is terminated during ${program}`, async () => {
       const noted = join(fakes.folder, "noted");
       const ends = `echo key >"$file"; case $file in /*) echo "$file" ;; *) echo "$PWD/$file" ;; esac >${noted}; kill 0`;
       fakes.program(program, `for file; do case $file in */key | *.key) ${ends} ;; esac; done`);

@@ -10,7 +10,7 @@ const read = (name: string) => readFileSync(join(PROJECT, "docs/course", `${name
 
 describe("the pages of the lessons", () => {
   for (const lesson of LESSONS) {
-    it(`docs/course/${lesson}.md has the four parts, and shows its example as it is`, () => {
+    it(`docs/course/${lesson}.md has the four sections, and an up-to-date copy of its example`, () => {
       const page = read(lesson);
       assert.deepEqual(page.match(/(?<=^## ).+/gm), ["By hand", "In Pulumi", "See it", "Break it"]);
       assert.deepEqual(page.match(/(?<=^```ts\n).+/gm), [`// examples/${lesson}.ts`]);
@@ -29,7 +29,7 @@ describe("the pages of the lessons", () => {
     });
   }
 
-  it("are linked from the course and from the tutorial's rows", () => {
+  it("are linked from the course's README and from the tutorial coverage table", () => {
     for (const page of ["README", "../reference/tutorial-coverage"]) {
       for (const lesson of LESSONS)
         assert.ok(read(page).includes(`${lesson}.md)`), `${page}: ${lesson}`);
@@ -37,12 +37,12 @@ describe("the pages of the lessons", () => {
   });
 });
 
-describe("running a page", () => {
+describe("running the commands of a lesson page", () => {
   const block = (language: string, ...lines: string[]) =>
     [`\`\`\`${language}`, ...lines, "```\n"].join("\n");
   const run = (page: string) => withTerminal({}, (terminal) => retell(page, terminal));
 
-  it("keeps variables between blocks, and replaces the output of commands, also of those that fail", async () => {
+  it("keeps variables between blocks, and updates each command's output even if it fails", async () => {
     const setUp = block("sh", "for n in 1 2; do", "  ALL=$ALL$n; echo hidden", "done");
     const [failing, reading] = ["$ printf $ALL >&2; false", "$ cat"];
     assert.equal(
@@ -51,20 +51,20 @@ describe("running a page", () => {
     );
   });
 
-  it("fails if any command of a block without output fails", async () => {
+  it("fails if any command in an `sh` block fails", async () => {
     await assert.rejects(run(block("sh", "expr 40 + 2", "false", "true")), /42/);
   });
 
-  it("fails on a syntax error", () => assert.rejects(run(block("console", "$ echo )"))));
+  it("fails on a shell syntax error", () => assert.rejects(run(block("console", "$ echo )"))));
 });
 
-describe("comparing a lesson with new output", () => {
+describe("comparing a lesson's recorded output with new output", () => {
   const line = "6.1  passed  no port of the host leads to web  nothing published";
   const different: readonly (readonly [what: string, page: string, now: string])[] = [
     ["a check that fails", line, line.replace("passed", "FAILED")],
     ["a sentence with different wording", line, line.replace("no port", "none of the ports")],
-    ["another finding", line, line.replace("nothing published", "127.0.0.1:80->80/tcp")],
-    ["another row", line, line.replace("6.1", "6.2")],
+    ["a different check detail", line, line.replace("nothing published", "127.0.0.1:80->80/tcp")],
+    ["a different check number", line, line.replace("6.1", "6.2")],
     ["a missing line", `${line}\n${line}`, line],
     ["an additional line", line, `${line}\n${line}`],
     ["lines in a different order", `${line}\nother`, `other\n${line}`],
@@ -73,25 +73,25 @@ describe("comparing a lesson with new output", () => {
     ["docker0 instead of a lab's network", "from 172.17.0.2", "from 10.170.225.2"],
     ["another port", "10.170.224.2:80 open", "10.170.224.2:81 open"],
     [
-      "a loss instead of a reply",
+      "packet loss instead of a reply",
       "1 received, 0% packet loss, time 0ms",
       "0 received, 100% packet loss, time 0ms",
     ],
     ["a namespace that is no longer the host's", "net:[1]\nnet:[1]", "net:[5]\nnet:[4]"],
-    ["a namespace that is the host's", "net:[1]\nnet:[2]", "net:[5]\nnet:[5]"],
+    ["a namespace that has become the host's", "net:[1]\nnet:[2]", "net:[5]\nnet:[5]"],
     [
-      "a veth pair with another end",
+      "a veth interface with a different peer",
       "7: eth0@if8: <UP>\n8: veth5642e33@if7: <UP>",
       "7: eth0@if9: <UP>\n8: veth5642e33@if7: <UP>",
     ],
-    ["hits that were lost", "seen 7 times\n7", "seen 7 times\n1"],
+    ["a hit count that was reset", "seen 7 times\n7", "seen 7 times\n1"],
     ["failures instead of none", "0", "2"],
   ];
   for (const [what, page, now] of different) {
-    it(`is different: ${what}`, () => assert.notEqual(difference(page, now), undefined));
+    it(`reports a difference for ${what}`, () => assert.notEqual(difference(page, now), undefined));
   }
 
-  it("reports the first difference with the page's line and the new one", () => {
+  it("reports the first difference, with the page's line and the new line", () => {
     assert.equal(
       difference("one\nseen 1 times\nthree 0123456789ab", "one\nseen 5 times\nFAILED ba9876543210"),
       "on the page: three 0123456789ab\nnow:         FAILED ba9876543210",

@@ -14,8 +14,8 @@ import { TIERS } from "../../runner/tiers.ts";
 import { eventually, naming } from "../../support/assertions.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
-describe("the order of the tests", () => {
-  it("has the files of an environment in one process, and the one that destroys it last", () => {
+describe("the test runner's scheduling", () => {
+  it("runs all files of one environment in one process, with the teardown file last", () => {
     const suites = suitesOf(
       namesOf(["test/{gate,full}/overlay/*.test.ts", "./test/gate/labs.test.ts"]),
       () => 1,
@@ -26,7 +26,7 @@ describe("the order of the tests", () => {
     assert.equal(files.at(-1), "test/gate/overlay/teardown.test.ts");
   });
 
-  it("begins with what was never measured, and then with the longest suite", () => {
+  it("starts suites with no recorded duration first, then the others from longest to shortest", () => {
     const seconds = new Map(Object.entries({ a: 1, b: 5, "swarm/c": 3, "swarm/d": 3 }));
     const suites = suitesOf([...seconds.keys(), "new"], (file) => seconds.get(file));
     assert.deepEqual(
@@ -35,14 +35,14 @@ describe("the order of the tests", () => {
     );
   });
 
-  it("divides the unit tests evenly, and leaves no process without a file", () => {
+  it("splits the unit tests evenly by duration, and starts no process without a file", () => {
     const divided = (...seconds: string[]) =>
       sharesOf(seconds, 2, Number).map(({ files }) => files);
     assert.deepEqual(divided("1", "2", "3", "6"), [["6"], ["1", "2", "3"]]);
     assert.deepEqual(divided("0"), [["0"]]);
   });
 
-  it("has no compiler beside a large swarm, and nothing beside virtual machines", () => {
+  it("keeps compilers and large swarms in separate phases, and runs VM tests alone", () => {
     const ordered = [
       "types",
       "test/unit/test/runner.test.ts",
@@ -59,7 +59,7 @@ describe("the order of the tests", () => {
     assert.equal(phases.at(-1)?.runs, "alone");
   });
 
-  it("takes one tier, and one way to choose from it", () => {
+  it("selects the tier from the flags, and refuses two tiers or two selection modes", () => {
     assert.deepEqual(readArguments(["--all", "--resume"]).stages, TIERS.all);
     assert.deepEqual(readArguments(["--failed"]).stages, TIERS.release);
     assert.throws(() => readArguments(["--gate", "--release"]), naming("--gate and --release"));
@@ -81,19 +81,19 @@ describe("the results of earlier runs", () => {
     opened("whole").record({ ...passing("red"), failures: [{ title: "a test", reason: "why" }] });
   });
 
-  it("are kept by --resume, failures too, but only for their source and toolchain", () => {
+  it("are reused by --resume, failures included, but only for the same source and toolchain", () => {
     assert.deepEqual(due("resume"), ["new"]);
     assert.equal(opened("resume").kept("red")?.failures.length, 1);
     for (const all of [due("whole"), due("resume", "two"), due("resume", "one", "built")])
       assert.equal(all.length, 3);
   });
 
-  it("tell --failed what to run, also after a change", () => {
+  it("make --failed run only the failed files, even after the source has changed", () => {
     for (const source of ["one", "two"]) assert.deepEqual(due("failed", source), ["red"]);
     assert.equal(opened("failed", "two").kept("green"), undefined);
   });
 
-  it("mark a rerun in every later summary of its source", () => {
+  it("flag a file that passed on a rerun in every later summary for the same source", () => {
     const rerun = opened("failed").record(passing("red"));
     for (const result of [
       rerun,
@@ -108,22 +108,22 @@ describe("the results of earlier runs", () => {
     assert.equal(opened("whole", "two").record(passing("red")).failedAt, undefined);
   });
 
-  it("are not changed by a run of single tests", () => {
+  it("are not changed by a run with --grep", () => {
     for (const name of ["red", "new"]) opened("grep").record(passing(name));
     assert.deepEqual([due("failed"), due("resume")], [["red"], ["new"]]);
   });
 
-  it("have the duration of what passed", () => {
+  it("provide a duration only for files that passed", () => {
     assert.deepEqual(["green", "red"].map(opened("whole", "two").seconds), [7, undefined]);
   });
 
-  it("are not taken for missing if they are damaged", () => {
+  it("cause an error that names a damaged result file, instead of counting as missing", () => {
     const [file = ""] = globSync(`${folder}/*/red*`);
     writeFileSync(file, "{");
     assert.throws(() => due("failed"), naming(file));
   });
 
-  it("belong to another source after each commit, edit or new file", async () => {
+  it("get a new source id after a commit, edit or new file, but not a touch or a stack file", async () => {
     const commit =
       "git add .; git -c user.name=test -c user.email=test@example.com commit --no-gpg-sign -m a";
     const changes = [
@@ -142,8 +142,11 @@ describe("the results of earlier runs", () => {
   });
 });
 
-describe("a suite's process", () => {
-  /** Runs a file for each body of a `describe`. `note` appends to the journal. */
+describe("running a suite in a child process", () => {
+  /**
+   * Writes one test file for each `describe` body, and starts the files as one suite. A body can
+   * call `note` to append a line to the journal file.
+   */
   function begin(bodies: readonly string[], options: Partial<Run> = {}) {
     const folder = join(scratchFolder(), "test", "unit");
     mkdirSync(folder, { recursive: true });
@@ -178,7 +181,7 @@ describe("a suite's process", () => {
     execFile("sleep", ["600"], (error) => (note(error.signal), done(error))).on("spawn", () => note("began"));
   });`;
 
-  it("interrupts the commands of a test, starts no other test, lets the hooks clean up, and keeps finished files", async () => {
+  it("on abort, interrupts the running command, skips later tests, runs hooks, and keeps finished results", async () => {
     const controller = new AbortController();
     const slow = `${WAITS} it("is next", () => note("next")); after(() => note("removed"));`;
     const { journal, results, counts } = begin([PASSES, slow, PASSES], {
@@ -190,7 +193,7 @@ describe("a suite's process", () => {
     assert.equal(readFileSync(journal, "utf8"), "began\nSIGINT\nremoved\n");
   });
 
-  it("keeps a failure from before an interruption", async () => {
+  it("still reports a failure that happened before an abort", async () => {
     const controller = new AbortController();
     const { journal, counts } = begin([FAILS + WAITS], { signal: controller.signal });
     await eventually(() => assert.ok(existsSync(journal)));
@@ -206,7 +209,7 @@ describe("a suite's process", () => {
     "is killed": 'it("dies", () => process.kill(process.pid, "SIGKILL"));',
     "has no test": "",
   })) {
-    it(`fails a file that ${what}, and not the one before`, async () => {
+    it(`fails a file that ${what}, but not the preceding file`, async () => {
       const counts = await begin([PASSES, body], { exitMs: 1_000 }).counts;
       assert.deepEqual(
         counts.map(([, failed]) => failed),
@@ -215,11 +218,11 @@ describe("a suite's process", () => {
     });
   }
 
-  it("fails a file that cannot be loaded, also when it looks for single tests", async () => {
+  it("fails a file that cannot be loaded, even with --grep", async () => {
     assert.deepEqual(await begin(["("], { filter: ["--grep", "a"] }).counts, [[0, 1]]);
   });
 
-  it("replaces what tests share after a failed test or hook, and reports a removal that failed", async () => {
+  it("recreates a shared fixture after a failed test or hook, and reports a failed cleanup", async () => {
     const { journal, counts } = begin([
       `let made = 0;
       const thing = shared(async () => ++made, async (each) => { note("removed " + each); if (each === 1) throw new Error("stuck"); });

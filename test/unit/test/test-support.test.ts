@@ -4,7 +4,7 @@ import { eventually, naming } from "../../support/assertions.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 
 describe("eventually", () => {
-  it("outlasts a command that fails, and ends with its error if the time is up", async () => {
+  it("retries a failing command, and throws the command's error once the time is up", async () => {
     const commands = ["false", "false", "true"];
     await eventually(() => run(commands.shift() ?? "", []), 10_000, 0);
     assert.deepEqual(commands, []);
@@ -14,7 +14,7 @@ describe("eventually", () => {
     );
   });
 
-  it("does not repeat a mistake of the test", async () => {
+  it("does not retry after a TypeError, which is a bug in the test", async () => {
     const errors = [new TypeError(), new Error()];
     await assert.rejects(
       eventually(() => Promise.reject(errors.shift()), 1_000),
@@ -29,24 +29,26 @@ describe("unchanged", () => {
     ...same,
     stderr: "warning: left unchanged: cannot check for drift on h1: no answer within 9 s",
   };
-  const judged = (...previews: (typeof same)[]) =>
+  const checkPreviews = (...previews: (typeof same)[]) =>
     unchanged({
       stack: { preview: async () => previews.shift() ?? assert.fail("no further preview") },
     });
 
-  it("takes a preview with a late probe for no proof", async () => {
-    await judged(late, same);
-    await assert.rejects(judged(late, late, late, same), naming("h1"));
+  it("repeats a preview whose drift probe timed out, and fails after three timeouts", async () => {
+    await checkPreviews(late, same);
+    await assert.rejects(checkPreviews(late, late, late, same), naming("h1"));
   });
 
-  it("does not take the text of a script for a warning", () =>
-    judged({ ...same, stdout: 'refuse "it is left unchanged: $1"' }));
+  it("does not mistake `left unchanged` in a script's text for a warning", () =>
+    checkPreviews({ ...same, stdout: 'refuse "it is left unchanged: $1"' }));
 
-  it("does not ask again after a change, or after a probe that was refused", async () => {
+  it("fails without a retry if the preview has a change, or a drift probe was denied access", async () => {
     const changeSummary = { same: 1, update: 1 };
-    await assert.rejects(judged({ ...late, changeSummary }, same), { actual: ["same", "update"] });
+    await assert.rejects(checkPreviews({ ...late, changeSummary }, same), {
+      actual: ["same", "update"],
+    });
     await assert.rejects(
-      judged({ ...same, stdout: "warning: left unchanged: h2: Permission denied" }, same),
+      checkPreviews({ ...same, stdout: "warning: left unchanged: h2: Permission denied" }, same),
       naming("h2"),
     );
   });
