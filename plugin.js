@@ -1,5 +1,6 @@
 import { loadProgram } from "./toolchain/loadProgram.js";
 
-// What Pulumi loads when this folder, or its git address, is a package of a program in any
-// language: see PulumiPlugin.yaml. Pulumi requires this file, so it cannot wait for the import.
+// Pulumi loads this file when a program in any language adds this folder, or the repository's git
+// URL, as a Pulumi package (see PulumiPlugin.yaml). Pulumi uses require(), which does not allow a
+// top-level await, so the import is not awaited.
 loadProgram(() => import("./components/provider/main.ts"));

@@ -4,18 +4,18 @@ import { errorTail, run } from "../components/lib/util/run.ts";
 import { runOrUndefined, which } from "./run.ts";
 import { SetupError, say } from "./step.ts";
 
-/** Time to wait for another apt process. */
+/** How long to wait for another apt process to release apt's locks. */
 const LOCK_TIMEOUT_MS = 300_000;
 
 /**
- * Throws a {@link SetupError} unless this process can install Debian packages (root and apt-get);
- * `what` names what is missing.
+ * Throws a {@link SetupError} unless this process can install Debian packages, which requires root
+ * and apt-get. `what` names the missing software for the error message.
  */
 export async function canUseApt(what: string): Promise<void> {
-  const lacks = [
-    ...(process.getuid?.() === 0 ? [] : [`root (this is user ${process.getuid?.() ?? "unknown"})`]),
-    ...(which("apt-get") ? [] : [`apt-get (this is ${distribution()})`]),
-  ];
+  const lacks: string[] = [];
+  const uid = process.getuid?.();
+  if (uid !== 0) lacks.push(`root (this is user ${uid ?? "unknown"})`);
+  if (!which("apt-get")) lacks.push(`apt-get (this is ${distribution()})`);
   if (lacks.length > 0) {
     throw new SetupError(
       `missing: ${what}; installing it requires ${lacks.join(" and ")}: install it by hand`,
@@ -35,8 +35,8 @@ function distribution(): string {
 }
 
 /**
- * Installs Debian packages without recommended ones; runs `apt-get update` first if the package
- * lists are missing.
+ * Installs Debian packages without their recommended packages. Runs `apt-get update` first if apt's
+ * package lists are missing.
  */
 export async function aptInstall(packages: readonly string[]): Promise<void> {
   const install = ["install", "--no-install-recommends", ...packages];
@@ -45,7 +45,7 @@ export async function aptInstall(packages: readonly string[]): Promise<void> {
     if ((await runOrUndefined("apt-get", ["-qq", ...install, "--simulate"])) === undefined)
       await aptGet(["update"], until);
     await aptGet(install, until).catch(async () => {
-      // Existing lists may be outdated and name versions that the mirror no longer has.
+      // apt's package lists may name versions that the mirror no longer has, so update and retry.
       await aptGet(["update"], until);
       await aptGet(install, until);
     });
@@ -57,20 +57,21 @@ export async function aptInstall(packages: readonly string[]): Promise<void> {
 }
 
 /**
- * Runs apt-get, and waits while another apt process runs, as on a machine that has just started.
- * DPkg::Lock::Timeout covers only one of apt's locks.
+ * Runs apt-get, and retries while another apt process holds a lock, which is common just after
+ * boot. apt's option DPkg::Lock::Timeout is not enough, because the option covers only one of apt's
+ * locks.
  */
 async function aptGet(args: readonly string[], until: number): Promise<void> {
-  for (let waits = false; ; waits = true) {
+  for (let isRetry = false; ; isRetry = true) {
     try {
       await run("apt-get", ["-qq", ...args], {
         env: { DEBIAN_FRONTEND: "noninteractive", LC_ALL: "C" },
       });
       return;
     } catch (error) {
-      const held = /Could not get lock .*/.exec(errorTail(error))?.[0];
-      if (held === undefined || Date.now() > until) throw error;
-      if (!waits) say(`apt-get ${args[0]} is waiting for another apt process: ${held}`);
+      const lockError = /Could not get lock .*/.exec(errorTail(error))?.[0];
+      if (lockError === undefined || Date.now() > until) throw error;
+      if (!isRetry) say(`apt-get ${args[0]} is waiting for another apt process: ${lockError}`);
       await setTimeout(2_000);
     }
   }

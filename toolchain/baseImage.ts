@@ -11,27 +11,29 @@ const DOCKER_HUB = "https://registry-1.docker.io/";
 const SCRIPT = fileURLToPath(new URL("../images/base/base.sh", import.meta.url));
 
 /**
- * Source of this machine's images: DOCKERNET_IMAGES if set, else what the last set-up chose, else
- * `official` if a registry answers. The choice is sticky: changing it replaces every container, and
- * a machine that is offline today still has its images.
+ * Returns where this machine's container images come from. DOCKERNET_IMAGES takes precedence, then
+ * the choice of the last set-up. Otherwise the origin is `official` if a registry responds, and
+ * `debian` if not. The earlier choice is kept because a new origin replaces every container, and
+ * because a machine that is offline today still has its images.
  */
 export async function imageOrigin(): Promise<ImageOrigin> {
-  const said = chosenOrigin();
-  if (said === "official" || said === "debian") return said;
-  if (said)
+  const chosen = chosenOrigin();
+  if (chosen === "official" || chosen === "debian") return chosen;
+  if (chosen)
     throw new SetupError(
-      `environment variable DOCKERNET_IMAGES: expected official or debian, got ${said}`,
+      `environment variable DOCKERNET_IMAGES: expected official or debian, got ${chosen}`,
     );
-  // An engine asks its mirrors first.
+  // Try the registry mirrors before Docker Hub, as the Docker engine does.
   for (const registry of [...(await engineMirrors()), DOCKER_HUB]) {
-    // A registry that wants a token answers 401; a proxy that blocks it, 403.
+    // Status 401 comes from a reachable registry that wants a token. Status 403 comes from a proxy
+    // that blocks the registry.
     const status = await statusOf(new URL("v2/", registry).href);
     if (status === 200 || status === 401) return "official";
   }
   return "debian";
 }
 
-/** The engine's `registry-mirrors`; none if no engine runs yet. */
+/** Returns the Docker engine's `registry-mirrors`, or an empty list if no engine is running yet. */
 async function engineMirrors(): Promise<string[]> {
   const format = "{{range .RegistryConfig.Mirrors}}{{println .}}{{end}}";
   const listed = await runOrUndefined("docker", ["info", "--format", format], {
@@ -41,23 +43,23 @@ async function engineMirrors(): Promise<string[]> {
 }
 
 async function hasImage(image: string): Promise<boolean> {
-  const found = await inspectObjects(([docker = "", ...args]) => run(docker, args), "image", [
-    image,
-  ]).catch((error) => {
+  const runCommand = ([docker = "", ...args]: readonly string[]) => run(docker, args);
+  const found = await inspectObjects(runCommand, "image", [image]).catch((error) => {
     throw new SetupError(`could not ask the engine for the image ${image}: ${errorTail(error, 1)}`);
   });
   return JSON.parse(found).length > 0;
 }
 
 /**
- * The Debian base image of the project's own images, built from packages because no registry
- * answers.
+ * The set-up step that builds the base image of dockernet's images from Debian packages. The step
+ * is used when no image registry is reachable.
  */
 export const debianBase: Step = {
   name: "base image",
   async look() {
     const image = baseImage();
-    // No engine may run yet, so only `install` insists on an answer.
+    // The Docker engine may not be running yet, so treat an error as "image missing". `install`
+    // repeats the query and does report an error.
     if (await hasImage(image).catch(() => false)) return { there: image };
     return {
       missing: `the image ${image} (built from Debian packages: no image registry answers)`,

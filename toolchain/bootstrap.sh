@@ -1,11 +1,12 @@
 #!/bin/sh
-# Installs the npm packages, with a Node.js that runs TypeScript, then runs a script:
+# Installs the npm packages, including a Node.js that can run TypeScript, and then runs SCRIPT:
 #   bootstrap.sh SCRIPT [ARG ...]
 set -eu
 cd "$(dirname "$0")/.."
 
 case $PWD in
-# PATH cannot contain the colon; a URL and ssh_config(5) cannot contain the others.
+# Refuse a checkout path that other tools cannot handle. A PATH entry cannot contain a colon, and
+# URLs and ssh_config(5) cannot contain a control character or a dollar sign before a brace.
 *:* | *[[:cntrl:]]* | *"\${"*)
   echo "error: PATH and ssh cannot handle this checkout's path (it has a colon, a control character or a dollar sign before a brace): $PWD; move the checkout" >&2
   exit 1
@@ -13,8 +14,8 @@ case $PWD in
 esac
 # shellcheck source=toolchain/commands/proxy.sh
 . toolchain/commands/proxy.sh
-# installed: prints what identifies an installation: its lock file, its platform, and npm's own
-# record of it.
+# installed: prints a fingerprint of the installed npm packages: the checksums of package-lock.json
+# and of npm's record in node_modules, and the platform.
 installed() {
   cksum package-lock.json node_modules/.package-lock.json 2>/dev/null
   uname -sm
@@ -29,10 +30,10 @@ if [ "$(cat "$stamp" 2>/dev/null || true)" != "$(installed)" ]; then
   fi
   began=$(date +%s)
   echo "set-up: installing the npm packages of package-lock.json"
-  # Install scripts are off: the only useful one would fetch a Pulumi plugin, which the set-up does
-  # itself. A stalled connection is retried after one minute instead of npm's five. The other
-  # options override user settings that would omit packages or their commands, such as
-  # NODE_ENV=production.
+  # Disable install scripts: the only useful script would download a Pulumi plugin, and dockernet's
+  # set-up installs the plugins anyway. Retry a stalled connection after one minute instead of npm's
+  # default of five. The other options override user settings, such as NODE_ENV=production, that
+  # would omit packages or their commands.
   if ! npm ci --ignore-scripts --include=dev --include=optional --bin-links --package-lock --global=false --dry-run=false \
     --no-audit --no-fund --loglevel=error --fetch-timeout=60000 --fetch-retries=4; then
     echo "error: npm ci failed (see the output above); the packages come from $(npm config get registry)" >&2
@@ -52,6 +53,7 @@ if ! node -e 'const [a, b] = process.versions.node.split("."); process.exit(a > 
     "for $(uname -s) $(uname -m)" >&2
   exit 1
 fi
-# As in commands/environment.sh, once the set-up has made the folder.
+# Enable Node.js's compile cache as commands/environment.sh does, but only after the set-up has
+# created the .dockernet folder.
 [ ! -d .dockernet ] || export NODE_COMPILE_CACHE="${NODE_COMPILE_CACHE:-$PWD/.dockernet/compile-cache}"
 exec node "$@"

@@ -2,12 +2,12 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 
 /**
- * A path in the cache of downloads and builds, which all checkouts of this user share:
- * DOCKERNET_CACHE, else the XDG cache folder.
+ * Returns a path inside the cache of downloads and builds, which all of the user's checkouts share.
+ * The cache is DOCKERNET_CACHE if set, otherwise `dockernet` in the XDG cache folder.
  */
-export const cacheFolder = (...names: string[]): string =>
-  join(
+export function cacheFolder(...names: string[]): string {
+  const root =
     process.env.DOCKERNET_CACHE ||
-      join(process.env.XDG_CACHE_HOME || join(homedir(), ".cache"), "dockernet"),
-    ...names,
-  );
+    join(process.env.XDG_CACHE_HOME || join(homedir(), ".cache"), "dockernet");
+  return join(root, ...names);
+}

@@ -2,8 +2,8 @@ import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 
 /**
- * A list does not name its algorithm, so the number of digits decides. The docker provider's has
- * SHA-1.
+ * Maps the length of a hex digest to the hash algorithm, because a checksum file does not name its
+ * algorithm. SHA-1 is included because the Pulumi docker provider publishes SHA-1 checksums.
  */
 const ALGORITHMS: Readonly<Record<number, string>> = { 40: "sha1", 64: "sha256", 128: "sha512" };
 
@@ -12,7 +12,10 @@ export interface Checksum {
   readonly digest: string;
 }
 
-/** The checksum of a file in a list as shasum(1) prints it; undefined if the list has none. */
+/**
+ * Returns the checksum of the file `name` from a list in the format of shasum(1), or undefined if
+ * the file is not listed.
+ */
 export function listedChecksum(list: string, name: string): Checksum | undefined {
   for (const [, digest = "", listed] of list.matchAll(/^([\da-f]+) [ *](?:\.\/)?(.+)$/gim)) {
     const algorithm = ALGORITHMS[digest.length];

@@ -17,10 +17,11 @@ import { runOrUndefined, which } from "./run.ts";
 import { SetupError, type Step, say } from "./step.ts";
 import { VERSIONS } from "./versions.ts";
 
-/** The Pulumi release to download or build, and the oldest accepted on PATH. */
+/** The Pulumi version to download or build. A Pulumi CLI on PATH must be at least this version. */
 const VERSION = VERSIONS.pulumi;
 /**
- * Where the Automation API's installer keeps this release, shared with all programs that use it.
+ * The folder in which Pulumi's Automation API installs this CLI version. Other programs that use
+ * the Automation API share the folder.
  */
 const OFFICIAL = join(homedir(), ".pulumi", "versions", VERSION);
 
@@ -34,8 +35,8 @@ export interface Cli {
 }
 
 /**
- * The CLI on PATH if it is recent enough, else one that was downloaded or built before. Changes
- * nothing.
+ * Finds an installed Pulumi CLI without changing anything. Prefers a recent enough CLI on PATH,
+ * then an earlier download, then an earlier build from source.
  */
 export async function presentCli(): Promise<Cli | undefined> {
   return (
@@ -46,7 +47,8 @@ export async function presentCli(): Promise<Cli | undefined> {
 }
 
 async function cliOnPath(): Promise<Cli | undefined> {
-  // Skips the project's own `pulumi` command, which npm puts on PATH: it only finds and runs a CLI.
+  // Skip node_modules/.bin, which npm puts on PATH. The `pulumi` command in that folder is only
+  // dockernet's wrapper around a real CLI.
   const pulumi = which("pulumi", (folder) => folder.endsWith(join("node_modules", ".bin")));
   return pulumi && (await isRecent(pulumi)) ? withLanguageHost("PATH", pulumi) : undefined;
 }
@@ -63,28 +65,26 @@ function withLanguageHost(origin: CliOrigin, pulumi: string): Cli | undefined {
 }
 
 function builtCli(): Cli | undefined {
-  const [pulumi, languageHost] = [
-    isBuilt(goProgramNamed("cli")),
-    isBuilt(goProgramNamed("language-nodejs")),
-  ];
+  const pulumi = isBuilt(goProgramNamed("cli"));
+  const languageHost = isBuilt(goProgramNamed("language-nodejs"));
   return pulumi && languageHost
     ? withLanguageHost("source", join(pairFolder(pulumi, languageHost), "pulumi"))
     : undefined;
 }
 
 /**
- * The folder that holds both built programs: the CLI warns about a language host found elsewhere on
- * PATH.
+ * Returns the folder that holds the source-built Pulumi CLI and language host side by side. The CLI
+ * prints a warning if the language host is in a different folder on PATH.
  */
-const pairFolder = (pulumi: string, languageHost: string): string =>
-  cacheFolder(
-    "toolchain",
-    `pair-${createHash("sha256").update(`${pulumi}\n${languageHost}`).digest("hex").slice(0, 12)}`,
-  );
+function pairFolder(pulumi: string, languageHost: string): string {
+  const hash = createHash("sha256").update(`${pulumi}\n${languageHost}`).digest("hex");
+  return cacheFolder("toolchain", `pair-${hash.slice(0, 12)}`);
+}
 
 /**
- * Provides a Pulumi CLI: the user's own if it is recent enough, else the official one, else one
- * built from source.
+ * The set-up step that provides a Pulumi CLI. The step uses the user's CLI if that is recent
+ * enough. Otherwise the step downloads the official CLI or, as a last resort, builds the CLI from
+ * source.
  */
 export const cli: Step = {
   name: "Pulumi CLI",
@@ -92,20 +92,22 @@ export const cli: Step = {
     const present = await presentCli();
     if (present) return { there: `${VERSION} or newer (${present.origin}, ${present.pulumi})` };
     const archive = await findArchive(cliArchive(VERSION));
-    return archive
-      ? {
-          missing: `the Pulumi CLI ${VERSION} (${downloadOrigin()})`,
-          install: () => download(archive),
-        }
-      : {
-          missing: `the Pulumi CLI ${VERSION} (built from source: no download site answers)`,
-          install: make,
-        };
+    if (archive) {
+      return {
+        missing: `the Pulumi CLI ${VERSION} (${downloadOrigin()})`,
+        install: () => download(archive),
+      };
+    }
+    return {
+      missing: `the Pulumi CLI ${VERSION} (built from source: no download site answers)`,
+      install: buildFromSource,
+    };
   },
 };
 
 /**
- * Unpacks beside the final folder and then renames, so an interrupted set-up leaves no partial CLI.
+ * Downloads the Pulumi CLI. The archive is unpacked into a temporary folder that is then renamed,
+ * so that an interrupted set-up leaves no partial CLI.
  */
 async function download(archive: Download): Promise<string> {
   mkdirSync(OFFICIAL, { recursive: true });
@@ -123,7 +125,7 @@ async function download(archive: Download): Promise<string> {
   return VERSION;
 }
 
-async function make(): Promise<string> {
+async function buildFromSource(): Promise<string> {
   const languageHost = await build(goProgramNamed("language-nodejs"), { log: say });
   const pulumi = await build(goProgramNamed("cli"), { log: say });
   const folder = pairFolder(pulumi, languageHost);

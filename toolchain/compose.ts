@@ -11,21 +11,28 @@ import { COMPOSE_VERSION } from "./versions.ts";
 
 const ARCHITECTURES: Readonly<Record<string, string>> = { x64: "x86_64", arm64: "aarch64" };
 
-/** The machine's Compose, or the Compose of the set-up. */
+/** Finds the machine's Docker Compose, or else the copy that dockernet's set-up installed. */
 export const presentCompose = (): ComposeCommand | undefined => findCompose([OWN_COMPOSE]);
 
-/** Provides Docker Compose, which reads the files of the lab `app`. It needs no root. */
+/** Returns the path at which the cache keeps the official download of Docker Compose. */
+export const composeDownloadPath = (): string =>
+  cacheFolder(
+    "toolchain",
+    `compose-${COMPOSE_VERSION}-${process.arch}`,
+    goProgramNamed("compose").binary,
+  );
+
+/**
+ * The set-up step that provides Docker Compose, which the `app` lab needs to read Compose files.
+ * The step does not need root.
+ */
 export const compose: Step = {
   name: "compose",
   async look() {
     const present = presentCompose();
     if (present) return { there: present.join(" ") };
     const program = goProgramNamed("compose");
-    const downloaded = cacheFolder(
-      "toolchain",
-      `compose-${COMPOSE_VERSION}-${process.arch}`,
-      program.binary,
-    );
+    const downloaded = composeDownloadPath();
     const cached = existsSync(downloaded) ? downloaded : isBuilt(program);
     const what = `Docker Compose ${COMPOSE_VERSION}`;
     if (cached)
@@ -57,7 +64,7 @@ function install(program: string): string {
   return OWN_COMPOSE;
 }
 
-/** Another process never sees half of the program. */
+/** Copies an executable through a temporary file, so that no other process sees a partial copy. */
 function copyProgram(from: string, to: string): void {
   mkdirSync(dirname(to), { recursive: true });
   const partial = join(dirname(to), `.partial-${process.pid}`);

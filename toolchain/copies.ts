@@ -19,13 +19,13 @@ import {
   stateFile,
 } from "./fileBackend.ts";
 
-/** Maximum number of copies of a stack's state. */
-const KEPT = 20;
+/** How many backup copies of each stack's Pulumi state are kept. */
+const MAX_COPIES = 20;
 
 /**
- * Copies each undamaged state in the checkout's own backend that has not been copied yet. The
- * copy's name is the time that the state was written. A copy that cannot be written is only a
- * warning: it must not block a command.
+ * Backs up each valid Pulumi state file in the checkout's backend, unless the file is already
+ * backed up. Each copy is named after the state file's modification time. A failed backup only
+ * prints a warning, because the failure must not block the user's command.
  */
 export function keepCopies(backendUrl = process.env.PULUMI_BACKEND_URL ?? ""): void {
   const backend = backendFolder(backendUrl);
@@ -46,14 +46,15 @@ function keepCopy(state: string, folder: string): void {
   const newest = known.at(-1);
   if (newest === name) return;
   const content = readFileSync(state);
-  if (!isGood(content) || (newest && readFileSync(join(folder, newest)).equals(content))) return;
+  if (!isValidState(content)) return;
+  if (newest && readFileSync(join(folder, newest)).equals(content)) return;
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   writeDurably(join(folder, name), content);
-  for (const old of [...known, name].sort().slice(0, -KEPT))
+  for (const old of [...known, name].sort().slice(0, -MAX_COPIES))
     rmSync(join(folder, old), { force: true });
 }
 
-function isGood(content: Buffer): boolean {
+function isValidState(content: Buffer): boolean {
   try {
     countResources(content.toString("utf8"));
     return true;
@@ -63,8 +64,8 @@ function isGood(content: Buffer): boolean {
 }
 
 /**
- * Writes a file atomically: it exists completely or not at all, even if the machine stops during
- * the write.
+ * Writes a file atomically, so that the file is never left half-written, even if the machine
+ * crashes during the write.
  */
 export function writeDurably(file: string, content: Buffer): void {
   const draft = `${file}.${process.pid}`;

@@ -5,28 +5,32 @@ import { digestOf, listedChecksum } from "./checksums.ts";
 import { ENCODING_HINT, masked, save, statusOf } from "./network.ts";
 import { SetupError, say } from "./step.ts";
 
-/** A Pulumi release archive for this platform, available from two sites. */
+/** A Pulumi release archive for this platform. Both GitHub and get.pulumi.com serve the archive. */
 export interface Archive {
-  /** Its URL on GitHub. */
+  /** The archive's URL on GitHub. */
   readonly release: string;
-  /** Its path on Pulumi's download site, and on a mirror of that. */
+  /** The archive's path on get.pulumi.com, or on a mirror of that site. */
   readonly path: string;
-  /** Name of the release's list of checksums, which is beside the archive on both sites. */
+  /** The name of the release's checksum file, which is in the same folder as the archive. */
   readonly checksums: string;
 }
 
-/** An archive on a site that serves it. The URLs may have a password. */
+/**
+ * The URLs from which to download an archive and its checksums. The URLs may contain a password.
+ */
 export interface Download {
   readonly url: string;
   readonly checksumsUrl: string;
-  /** HTTP statuses with which the site says that it lacks a file. */
+  /** The HTTP statuses with which the download site reports a missing file. */
   readonly notFound: readonly number[];
 }
 
 const SITE = "https://get.pulumi.com";
-/** S3 answers 403 for a missing file, unless the client may list the bucket. */
+/**
+ * A mirror on Amazon S3 responds to a missing file with 403, unless the client may list the bucket.
+ */
 const NOT_ON_MIRROR = [403, 404];
-const MOST_LIST_BYTES = 2 ** 20;
+const MAX_CHECKSUM_LIST_BYTES = 2 ** 20;
 
 const locations = (
   repository: string,
@@ -48,7 +52,10 @@ export const cliArchive = (version: string): Archive => ({
   checksums: `pulumi-${version}-checksums.txt`,
 });
 
-/** Providers use Go's architecture names. */
+/**
+ * Returns the release archive of a Pulumi provider. Unlike the CLI's archive, a provider's archive
+ * uses Go's architecture names: amd64 instead of x64.
+ */
 export function providerArchive(name: string, version: string): Archive {
   const machine = `${process.platform}-${process.arch === "x64" ? "amd64" : process.arch}`;
   return {
@@ -62,13 +69,13 @@ export function providerArchive(name: string, version: string): Archive {
   };
 }
 
-/** Where archives come from, for the plan of the set-up. */
+/** Describes where Pulumi archives are downloaded from, for the set-up's "will install" message. */
 export const downloadOrigin = (): string =>
   process.env.DOCKERNET_PULUMI_MIRROR ? "from your mirror" : "official download";
 
 /**
- * Finds a site that serves an archive, if any. If DOCKERNET_PULUMI_MIRROR is set, only the mirror
- * is tried, and it must have the archive.
+ * Finds a site that serves a Pulumi archive, or returns undefined. If DOCKERNET_PULUMI_MIRROR is
+ * set, tries only that mirror, and throws if the mirror does not serve the archive.
  */
 export async function findArchive(archive: Archive): Promise<Download | undefined> {
   const mirror = process.env.DOCKERNET_PULUMI_MIRROR;
@@ -101,7 +108,10 @@ async function requireServed(mirror: string, path: string): Promise<string> {
   throw new SetupError(`${masked(url)} ${answer}; correct or unset the ${setting}`);
 }
 
-/** Downloads an archive to a temporary file and verifies it. The file is removed after `use`. */
+/**
+ * Downloads an archive to a temporary file, verifies the checksum, and calls `use` with the file.
+ * The file is removed afterwards.
+ */
 export async function withArchive(
   download: Download,
   use: (file: string) => Promise<void>,
@@ -117,7 +127,10 @@ export async function withArchive(
   }
 }
 
-/** Throws unless the archive matches its checksum, or the site has no list of checksums. */
+/**
+ * Throws if a downloaded archive does not match the published checksum. If the site has no checksum
+ * file, only prints a warning.
+ */
 async function verify({ url, checksumsUrl, notFound }: Download, file: string): Promise<void> {
   const name = basename(url);
   const source = masked(checksumsUrl);
@@ -132,8 +145,8 @@ async function verify({ url, checksumsUrl, notFound }: Download, file: string): 
     new SetupError(
       `${name} was not installed: ${why}. Try again; on a mirror, copy both files from the release`,
     );
-  if (statSync(list).size > MOST_LIST_BYTES)
-    throw refusal(`${source} has more than ${MOST_LIST_BYTES} bytes`);
+  if (statSync(list).size > MAX_CHECKSUM_LIST_BYTES)
+    throw refusal(`${source} has more than ${MAX_CHECKSUM_LIST_BYTES} bytes`);
   const listed = listedChecksum(readFileSync(list, "utf8"), name);
   if (!listed) throw refusal(`${source} has no checksum for it`);
   const digest = await digestOf(file, listed.algorithm);

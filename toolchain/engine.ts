@@ -14,8 +14,8 @@ import { SetupError, type Step } from "./step.ts";
 const LOG = "/var/log/dockerd.log";
 const SETTINGS = "/etc/docker/daemon.json";
 /**
- * Option that gives each container its own cgroup namespace, which a container that runs systemd
- * needs. On cgroup v1 the default is the host's (dockerd(8)).
+ * The dockerd(8) option that can give each container a private cgroup namespace, which a container
+ * needs to run systemd. On cgroup v1, containers share the host's cgroup namespace by default.
  */
 const CGROUP_OPTION = "default-cgroupns-mode";
 const APPARMOR_SWITCH = "/sys/module/apparmor/parameters/enabled";
@@ -23,26 +23,26 @@ const START_TIMEOUT_MS = 60_000;
 const ANSWER_TIMEOUT_MS = 20_000;
 
 /**
- * The engine that the docker command talks to: DOCKER_HOST, else the docker context, else the
- * default socket.
+ * Returns the address of the engine that the docker command uses: DOCKER_HOST if set, otherwise the
+ * Docker context's endpoint, otherwise the default socket.
  */
 export async function engineHost(): Promise<string> {
   await enter("engine.sh");
   return process.env.DOCKER_HOST ?? DEFAULT_ENGINE;
 }
 
-/** Runs `docker version`: returns the engine's version, or the error output. */
-const askVersion = (): Promise<{ version: string } | { said: string }> =>
+/** Runs `docker version`, and returns either the engine's version or the command's error output. */
+const askVersion = (): Promise<{ version: string } | { stderr: string }> =>
   run("docker", ["version", "--format", "{{.Server.Version}}"], {
     timeoutMs: ANSWER_TIMEOUT_MS,
   }).then(
     (version) => ({ version }),
-    (error) => ({ said: errorTail(error) }),
+    (error) => ({ stderr: errorTail(error) }),
   );
 
 /**
- * Provides a Docker engine: uses one that answers, else starts the installed one, else installs
- * docker.io.
+ * The set-up step that provides a Docker engine. The step uses a running engine if there is one.
+ * Otherwise the step starts the installed engine, or first installs the docker.io package.
  */
 export const engine: Step = {
   name: "engine",
@@ -56,7 +56,7 @@ export const engine: Step = {
     ]);
     if ("version" in asked) return { there: `Docker engine ${asked.version} at ${host}` };
     if (socket !== "absent" || host !== DEFAULT_ENGINE) requireCommand(host);
-    refuse(asked.said);
+    throwIfRefused(asked.stderr);
     if (socket === "denied") {
       throw new SetupError(
         `permission denied at ${host}: join the group docker, or run this as root`,
@@ -67,19 +67,23 @@ export const engine: Step = {
         `no Docker engine answers at ${host}, the address in DOCKER_HOST or the docker context`,
       );
     }
-    // A second engine would damage the networks and data of the one that holds the socket.
+    // Do not start a second engine while a hung engine holds the socket. The second engine would
+    // damage the first engine's networks and data.
     if (socket === "hangs") {
       throw new SetupError(
         `the Docker engine at ${host} accepts connections but does not respond: restart it`,
       );
     }
     if (socket !== "absent") {
-      const said = errorTail({ stderr: asked.said }, 1);
-      throw new SetupError(`docker version failed, although a process listens at ${host}: ${said}`);
+      const reason = errorTail({ stderr: asked.stderr }, 1);
+      throw new SetupError(
+        `docker version failed, although a process listens at ${host}: ${reason}`,
+      );
     }
     if (process.getuid?.() !== 0) {
       throw new SetupError(
-        "no Docker engine answers at the default socket, and only root can install or start one; set DOCKER_HOST to use another",
+        "no Docker engine answers at the default socket, " +
+          "and only root can install or start one; set DOCKER_HOST to use another",
       );
     }
     if (which("dockerd")) {
@@ -96,9 +100,12 @@ export const engine: Step = {
   },
 };
 
-/** Throws if the engine answers and refuses the docker command: waiting does not help. */
-function refuse(said: string): void {
-  const refused = engineRefusal(said, process.env.DOCKER_API_VERSION);
+/**
+ * Throws if the error output shows that a running engine rejects the docker command's API version.
+ * Waiting or retrying would not help.
+ */
+function throwIfRefused(stderr: string): void {
+  const refused = engineRefusal(stderr, process.env.DOCKER_API_VERSION);
   if (refused)
     throw new SetupError(`the Docker engine cannot be used: ${refused.what}; ${refused.fix}`);
 }
@@ -112,7 +119,8 @@ function requireCommand(host: string): void {
 }
 
 async function installAndStart(): Promise<string> {
-  // Written before the package is installed, so that the engine's first start reads it.
+  // Write daemon.json before installing the package, so that the engine reads it on its first
+  // start.
   if (!existsSync(SETTINGS)) {
     mkdirSync(dirname(SETTINGS), { recursive: true });
     writeFileSync(SETTINGS, `${JSON.stringify({ [CGROUP_OPTION]: "private" })}\n`);
@@ -121,13 +129,18 @@ async function installAndStart(): Promise<string> {
   return start();
 }
 
-/** Installs docker.io, and what it needs but only recommends. */
+/**
+ * Installs Debian's docker.io package, plus the packages that Docker needs but that docker.io only
+ * recommends.
+ */
 export async function installEnginePackages(appArmorSwitch = APPARMOR_SWITCH): Promise<void> {
-  // Without AppArmor's parser the engine starts no container on such a kernel.
+  // If the kernel has AppArmor enabled, Docker cannot start any container without the AppArmor
+  // parser from the apparmor package.
   const hasAppArmor =
     existsSync(appArmorSwitch) && readFileSync(appArmorSwitch, "utf8").trim() === "Y";
   await aptInstall(["docker.io", "iptables", ...(hasAppArmor ? ["apparmor"] : [])]);
-  // Since Debian 13 the command is a package of its own, which older releases do not have.
+  // Since Debian 13, the docker command is in the separate package docker-cli. Older releases have
+  // no such package, so install it only if the command is missing.
   if (!which("docker")) await aptInstall(["docker-cli"]);
 }
 
@@ -139,7 +152,7 @@ async function start(): Promise<string> {
   for (;;) {
     const asked = await askVersion();
     if ("version" in asked) return `Docker engine ${asked.version}`;
-    refuse(asked.said);
+    throwIfRefused(asked.stderr);
     if (refused || typeof daemon?.exitCode === "number" || Date.now() > until) break;
     await sleep(250);
   }
@@ -147,13 +160,14 @@ async function start(): Promise<string> {
     ? await runOrUndefined("journalctl", ["-u", "docker", "-n", "15", "--no-pager"])
     : readFileSync(LOG, "utf8");
   throw new SetupError(
-    `the Docker engine did not start; its last log lines:\n${log?.split("\n").slice(-15).join("\n")}`,
+    "the Docker engine did not start; " +
+      `its last log lines:\n${log?.split("\n").slice(-15).join("\n")}`,
   );
 }
 
 function startWithoutSystemd(): ChildProcess {
   const log = openSync(LOG, "a");
-  // If the user has a daemon.json, the engine gets no further options.
+  // If daemon.json exists, leave the configuration to that file and pass dockerd no options.
   const args = existsSync(SETTINGS) ? [] : [`--${CGROUP_OPTION}=private`];
   const daemon = spawn("dockerd", args, { detached: true, stdio: ["ignore", log, log] });
   daemon.unref();

@@ -1,24 +1,27 @@
-/** Why an engine that runs refuses the docker command, and how to fix it. */
+/** The reason why a running Docker engine rejects the docker command, and the fix. */
 export interface EngineRefusal {
   readonly what: string;
   readonly fix: string;
 }
 
 /**
- * Interprets the docker command's error output; undefined if it only says that no engine answers.
- * `apiVersion` is the command's DOCKER_API_VERSION.
+ * Recognizes an API version mismatch in the docker command's error output. Returns undefined for
+ * any other error, such as an engine that is not running. `apiVersion` is the value of
+ * DOCKER_API_VERSION that the command ran with.
  */
 export function engineRefusal(
-  said: string,
+  stderr: string,
   apiVersion: string | undefined,
 ): EngineRefusal | undefined {
-  const [line] = said
+  const [line] = stderr
     .split("\n")
     .flatMap((each) => /client version .*|page not found/i.exec(each)?.[0] ?? []);
   if (apiVersion && line) {
     return {
       what: `the engine refuses DOCKER_API_VERSION=${apiVersion}: ${line}`,
-      fix: "unset DOCKER_API_VERSION so that the docker command negotiates the version with the engine",
+      fix:
+        "unset DOCKER_API_VERSION so that the docker " +
+        "command negotiates the version with the engine",
     };
   }
   if (line && /too old/.test(line)) {

@@ -1,10 +1,10 @@
 import { request } from "node:http";
 
 /**
- * The result of a request to a socket, without the docker command.
+ * The result of sending an HTTP request directly to a Docker engine's Unix socket.
  *
  * - `answers`: a process responded, possibly with an error
- * - `hangs`: it accepts connections but does not respond
+ * - `hangs`: a process accepts the connection but does not respond
  * - `denied`: this user may not connect
  * - `absent`: the socket does not exist, or no process listens on it
  */
@@ -30,7 +30,8 @@ export const askSocket = (socketPath: string, timeoutMs: number): Promise<Socket
       },
     );
     asked.on("error", (error: NodeJS.ErrnoException) => {
-      // A response that is not HTTP is an answer, too.
+      // Any other error, such as a response that is not HTTP, shows that some process has
+      // responded.
       resolve(error.name === "AbortError" ? "hangs" : (STATES[error.code ?? ""] ?? "answers"));
     });
     asked.end();

@@ -18,25 +18,31 @@ import type { Cli } from "./cli.ts";
 import { SetupError } from "./step.ts";
 
 export const PROJECT = fileURLToPath(new URL("..", import.meta.url)).replace(/\/$/, "");
-/** The project's name in Pulumi.yaml, the prefix of labels, owner marks and object names. */
+/** The project's name in Pulumi.yaml, which also prefixes labels, owner marks and object names. */
 export const PROJECT_NAME = "dockernet";
 /**
- * Folder for data of this checkout on this machine: state, passphrase, and the set-up's results.
+ * The folder for this checkout's local data: the Pulumi state, the passphrase, and the results of
+ * the set-up.
  */
 export const OWN = join(PROJECT, ".dockernet");
 export const PASSPHRASE = join(OWN, "passphrase");
-/** Where the set-up puts Docker Compose if the machine has none. */
+/** The path at which the set-up installs Docker Compose if the machine does not have Compose. */
 export const OWN_COMPOSE = join(OWN, "bin", "docker-compose");
 
-/** What the project's commands need to know about the machine. */
+/** The tools and image origin that the set-up chose, which the `lab` and `pulumi` wrappers need. */
 export interface Machine {
   readonly cli: Cli;
   readonly plugins: { readonly home: string; readonly built: boolean };
-  /** Undefined until an environment needs a local engine. */
+  /**
+   * Where container images come from. Undefined until an environment needs a local Docker engine.
+   */
   readonly images: ImageOrigin | undefined;
 }
 
-/** Throws unless this user can write the checkout's data; called before anything is installed. */
+/**
+ * Throws unless this user can write to the checkout's .dockernet folder. The set-up checks this
+ * before installing anything.
+ */
 export function requireOwn(): void {
   const folder = existsSync(OWN) ? OWN : PROJECT;
   try {
@@ -50,44 +56,48 @@ export function requireOwn(): void {
 }
 
 /**
- * Creates the folders and the passphrase of the default backend, and writes the file that
- * commands/environment.sh reads.
+ * Records the set-up's results in .dockernet/machine, which commands/environment.sh reads. Also
+ * creates the folder and the passphrase of the checkout's Pulumi backend.
  */
 export function settle({ cli, plugins, images }: Machine): void {
   for (const folder of [OWN, join(OWN, "state")])
     mkdirSync(folder, { recursive: true, mode: 0o700 });
-  // The compiler and the tests may have made it before, with the usual mode.
+  // The compiler or the tests may already have created .dockernet with default permissions, so
+  // restrict the folder to its owner now.
   if (statSync(OWN).uid === process.getuid?.()) chmodSync(OWN, 0o700);
   if (!existsSync(PASSPHRASE))
     writeFileSync(PASSPHRASE, randomBytes(24).toString("base64url"), { mode: 0o600 });
-  const known = {
+  const variables = {
     DOCKERNET_PULUMI: cli.pulumi,
     DOCKERNET_PATH: dirname(cli.languageHost),
     DOCKERNET_ORIGIN: images ?? "",
     DOCKERNET_HOME: plugins.built ? plugins.home : "",
   };
-  const lines = Object.entries(known).map(([key, value]) => `${key}=${quote(value)}\n`);
-  const [file, text] = [join(OWN, "machine"), lines.join("")];
-  // Another command may be reading it.
+  const lines = Object.entries(variables).map(([key, value]) => `${key}=${quote(value)}\n`);
+  const file = join(OWN, "machine");
+  const text = lines.join("");
+  // Rewrite the machine file only if the content changes, because another command may be reading
+  // it.
   if (!existsSync(file) || readFileSync(file, "utf8") !== text) writeFileSync(file, text);
 }
 
 /**
- * The source of the local engine's images: DOCKERNET_IMAGES if set, else what the set-up chose, if
- * anything.
+ * Returns where the local engine's images come from: DOCKERNET_IMAGES if set, otherwise the choice
+ * of the last set-up. Returns undefined if neither exists.
  */
 export const chosenOrigin = (): string | undefined =>
   process.env.DOCKERNET_IMAGES || recordedOrigin();
 
 export function recordedOrigin(): ImageOrigin | undefined {
   try {
-    const [, origin] =
-      /^DOCKERNET_ORIGIN='?(\w+)'?$/m.exec(readFileSync(join(OWN, "machine"), "utf8")) ?? [];
+    const text = readFileSync(join(OWN, "machine"), "utf8");
+    const origin = /^DOCKERNET_ORIGIN='?(\w+)'?$/m.exec(text)?.[1];
     return origin === "official" || origin === "debian" ? origin : undefined;
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === "ENOENT") return undefined;
-    // Images of another origin would replace every container.
+    // Fail instead of guessing the image origin, because a wrong guess would replace every
+    // container.
     throw new SetupError(
       `cannot tell where this machine's images come from: ${message}; make that file readable`,
     );
@@ -95,8 +105,8 @@ export function recordedOrigin(): ImageOrigin | undefined {
 }
 
 /**
- * Gives this process the environment of the project's commands, by running a script of
- * toolchain/commands. Variables that the script unsets are removed here, too.
+ * Sources a shell script from toolchain/commands, and copies the resulting environment variables
+ * into `process.env`. Variables that the script unsets are also removed from `process.env`.
  */
 export async function enter(script = "environment.sh"): Promise<void> {
   const body = `. "$root/toolchain/commands/${script}"; "$0" --print 'JSON.stringify(process.env)'`;

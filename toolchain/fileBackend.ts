@@ -3,27 +3,33 @@ import { basename, join, resolve } from "node:path";
 import { OWN, PROJECT, PROJECT_NAME } from "./environment.ts";
 import { accountHome } from "./home.ts";
 
-/** The folder of the checkout's own backend. */
+/** The folder of the Pulumi file backend that lives inside this checkout. */
 export const CHECKOUT_BACKEND = join(OWN, "state");
 /**
- * Encoded as in commands/environment.sh, which adds the checkout's passphrase for exactly this URL.
+ * The URL of the checkout's Pulumi backend. The encoding must match commands/environment.sh, which
+ * supplies the checkout's passphrase only for exactly this URL.
  */
 export const CHECKOUT_URL = `file://${CHECKOUT_BACKEND.replace(/[% #?\\]/g, encodeURIComponent)}`;
 
 /**
- * The folder in which a file backend keeps the states of a project's stacks (pulumi,
- * pkg/backend/diy/store.go).
+ * Returns the folder in which a Pulumi file backend keeps a project's state files. See
+ * pkg/backend/diy/store.go in Pulumi's source.
  */
 export const stacksFolder = (backend: string, project = PROJECT_NAME): string =>
   join(backend, ".pulumi", "stacks", project);
-/** The state file of a stack. */
+/** Returns the path of a stack's state file in a Pulumi file backend. */
 export const stateFile = (backend: string, stack: string): string =>
   join(stacksFolder(backend), `${stack}.json`);
-/** The folder of a stack's locks, one file per run (pkg/backend/diy/lock.go). */
+/**
+ * Returns the folder of a stack's lock files, one for each Pulumi run. See pkg/backend/diy/lock.go
+ * in Pulumi's source.
+ */
 export const locksFolder = (backend: string, stack: string): string =>
   join(backend, ".pulumi", "locks", "organization", PROJECT_NAME, stack);
 
-/** The folder of a file backend, from its URL; undefined for other kinds of backend. */
+/**
+ * Returns the folder of a Pulumi backend with a file:// URL, or undefined for any other backend.
+ */
 export function backendFolder(url: string): string | undefined {
   if (!url.startsWith("file://")) return undefined;
   const path = decoded(url.slice("file://".length).replace(/[?#].*$/s, ""));
@@ -34,28 +40,30 @@ function decoded(path: string): string {
   try {
     return decodeURIComponent(path);
   } catch {
-    return path; // not a URL; Pulumi refuses it, too
+    // The percent-encoding is invalid, so keep the path as written. Pulumi rejects this URL too.
+    return path;
   }
 }
 
 /**
- * The folder for copies of a backend's states, next to the checkout's own backend (the path set by
- * commands/environment.sh). Undefined for any other backend: its operator keeps the history.
+ * Returns the folder for backup copies of the Pulumi state, next to the checkout's backend
+ * (.dockernet/state, as set by commands/environment.sh). Returns undefined for any other backend,
+ * whose operator is responsible for backups.
  */
 export const copiesFolder = (backend: string): string | undefined =>
   backend.endsWith("/.dockernet/state") ? join(backend, "..", "copies") : undefined;
 
-/** A file with a stack's state. */
+/** A summary of a Pulumi checkpoint, the file that holds a stack's state. */
 export interface Checkpoint {
   readonly file: string;
-  /** When it was written. */
+  /** The time at which the checkpoint file was last written. */
   readonly time: Date;
   readonly resources: number;
 }
 
 /**
- * Reads a checkpoint; throws an error whose message says what is wrong with the file, to be printed
- * after its name.
+ * Reads a Pulumi checkpoint file. If the content is invalid, throws an error such as "it is empty",
+ * which the caller prints after the file's name.
  */
 export function readCheckpoint(file: string): Checkpoint {
   const text = readFileSync(file, "utf8");
@@ -63,8 +71,8 @@ export function readCheckpoint(file: string): Checkpoint {
 }
 
 /**
- * Describes what is wrong with a file's content. Rethrows I/O errors, which say nothing about the
- * content.
+ * Returns the message of an error about a checkpoint file's content. Rethrows an I/O error, because
+ * a file that cannot be read is not necessarily damaged.
  */
 export function contentProblem(error: unknown): string {
   const { syscall, message } = error as NodeJS.ErrnoException;
@@ -72,7 +80,7 @@ export function contentProblem(error: unknown): string {
   return message;
 }
 
-/** The number of resources in a checkpoint's text; throws if the text is not a valid checkpoint. */
+/** Counts the resources in a Pulumi checkpoint. Throws if the text is not a valid checkpoint. */
 export function countResources(text: string): number {
   if (text.trim() === "") throw new Error("it is empty");
   const { version, checkpoint } = parse(text);
@@ -80,7 +88,7 @@ export function countResources(text: string): number {
     throw new Error("it is not a Pulumi state: it has no version or no checkpoint");
   }
   const { latest } = checkpoint as { latest?: { resources?: unknown } | null };
-  // A stack without an `up` has no deployment yet.
+  // A stack on which `pulumi up` has never run has no `latest` deployment, which is valid.
   if (latest === undefined || latest === null) return 0;
   if (typeof latest !== "object" || !Array.isArray(latest.resources ?? [])) {
     throw new Error("it is not a Pulumi state: it has no list of resources");
@@ -92,19 +100,23 @@ function parse(text: string): { version?: unknown; checkpoint?: unknown } {
   try {
     return Object(JSON.parse(text)) as object;
   } catch (error) {
-    const cut = /Unexpected end|Unterminated/.test((error as Error).message);
-    throw new Error(cut ? `it is truncated after ${text.length} characters` : "it is not JSON");
+    const isTruncated = /Unexpected end|Unterminated/.test((error as Error).message);
+    throw new Error(
+      isTruncated ? `it is truncated after ${text.length} characters` : "it is not JSON",
+    );
   }
 }
 
 /**
- * The files of a folder, sorted by name; empty if the folder does not exist. Throws if it cannot be
- * read.
+ * Returns the sorted names of the files in a folder, or an empty list if the folder does not exist.
+ * Throws if the folder cannot be read.
  */
 export const filesIn = (folder: string): string[] =>
   statSync(folder, { throwIfNoEntry: false }) ? readdirSync(folder).sort() : [];
 
-/** The stacks of a backend that have a state file, even a damaged one. */
+/**
+ * Returns the names of the stacks that have a state file in a backend, even if the file is damaged.
+ */
 export const stacksIn = (backend: string): string[] =>
   filesIn(stacksFolder(backend))
     .filter((name) => name.endsWith(".json"))

@@ -2,8 +2,9 @@ import { existsSync } from "node:fs";
 import { homedir, userInfo } from "node:os";
 
 /**
- * The home of this user's account, which the Pulumi CLI uses regardless of HOME: in a CI container
- * and under `sudo -E` the two differ. HOME if the account has none.
+ * Returns the home folder from the user's passwd entry, which the Pulumi CLI uses regardless of
+ * HOME. The two differ in a CI container and under `sudo -E`. Falls back to HOME if the account has
+ * no home folder.
  */
 export function accountHome(): string {
   try {

@@ -3,8 +3,8 @@ import { nodeProblem } from "./node.js";
 import { packagesProblem } from "./packages.js";
 
 /**
- * Starts a command that is written in TypeScript, or says why this Node.js or the installed
- * packages cannot.
+ * Starts a command that is written in TypeScript. Prints an error and exits if Node.js is too old,
+ * or if the command fails to load while npm packages are missing or outdated.
  * @param {() => Promise<unknown>} load
  * @returns {Promise<void>}
  */
@@ -22,7 +22,7 @@ export async function launch(load) {
  * @returns {never}
  */
 function refuse(problem) {
-  // printable.ts cannot be used here: this Node.js may be unable to load TypeScript.
+  // Strip control characters without printable.ts, because an old Node.js cannot load TypeScript.
   console.error(`error: ${problem.replace(/(?!\n)\p{Cc}/gu, " ")}`);
   process.exit(2);
 }

@@ -4,8 +4,8 @@ import { RunError } from "@pulumi/pulumi/errors.js";
 import { packagesProblem } from "./packages.js";
 
 /**
- * Loads TypeScript for Pulumi. A user's own CLI starts the node on their PATH, which may be unable
- * to run it.
+ * Loads a TypeScript module for Pulumi. A user-installed Pulumi CLI runs whichever Node.js is on
+ * PATH, so this function registers a type-stripping hook if that Node.js cannot run TypeScript.
  * @template Module
  * @param {() => Promise<Module>} load
  * @returns {Promise<Module>}

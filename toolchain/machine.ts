@@ -7,8 +7,8 @@ import { bring, SetupError, type Step } from "./step.ts";
 import { type Tool, tools } from "./tools.ts";
 
 /**
- * Installs everything that the project needs and this machine lacks, and sets this process's
- * environment so that `pulumi` and `docker` use it.
+ * Installs everything that dockernet needs and this machine lacks. Then sets this process's
+ * environment variables, so that `pulumi` and `docker` use the installed tools.
  */
 export async function setUp(
   extraTools: readonly Tool[] = [],
@@ -17,34 +17,34 @@ export async function setUp(
   requireOwn();
   const images = await imageOrigin();
   const fromDebian = images === "debian";
-  const wanted: Tool[] = [
-    "ping",
-    "ip",
-    "ssh",
-    ...(fromDebian ? (["mmdebstrap"] as const) : []),
-    ...extraTools,
-  ];
-  await bring([
-    // In parallel: packages and images wait for the network, builds for the CPU.
-    [tools(wanted), engine, ...(fromDebian ? [debianBase] : [])],
-    [cli, plugins, ...extraSteps],
-  ]);
-  await adopt(images);
+  const wanted: Tool[] = ["ping", "ip", "ssh"];
+  if (fromDebian) wanted.push("mmdebstrap");
+  wanted.push(...extraTools);
+
+  const dockerSteps = [tools(wanted), engine];
+  if (fromDebian) dockerSteps.push(debianBase);
+  const pulumiSteps = [cli, plugins, ...extraSteps];
+  // Run the Docker steps and the Pulumi steps in parallel. Installing packages and images mostly
+  // waits for the network, while building Pulumi from source uses the CPU.
+  await bring([dockerSteps, pulumiSteps]);
+  await recordAndActivate(images);
 }
 
 /**
- * Like {@link setUp}, for a machine that only drives other hosts: it needs no engine, no root and
- * no Linux.
+ * Sets up a workstation that only manages remote hosts. Unlike {@link setUp}, this set-up does not
+ * need a local Docker engine, root or Linux.
  */
 export async function setUpClient(extraSteps: readonly Step[] = []): Promise<void> {
   requireOwn();
   await bring([[tools(["ssh"])], [cli, plugins, ...extraSteps]]);
-  // Other environments of this checkout may use a local engine.
-  await adopt(recordedOrigin());
+  // Keep the recorded image origin, because other environments of this checkout may use a local
+  // Docker engine.
+  await recordAndActivate(recordedOrigin());
 }
 
-async function adopt(images: Machine["images"]): Promise<void> {
-  const [found, home] = [await presentCli(), pulumiHome()];
+async function recordAndActivate(images: Machine["images"]): Promise<void> {
+  const found = await presentCli();
+  const home = pulumiHome();
   if (!found || !home)
     throw new SetupError("the Pulumi CLI or its providers are missing after the set-up");
   settle({ cli: found, plugins: home, images });

@@ -3,8 +3,8 @@ import { errorTail, type RunOptions, run } from "../components/lib/util/run.ts";
 import { runOrUndefined } from "./run.ts";
 import { SetupError } from "./step.ts";
 
-// Requests go through the user's proxy, in a new process: Node.js reads the proxy variables only at
-// start, and this one ignores them.
+// Downloads run in a child process, request.ts, so that they go through the user's proxy. Node.js
+// reads the proxy variables only at startup, and this process was started with proxy support off.
 const REQUEST = fileURLToPath(new URL("request.ts", import.meta.url));
 const PROXY_VARIABLES = ["https_proxy", "HTTPS_PROXY", "http_proxy", "HTTP_PROXY"];
 const PROBE_TIMEOUT_MS = 8_000;
@@ -12,12 +12,14 @@ const PROBE_TIMEOUT_MS = 8_000;
 export const ENCODING_HINT = "in a password, write / ? # % as %2F %3F %23 %25";
 
 /**
- * A URL for a message. It is not parsed: a password that is not encoded may pass for a port and a
- * path.
+ * Hides the user name and password of a URL, for use in a message. The URL is deliberately not
+ * parsed, because a parser could mistake an unencoded password for a port and a path.
  */
 export const masked = (url: string): string => url.replace(/^(https?:\/\/)?.*@/is, "$1***@");
 
-/** The HTTP status of a URL; undefined if it does not answer within seconds. */
+/**
+ * Returns the HTTP status of a URL, or undefined if the server does not respond within 8 seconds.
+ */
 export async function statusOf(url: string): Promise<number | undefined> {
   const status = await runOrUndefined(process.execPath, [REQUEST], {
     ...requestFor(url),
@@ -27,8 +29,8 @@ export async function statusOf(url: string): Promise<number | undefined> {
 }
 
 /**
- * Downloads a URL into a file, and returns the HTTP status: 200, or one of `tolerated`, which leave
- * no file.
+ * Downloads a URL to a file, and returns the HTTP status. Throws unless the status is 200 or listed
+ * in `tolerated`. A tolerated status creates no file.
  */
 export async function save(
   url: string,
@@ -46,15 +48,19 @@ export async function save(
   return status;
 }
 
-/** The URL is not an argument, where every user of the machine could read its password. */
+/**
+ * Returns the options for running request.ts. The URL is passed on stdin, because every user of the
+ * machine could read a password in a command-line argument.
+ */
 function requestFor(url: string): RunOptions {
   const proxies = Object.fromEntries(PROXY_VARIABLES.map((name) => [name, proxyUrl(name)]));
   return { input: url, env: { ...proxies, NODE_USE_ENV_PROXY: "1", NODE_NO_WARNINGS: "1" } };
 }
 
 /**
- * Node.js crashes on a proxy that is malformed or lacks a scheme, which would look like a site that
- * does not answer.
+ * Returns the proxy URL in an environment variable, with http:// added if the scheme is missing.
+ * Throws if the URL is malformed. Node.js crashes on both kinds of bad URL, and the crash would
+ * look like an unreachable download site.
  */
 function proxyUrl(variable: string): string | undefined {
   const value = process.env[variable];

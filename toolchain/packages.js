@@ -1,5 +1,6 @@
 // @ts-check
-// Plain JavaScript without dependencies, because it runs when those are missing.
+// This file is plain JavaScript and imports no npm package, because it must run when the npm
+// packages are missing.
 import { existsSync, readFileSync } from "node:fs";
 
 const PROJECT = new URL("..", import.meta.url);
@@ -8,7 +9,8 @@ const PROJECT = new URL("..", import.meta.url);
 const readJson = (file) => JSON.parse(readFileSync(file, "utf8"));
 
 /**
- * The project's direct dependencies that are not installed in the version of package-lock.json.
+ * Returns the project's direct dependencies that are missing, or installed in a different version
+ * than package-lock.json specifies.
  * @returns {string[]}
  */
 function outdatedPackages() {
@@ -22,8 +24,9 @@ function outdatedPackages() {
 }
 
 /**
- * Explains an unexpected error if the installed packages are outdated, as after `git pull`. Nothing
- * is refused beforehand, so commands that do not use those packages keep working.
+ * Returns a message that blames an unexpected error on outdated npm packages, for example after
+ * `git pull`. Returns undefined if the packages are up to date. The packages are checked only after
+ * an error, so that commands that do not use the outdated packages keep working.
  * @param {unknown} error
  * @returns {string | undefined}
  */
@@ -32,10 +35,13 @@ export function packagesProblem(error) {
   try {
     outdated = outdatedPackages();
   } catch {
-    // An unreadable lock file must not replace the error that the caller is about to show.
+    // If package-lock.json is unreadable, let the caller show the original error instead.
     return undefined;
   }
   if (outdated.length === 0) return undefined;
   const cause = error instanceof Error ? error.message : String(error);
-  return `npm packages are missing or outdated (${outdated.join(", ")}); run npm run setup\nCause: ${cause}`;
+  return (
+    `npm packages are missing or outdated (${outdated.join(", ")}); ` +
+    `run npm run setup\nCause: ${cause}`
+  );
 }

@@ -23,7 +23,10 @@ const PLUGINS = [
 ] as const;
 type Plugin = (typeof PLUGINS)[number];
 
-/** The user's Pulumi home, even if this process runs with one of the project's. */
+/**
+ * Returns the user's Pulumi home. Ignores PULUMI_HOME if that variable points to dockernet's
+ * separate home for source-built providers.
+ */
 function userHome(): string {
   const home = process.env.PULUMI_HOME;
   return home && !home.startsWith(cacheFolder("pulumi-home"))
@@ -34,36 +37,38 @@ function userHome(): string {
 const folderOf = (home: string, { name, version }: Plugin) =>
   join(home, "plugins", `resource-${name}-v${version}`);
 
-/** The CLI marks an installation that is unfinished with a file beside its folder. */
-const holds = (home: string, plugin: Plugin) =>
+/**
+ * True if a provider is completely installed in a Pulumi home. The Pulumi CLI marks an unfinished
+ * installation with a `.partial` file next to the provider's folder.
+ */
+const isInstalled = (home: string, plugin: Plugin) =>
   existsSync(folderOf(home, plugin)) && !existsSync(`${folderOf(home, plugin)}.partial`);
 
-const holdsAll = (home: string) => PLUGINS.every((plugin) => holds(home, plugin));
+const hasAllPlugins = (home: string) => PLUGINS.every((plugin) => isInstalled(home, plugin));
 
 /**
- * A separate Pulumi home for source-built providers, so that they are never used as official ones
- * in the user's home.
+ * Returns the Pulumi home for the source-built providers, or undefined if they are not built yet.
+ * This home is separate from the user's, so that other projects never mistake these builds for the
+ * official providers.
  */
 function builtHome(): string | undefined {
   const paths = PLUGINS.map(({ name }) => isBuilt(goProgramNamed(name)));
   if (paths.some((path) => path === undefined)) return undefined;
-  return cacheFolder(
-    "pulumi-home",
-    createHash("sha256").update(paths.join("\n")).digest("hex").slice(0, 12),
-  );
+  const hash = createHash("sha256").update(paths.join("\n")).digest("hex");
+  return cacheFolder("pulumi-home", hash.slice(0, 12));
 }
 
 /**
- * The Pulumi home whose providers the project uses: the user's own, or the one with the
- * source-built providers.
+ * Returns the Pulumi home that has all the providers that dockernet needs. Prefers the user's home
+ * to the home of the source-built providers. Returns undefined if neither home has all providers.
  */
 export function pulumiHome(): { home: string; built: boolean } | undefined {
-  if (holdsAll(userHome())) return { home: userHome(), built: false };
+  if (hasAllPlugins(userHome())) return { home: userHome(), built: false };
   const home = builtHome();
-  return home && holdsAll(home) ? { home, built: true } : undefined;
+  return home && hasAllPlugins(home) ? { home, built: true } : undefined;
 }
 
-/** The docker and command providers. */
+/** The set-up step that installs Pulumi's docker and command providers. */
 export const plugins: Step = {
   name: "providers",
   async look() {
@@ -71,22 +76,23 @@ export const plugins: Step = {
     const present = pulumiHome();
     if (present)
       return { there: `${names} (${present.built ? "source, " : ""}in ${present.home})` };
-    const lacking = PLUGINS.filter((plugin) => !holds(userHome(), plugin));
+    const lacking = PLUGINS.filter((plugin) => !isInstalled(userHome(), plugin));
     const found = await Promise.all(
       lacking.map(async (plugin) => ({
         plugin,
         archive: await findArchive(providerArchive(plugin.name, plugin.version)),
       })),
     );
-    return found.every((each): each is Found => each.archive !== undefined)
-      ? {
-          missing: `the Pulumi providers ${names} (${downloadOrigin()})`,
-          install: () => download(found).then(() => names),
-        }
-      : {
-          missing: `the Pulumi providers ${names} (built from source)`,
-          install: () => make(names),
-        };
+    if (found.every((each): each is Found => each.archive !== undefined)) {
+      return {
+        missing: `the Pulumi providers ${names} (${downloadOrigin()})`,
+        install: () => download(found).then(() => names),
+      };
+    }
+    return {
+      missing: `the Pulumi providers ${names} (built from source)`,
+      install: () => buildFromSource(names),
+    };
   },
 };
 
@@ -100,7 +106,7 @@ async function download(downloads: readonly Found[]): Promise<void> {
     await withArchive(archive, (file) => install(plugin, file, userHome()));
 }
 
-async function make(names: string): Promise<string> {
+async function buildFromSource(names: string): Promise<string> {
   const built: [Plugin, string][] = [];
   for (const plugin of PLUGINS)
     built.push([plugin, await build(goProgramNamed(plugin.name), { log: say })]);
@@ -111,8 +117,9 @@ async function make(names: string): Promise<string> {
 }
 
 /**
- * Installs from a file: the CLI downloads nothing in a folder that is both a program and a package,
- * like this checkout.
+ * Installs a Pulumi provider from a local file. The Pulumi CLI cannot do the download, because the
+ * CLI downloads nothing in a folder that is both a Pulumi program and a Pulumi package, as this
+ * checkout is.
  */
 async function install({ name, version }: Plugin, file: string, home: string): Promise<void> {
   const args = [

@@ -1,23 +1,23 @@
 /**
- * Characters that control a terminal, reorder text, or that XML cannot contain; not the end of a
- * line.
+ * Matches characters that are unsafe to print: terminal controls, characters that reorder text, and
+ * characters that XML cannot contain. A newline is allowed.
  */
 const CONTROLS = /(?!\n)[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029\ufffe\uffff]/gu;
 /**
- * Matches a secret at the end of a string: a URL's password (but not its port), or an HTTP URL's
- * user, which may be a token.
+ * Matches the secret at the end of the text before a URL's `@`. The secret is the password, or a
+ * user name without a password in an HTTP URL, which may be a token. A port number does not match.
  */
 const SECRET = /(?<=:\/\/[^/:@]*:)(?!\d+\/).+$|(?<=https?:\/\/)[^/:@]+$/i;
 /**
- * Same, and the password in `user:password`, which programs accept for a proxy as
- * `user:password@host:port`.
+ * Matches everything that `SECRET` matches, and also the password in a proxy address without a
+ * scheme: `user:password@host:port`.
  */
 const BARE_SECRET = new RegExp(`${SECRET.source}|(?<=(?:^|[='])[\\w.%+-]+:)(?!/).+$`, "i");
 const HOST_AND_PORT = /^@(\[[\da-f:]+\]|[\w.-]+):\d{1,5}(?![\w.])/i;
 
 /**
- * Text for a terminal or a report: control characters become escapes as in JSON, so that the values
- * of a JSON text stay as they are, and passwords in addresses become asterisks.
+ * Makes text safe to print on a terminal or in a report. Passwords in URLs become asterisks.
+ * Control characters become JSON escapes, so that JSON output still parses to the same values.
  */
 export const printable = (text: string): string =>
   text
@@ -26,10 +26,14 @@ export const printable = (text: string): string =>
     .replace(CONTROLS, (each) => `\\u${each.charCodeAt(0).toString(16).padStart(4, "0")}`)
     .replace(/[^\s"]+/g, masked);
 
-/** A password may contain `@`, so it ends at the last one of a word. */
+/**
+ * Replaces the password in a URL or proxy address with asterisks. A password may contain `@`, so
+ * the password is taken to end at the word's last `@`.
+ */
 function masked(word: string): string {
   const at = word.lastIndexOf("@");
   if (at < 0) return word;
   const host = word.slice(at);
-  return word.slice(0, at).replace(HOST_AND_PORT.test(host) ? BARE_SECRET : SECRET, "***") + host;
+  const secret = HOST_AND_PORT.test(host) ? BARE_SECRET : SECRET;
+  return word.slice(0, at).replace(secret, "***") + host;
 }

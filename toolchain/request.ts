@@ -3,15 +3,15 @@ import querystring from "node:querystring";
 import { text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 
-// Child process of network.ts: `request.ts [FILE]` gets the URL on its standard input, prints the
-// response's status, and saves its body.
+// network.ts runs this file as a child process: `request.ts [FILE]`. The process reads a URL from
+// stdin, prints the HTTP status of the response, and saves the body to FILE if the status is 200.
 const [file] = process.argv.slice(2);
 
 try {
   const { status, body } = await get(new URL(await text(process.stdin)));
   if (file !== undefined && status === 200 && body) await pipeline(body, createWriteStream(file));
   console.log(status);
-  // An unread body would keep the process alive.
+  // Exit explicitly, because an unread response body would keep the process alive.
   process.exit(0);
 } catch (error) {
   const { message, cause } = error as Error;
@@ -19,12 +19,16 @@ try {
   process.exit(1);
 }
 
-/** `fetch` refuses a URL with a login, which a mirror may need. */
+/**
+ * Fetches a URL. A mirror's URL may contain credentials, which `fetch` rejects, so the credentials
+ * are moved into a Basic authorization header.
+ */
 function get(url: URL): Promise<Response> {
-  // Unlike decodeURIComponent, this accepts a lone %.
+  // Decode with querystring.unescape, because decodeURIComponent throws on a lone % in a password.
   const login =
     (url.username || url.password) && querystring.unescape(`${url.username}:${url.password}`);
-  [url.username, url.password] = ["", ""];
+  url.username = "";
+  url.password = "";
   return fetch(url, {
     headers: login ? { authorization: `Basic ${Buffer.from(login).toString("base64")}` } : {},
   });

@@ -7,7 +7,9 @@ import { setTimeout } from "node:timers/promises";
 import search from "which";
 import { type RunOptions, run } from "../components/lib/util/run.ts";
 
-/** Like {@link run}, but returns undefined if the command fails or does not exist. */
+/**
+ * Runs a command as {@link run} does, but returns undefined if the command fails or does not exist.
+ */
 export const runOrUndefined = (
   command: string,
   args: readonly string[],
@@ -18,9 +20,9 @@ export const runOrUndefined = (
 const LAST_LINES_MS = 2_000;
 
 /**
- * Runs a command on this terminal and returns its exit code. The command handles interrupts: it
- * gets the signal from the terminal or from this process, and this process waits until it has
- * cleaned up. With `shown`, only those lines of its standard output are printed.
+ * Runs a command on this terminal and returns the exit code. On an interrupt, the command receives
+ * the signal from the terminal or from this process, and this process waits for the command to
+ * clean up. If `shown` is given, only the stdout lines that `shown` accepts are printed.
  */
 export const stream = (
   command: string,
@@ -39,14 +41,16 @@ export const stream = (
     const handlers: [NodeJS.Signals, () => void][] = [
       ["SIGINT", () => {}],
       ["SIGTERM", () => child.kill("SIGTERM")],
-      // On SIGHUP the Pulumi CLI exits and leaves its lock; on SIGINT it exits cleanly.
+      // Forward SIGHUP as SIGINT. On SIGHUP, the Pulumi CLI would exit without releasing the
+      // stack's lock.
       ["SIGHUP", () => child.kill("SIGINT")],
     ];
     for (const [signal, handler] of handlers) process.on(signal, handler);
     child.on("error", reject);
     child.on("exit", async (code, signal) => {
       for (const [name, handler] of handlers) process.off(name, handler);
-      // A process that the command has left behind may hold its output open.
+      // Wait only briefly for the last output, because a background process that the command
+      // started may keep stdout open.
       await Promise.race([printed, setTimeout(LAST_LINES_MS, undefined, { ref: false })]);
       child.stdout?.destroy();
       resolve(signal ? 128 + constants.signals[signal] : (code ?? 1));
@@ -54,8 +58,8 @@ export const stream = (
   });
 
 /**
- * The path of a program on PATH, like `command -v`, ignoring folders for which `skip` is true;
- * undefined if not found.
+ * Returns the path of a program on PATH, like `command -v`, or undefined if the program is not
+ * found. Ignores the folders for which `skip` returns true.
  */
 export function which(
   program: string,

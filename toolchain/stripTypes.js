@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { transform } from "esbuild";
 
 /**
- * A module hook that removes types, as Node.js itself does from 22.18 on.
+ * A Node.js module hook that strips TypeScript types. Node.js 22.18 and newer do this natively.
  * @type {import("node:module").LoadHook}
  */
 export const load = async (url, context, next) => {

@@ -13,8 +13,8 @@ const REASONS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Describes an error of a system call or of a command in one sentence; undefined for any other
- * error.
+ * Returns a user-friendly message for a failed system call or a failed command. Returns undefined
+ * for any other error.
  */
 export function systemProblem(error: unknown): string | undefined {
   const { code, syscall, path, cmd } = error as NodeJS.ErrnoException & { readonly cmd?: string };
@@ -25,7 +25,7 @@ export function systemProblem(error: unknown): string | undefined {
   }
   if (syscall && path && code)
     return `cannot access ${path} (${syscall}): ${REASONS[code] ?? code}`;
-  // A failed command, with its output.
+  // An error with `cmd` comes from a child process that failed, so show that process's last output.
   if (cmd) return `${cmd.split("\n", 1)[0]?.slice(0, 200)} failed:\n${errorTail(error)}`;
   return undefined;
 }

@@ -2,7 +2,9 @@ import { aptInstall, canUseApt } from "./apt.ts";
 import { which } from "./run.ts";
 import type { Step } from "./step.ts";
 
-/** Programs that are installed from Debian packages if missing, and the package of each. */
+/**
+ * Maps each program that the set-up can install to the Debian package that contains the program.
+ */
 const PACKAGE_OF = {
   ping: "iputils-ping",
   ip: "iproute2",
@@ -24,7 +26,7 @@ export type Tool = keyof typeof PACKAGE_OF;
 /** Programs that practice nodes need if they are virtual machines. */
 export const VM_TOOLS: readonly Tool[] = ["qemu-system-x86_64", "qemu-img"];
 
-/** Provides programs on PATH. */
+/** Returns the set-up step that installs, with apt, any wanted programs that are not on PATH. */
 export const tools = (wanted: readonly Tool[]): Step => ({
   name: "tools",
   async look() {

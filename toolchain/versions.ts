@@ -1,8 +1,8 @@
 import manifest from "../package.json" with { type: "json" };
 
 /**
- * Versions of the Pulumi CLI and of the providers: those of the npm packages that package.json
- * pins.
+ * The versions of the Pulumi CLI and providers to install. Each version equals that of the matching
+ * npm package in package.json.
  */
 export const VERSIONS = {
   pulumi: manifest.devDependencies["@pulumi/pulumi"],
@@ -10,5 +10,8 @@ export const VERSIONS = {
   command: manifest.devDependencies["@pulumi/command"],
 };
 
-/** As in offline/compose/go.mod. */
+/**
+ * The Docker Compose version to install. Keep this version equal to the one in
+ * offline/compose/go.mod.
+ */
 export const COMPOSE_VERSION = "5.5.1";

@@ -1,8 +1,8 @@
 # shellcheck shell=sh
-# Sets DOCKER_HOST to the engine that the docker command talks to: DOCKER_HOST, else DOCKER_CONTEXT,
-# else the current context, else the default socket. Unsets DOCKER_CONTEXT, which takes precedence
-# over a docker provider's address: containers of practice nodes would be created on the local
-# engine.
+# Sets DOCKER_HOST to the engine that the docker command would use. The order of precedence is
+# DOCKER_HOST, DOCKER_CONTEXT, the current context, and the default socket. Also unsets
+# DOCKER_CONTEXT, because that variable overrides the address of a Pulumi docker provider.
+# Containers meant for practice nodes would then be created on the local engine.
 if [ -z "${DOCKER_HOST:-}" ] && command -v docker >/dev/null &&
   { [ -n "${DOCKER_CONTEXT:-}" ] || grep -qs '"currentContext": *"[^"]' "${DOCKER_CONFIG:-${HOME:-}/.docker}/config.json"; }; then
   fields='{{.Endpoints.docker.Host}} {{.Endpoints.docker.SkipTLSVerify}} {{.Storage.TLSPath}}'
@@ -15,7 +15,8 @@ if [ -z "${DOCKER_HOST:-}" ] && command -v docker >/dev/null &&
   DOCKER_HOST=${found%% *}
   found=${found#* }
   if [ -d "${found#* }/docker" ]; then
-    # The certificates of a context have the file names that DOCKER_CERT_PATH requires.
+    # A Docker context stores its TLS files under the names that DOCKER_CERT_PATH expects, so the
+    # context's folder can be used directly.
     DOCKER_CERT_PATH=${found#* }/docker
     export DOCKER_CERT_PATH
     case $found in

@@ -1,17 +1,19 @@
 # shellcheck shell=sh
-# Sets the environment of Pulumi and of the lab command. The commands beside it include it and set
-# root, the project's folder. Variables that a user has set are kept where possible.
+# Sets the environment variables for Pulumi and for the lab command. lab.sh and pulumi.sh source
+# this file after setting $root to the project's folder. The user's variables are kept where
+# possible.
 : "${root:?}"
 own=$root/.dockernet
 
-# The user's own Pulumi home, where the CLI looks for it: in the account's home folder, regardless
-# of HOME.
+# Find the user's Pulumi home as the Pulumi CLI does: in the home folder that the passwd database
+# lists for the account, regardless of HOME.
 account=$(getent passwd "$(id -u)" 2>/dev/null | cut -d: -f6)
 [ -d "$account" ] || account=${HOME:-}
 home=${PULUMI_HOME:-$account/.pulumi}
 credentials=${PULUMI_CREDENTIALS_PATH:-$home}
 
-# pulumi_on_path: the user's own CLI, which is not this project's command of the same name.
+# pulumi_on_path: prints the path of the user's Pulumi CLI. Skips node_modules/.bin, where `pulumi`
+# is only dockernet's wrapper script.
 pulumi_on_path() {
   IFS=:
   for folder in $PATH; do
@@ -28,7 +30,8 @@ if [ -d "$own" ] && ! { [ -r "$own" ] && [ -x "$own" ]; }; then
     "or use your own clone" >&2
   exit 2
 elif [ -f "$own/machine" ]; then
-  # Written by the set-up: DOCKERNET_PULUMI, _PATH, _ORIGIN, _HOME.
+  # The set-up writes the file .dockernet/machine, which defines DOCKERNET_PULUMI, DOCKERNET_PATH,
+  # DOCKERNET_ORIGIN and DOCKERNET_HOME.
   # shellcheck source=/dev/null
   . "$own/machine"
   if [ ! -x "$DOCKERNET_PULUMI" ]; then
@@ -50,25 +53,28 @@ fi
 . "$root/toolchain/commands/engine.sh"
 
 PATH=$DOCKERNET_PATH:$own/bin:$root/node_modules/.bin:$PATH
-# After the CLI's folder is added, because that may have an older node, as /usr/local/bin does.
+# Prepend the project's Node.js to PATH only after the Pulumi CLI's folder has been added. The CLI's
+# folder, for example /usr/local/bin, may contain an older node that would otherwise win.
 # shellcheck source=toolchain/commands/node.sh
 . "$root/toolchain/commands/node.sh"
 PULUMI_HOME=$home
 PULUMI_SKIP_UPDATE_CHECK=true
-# The CLI's start allocates much and keeps little: with fewer collections it takes a third less CPU
-# time.
+# The Pulumi CLI allocates much short-lived memory at startup. Running Go's garbage collector less
+# often saves a third of the CPU time.
 GOGC=${GOGC:-400}
-# Compiled once, the SDK loads about a second faster at every preview and up.
+# With Node.js's compile cache, the Pulumi SDK loads about a second faster in every preview and up.
 NODE_COMPILE_CACHE=${NODE_COMPILE_CACHE:-$own/compile-cache}
-# For the language host that the set-up builds, which would compile TypeScript itself.
+# Start programs through runProgram.cjs. Otherwise the source-built Pulumi language host would
+# compile the TypeScript instead of leaving that to Node.js.
 PULUMI_LANGUAGE_NODEJS_RUN_PATH=${PULUMI_LANGUAGE_NODEJS_RUN_PATH:-$root/toolchain/runProgram.cjs}
-# Pulumi's own limit is four operations per processor, but most operations wait for a container or a
-# service to be healthy.
+# Raise Pulumi's parallelism on small machines. The default is four operations per processor, but
+# most operations use no CPU: they wait for a container or a service to become healthy.
 if [ -z "${PULUMI_PARALLEL:-}" ] && [ "$(nproc 2>/dev/null || echo 1)" -lt 8 ]; then
   PULUMI_PARALLEL=32
   export PULUMI_PARALLEL
 fi
-# Base images exist only in the engine, and the user's selected builder may not see them.
+# Use Docker's default buildx builder. The base images exist only in the Docker engine, and a
+# builder that the user selected may not see those images.
 BUILDX_BUILDER=default
 export BUILDX_BUILDER GOGC NODE_COMPILE_CACHE PATH DOCKERNET_PULUMI PULUMI_HOME PULUMI_LANGUAGE_NODEJS_RUN_PATH PULUMI_SKIP_UPDATE_CHECK
 if [ -n "${DOCKERNET_IMAGES:-$DOCKERNET_ORIGIN}" ]; then
@@ -79,42 +85,45 @@ fi
 . "$root/toolchain/commands/proxy.sh"
 
 if [ -n "$DOCKERNET_HOME" ]; then
-  # Source-built providers have their own Pulumi home. They are built only if downloads are
-  # unavailable.
+  # If the providers could not be downloaded, the set-up builds them from source and installs them
+  # in a separate Pulumi home. Use that home, but keep the user's credentials.
   PULUMI_CREDENTIALS_PATH=$credentials
   PULUMI_HOME=$DOCKERNET_HOME
   PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION=true
   export PULUMI_CREDENTIALS_PATH PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION
 fi
 
-# may_be_logged_in: false only if the user certainly has no login. Everything else, such as an
-# encrypted file, is left to the CLI. The CLI is not asked first: it fails in the same way without a
-# login and with an expired token, and starting it takes time.
+# may_be_logged_in: fails only if the user is certainly not logged in to a Pulumi backend. An
+# unclear case, such as an encrypted credentials file, succeeds and is left to the Pulumi CLI. The
+# function does not ask the CLI, which is slow to start and reports a missing login and an expired
+# token in the same way.
 may_be_logged_in() {
   [ -z "${PULUMI_ACCESS_TOKEN:-}" ] || return 0
   [ -s "$credentials/credentials.json" ] || return 1
-  # A logout leaves the tokens of other backends in a plain file, without a current backend.
+  # After `pulumi logout`, an unencrypted credentials file still has the tokens of other backends,
+  # but names no current backend.
   grep -q '"accessTokens"' "$credentials/credentials.json" 2>/dev/null || return 0
   grep -q '"current": *"[^"]' "$credentials/credentials.json"
 }
 
-# Encoded: Pulumi would take parts of a folder's name for a query or a fragment. The same as
-# CHECKOUT_URL in fileBackend.ts.
+# Percent-encode the checkout's path, or Pulumi would read a ? or # in a folder name as the start of
+# a URL query or fragment. The result must equal CHECKOUT_URL in toolchain/fileBackend.ts.
 checkout_url=file://$(printf '%s' "$root" | sed 's/%/%25/g; s/ /%20/g; s/#/%23/g; s/?/%3F/g; s/\\/%5C/g')/.dockernet/state
 
-# use_checkout_backend: selects the state in this checkout, with its passphrase.
+# use_checkout_backend: makes Pulumi use this checkout's file backend and passphrase.
 use_checkout_backend() {
   PULUMI_BACKEND_URL=$checkout_url
   export PULUMI_BACKEND_URL
-  # An empty passphrase counts as set.
+  # Use the checkout's passphrase only if the user has set none. An empty PULUMI_CONFIG_PASSPHRASE
+  # counts as set.
   if [ -z "${PULUMI_CONFIG_PASSPHRASE+set}${PULUMI_CONFIG_PASSPHRASE_FILE:-}" ]; then
     PULUMI_CONFIG_PASSPHRASE_FILE=$own/passphrase
     export PULUMI_CONFIG_PASSPHRASE_FILE
   fi
 }
 
-# With a login the backend depends on the environment, so PULUMI_BACKEND_URL stays unset until
-# lab/operate/state/chooseBackend.ts decides.
+# If the user is logged in to Pulumi, the backend depends on the stack. In that case, leave
+# PULUMI_BACKEND_URL unset until lab/operate/state/chooseBackend.ts chooses the backend.
 if [ "${PULUMI_BACKEND_URL:-}" = "$checkout_url" ]; then
   use_checkout_backend
 elif [ -z "${PULUMI_BACKEND_URL:-}" ] && [ "${changes_login:-}" != true ] && ! may_be_logged_in; then

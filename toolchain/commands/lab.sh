@@ -1,10 +1,11 @@
 #!/bin/sh
-# Runs the lab command: see lab/lab.ts.
+# Sets the environment variables for Pulumi, then runs the lab command (lab/lab.ts).
 set -eu
-# POSIX has no readlink -f.
+# Resolve the symlink to this script. POSIX does not require readlink -f, so fall back to Node.js.
 here=$(dirname "$(readlink -f "$0" 2>/dev/null || node --print 'fs.realpathSync(process.argv[1])' "$0")")
 root=$(cd "$here/../.." && pwd)
-# These two need Pulumi only for an environment.
+# `lab explain` and `lab capture` need Pulumi only to read an environment. If Pulumi is not set up,
+# run the standalone version of these commands.
 case ${1-} in explain | capture)
   # shellcheck source=/dev/null
   if [ ! -r "$root/.dockernet/machine" ] && ! (. "$here/environment.sh") 2>/dev/null; then

@@ -1,9 +1,9 @@
 # shellcheck shell=sh
-# Excludes this machine, and the engine's machine if it is another one, from the user's proxy;
-# downloads use it. The entries of no_proxy are kept. Without this, Pulumi's SDK would reach its own
-# CLI through the proxy (14 UNAVAILABLE).
+# Adds localhost and the address of a remote Docker engine to the user's no_proxy list. Downloads
+# still use the user's proxy. Without these entries, the Pulumi SDK would try to reach the local
+# Pulumi CLI through the proxy, and fail with the gRPC error "14 UNAVAILABLE".
 
-# without_proxy LIST HOST...: adds the missing hosts to the list.
+# without_proxy LIST HOST...: prints the comma-separated LIST with each missing HOST appended.
 without_proxy() {
   list=$1
   shift
@@ -22,7 +22,8 @@ engine_host() {
   esac
 }
 
-# Programs differ in which of two variables they read, and npm, Go and Node.js read no ALL_PROXY.
+# Set both the lowercase and the uppercase proxy variables, because programs differ in which
+# spelling they read. Also copy ALL_PROXY into them, because npm, Go and Node.js ignore ALL_PROXY.
 https_proxy=${https_proxy:-${HTTPS_PROXY:-${all_proxy:-${ALL_PROXY:-}}}}
 http_proxy=${http_proxy:-${HTTP_PROXY:-${all_proxy:-${ALL_PROXY:-}}}}
 HTTPS_PROXY=$https_proxy
@@ -34,7 +35,8 @@ if [ -n "$https_proxy$http_proxy${grpc_proxy:-}" ]; then
   no_proxy=$(without_proxy "${no_proxy:-}${NO_PROXY:+,$NO_PROXY}" localhost 127.0.0.1 ::1 $(engine_host))
   NO_PROXY=$no_proxy
   no_grpc_proxy=${no_grpc_proxy:+$no_grpc_proxy,}$no_proxy
-  # This project's own programs fetch pages of labs only.
+  # Disable Node.js's proxy support. dockernet's commands fetch only the labs' web pages, which must
+  # be reached directly.
   NODE_USE_ENV_PROXY=0
   export no_proxy NO_PROXY no_grpc_proxy NODE_USE_ENV_PROXY
 fi

@@ -5,13 +5,16 @@ import { errorTail, run } from "../../components/lib/util/run.ts";
 import { OWN, PROJECT } from "../environment.ts";
 import { SetupError } from "../step.ts";
 
-/** Folder of the unpacked package; the tarball is beside it. */
+/**
+ * The folder into which the built npm package is unpacked. The tarball is written next to this
+ * folder.
+ */
 export const PACKAGE = join(OWN, "package", "dockernet");
 const NOT_PACKED = [".dockernet", ".git", "dist", "node_modules"].map((name) =>
   join(PROJECT, name),
 );
 
-/** Output of `npm pack`: the tarball, its size in bytes, and its files. */
+/** The tarball that `npm pack` created, with its list of files. All sizes are in bytes. */
 export interface Tarball {
   readonly path: string;
   readonly name: string;
@@ -24,15 +27,15 @@ export interface Tarball {
 type Packed = Omit<Tarball, "path"> & { readonly filename: string };
 
 /**
- * Packs the npm package as npm does when it installs it from git, and unpacks it in a folder,
- * replacing its content.
+ * Builds the npm package in the same way as an npm install from git, and unpacks the tarball into
+ * `folder`. Any previous content of `folder` is deleted.
  */
 export async function buildPackage(folder: string): Promise<Tarball> {
   const into = dirname(folder);
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
-  // Builds in a copy, so concurrent builds do not collide and the checkout's tools never see
-  // compiled files.
+  // Build in a temporary copy of the checkout, so that concurrent builds do not collide and the
+  // checkout's tools never see compiled files.
   const copy = mkdtempSync(join(tmpdir(), "dockernet-build-"));
   try {
     cpSync(PROJECT, copy, { recursive: true, filter: (path) => !NOT_PACKED.includes(path) });
@@ -41,7 +44,8 @@ export async function buildPackage(folder: string): Promise<Tarball> {
     const printed = await run("npm", pack, { cwd: copy }).catch((error) => {
       throw new SetupError(`could not build the npm package:\n${errorTail(error)}`);
     });
-    // A list up to npm 11, and an object by package name from npm 12 on.
+    // `npm pack --json` prints an array up to npm 11, and an object keyed by package name from npm
+    // 12 on. Object.values handles both.
     const [packed] = Object.values<Packed>(JSON.parse(printed));
     if (!packed) throw new SetupError(`npm pack reported no package: ${printed}`);
     const path = join(into, packed.filename);

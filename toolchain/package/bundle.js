@@ -6,7 +6,7 @@ import { build } from "esbuild";
 const ROOT = join(import.meta.dirname, "..", "..");
 
 /**
- * A shell script with the files that it includes.
+ * Reads a shell script, and replaces each `. ./FILE` line with the content of that file.
  * @param {string} path
  * @returns {string}
  */
@@ -16,8 +16,9 @@ const scriptAt = (path) =>
   );
 
 /**
- * Puts each shell script in the place of its URL, and lets the one module that reads scripts take
- * it as it is.
+ * An esbuild plugin that embeds the shell scripts in the bundle. The plugin replaces the URL of
+ * each .sh file with the script's text. In scriptText.ts, the only module that reads scripts, the
+ * plugin also replaces `readFileSync` with a function that returns its argument.
  * @type {import("esbuild").Plugin}
  */
 const inlineScripts = {
@@ -40,7 +41,8 @@ const inlineScripts = {
 };
 
 /**
- * The licenses of bundled packages, which ask to be kept with their code.
+ * Returns the license texts of the bundled npm packages as a JavaScript comment. The licenses
+ * require their text to be distributed with the code.
  * @param {string[]} files
  * @returns {string}
  */
@@ -51,14 +53,16 @@ function licensesOf(files) {
   const texts = [...folders].map((folder) => {
     const file = readdirSync(join(ROOT, folder)).find((name) => /^licen[sc]e/i.test(name));
     if (file === undefined) throw new Error(`${folder} has no license file`);
-    return `${folder.split("node_modules/").at(-1)}\n\n${readFileSync(join(ROOT, folder, file), "utf8")}`;
+    const name = folder.split("node_modules/").at(-1);
+    const license = readFileSync(join(ROOT, folder, file), "utf8");
+    return `${name}\n\n${license}`;
   });
   return `${texts.join("\n").replaceAll(/^/gm, "// ")}\n`;
 }
 
 /**
- * Writes the command dockernet as one file. It is CommonJS, so that Node.js 20 runs it under a name
- * without an extension.
+ * Bundles the `dockernet` command into a single file. The bundle is CommonJS, so that Node.js 20
+ * can run the file even if its name has no extension.
  * @param {string} outfile
  * @returns {Promise<void>}
  */
@@ -79,9 +83,7 @@ export async function bundle(outfile) {
     define: { "import.meta.url": "ownUrl", "import.meta.dirname": "__dirname" },
     plugins: [inlineScripts],
   });
-  appendFileSync(
-    outfile,
-    licensesOf(Object.values(metafile.outputs).flatMap(({ inputs }) => Object.keys(inputs))),
-  );
+  const bundledFiles = Object.values(metafile.outputs).flatMap(({ inputs }) => Object.keys(inputs));
+  appendFileSync(outfile, licensesOf(bundledFiles));
   chmodSync(outfile, 0o755);
 }

@@ -1,10 +1,11 @@
 import { join, resolve } from "node:path";
 
-// The script `prepare`. In plain JavaScript, for every Node.js that the package supports: npm runs
-// it on the user's machine when it installs the package from git.
+// This file is npm's `prepare` script. npm runs the script on the user's machine when installing
+// dockernet from git, so the file is plain JavaScript that every supported Node.js can run.
 const root = resolve(import.meta.dirname, "..", "..");
 
-// npm also runs it for `npx dockernet` in a checkout, which uses the sources.
+// npm also runs `prepare` for `npx dockernet` inside a checkout. Skip the build in that case,
+// because the command then runs from the sources.
 if (process.env.npm_command !== "exec" || process.env.npm_config_local_prefix !== root) {
   await import("../../components/compile.js");
   const { bundle } = await import("./bundle.js");

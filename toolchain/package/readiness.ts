@@ -1,22 +1,22 @@
-/** What a release depends on, apart from its tests. */
+/** The facts that decide whether a version is ready for release, apart from the test results. */
 export interface ReleaseFacts {
   readonly version: string;
-  /** Output of `git status --porcelain`. */
+  /** The uncommitted changes, as printed by `git status --porcelain`. */
   readonly changes: string;
-  /** Tags of the current commit. */
+  /** The git tags that point at the current commit. */
   readonly tags: readonly string[];
   /** The text of CHANGELOG.md. */
   readonly changelog: string;
 }
 
-/** Steps that are left before this version can be published; empty if there are none. */
+/** Returns the steps that remain before a version can be published; an empty list means ready. */
 export function openSteps({ version, changes, tags, changelog }: ReleaseFacts): string[] {
   const changed = changes.split("\n").filter((line) => line !== "").length;
-  return [
-    ...(changed > 0 ? [`commit or discard ${changed} changed files`] : []),
-    ...(changelog.includes(`\n## [${version}]`)
-      ? []
-      : [`add a section [${version}] to CHANGELOG.md`]),
-    ...(tags.includes(`v${version}`) ? [] : [`tag the commit: git tag v${version}`]),
-  ];
+  const steps: string[] = [];
+  if (changed > 0) steps.push(`commit or discard ${changed} changed files`);
+  if (!changelog.includes(`\n## [${version}]`)) {
+    steps.push(`add a section [${version}] to CHANGELOG.md`);
+  }
+  if (!tags.includes(`v${version}`)) steps.push(`tag the commit: git tag v${version}`);
+  return steps;
 }

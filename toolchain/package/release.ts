@@ -11,20 +11,21 @@ import { buildPackage, PACKAGE } from "./build.ts";
 import { openSteps } from "./readiness.ts";
 
 /**
- * What a release must pass, as arguments of npm. Results that this commit already has are kept,
- * failures too.
+ * The npm arguments that run the tests for a release. `--resume` reuses the test results already
+ * recorded for this commit, including failures.
  */
 const TESTS = ["test", "--", "--release", "--resume"];
 
 /**
  * Builds and packs the npm package, prints what would be published, and runs all tests:
- * `npm run release -- --dry-run`. It never publishes (docs/internals/design.md).
+ * `npm run release -- --dry-run`. The command never publishes.
  */
 await main(async () => {
   const { values } = parseArgs({ options: { "dry-run": { type: "boolean", default: false } } });
   if (!values["dry-run"]) {
     throw new SetupError(
-      "npm run release publishes nothing; run npm run release -- --dry-run, then npm publish with the tarball it names",
+      "npm run release publishes nothing; " +
+        "run npm run release -- --dry-run, then npm publish with the tarball it names",
     );
   }
   process.chdir(PROJECT);
@@ -53,7 +54,8 @@ await main(async () => {
   for (const step of open) console.log(`To do:     ${step}`);
   if (open.length > 0) {
     console.log(
-      "Dry run:   nothing was published. After these steps run it again: it then runs all tests",
+      "Dry run:   nothing was published. Complete these steps, " +
+        "then repeat the command to run all tests",
     );
     return 0;
   }

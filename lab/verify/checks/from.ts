@@ -7,16 +7,23 @@ import { ProbeError } from "../../hosts/probeError.ts";
 import { networkOf, running } from "../../hosts/required.ts";
 import type { CommandOutcome, HostSession, HostSessions } from "../../hosts/session.ts";
 
-/** What a probe found: whether the check's title is true, and the fact that decided it. */
+/**
+ * The result of a check's probe: whether the check passed, and the value that the probe observed.
+ */
 export interface ProbeResult {
   readonly passed: boolean;
   readonly actual: string;
 }
 
-/** Exit codes of a shell if a command is not executable or not found. */
+/**
+ * A shell exits with 126 if a command is not executable, and with 127 if a command is not found.
+ */
 export const NOT_RUN = ["126", "127"];
 
-/** The address of a target at this moment. */
+/**
+ * Returns the current address of a check's target. Throws a ProbeError if the target has no
+ * address.
+ */
 export async function addressOf(sessions: HostSessions, target: Target): Promise<string> {
   if ("address" in target) {
     if (target.of !== undefined) await running(sessions(target.on), target.of);
@@ -29,65 +36,73 @@ export async function addressOf(sessions: HostSessions, target: Target): Promise
     return gateway;
   }
   const { addresses, details } = await running(sessions(target.on), target.container);
-  // Of several networks, the network that the container was created on.
+  // If the container is on several networks, prefer the network that the container was created on.
   const address =
     addresses[details.networkMode] || Object.values(addresses).find((each) => each !== "");
   if (!address) throw new ProbeError(`the container ${target.container} has no address`);
   return address;
 }
 
-/** Whether a command runs inside the container, or only in its network namespace. */
+/**
+ * Selects where a command runs: inside a container, or only in the container's network namespace.
+ */
 export type ExecMode = "container" | "network";
 
-/** What a command printed there; undefined when it failed. */
+/**
+ * Runs a command on a host, in a container or in a network namespace. Returns the command's output,
+ * or undefined if the command fails.
+ */
 export async function runFrom(
   sessions: HostSessions,
   source: Source,
   command: readonly string[],
-  by: ExecMode = "container",
+  mode: ExecMode = "container",
 ): Promise<string | undefined> {
-  const { ok, text } = await sayFrom(sessions, source, command, by);
+  const { ok, text } = await sayFrom(sessions, source, command, mode);
   return ok ? text : undefined;
 }
 
-/** Like {@link runFrom}, but also returns the output of a failed command. */
+/** Runs a command as {@link runFrom} does, but returns the output even if the command fails. */
 export async function sayFrom(
   sessions: HostSessions,
   source: Source,
   command: readonly string[],
-  by: ExecMode = "container",
+  mode: ExecMode = "container",
 ): Promise<CommandOutcome> {
   const session = sessions(hostOfSource(source));
   if (isHost(source)) return session.outcome(command);
   if ("namespace" in source) {
-    await reachable(session, source.namespace);
+    await assertCanEnterNamespace(session, source.namespace);
     return session.outcome([...netnsExec(source.namespace), ...command]);
   }
   const container = await running(session, source.container);
-  const enter = by === "network" ? netnsExecOfContainer(session, container) : undefined;
-  // The kernel still answers for a paused container, but its programs are frozen.
+  const enter = mode === "network" ? netnsExecOfContainer(session, container) : undefined;
+  // The network namespace of a paused container still works, but `docker exec` does not, because
+  // the container's processes are frozen.
   if (!enter && container.paused)
     throw new ProbeError(`the container ${source.container} is paused`);
   return session.outcome([...(enter ?? ["docker", "exec", container.name]), ...command]);
 }
 
-async function reachable(session: HostSession, namespace: string): Promise<void> {
+async function assertCanEnterNamespace(session: HostSession, namespace: string): Promise<void> {
   const file = `/var/run/netns/${namespace}`;
   const { local } = session;
-  const there = local
+  const exists = local
     ? existsSync(file)
     : (await session.runOrUndefined(["test", "-e", file])) !== undefined;
-  if (!there) throw new ProbeError(`there is no network namespace ${namespace}`);
+  if (!exists) throw new ProbeError(`there is no network namespace ${namespace}`);
   if (needsRoot(session)) throw new LabError("only root can inspect a network namespace");
 }
 
-/** The interfaces there, by name, each with its state and addresses. */
+/**
+ * Returns the state and addresses of each network interface of a host, container or namespace,
+ * keyed by interface name.
+ */
 export async function interfacesAt(
   sessions: HostSessions,
   at: Source,
 ): Promise<ReadonlyMap<string, string>> {
   const text = await runFrom(sessions, at, ["ip", "-j", "address", "show"], "network");
-  if (text === undefined)
-    throw new ProbeError("cannot list the interfaces: the ip command failed there");
+  if (text === undefined) throw new ProbeError("cannot list the interfaces: the ip command failed");
   return readInterfaces(text);
 }

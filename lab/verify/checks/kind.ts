@@ -3,15 +3,19 @@ import type { HostSessions } from "../../hosts/session.ts";
 import type { ProbeResult } from "./from.ts";
 import type { Participant } from "./participants.ts";
 
-/** What `lab` does with the checks of a kind. */
+/** Tells the `lab` command how to run and explain one kind of check, such as ping or dns. */
 export interface CheckImplementation<C> {
-  /** How a check verifies its title, in a sentence without a full stop. */
+  /**
+   * The method that this kind of check uses, as a sentence without a full stop. `lab explain`
+   * prints the sentence.
+   */
   readonly how: string;
-  /** Possible causes of a failure. */
+  /** The possible causes that `lab explain` lists when a check of this kind fails. */
   readonly mayBe: string;
   /**
-   * Probes from outside; throws a ProbeError if that is impossible. The signal aborts it at once.
-   * `slowness` multiplies its own timeouts.
+   * Tests a check against the live hosts, and throws a ProbeError if the test cannot be run.
+   * `signal` aborts the probe immediately. The probe must multiply any timeout that it sets by
+   * `slowness`.
    */
   probe(
     check: C,
@@ -20,17 +24,18 @@ export interface CheckImplementation<C> {
     slowness: number,
   ): Promise<ProbeResult>;
   /**
-   * The objects whose faults make a check fail.
-   * @default - those that its fields name
+   * Returns the containers, networks, namespaces and hosts whose faults can make a check fail.
+   * @default - the objects that the check's fields name
    */
   participants?(check: C): readonly Participant[];
   /**
-   * Whether its checks count requests or packets, so that no other check may run at the same time.
+   * True if checks of this kind must run one at a time, after the parallel checks, for example
+   * because they count requests or packets.
    * @default false
    */
   readonly runsAlone?: true;
   /**
-   * Whether a check takes seconds even if it passes; such checks start early.
+   * True if the check takes seconds even when it passes. `lab verify` starts slow checks first.
    * @default - never
    */
   isSlow?(check: C): boolean;
@@ -39,14 +44,14 @@ export interface CheckImplementation<C> {
 /** Defines the probe for a kind of check. */
 export const checkKind = <K extends Check["kind"]>(
   kind: K,
-  proof: CheckImplementation<CheckOf<K>>,
+  implementation: CheckImplementation<CheckOf<K>>,
 ) => ({
   kind,
-  ...proof,
+  ...implementation,
   probe: (
     check: CheckOf<K>,
     sessions: HostSessions,
     signal = new AbortController().signal,
     slowness = 1,
-  ) => proof.probe(check, sessions, signal, slowness),
+  ) => implementation.probe(check, sessions, signal, slowness),
 });

@@ -33,7 +33,7 @@ import versions from "./kinds/versions.ts";
 import vxlan from "./kinds/vxlan.ts";
 import { namedIn, type Participant } from "./participants.ts";
 
-/** Every kind of check, by its name. */
+/** The implementation of each kind of check, keyed by the check's `kind` field. */
 export const KINDS = {
   answers,
   attached,
@@ -70,6 +70,6 @@ export const KINDS = {
 
 export const kindOf = ({ kind }: Check): CheckImplementation<Check> => KINDS[kind];
 
-/** The objects whose faults make a check fail. */
+/** Returns the containers, networks, namespaces and hosts whose faults can make a check fail. */
 export const participantsOf = (check: Check): readonly Participant[] =>
   kindOf(check).participants?.(check) ?? namedIn(check);

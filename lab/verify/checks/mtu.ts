@@ -7,9 +7,9 @@ import { running } from "../../hosts/required.ts";
 import type { HostSessions } from "../../hosts/session.ts";
 
 /**
- * The size of a ping that fills a packet of a container's overlay network, and whether the hosts
- * carry that. A ping alone cannot tell: after one was too large, the kernel remembers the path's
- * MTU for some minutes, and fragments the next.
+ * Returns the ping size that fills a packet on a container's overlay network, and a problem if any
+ * host's MTU is too small for that packet. A ping alone cannot detect the problem: after one
+ * oversized packet, the kernel caches the path MTU for some minutes and fragments later packets.
  */
 export async function overlayFit(
   sessions: HostSessions,
@@ -18,11 +18,13 @@ export async function overlayFit(
   hosts: Readonly<Record<string, string>>,
 ): Promise<{ readonly size: number; readonly problem: string | undefined }> {
   const session = sessions(on);
-  const mtu = mtuAt(await observe(session).inside(await running(session, container)), address);
-  const problems = Object.entries(hosts).map(async ([name, own]) => {
-    const carried = mtuAt(await interfacesOf(sessions(name)), own);
-    return mtu + VXLAN_BYTES > carried
-      ? `the overlay's MTU is ${mtu}, too large for the MTU ${carried} of ${name}; set the lab's mtu to ${carried}`
+  const interfaces = await observe(session).inside(await running(session, container));
+  const mtu = mtuAt(interfaces, address);
+  const problems = Object.entries(hosts).map(async ([name, hostAddress]) => {
+    const hostMtu = mtuAt(await interfacesOf(sessions(name)), hostAddress);
+    return mtu + VXLAN_BYTES > hostMtu
+      ? `the overlay's MTU is ${mtu}, too large for the MTU ${hostMtu} of ${name}; ` +
+          `set the lab's mtu to ${hostMtu}`
       : undefined;
   });
   return { size: mtu - ECHO_BYTES, problem: (await Promise.all(problems)).find(Boolean) };

@@ -6,7 +6,10 @@ import { ProbeError } from "../../hosts/probeError.ts";
 import type { HostSessions } from "../../hosts/session.ts";
 import type { Path } from "../topology/paths.ts";
 
-/** Where to run commands in a node's network namespace; undefined if it has no shell. */
+/**
+ * Returns the host, container or network namespace in which to run commands for a topology node.
+ * Returns undefined for a node that cannot run commands, such as a network or a port.
+ */
 export function sourceOf({ id, kind, name, in: inside }: TopologyNode): Source | undefined {
   const on = hostOf(id);
   if (kind === "host") return fromHost(on);
@@ -15,37 +18,40 @@ export function sourceOf({ id, kind, name, in: inside }: TopologyNode): Source |
 }
 
 /**
- * The destination address of a packet to a host, container or namespace on that path: the one on
- * the network that the packet comes from, if it has several. Undefined if it has none.
+ * Returns the destination address for a packet that follows a path to a host, container or
+ * namespace. If the destination has several addresses, picks the address on the network that the
+ * packet arrives from. Returns undefined if the destination has no address.
  */
 export async function addressOn(
   topology: Topology,
-  all: HostSessions,
+  sessions: HostSessions,
   { hops }: Path,
   to: TopologyNode,
 ): Promise<string | undefined> {
   const node = (id: string | undefined) => topology.nodes.find((each) => each.id === id);
-  const last = hops.findLast((hop) => hop.to === to.id);
-  // The link from a network with a parent has no addresses; the parent's veth pair has them.
-  const cable = [last?.link, ...topology.links].find(
+  const lastHop = hops.findLast((hop) => hop.to === to.id);
+  const previous = node(lastHop?.from);
+  // A topology link from a network with a parent interface, such as macvlan, records no addresses.
+  // Fall back to the parent's veth pair, which does record addresses.
+  const vethPair = [lastHop?.link, ...topology.links].find(
     (link) => link?.kind === "veth" && [link.from, link.to].includes(to.id),
   );
-  // From an internal network, a container reaches its host only at the address of that network's
+  // A container on an internal network can reach its host only at the address of that network's
   // bridge.
-  const isFromInternal = node(last?.from)?.facts.internal !== undefined;
+  const isFromInternal = previous?.facts.internal !== undefined;
   if (to.facts.address !== undefined && !isFromInternal) return to.facts.address;
-  if (to.kind === "namespace") return cable && endAddress(cable, to.id);
-  if (to.kind === "container") return containerAddress(all, to, node(last?.from)?.name);
-  if (last?.link) return endAddress(last.link, to.id);
-  // A host with several bridges: the one that the packet comes from, or any.
+  if (to.kind === "namespace") return vethPair && endAddress(vethPair, to.id);
+  if (to.kind === "container") return containerAddress(sessions, to, previous?.name);
+  if (lastHop?.link) return endAddress(lastHop.link, to.id);
+  // A host has one address on each Docker bridge. Use the bridge that the packet arrives from, or
+  // else any bridge of the host.
   const isBridge = (each: TopologyNode) =>
     each.kind === "network" && each.in === to.id && each.facts.driver === "bridge";
-  const bridge =
-    node(last?.from)?.kind === "network" ? node(last?.from) : topology.nodes.find(isBridge);
-  return (
-    bridge &&
-    (bridge.facts.gateway ?? (await all(hostOf(to.id)).networks()).get(bridge.name)?.gateway)
-  );
+  const bridge = previous?.kind === "network" ? previous : topology.nodes.find(isBridge);
+  if (!bridge) return undefined;
+  if (bridge.facts.gateway !== undefined) return bridge.facts.gateway;
+  const networks = await sessions(hostOf(to.id)).networks();
+  return networks.get(bridge.name)?.gateway;
 }
 
 const endAddress = ({ from, facts }: TopologyLink, id: string): string | undefined => {
@@ -54,12 +60,13 @@ const endAddress = ({ from, facts }: TopologyLink, id: string): string | undefin
 };
 
 async function containerAddress(
-  all: HostSessions,
+  sessions: HostSessions,
   { id, name }: TopologyNode,
   network = "",
 ): Promise<string | undefined> {
   try {
-    const { addresses = {} } = (await all(hostOf(id)).containers()).get(name) ?? {};
+    const containers = await sessions(hostOf(id)).containers();
+    const { addresses = {} } = containers.get(name) ?? {};
     return (addresses[network] ?? Object.values(addresses)[0]) || undefined;
   } catch (error) {
     if (error instanceof ProbeError) return undefined;

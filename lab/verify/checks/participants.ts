@@ -1,8 +1,8 @@
 import type { Source, Target } from "../../../stacks/checks/fields.ts";
 
 /**
- * An object that a check is about, by its name on a host. `on` is undefined for the host that runs
- * `lab`.
+ * A container, namespace, network or host that a check involves. `on` names the host that has the
+ * object, and is undefined for the workstation.
  */
 export interface Participant {
   readonly kind: "container" | "namespace" | "network" | "host";
@@ -17,13 +17,13 @@ export const container = (name: string, on?: string): Participant => ({
   on,
 });
 
-/** The fields of a check that name objects. */
+/** The fields in which a check names containers, namespaces, networks and hosts. */
 export interface ParticipantFields {
   readonly from?: Source;
   readonly to?: Target;
   readonly at?: Source;
   readonly container?: string;
-  /** The host of that container, if it differs from `on`. */
+  /** The host that runs the check's `container`, if that host is not `on`. */
   readonly holder?: string;
   readonly like?: string;
   readonly network?: string;
@@ -43,31 +43,36 @@ export function namedIn(check: ParticipantFields): Participant[] {
     hosts = on === undefined ? [] : [on],
     ...rest
   } = check;
-  const ends = [from, to, at].flatMap((end) => (end === undefined ? [] : endOf(end)));
-  const networks =
-    hosts.length > 0 ? hosts : [typeof from === "object" && "on" in from ? from.on : undefined];
-  return [
-    ...ends,
-    ...(rest.container === undefined ? [] : endOf({ container: rest.container, on: holder })),
-    ...(like === undefined ? [] : [container(like, on)]),
-    ...(network === undefined
-      ? []
-      : networks.map((each) => ({ kind: "network", name: network, on: each }) as const)),
-    ...hosts.map(host),
-  ];
+  const participants: Participant[] = [];
+  for (const end of [from, to, at]) {
+    if (end !== undefined) participants.push(...endOf(end));
+  }
+  if (rest.container !== undefined) {
+    participants.push(...endOf({ container: rest.container, on: holder }));
+  }
+  if (like !== undefined) participants.push(container(like, on));
+  if (network !== undefined) {
+    const senderHost = typeof from === "object" && "on" in from ? from.on : undefined;
+    const networkHosts = hosts.length > 0 ? hosts : [senderHost];
+    for (const networkHost of networkHosts) {
+      participants.push({ kind: "network", name: network, on: networkHost });
+    }
+  }
+  participants.push(...hosts.map(host));
+  return participants;
 }
 
 /**
- * Returns the objects at one end of packets: a container or namespace and its host, a network, or a
- * host.
+ * Returns the objects that the source or target of a check involves: a host, a network, or a
+ * container or namespace together with its host.
  */
 export function endOf(end: Source | Target): Participant[] {
   if (end === "host") return [];
   if ("host" in end) return [host(end.host)];
   if ("gateway" in end) return [{ kind: "network", name: end.gateway, on: end.on }];
   if ("address" in end) return end.of === undefined ? [] : [container(end.of, end.on)];
-  const at = end.on === undefined ? [] : [host(end.on)];
+  const hosts = end.on === undefined ? [] : [host(end.on)];
   return "container" in end
-    ? [container(end.container, end.on), ...at]
-    : [{ kind: "namespace", name: end.namespace, on: end.on }, ...at];
+    ? [container(end.container, end.on), ...hosts]
+    : [{ kind: "namespace", name: end.namespace, on: end.on }, ...hosts];
 }

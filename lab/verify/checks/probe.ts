@@ -8,13 +8,13 @@ import { kindOf } from "./kinds.ts";
 
 export const TIMEOUT_SEC = 20;
 
-/** Returns the factor of the slowest host. */
+/** Returns the factor by which timeouts are multiplied for the slowest host; at least 1. */
 export const slowest = (hosts: Readonly<Record<string, HostAccess>>): number =>
   Math.max(1, ...Object.values(hosts).map(({ slowness = 1 }) => slowness));
 
 /**
- * Returns the timeout of a check, in seconds, in an environment with these hosts; the check may use
- * any of them.
+ * Returns the timeout of a check, in seconds. The timeout is scaled for the environment's slowest
+ * host, because a check may use any host.
  */
 export const timeLimit = (
   hosts: Readonly<Record<string, HostAccess>>,
@@ -32,7 +32,7 @@ export async function probe(
 ): Promise<ProbeResult> {
   const deadline = new AbortController();
   let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<ProbeResult>((resolve) => {
+  const timedOut = new Promise<ProbeResult>((resolve) => {
     timer = setTimeout(() => {
       resolve({ passed: false, actual: `no answer in ${timeoutSec} s` });
       deadline.abort();
@@ -43,7 +43,7 @@ export async function probe(
     const slowness = Math.max(1, timeoutSec / TIMEOUT_SEC);
     return await Promise.race([
       kindOf(check).probe(check, bounded(sessions, signal), signal, slowness),
-      late,
+      timedOut,
     ]);
   } catch (error) {
     if (error instanceof ProbeError) return { passed: false, actual: error.message };

@@ -21,7 +21,7 @@ export interface Environment {
   readonly hosts: Readonly<Record<string, HostAccess>>;
 }
 
-/** Notified when each check starts and ends. */
+/** Callbacks that `verify` calls when each check starts and ends. */
 export interface Observer {
   readonly begins: (check: Check) => void;
   readonly ends: (result: CheckResult) => void;
@@ -29,23 +29,27 @@ export interface Observer {
 
 export interface VerifyOptions {
   /**
-   * Timeout of a check, in seconds. It is multiplied by the slowest host's factor.
+   * Timeout of each check, in seconds, before multiplication by the `slowness` of the slowest host.
    * @default 20
    */
   readonly timeoutSec?: number | undefined;
-  /** @default - none */
+  /** Receives the progress of the checks. By default, progress is not reported. */
   readonly observer?: Observer | undefined;
 }
 
 /**
- * How many checks run in parallel. Most just wait, but too many would queue behind each other. Slow
- * hosts get fewer, because checks compete for the CPU there.
+ * Limits on the number of checks that run in parallel. Most checks only wait, but too many checks
+ * would queue behind each other. Environments with slow hosts run fewer checks at once, because the
+ * checks compete for those hosts' CPUs.
  */
-const AT_ONCE = { most: 8, least: 2 };
-const atOnce = (hosts: Environment["hosts"]): number =>
-  Math.max(AT_ONCE.least, Math.floor(AT_ONCE.most / slowest(hosts)));
+const CONCURRENCY = { max: 8, min: 2 };
+const concurrencyFor = (hosts: Environment["hosts"]): number =>
+  Math.max(CONCURRENCY.min, Math.floor(CONCURRENCY.max / slowest(hosts)));
 
-/** Runs the checks in parallel. Those that must run alone come last, one at a time per kind. */
+/**
+ * Runs checks in parallel, and returns the results in the order of the checks. Checks of a
+ * `runsAlone` kind run last, one at a time within each kind.
+ */
 export async function verify(
   { checks, hosts }: Environment,
   options: VerifyOptions = {},
@@ -53,29 +57,30 @@ export async function verify(
   if (checks.some(needsLocalEngine) && !(await engineAnswers())) {
     throw new LabError("no Docker engine answers, so nothing can be verified");
   }
-  const looked = await lookAt({ checks, hosts });
+  const sessions = await preloadSessions({ checks, hosts });
   const limitSec = timeLimit(hosts, options.timeoutSec);
-  const prove = async (check: Check): Promise<CheckResult> => {
+  const runCheck = async (check: Check): Promise<CheckResult> => {
     options.observer?.begins(check);
     const began = performance.now();
-    const finding = await probe(check, looked, limitSec);
-    const result = { check, ...finding, ms: Math.round(performance.now() - began) };
+    const probed = await probe(check, sessions, limitSec);
+    const result = { check, ...probed, ms: Math.round(performance.now() - began) };
     options.observer?.ends(result);
     return result;
   };
-  const alone = new Set(checks.filter((check) => kindOf(check).runsAlone).map(({ kind }) => kind));
-  const together = checks
-    .filter(({ kind }) => !alone.has(kind))
+  const exclusiveChecks = checks.filter((check) => kindOf(check).runsAlone);
+  const exclusiveKinds = new Set(exclusiveChecks.map(({ kind }) => kind));
+  const parallelChecks = checks
+    .filter(({ kind }) => !exclusiveKinds.has(kind))
     .sort((a, b) => Number(isSlow(b)) - Number(isSlow(a)));
-  const results = await pMap(together, prove, { concurrency: atOnce(hosts) });
-  const oneByOne = (kind: Check["kind"]) =>
+  const results = await pMap(parallelChecks, runCheck, { concurrency: concurrencyFor(hosts) });
+  const runInSequence = (kind: Check["kind"]) =>
     pMap(
       checks.filter((check) => check.kind === kind),
-      prove,
+      runCheck,
       { concurrency: 1 },
     );
-  const counted = await pMap(alone, oneByOne);
-  return [...results, ...counted.flat()].sort(
+  const exclusiveResults = await pMap(exclusiveKinds, runInSequence);
+  return [...results, ...exclusiveResults.flat()].sort(
     (a, b) => checks.indexOf(a.check) - checks.indexOf(b.check),
   );
 }
@@ -84,22 +89,22 @@ const needsLocalEngine = (check: Check): boolean =>
   participantsOf(check).some(({ kind, on }) => on === undefined && kind !== "namespace");
 
 /**
- * How long checks wait for containers that are starting: an `up` waits for new ones, but not for
- * those that were stopped.
+ * How long `lab verify` waits for containers whose health is still "starting". `pulumi up` waits
+ * for new containers to become healthy, but not for stopped containers that were started again.
  */
 const STARTING_MS = 15_000;
 
 /**
- * Preloads containers and networks. Every check needs them, so loading does not count towards any
- * check's time.
+ * Returns host sessions that have already listed their containers and networks. Every check needs
+ * these lists, so the time to load them should not count towards any one check's duration.
  */
-async function lookAt({ checks, hosts }: Environment): Promise<HostSessions> {
+async function preloadSessions({ checks, hosts }: Environment): Promise<HostSessions> {
   for (const end = Date.now() + STARTING_MS; ; await setTimeout(500)) {
-    const looked = hostSessions(hosts, {
+    const sessions = hostSessions(hosts, {
       containers: valuesOf(checks, ["container", "of", "like"]),
     });
     const local = checks.some(needsLocalEngine) ? [undefined] : [];
-    const wanted = [...local, ...valuesOf(checks, ["on", "host", "hosts"])].map(looked);
+    const wanted = [...local, ...valuesOf(checks, ["on", "host", "hosts"])].map(sessions);
     await Promise.allSettled(
       wanted.flatMap((session) => [session.containers(), session.networks()]),
     );
@@ -107,18 +112,21 @@ async function lookAt({ checks, hosts }: Environment): Promise<HostSessions> {
     const isStarting = found.some((all) =>
       [...all.values()].some((each) => statusOf(each) === "starting"),
     );
-    if (Date.now() > end || !isStarting) return looked;
+    if (Date.now() > end || !isStarting) return sessions;
   }
 }
 
 const isSlow = (check: Check): boolean => kindOf(check).isSlow?.(check) ?? false;
 
-/** The strings in those fields, wherever in the checks they are, each once. */
+/** Returns the distinct string values of the named fields, at any nesting depth in the checks. */
 function valuesOf(checks: readonly Check[], fields: readonly string[]): string[] {
   const found = new Set<string>();
   JSON.stringify(checks, (field, value) => {
-    for (const each of fields.includes(field) ? [value].flat() : [])
-      if (typeof each === "string") found.add(each);
+    if (fields.includes(field)) {
+      for (const each of [value].flat()) {
+        if (typeof each === "string") found.add(each);
+      }
+    }
     return value;
   });
   return [...found];

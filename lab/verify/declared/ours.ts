@@ -1,21 +1,26 @@
 import { type Identity, ownerOf } from "../../../components/lib/util/identity.ts";
 import { PROJECT_NAME } from "../../../toolchain/environment.ts";
 
-/** The mark that scripts leave on what they make for an environment, `project/stack`. */
+/**
+ * Returns an environment's owner mark, `project/stack`. Host scripts put the mark on the objects
+ * that they create.
+ */
 export const markOf = (environment: string): string => ownerOf(identityOf(environment));
 
-/** Identifies an object's owner: the labels of a Docker object, the mark of anything else. */
+/**
+ * Identifies an object's owner. A Docker object has `labels`; any other object has an owner `mark`.
+ */
 export interface OwnerMarks {
   readonly labels?: Readonly<Record<string, string>>;
   readonly mark?: string;
 }
 
-/** Stack names that Pulumi accepts. */
+/** Matches the stack names that Pulumi accepts. */
 const STACK = /^[\w.-]{1,100}$/;
 
 /**
- * The environment of this project that an object claims to belong to; undefined for everything that
- * is not certainly ours.
+ * Returns the name of the environment that an object's labels or owner mark identify. Returns
+ * undefined unless the object clearly belongs to this Pulumi project.
  */
 export function environmentOf({ labels, mark }: OwnerMarks): string | undefined {
   const [project, stack = "", ...more] = labels
@@ -24,7 +29,7 @@ export function environmentOf({ labels, mark }: OwnerMarks): string | undefined 
   return project === PROJECT_NAME && more.length === 0 && STACK.test(stack) ? stack : undefined;
 }
 
-/** Returns the identity of an environment of this project. */
+/** Returns the Pulumi project name and stack name of an environment. */
 export const identityOf = (environment: string): Identity => ({
   project: PROJECT_NAME,
   stack: environment,

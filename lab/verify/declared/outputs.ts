@@ -4,7 +4,10 @@ import { HostAccess } from "../../../stacks/settings/access.ts";
 import { HERE } from "../../../stacks/topology/parts.ts";
 import { Topology } from "../../../stacks/topology/topology.ts";
 
-/** What an environment declares: the outputs of its last `up`. */
+/**
+ * The stack outputs of an environment's last `pulumi up`, which declare the environment's URLs,
+ * hosts, checks and topology.
+ */
 export const Outputs = z.object({
   urls: z.record(z.string(), z.string()),
   notes: z.array(z.string()).optional(),
@@ -15,12 +18,16 @@ export const Outputs = z.object({
 export type Outputs = z.infer<typeof Outputs>;
 
 /**
- * Whether the engine of a host, or of any, keeps its networks in the environment's etcd cluster.
+ * True if the Docker engine of `host` stores its networks in the environment's etcd cluster.
+ * Without `host`, true if any engine does.
  */
 export const hasStore = ({ checks }: Pick<Outputs, "checks">, host?: string): boolean =>
   checks.some((check) => check.kind === "store" && (host === undefined || check.on === host));
 
-/** Whether nothing of an environment is on this host, which then needs neither Docker nor Linux. */
+/**
+ * True if all objects of an environment are on remote hosts. The workstation then needs neither
+ * Docker nor Linux.
+ */
 export const isWhollyOnHosts = ({
   hosts,
   topology,

@@ -12,7 +12,7 @@ import { hostsFileFaults } from "./hostsFile.ts";
 import { isTask } from "./swarm.ts";
 import { judged } from "./unseen.ts";
 
-/** What is wrong with a container of an environment, the likeliest cause first. */
+/** Returns the faults of an environment's container, with the likeliest cause first. */
 export const containerFaults = (
   context: EnvironmentContext,
   host: EnvironmentHost,
@@ -26,28 +26,27 @@ async function faultsOf(
 ): Promise<Finding[]> {
   const expected = expectedOf(context.outputs.topology, name, host.on);
   const container = (await observe(host.session).containers()).get(name);
-  // The managers know why: they start another container for a task, and never the same one again.
+  // A swarm never restarts a task's container, but starts a new container. So only warn about a
+  // stopped or missing task; the swarm's managers report the cause.
   const isLostTask = !container?.running && isTask(context, name);
-  if (!container || isLostTask) {
-    return isLostTask
-      ? [warning("task-missing", `no task of the service ${name} runs on ${host.name}`)]
-      : [
-          problem(
-            "container-missing",
-            `there is no container ${name} on ${host.name}`,
-            upAgain(context),
-          ),
-        ];
+  if (isLostTask) {
+    return [warning("task-missing", `no task of the service ${name} runs on ${host.name}`)];
   }
-  const own = expected ? ownerFaults(context, container) : [];
-  if (expected?.isOneOff && hasCompleted(container)) return onHost(host.on, own);
-  if (!container.running) return onHost(host.on, [...own, stoppedFault(container)]);
+  if (!container) {
+    const what = `there is no container ${name} on ${host.name}`;
+    return [problem("container-missing", what, upAgain(context))];
+  }
+  const ownership = expected ? ownerFaults(context, container) : [];
+  if (expected?.isOneOff && hasCompleted(container)) return onHost(host.on, ownership);
+  if (!container.running) return onHost(host.on, [...ownership, stoppedFault(container)]);
+
+  const faults = [...ownership, ...pausedFaults(container)];
+  if (expected) {
+    faults.push(...networkFaults(context, container, expected));
+    faults.push(...publishFaults(container, expected));
+  }
   return onHost(host.on, [
-    ...own,
-    ...pausedFaults(container),
-    ...(expected
-      ? [...networkFaults(context, container, expected), ...publishFaults(container, expected)]
-      : []),
+    ...faults,
     ...(await judged(host, cableFaults(host, container, expected))),
     ...(await judged(host, hostsFileFaults(host, container, expected?.links ?? []))),
     ...nameFaults(context, container),
@@ -63,17 +62,23 @@ const ownerFaults = (context: EnvironmentContext, container: Container): Finding
     isPlaced: true,
   }));
 
-/** The engine does not list the gateway bridge among an overlay container's networks. */
+/**
+ * Returns the networks that the engine should list for a container. The engine never lists
+ * docker_gwbridge for a container on an overlay network, so that bridge is left out.
+ */
 const wantedNetworks = ({ networks }: Pick<ExpectedContainer, "networks">): string[] =>
   networks.filter((network) => network !== GWBRIDGE);
 
-/** The networks on which a container should be and is not. */
+/** Returns the networks that a container should be connected to but is not. */
 const missingNetworks = (
   { addresses }: Pick<Container, "addresses">,
   expected: Pick<ExpectedContainer, "networks">,
 ): string[] => wantedNetworks(expected).filter((network) => !(network in addresses));
 
-/** The same by its name; none unless it runs. */
+/**
+ * Looks up a container by name, and returns the networks that the container should be connected to
+ * but is not. Returns an empty list if the container is not running.
+ */
 export async function lostNetworks(
   { outputs }: EnvironmentContext,
   host: EnvironmentHost,
@@ -95,16 +100,21 @@ function networkFaults(
   const missing = missingNetworks(container, expected);
   const extra = found.filter((network) => !wanted.includes(network));
   if (details.networkMode === "host" && missing.length > 0) {
-    const what = `the container ${name} runs with the host's network, but the state says ${missing.join(", ")}`;
+    const what =
+      `the container ${name} runs with the host's network, ` +
+      `but the state says ${missing.join(", ")}`;
     return [problem("container-network", what, upAgain(context))];
   }
   if (missing.length > 0) {
-    const is = extra.length > 0 ? `is on the network ${extra.join(", ")}` : "is on no network";
-    const what = `the container ${name} ${is}, but the state says ${missing.join(", ")}`;
+    const actual = extra.length > 0 ? `is on the network ${extra.join(", ")}` : "is on no network";
+    const what = `the container ${name} ${actual}, but the state says ${missing.join(", ")}`;
     return [problem("container-network", what, upAgain(context))];
   }
   return extra.map((network) => {
-    const what = `the container ${name} is also on the network ${network}, but the state says only ${wanted.join(", ")}: it has an extra interface, and the name server of a user-defined network`;
+    const what =
+      `the container ${name} is also on the network ${network}, ` +
+      `but the state says only ${wanted.join(", ")}: the container has an extra interface, ` +
+      "and uses the name server of a user-defined network";
     return problem(
       "container-network",
       what,
@@ -114,7 +124,7 @@ function networkFaults(
 }
 
 function publishFaults({ name, published }: Container, expected: ExpectedContainer): Finding[] {
-  const lab = expected.published.length === 0 ? "none" : expected.published.join(", ");
+  const declared = expected.published.length === 0 ? "none" : expected.published.join(", ");
   const isChosenByEngine = (port: string) =>
     expected.anyPorts.some((inside) => port.endsWith(`->${inside}`));
   const extra = published.filter(
@@ -123,7 +133,7 @@ function publishFaults({ name, published }: Container, expected: ExpectedContain
   const missing = expected.published.filter((each) => !published.includes(each));
   return [
     ...extra.map((each) =>
-      problem("port-extra", `${each} is published for ${name}, but the lab publishes ${lab}`),
+      problem("port-extra", `${each} is published for ${name}, but the lab publishes ${declared}`),
     ),
     ...missing.map((each) =>
       problem(
@@ -140,24 +150,23 @@ function nameFaults(
   { name, addresses, details }: Container,
 ): Finding[] {
   const known = [name, ...Object.values(details.aliases).flat()];
-  const asked = outputs.checks.flatMap((check) => {
+  const missingNames = outputs.checks.flatMap((check) => {
     if (check.kind !== "dns" || check.expect === "unknown" || check.expect.container !== name)
       return [];
-    const linked = expectedOf(
-      outputs.topology,
-      check.from.container,
-      check.from.on,
-    )?.links.includes(check.name);
-    return linked || known.includes(check.name) ? [] : [check.name];
+    const client = expectedOf(outputs.topology, check.from.container, check.from.on);
+    const isLinkAlias = client?.links.includes(check.name);
+    return isLinkAlias || known.includes(check.name) ? [] : [check.name];
   });
   const [network = ""] = Object.keys(addresses);
-  return [...new Set(asked)].map((wanted) => {
-    const what = `no name server knows the container ${name} by the name ${wanted}: on the network ${network} its names are ${known.join(", ")}`;
-    const again = sh`docker network connect --alias ${wanted} ${operands(network, name)}`;
+  return [...new Set(missingNames)].map((wanted) => {
+    const what =
+      `no name server knows the container ${name} by the name ${wanted}: ` +
+      `on the network ${network} its names are ${known.join(", ")}`;
+    const reconnect = sh`docker network connect --alias ${wanted} ${operands(network, name)}`;
     return problem(
       "container-name",
       what,
-      sh`docker network disconnect ${operands(network, name)} && ${again}`,
+      sh`docker network disconnect ${operands(network, name)} && ${reconnect}`,
     );
   });
 }
@@ -167,20 +176,22 @@ function environmentFaults(context: EnvironmentContext, { name, details }: Conta
     if (check.kind !== "environment" || check.container !== name) return [];
     const found = details.env.find((each) => each.startsWith(`${check.variable}=`));
     if (found === `${check.variable}=${check.expect}`) return [];
-    const made = found ?? `no variable ${check.variable}`;
-    const what = `the container ${name} was created with ${made}, but the lab has ${check.variable}=${check.expect}`;
+    const actual = found ?? `no variable ${check.variable}`;
+    const what =
+      `the container ${name} was created with ${actual}, ` +
+      `but the lab has ${check.variable}=${check.expect}`;
     return [problem("container-environment", what, upAgain(context))];
   });
 }
 
 function healthFaults({ name, health, paused, details }: Container): Finding[] {
-  // The engine calls every paused container unhealthy, which is not a second fault.
+  // Docker reports every paused container as unhealthy, so do not report that as a second fault.
   if (paused) return [];
   if (health !== "unhealthy" && health !== "starting") return [];
-  const said =
+  const lastOutput =
     details.health === ""
       ? "has printed nothing"
       : `last printed: ${details.health.split("\n").at(-1)}`;
-  const what = `the container ${name} is ${health}: its health check ${said}`;
+  const what = `the container ${name} is ${health}: its health check ${lastOutput}`;
   return [warning("container-health", what, sh`docker logs ${name}`)];
 }

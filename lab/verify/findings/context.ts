@@ -12,22 +12,25 @@ import { isWhollyOnHosts, type Outputs } from "../declared/outputs.ts";
 import { machineFaults } from "./machine.ts";
 
 export interface EnvironmentHost extends ObservedHost {
-  /** Returns the faults of its virtual machine; undefined for any other host. */
+  /** Returns the faults of the host's VM. Set only if the environment runs the host as a VM. */
   readonly machine?: () => Promise<Finding[]>;
 }
 
-/** An environment as recorded in its state, and the hosts that can be inspected. */
+/** An environment's recorded stack outputs, together with sessions for inspecting its hosts. */
 export interface EnvironmentContext extends Omit<Inventory, "declarations"> {
   readonly environment: string;
   readonly outputs: Outputs;
   readonly here: EnvironmentHost;
-  /** This host first, unless nothing of the environment is on it. */
+  /**
+   * The environment's hosts. The workstation comes first, but is omitted if the environment has no
+   * objects on the workstation.
+   */
   readonly hosts: readonly EnvironmentHost[];
 }
 
 export function contextOf(environment: string, outputs: Outputs): EnvironmentContext {
-  const all = hostSessions(outputs.hosts);
-  const here = { name: "this host", on: undefined, session: all(undefined) };
+  const sessions = hostSessions(outputs.hosts);
+  const here = { name: "this host", on: undefined, session: sessions(undefined) };
   const machines = machineNames(outputs.topology);
   const machine = (host: string) => async () => {
     const seen = await readMachines(here.session);
@@ -38,7 +41,7 @@ export function contextOf(environment: string, outputs: Outputs): EnvironmentCon
   const hosts = Object.keys(outputs.hosts).map((on) => ({
     name: on,
     on,
-    session: all(on),
+    session: sessions(on),
     ...(machines.has(on) && { machine: machine(on) }),
   }));
   return {
@@ -54,20 +57,23 @@ export function contextOf(environment: string, outputs: Outputs): EnvironmentCon
   };
 }
 
-/** Returns the host of that name; this host if there is none. */
+/** Returns the environment's host named `on`, or the workstation if no host has that name. */
 export const environmentHost = (
   context: EnvironmentContext,
   on: string | undefined,
 ): EnvironmentHost => hostIn(context, on);
 
 /**
- * The names that an object named by the user may have. The environment's own is first: `practice`
- * may have the bare one.
+ * Returns the real names that an object name typed by the user may stand for. The
+ * environment-specific name comes first, because the name as typed may belong to an object of the
+ * `practice` environment.
  */
 export const namesOf = ({ environment }: EnvironmentContext, base: string): string[] => [
   ...new Set([objectName(identityOf(environment), base), base]),
 ];
 
-/** Returns the command that makes Pulumi restore everything to what the program declares. */
+/**
+ * Returns the `pulumi up --refresh` command, which restores an environment to its declared state.
+ */
 export const upAgain = ({ environment }: EnvironmentContext): Shell =>
   placed(sh`npx pulumi up -s ${environment} --refresh`);

@@ -3,24 +3,27 @@ import { INTERFACE_LINKS } from "../../../stacks/topology/parts.ts";
 import type { Topology, TopologyLink } from "../../../stacks/topology/topology.ts";
 import type { ExpectedInterfaces } from "../../network/faults/cable.ts";
 
-/** A container as recorded in the state. */
+/** The expected properties of a container, as recorded in the Pulumi state. */
 export interface ExpectedContainer extends ExpectedInterfaces {
   readonly lab: string | undefined;
-  /** Its networks, that of eth0 first. */
+  /** The container's networks. The network of eth0 comes first. */
   readonly networks: readonly string[];
-  /** Its published ports, as `ADDRESS:PORT->PORT/tcp`. */
+  /** The container's published ports, as `ADDRESS:PORT->PORT/tcp`. */
   readonly published: readonly string[];
-  /** Its ports for which the engine chooses the host's port, as `PORT/tcp`. */
+  /** The container's ports that are published on a host port chosen by Docker, as `PORT/tcp`. */
   readonly anyPorts: readonly string[];
-  /** True if an exit with code 0 is no fault. */
+  /** True if the container is a one-off job, so that exiting with code 0 is not a fault. */
   readonly isOneOff: boolean;
-  /** Aliases of its legacy links. */
+  /** The aliases of the container's legacy links (`docker run --link`). */
   readonly links: readonly string[];
 }
 
 const CONNECTIONS: readonly TopologyLink["kind"][] = INTERFACE_LINKS;
 
-/** Returns a container as recorded in the state; undefined if it is not recorded. */
+/**
+ * Returns the expected properties of a container, or undefined if the topology in the Pulumi state
+ * has no such container.
+ */
 export function expectedOf(
   { nodes, links }: Topology,
   name: string,
@@ -30,13 +33,13 @@ export function expectedOf(
   const node = nodes.find((each) => each.id === id);
   if (!node) return undefined;
   const nodeOf = (other: string) => nodes.find((each) => each.id === other);
-  const own = links.filter(({ from }) => from === id);
-  const networks = own.flatMap(({ to }) => {
+  const outgoing = links.filter(({ from }) => from === id);
+  const networks = outgoing.flatMap(({ to }) => {
     const end = nodeOf(to);
     return end?.kind === "network" ? [end.name] : [];
   });
-  const shares = own.find(({ kind }) => kind === "shares");
-  const connections = own.filter(({ kind }) => CONNECTIONS.includes(kind));
+  const shares = outgoing.find(({ kind }) => kind === "shares");
+  const connections = outgoing.filter(({ kind }) => CONNECTIONS.includes(kind));
   return {
     lab: node.lab,
     networks: shares && nodeOf(shares.to)?.kind === "host" ? ["host"] : networks,
@@ -46,26 +49,30 @@ export function expectedOf(
       .sort(),
     isOneOff: node.facts.oneOff !== undefined,
     anyPorts: node.facts.anyPorts?.split(" ") ?? [],
-    // A user's service may create interfaces, as a VPN client does.
+    // Expect no particular interfaces in a container that shares a network namespace, or in a
+    // user's service, which may create extra interfaces as a VPN client does.
     interfaces:
       shares || node.facts.service !== undefined
         ? undefined
         : ["lo", ...connections.map(({ facts }, index) => facts.fromInterface ?? `eth${index}`)],
     isPracticeNode: nodes.some(({ kind, in: within }) => kind === "host" && within === id),
-    links: own.flatMap(({ kind, facts }) => (kind === "link" ? [facts.alias ?? ""] : [])),
+    links: outgoing.filter(({ kind }) => kind === "link").map(({ facts }) => facts.alias ?? ""),
   };
 }
 
-/** One end of a veth pair between two namespaces, as recorded in the state. */
+/** One end of a veth pair between two network namespaces, as recorded in the Pulumi state. */
 export interface ExpectedEnd {
   readonly interface: string;
-  /** With prefix length. */
+  /** The IP address of this end of the veth pair, in CIDR notation. */
   readonly address: string;
-  /** The other end, and the name of its namespace. */
+  /** The namespace and interface name of the other end of the veth pair. */
   readonly other: { readonly namespace: string; readonly interface: string };
 }
 
-/** Returns the recorded veth ends in a namespace; undefined if the namespace is not recorded. */
+/**
+ * Returns the veth ends that a network namespace should have, or undefined if the topology in the
+ * Pulumi state has no such namespace.
+ */
 export function endsOf(
   { nodes, links }: Topology,
   name: string,
@@ -74,20 +81,22 @@ export function endsOf(
   const id = nodeId("namespace", name, on);
   if (!nodes.some((each) => each.id === id)) return undefined;
   const nameOf = (other: string) => nodes.find((each) => each.id === other)?.name ?? other;
-  const end = (mine: "from" | "to", { from, to, facts }: TopologyLink): ExpectedEnd => {
-    const far = mine === "from" ? "to" : "from";
+  const end = (near: "from" | "to", { from, to, facts }: TopologyLink): ExpectedEnd => {
+    const far = near === "from" ? "to" : "from";
     return {
-      interface: facts[`${mine}Interface`] ?? "",
-      address: facts[`${mine}Address`] ?? "",
+      interface: facts[`${near}Interface`] ?? "",
+      address: facts[`${near}Address`] ?? "",
       other: {
-        namespace: nameOf(mine === "from" ? to : from),
+        namespace: nameOf(near === "from" ? to : from),
         interface: facts[`${far}Interface`] ?? "",
       },
     };
   };
-  return links
-    .filter(({ kind }) => kind === "veth")
-    .flatMap((link) =>
-      link.from === id ? [end("from", link)] : link.to === id ? [end("to", link)] : [],
-    );
+  const ends: ExpectedEnd[] = [];
+  for (const link of links) {
+    if (link.kind !== "veth") continue;
+    if (link.from === id) ends.push(end("from", link));
+    else if (link.to === id) ends.push(end("to", link));
+  }
+  return ends;
 }

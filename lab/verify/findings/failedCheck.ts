@@ -19,7 +19,7 @@ import { serviceFaults, swarmNodeFaults } from "./swarm.ts";
 import { diagnoseCheck, withObserved } from "./traffic.ts";
 import { judged } from "./unseen.ts";
 
-/** Findings that say where something fails, but not why. */
+/** Ids of the findings that are only symptoms: they report where something fails, but not why. */
 const SYMPTOMS = [
   "unseen",
   "packet-lost",
@@ -31,8 +31,9 @@ const SYMPTOMS = [
 ];
 
 /**
- * Faults that make a check fail: those of its packets and its objects, and else those of the rest
- * of its lab.
+ * Returns the faults that explain a failed check. Diagnoses the check's traffic and the objects
+ * that the check involves first. If that finds only symptoms, tries the engine settings, then the
+ * gossip between engines, and finally all objects of the check's lab.
  */
 export async function causesOf(
   context: EnvironmentContext,
@@ -40,12 +41,12 @@ export async function causesOf(
   probed: Promise<Diagnosis> = diagnoseCheck(context, check),
 ): Promise<Finding[]> {
   const participants = participantsOf(check);
-  const named = participants.filter((each) => each.kind === "host");
+  const namedHosts = participants.filter((each) => each.kind === "host");
   const [{ faults: observed }, ...found] = await Promise.all([
     probed,
     ...participants.map((each) => objectFaults(context, each)),
-    ...named.map(({ on }) => memberFaults(context, environmentHost(context, on))),
-    betweenFaults(context, check),
+    ...namedHosts.map(({ on }) => memberFaults(context, environmentHost(context, on))),
+    kindSpecificFaults(context, check),
     hostPortFaults(context, check.lab),
   ]);
   const isSymptom = ({ id, level }: Finding) => level === "warning" || SYMPTOMS.includes(id);
@@ -54,10 +55,11 @@ export async function causesOf(
   );
   if (faults.some((each) => !isSymptom(each))) return distinct(faults);
   const hosts = [...new Set(participants.map(({ on }) => environmentHost(context, on)))];
-  const unfit = (
-    await Promise.all(hosts.map(({ session }) => unfitOn(session, settingsThatSpoil(check.lab))))
-  ).flat();
-  if (unfit.length > 0) return distinct([...unfit, ...faults]);
+  const settingFaultsByHost = await Promise.all(
+    hosts.map(({ session }) => unfitOn(session, settingsThatSpoil(check.lab))),
+  );
+  const settingFaults = settingFaultsByHost.flat();
+  if (settingFaults.length > 0) return distinct([...settingFaults, ...faults]);
   const gossip = await gossipFaults(hosts);
   if (gossip.length > 0) return distinct([...gossip, ...faults]);
   const rest = await Promise.all(
@@ -72,8 +74,12 @@ const objectsOf = ({ outputs: { topology } }: EnvironmentContext, lab: string): 
     .filter(({ kind }) => ["container", "namespace", "network"].includes(kind))
     .map(({ kind, name, id }) => ({ kind, name, on: hostOf(id) }));
 
-/** Faults that belong to none of the objects: of a port, or known to a cluster alone. */
-async function betweenFaults(context: EnvironmentContext, check: Check): Promise<Finding[]> {
+/**
+ * Returns the faults that only certain kinds of check have, and that inspecting a single container,
+ * network or namespace would miss. Examples are a port conflict, or a fault that only etcd or the
+ * swarm's managers know about.
+ */
+async function kindSpecificFaults(context: EnvironmentContext, check: Check): Promise<Finding[]> {
   switch (check.kind) {
     case "http":
     case "counts":
@@ -88,7 +94,7 @@ async function betweenFaults(context: EnvironmentContext, check: Check): Promise
     }
     case "reach":
       return check.expect === "blocked"
-        ? judged(environmentHost(context, check.from.on), leaks(context, check))
+        ? judged(environmentHost(context, check.from.on), isolationFaults(context, check))
         : [];
     case "published": {
       const ports = check.expect.map((each) => Number(/:(\d+)->/.exec(each)?.[1]));
@@ -114,20 +120,23 @@ async function betweenFaults(context: EnvironmentContext, check: Check): Promise
 }
 
 /**
- * Why a connection is not blocked. A network that was connected by hand is left to the findings of
- * its container, which have the fix.
+ * Returns the reasons why a connection that should be blocked gets through. Omits a network that
+ * was connected to a container by hand, because the container's findings report that network with a
+ * fix.
  */
-async function leaks(context: EnvironmentContext, check: CheckOf<"reach">): Promise<Finding[]> {
+async function isolationFaults(
+  context: EnvironmentContext,
+  check: CheckOf<"reach">,
+): Promise<Finding[]> {
   const { breaches } = await probeReach(check, (on) => environmentHost(context, on).session);
   const isDeclared = (network: string) =>
     [check.from, check.to].every((end) => {
       if ("address" in end) return false;
-      // The findings of a container do not cover the networks of another container that it has
-      // joined.
+      // If a container shares another container's network namespace, the first container's findings
+      // do not cover the networks of that namespace. Report the network now.
       if (end.owner) return true;
-      return expectedOf(context.outputs.topology, end.container, end.on)?.networks.includes(
-        network,
-      );
+      const expected = expectedOf(context.outputs.topology, end.container, end.on);
+      return expected?.networks.includes(network);
     });
   return breaches
     .filter(({ network }) => network === undefined || isDeclared(network))

@@ -20,8 +20,9 @@ import { contextOf } from "./context.ts";
 type Named = Pick<Container | Network, "name" | "labels">;
 
 /**
- * Foreign objects that conflict with an environment, judging by its failed checks and topology.
- * This project never removes them. Empty if all checks pass.
+ * Reports containers, networks, interfaces and firewall rules that conflict with an environment but
+ * were not created by that environment. dockernet never removes these foreign objects. Returns an
+ * empty list if all checks pass.
  */
 export async function foreigners(
   environment: string,
@@ -37,9 +38,11 @@ export async function foreigners(
     (host) => host.on === undefined || hasOwnLab(host),
   );
   const found = hosts.map(async (host) => {
-    const own = foreignersOn(host, environment, outputs, results);
-    // The failed checks already say that a host or its engine does not answer.
-    return onHost(host.on, (await (host.on === undefined ? own : ifSeen(own))) ?? []);
+    const pending = foreignersOn(host, environment, outputs, results);
+    // Ignore a remote host or engine that does not respond, because the failed checks already
+    // report that.
+    const findings = await (host.on === undefined ? pending : ifSeen(pending));
+    return onHost(host.on, findings ?? []);
   });
   return (await Promise.all(found)).flat();
 }
@@ -50,7 +53,8 @@ async function foreignersOn(
   outputs: Outputs,
   results: readonly CheckResult[],
 ): Promise<Finding[]> {
-  const [containers, networks] = [await session.containers(), await session.networks()];
+  const containers = await session.containers();
+  const networks = await session.networks();
   const ours = [...containers.values()].filter((each) => environmentOf(each) === environment);
   const blocks = [
     ...[...networks.values()]
@@ -63,14 +67,13 @@ async function foreignersOn(
   const bridges = [...networks.values()]
     .filter(({ driver }) => driver === "bridge")
     .map(({ bridge }) => bridge);
-  const unwanted = results.flatMap(({ check, passed }) =>
-    !passed &&
-    check.kind === "interface" &&
-    check.expect.state === "absent" &&
-    hostOfSource(check.at) === on
-      ? check.interface
-      : [],
-  );
+  const unwanted: string[] = [];
+  for (const { check, passed } of results) {
+    if (passed || check.kind !== "interface") continue;
+    if (check.expect.state === "absent" && hostOfSource(check.at) === on) {
+      unwanted.push(check.interface);
+    }
+  }
   const firewall = await firewallOf(session);
   return [
     ...inTheWay(environment, outputs, containers, networks, on),
@@ -79,7 +82,9 @@ async function foreignersOn(
   ];
 }
 
-/** Foreign containers and networks that use one of the environment's names. */
+/**
+ * Reports containers and networks that have a name the environment needs, but a different owner.
+ */
 export function inTheWay(
   environment: string,
   { topology }: Pick<Outputs, "topology">,
@@ -91,32 +96,34 @@ export function inTheWay(
     topology.nodes
       .filter((node) => node.kind === kind && hostOf(node.id) === on)
       .map(({ name }) => name);
-  // The engine owns the default networks; the environment only uses them.
-  const own = named("network").filter((name) => !isEngineNetwork(name));
+  // Skip Docker's default networks, which the environment uses but the engine owns.
+  const ownNetworks = named("network").filter((name) => !isEngineNetwork(name));
   return [
     ...named("container").flatMap((name) =>
       foreignObject(environment, "container", containers.get(name)),
     ),
-    ...own.flatMap((name) => foreignObject(environment, "network", networks.get(name))),
+    ...ownNetworks.flatMap((name) => foreignObject(environment, "network", networks.get(name))),
   ];
 }
 
-const REMOVES = { container: sh`docker rm --force`, network: sh`docker network rm` };
+const REMOVE_COMMANDS = { container: sh`docker rm --force`, network: sh`docker network rm` };
 
 /** Reports an object that has one of the environment's names but a different owner. */
 export function foreignObject(
   environment: string,
-  kind: keyof typeof REMOVES,
+  kind: keyof typeof REMOVE_COMMANDS,
   object: Named | undefined,
 ): Finding[] {
   if (!object || environmentOf(object) === environment) return [];
-  const what = `the ${kind} ${object.name} was not created by this environment: it lacks the labels`;
-  return [problem(`${kind}-foreign`, what, sh`${REMOVES[kind]} ${operands(object.name)}`)];
+  const what =
+    `the ${kind} ${object.name} was not created by this environment: ` +
+    "it lacks the environment's labels";
+  return [problem(`${kind}-foreign`, what, sh`${REMOVE_COMMANDS[kind]} ${operands(object.name)}`)];
 }
 
 /**
- * Host interfaces named like those that belong in a namespace. A veth pair with both ends on the
- * host is reported once.
+ * Reports interfaces on a host whose names should exist only inside a network namespace. A veth
+ * pair with both ends on the host is reported once.
  */
 export function foreignInterfaces(
   host: string,
@@ -128,8 +135,9 @@ export function foreignInterfaces(
     const other = found.find((each) => each.index === peer && each.peer === index);
     if (other && other.index < index) return [];
     const what = other
-      ? `${host} has a veth pair with the ends ${name} and ${other.name}, but the lab's are in namespaces`
-      : `${host} has an interface ${name}, but the lab's is in a namespace`;
+      ? `${host} has a veth pair with the ends ${name} and ${other.name}, ` +
+        "but the lab expects both ends in namespaces"
+      : `${host} has an interface ${name}, but the lab expects that interface only in a namespace`;
     return [problem("interface-extra", what, sh`ip link delete ${name}`)];
   });
 }

@@ -16,16 +16,24 @@ import {
   upAgain,
 } from "./context.ts";
 
-/** Reports an unreachable host. */
+/**
+ * Reports a host that cannot run commands. If the host's VM has a fault, reports that fault
+ * instead.
+ */
 async function reachFaults({ session, name, machine }: EnvironmentHost): Promise<Finding[]> {
   if ((await session.readOrUndefined(["true"])) !== undefined) return [];
-  const own = (await machine?.()) ?? [];
-  if (own.length > 0) return own;
-  const what = `${name} does not answer by SSH: it is off, its address leads elsewhere, or its host key has changed`;
+  const vmFaults = (await machine?.()) ?? [];
+  if (vmFaults.length > 0) return vmFaults;
+  const what =
+    `${name} does not answer by SSH: ` +
+    "the host is off, another machine has its address, or its host key has changed";
   return [skipped("ssh", what)];
 }
 
-/** Faults of a host or its engine, which prevent any further inspection. */
+/**
+ * Returns the faults that prevent any further inspection of a host: the host is unreachable, or the
+ * host's Docker engine does not respond.
+ */
 export async function hostFaults(host: EnvironmentHost): Promise<Finding[]> {
   const { session, on } = host;
   const unreached = await reachFaults(host);
@@ -36,16 +44,16 @@ export async function hostFaults(host: EnvironmentHost): Promise<Finding[]> {
     return [];
   } catch (error) {
     if (!(error instanceof ProbeError)) throw error;
-    const runs = await session.containers().then(Boolean, () => false);
-    return onHost(on, [
-      skipped("engine", error.message, runs ? undefined : "systemctl start docker"),
-    ]);
+    const isEngineRunning = await session.containers().then(Boolean, () => false);
+    const fix = isEngineRunning ? undefined : "systemctl start docker";
+    return onHost(on, [skipped("engine", error.message, fix)]);
   }
 }
 
 /**
- * An engine that runs cannot list its networks while its cluster store is down. That is a
- * consequence, not a second cause.
+ * Drops the findings about running engines that do not respond, if etcd has a problem too. An
+ * engine cannot list its networks while its cluster store is down, so the engine's failure is a
+ * consequence and not a second cause.
  */
 export function withoutWaitingEngines(findings: readonly Finding[]): Finding[] {
   const isStoreDown = findings.some(
@@ -54,7 +62,10 @@ export function withoutWaitingEngines(findings: readonly Finding[]): Finding[] {
   return findings.filter(({ id, fix }) => !(isStoreDown && id === "engine" && fix === undefined));
 }
 
-/** What keeps engines of an environment from reaching each other, though each answers. */
+/**
+ * Reports problems that keep an environment's Docker engines from gossiping with each other, even
+ * though each engine responds.
+ */
 export async function gossipFaults(hosts: readonly EnvironmentHost[]): Promise<Finding[]> {
   const engines = await enginesOf(hosts.filter(({ on }) => on !== undefined));
   const found = gossipProblems(engines);
@@ -66,70 +77,68 @@ export async function gossipFaults(hosts: readonly EnvironmentHost[]): Promise<F
   });
 }
 
-/** What is wrong with the member of an etcd cluster on a host, and with the store of its engine. */
+/**
+ * Returns the faults of the etcd member on a host, and reports if the host's Docker engine lacks
+ * its cluster store setting.
+ */
 export async function memberFaults(
   context: EnvironmentContext,
   host: EnvironmentHost,
 ): Promise<Finding[]> {
   const { session, name, on } = host;
   const members = membersOf(context);
-  const own = members.find((each) => each.on === on);
-  if (!own) return [];
+  const member = members.find((each) => each.on === on);
+  if (!member) return [];
   const unreached = await reachFaults(host);
   if (unreached.length > 0) return unreached;
   const room = await etcdRoom(
     session,
-    own.name,
+    member.name,
     members.map(({ client }) => client),
   );
   const answers = await Promise.all(members.map((each) => etcdVersion(session, each.client)));
   const silent = members.filter((_, index) => answers[index] === undefined);
-  const cures = curesOf(
+  const fixes = storageFixes(
     context.environment,
     name,
-    wayBack(context.environment, members, silent, own),
+    lostDataFix(context.environment, members, silent, member),
   );
-  const crowded = (room ? roomProblems(room) : []).map(({ id, what }) =>
-    problem(id, `etcd on ${name}: ${what}`, cures[id]),
+  const storageFaults = (room ? roomProblems(room) : []).map(({ id, what }) =>
+    problem(id, `etcd on ${name}: ${what}`, fixes[id]),
   );
-  const stopped = await stoppedFaults(context, host, own.name);
-  if (stopped.length > 0) return crowded.length > 0 ? crowded : stopped;
-  const others = await Promise.all(
+  const stopped = await stoppedFaults(context, host, member.name);
+  if (stopped.length > 0) return storageFaults.length > 0 ? storageFaults : stopped;
+  const stoppedPeers = await Promise.all(
     silent.map((each) => stoppedFaults(context, environmentHost(context, each.on), each.name)),
   );
   const certificates = judgeCertificates(
     (await hostCertificates(session)) ?? [],
-    addressOf(own.client),
+    addressOf(member.client),
   );
   const store = hasStore(context.outputs, name) ? await clusterStore(session) : undefined;
-  return [
-    ...crowded,
-    ...others.flat(),
-    ...certificates.flatMap((each) =>
-      each.level === "problem" ? { ...each, what: `${name}: ${each.what}` } : [],
-    ),
-    ...((await etcdHealthy(session))
-      ? []
-      : [
-          problem(
-            "etcd-quorum",
-            `the member ${own.name} has no quorum: ${arithmetic(members.length, members.length - silent.length)}. ` +
-              `If the others have lost their data for good, run npx lab recover ${context.environment} --from ${own.name}`,
-          ),
-        ]),
-    ...silent.map((each) =>
-      problem("etcd-silent", `the member ${each.name} does not answer ${name} at ${each.client}`),
-    ),
-    ...(store?.url === ""
-      ? [
-          problem(
-            "engine-store",
-            `the engine of ${name} has no cluster store, so it cannot see the other hosts' networks`,
-            upAgain(context),
-          ),
-        ]
-      : []),
-  ];
+
+  const faults = [...storageFaults, ...stoppedPeers.flat()];
+  for (const finding of certificates) {
+    if (finding.level === "problem") faults.push({ ...finding, what: `${name}: ${finding.what}` });
+  }
+  if (!(await etcdHealthy(session))) {
+    const counts = arithmetic(members.length, members.length - silent.length);
+    const what =
+      `the member ${member.name} has no quorum: ${counts}. ` +
+      "If the other members have lost their data for good, " +
+      `run npx lab recover ${context.environment} --from ${member.name}`;
+    faults.push(problem("etcd-quorum", what));
+  }
+  for (const peer of silent) {
+    const what = `the member ${peer.name} does not answer ${name} at ${peer.client}`;
+    faults.push(problem("etcd-silent", what));
+  }
+  if (store?.url === "") {
+    const what =
+      `the engine of ${name} has no cluster store, ` + "so it cannot see the other hosts' networks";
+    faults.push(problem("engine-store", what, upAgain(context)));
+  }
+  return faults;
 }
 
 async function stoppedFaults(
@@ -154,16 +163,19 @@ const addressOf = (url: string): string => URL.parse(url)?.hostname ?? "";
 
 type Member = ReturnType<typeof membersOf>[number];
 
-/** How a member that has lost its data gets it back. */
-function wayBack(
+/**
+ * Returns the command that repairs an etcd member whose data is lost. The command depends on
+ * whether the cluster still has a quorum, and on whether any other member responds.
+ */
+function lostDataFix(
   environment: string,
   members: readonly Member[],
   silent: readonly Member[],
-  own: Member,
+  damaged: Member,
 ): Shell {
   if (silent.length <= failureTolerance(members.length))
     return placed(sh`npx lab recover ${environment}`);
-  const survivor = members.find((each) => each !== own && !silent.includes(each));
+  const survivor = members.find((each) => each !== damaged && !silent.includes(each));
   const restore = placed(sh`npx lab restore ${environment}`);
   return survivor
     ? placed(
@@ -172,7 +184,7 @@ function wayBack(
     : restore;
 }
 
-const curesOf = (
+const storageFixes = (
   environment: string,
   host: string,
   withoutData: Shell,
@@ -187,8 +199,8 @@ const curesOf = (
 });
 
 /**
- * Checks that etcd has the overlay network that a host's engine shows. memberFaults reports an
- * unresponsive etcd.
+ * Reports an overlay network that a host's Docker engine lists but etcd does not store. An
+ * unhealthy etcd is ignored, because `memberFaults` reports that.
  */
 export async function storedFaults(
   { environment }: EnvironmentContext,
@@ -201,9 +213,11 @@ export async function storedFaults(
     storedNetwork(session, known.id).then((stored) => stored?.id === known.id),
   );
   if (isStored === undefined)
-    return [skipped("unseen", `etcd on ${name} did not say whether it has ${network}`)];
+    return [skipped("unseen", `could not read the network ${network} from etcd on ${name}`)];
   if (isStored) return [];
-  const what = `etcd has no key with the id that the engine of ${name} shows for ${network}, ${known.id}: removed or changed by hand`;
+  const what =
+    `etcd has no key with the id that the engine of ${name} shows for ${network}, ` +
+    `${known.id}: the key was removed or changed by hand`;
   return [problem("etcd-network", what, placed(sh`npx lab recover ${environment}`))];
 }
 
@@ -217,6 +231,9 @@ export const membersOf = ({ outputs: { topology } }: EnvironmentContext) =>
       peer: facts.peer ?? "",
     }));
 
-/** Compares the number of responding members with the quorum. */
-export const arithmetic = (size: number, answering: number): string =>
-  `${answering} of ${size} members answer, ${size - failureTolerance(size)} must, so ${failureTolerance(size)} may fail`;
+/** Returns a sentence that compares the number of responding etcd members with the quorum. */
+export function arithmetic(size: number, answering: number): string {
+  const tolerated = failureTolerance(size);
+  const quorum = size - tolerated;
+  return `${answering} of ${size} members answer; a quorum needs ${quorum}, so ${tolerated} may fail`;
+}

@@ -6,7 +6,10 @@ import { readHosts } from "../../hosts/resolver.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { sh } from "../../hosts/shell.ts";
 
-/** Further foreign entries are only counted, and further names of an entry are left out. */
+/**
+ * Limits both the number of unexpected /etc/hosts entries that are shown, and the number of names
+ * shown for each entry. Any further entries are only counted.
+ */
 const MAX_SHOWN = 10;
 
 /**
@@ -19,7 +22,7 @@ export async function hostsFileFaults(
   expected: readonly string[],
 ): Promise<Finding[]> {
   const { name, addresses, details } = container;
-  // With the host's network, it is a copy of the host's file.
+  // A container with `--network host` gets a copy of the host's /etc/hosts, so any entry is valid.
   if (details.networkMode === "host") return [];
   const file = await etcFile(session, "hosts", container);
   const containers = await observe(session).containers();
@@ -27,20 +30,22 @@ export async function hostsFileFaults(
     alias,
     address: Object.values(containers.get(target)?.addresses ?? {}).find((each) => each !== ""),
   }));
-  const written = new Set([
+  const knownAddresses = new Set([
     ...Object.values(addresses),
     ...links.map(({ address }) => address),
     ...details.extraHosts.map((each) => each.replace(/^[^:]*:/, "")),
   ]);
-  // When a container leaves a network, the engine keeps the entry of the container's own name.
-  const isOwn = (names: readonly string[]) => names.every((each) => each === details.hostname);
+  // When a container leaves a network, Docker keeps the /etc/hosts entry for the container's host
+  // name, so that stale entry is not a fault.
+  const isOwnHostname = (names: readonly string[]) =>
+    names.every((each) => each === details.hostname);
   const shown: string[] = [];
   let foreign = 0;
   let lacking = links;
   for (const [address = "", ...names] of readHosts(file.text)) {
     if (address.startsWith("127.")) continue;
     lacking = lacking.filter((link) => link.address !== address || !names.includes(link.alias));
-    if (written.has(address) || isOwn(names)) continue;
+    if (knownAddresses.has(address) || isOwnHostname(names)) continue;
     foreign++;
     if (foreign <= MAX_SHOWN) shown.push([address, ...names.slice(0, MAX_SHOWN)].join(" "));
   }
@@ -48,25 +53,20 @@ export async function hostsFileFaults(
     file.copy === undefined
       ? changeMount(file, container, sh`remove it`)
       : sh`docker restart ${name}`;
-  const has = (what: string) =>
-    problem("hosts-file", `/etc/hosts in the container ${name} has ${what}`, fix);
-  return [
-    ...shown.map((entry) => has(`an entry that Docker did not write: ${entry}`)),
-    ...(foreign > MAX_SHOWN ? [has(`${foreign} such entries in all`)] : []),
-    ...expected
-      .filter((alias) => !details.links.has(alias))
-      .map((alias) =>
-        problem(
-          "link-missing",
-          `the container ${name} has no link named ${alias}, but the state has one`,
-        ),
-      ),
-    ...lacking.map(({ alias, address = "the other container has no address" }) =>
-      problem(
-        "hosts-file",
-        `/etc/hosts in the container ${name} lacks the entry of its link ${alias}: ${address}`,
-        fix,
-      ),
-    ),
-  ];
+  const hostsFileProblem = (what: string) =>
+    problem("hosts-file", `/etc/hosts in the container ${name} ${what}`, fix);
+
+  const faults = shown.map((entry) =>
+    hostsFileProblem(`has an entry that Docker did not write: ${entry}`),
+  );
+  if (foreign > MAX_SHOWN) faults.push(hostsFileProblem(`has ${foreign} such entries in all`));
+  for (const alias of expected) {
+    if (details.links.has(alias)) continue;
+    const what = `the container ${name} has no link named ${alias}, but the state records that link`;
+    faults.push(problem("link-missing", what));
+  }
+  for (const { alias, address = "the other container has no address" } of lacking) {
+    faults.push(hostsFileProblem(`lacks the entry of its link ${alias}: ${address}`));
+  }
+  return faults;
 }

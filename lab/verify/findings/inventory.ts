@@ -9,8 +9,8 @@ import { networkFaults } from "./network.ts";
 const inventories = new WeakMap<EnvironmentContext, Inventory>();
 
 /**
- * An environment as lab/network takes it. A context has one inventory, so that each host is read
- * once.
+ * Converts an environment to the `Inventory` that the diagnostics in lab/network take. The
+ * inventory is cached for each context, so that each host is read only once.
  */
 export function inventoryOf(context: EnvironmentContext): Inventory {
   const inventory = inventories.get(context) ?? makeInventory(context);

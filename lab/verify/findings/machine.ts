@@ -11,12 +11,19 @@ const STATES: Readonly<Record<HostMachine["state"], string>> = {
   gone: "is gone",
 };
 
-export const machineTitle = ({ host, name, state, what }: HostMachine): string =>
-  `the virtual machine ${name}${name === host ? "" : `, which is ${host},`} ${STATES[state]}${what && `: ${what}`}`;
+export function machineTitle({ host, name, state, what }: HostMachine): string {
+  const hostNote = name === host ? "" : `, which is ${host},`;
+  const detail = what && `: ${what}`;
+  return `the virtual machine ${name}${hostNote} ${STATES[state]}${detail}`;
+}
 
-/** What is wrong with a host's virtual machine. An unsupervised one still runs, until it exits. */
+/**
+ * Returns the faults of a host's VM. An unsupervised VM is still running and can be inspected, so
+ * the finding is a problem. In any other faulty state, the finding says that inspection was
+ * skipped.
+ */
 export function machineFaults(machine: HostMachine, environment: string): Finding[] {
   if (machine.state === "running") return [];
-  const found = machine.state === "unsupervised" ? problem : skipped;
-  return [found("machine", machineTitle(machine), placed(sh`npx lab recover ${environment}`))];
+  const finding = machine.state === "unsupervised" ? problem : skipped;
+  return [finding("machine", machineTitle(machine), placed(sh`npx lab recover ${environment}`))];
 }

@@ -24,19 +24,21 @@ async function faultsOf(
 ): Promise<Finding[]> {
   const seen = observe(host.session);
   if (!(await seen.namespaces()).includes(name)) {
-    const what = `there is no network namespace ${name} on ${host.name}: it was deleted, or the host was rebooted`;
+    const what =
+      `there is no network namespace ${name} on ${host.name}: ` +
+      "it was deleted, or the host was rebooted";
     return [problem("namespace-missing", what, upAgain(context))];
   }
   const inside = await seen.inside(name);
   const ends = endsOf(context.outputs.topology, name, host.on);
   if (!ends) return [];
-  const strange = inside.filter(
+  const unexpected = inside.filter(
     (each) => each.name !== "lo" && !ends.some((end) => end.interface === each.name),
   );
   return onHost(host.on, [
     ...addressFaults(name, inside, LOOPBACK),
     ...ends.flatMap((end) => [...carrierFaults(inside, end), ...addressFaults(name, inside, end)]),
-    ...strange.map((each) => {
+    ...unexpected.map((each) => {
       const what = `the namespace ${name} has an unexpected interface: ${each.name}`;
       return problem("interface-extra", what, sh`ip -n ${name} link delete ${each.name}`);
     }),
@@ -44,7 +46,10 @@ async function faultsOf(
   ]);
 }
 
-/** Both ends of a veth pair give the same finding, so that it is shown once. */
+/**
+ * Reports an interface that is down. Both ends of a veth pair produce an identical finding, so that
+ * the fault is shown only once.
+ */
 const downFault = (namespace: string, name: string, otherEnd: string | undefined): Finding =>
   interfaceDown({ role: "in a namespace", name, namespace, otherEnd });
 
@@ -63,36 +68,32 @@ function addressFaults(
   wanted: Omit<ExpectedEnd, "other"> & Partial<ExpectedEnd>,
 ): Finding[] {
   const found = inside.find((each) => each.name === wanted.interface);
-  const is = `${wanted.interface} in the namespace ${namespace}`;
+  const subject = `${wanted.interface} in the namespace ${namespace}`;
   if (!found) {
-    const what = `${is} is missing: deleting either end of a veth pair, or its namespace, deletes both ends`;
+    const what =
+      `${subject} is missing: deleting either end of a veth pair, or its namespace, ` +
+      "deletes both ends";
     return [problem("interface-missing", what)];
   }
   const { state, addresses } = found;
-  const counted =
+  const mismatch =
     addresses.length > 1
-      ? `there are ${addresses.length} addresses on ${is}, but the lab gives it one`
-      : `${is} has the wrong address`;
+      ? `there are ${addresses.length} addresses on ${subject}, but the lab gives it one`
+      : `${subject} has the wrong address`;
   const ip = sh`ip -n ${namespace}`;
-  return [
-    ...(state === "down" ? [downFault(namespace, wanted.interface, wanted.other?.interface)] : []),
-    ...(addresses.includes(wanted.address)
-      ? []
-      : [
-          problem(
-            "address-missing",
-            `${is} lacks the address ${wanted.address}`,
-            sh`${ip} address add ${wanted.address} dev ${wanted.interface}`,
-          ),
-        ]),
-    ...addresses
-      .filter((each) => each !== wanted.address)
-      .map((each) =>
-        problem(
-          "address-extra",
-          `${counted}: ${each} is not the lab's`,
-          sh`${ip} address del ${each} dev ${wanted.interface}`,
-        ),
-      ),
-  ];
+
+  const faults: Finding[] = [];
+  if (state === "down") {
+    faults.push(downFault(namespace, wanted.interface, wanted.other?.interface));
+  }
+  if (!addresses.includes(wanted.address)) {
+    const fix = sh`${ip} address add ${wanted.address} dev ${wanted.interface}`;
+    faults.push(problem("address-missing", `${subject} lacks the address ${wanted.address}`, fix));
+  }
+  for (const address of addresses) {
+    if (address === wanted.address) continue;
+    const fix = sh`${ip} address del ${address} dev ${wanted.interface}`;
+    faults.push(problem("address-extra", `${mismatch}: ${address} is not the lab's address`, fix));
+  }
+  return faults;
 }

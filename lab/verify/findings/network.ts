@@ -27,12 +27,13 @@ async function faultsOf(
   const node = context.outputs.topology.nodes.find(
     ({ id }) => id === nodeId("network", name, host.on),
   );
-  const [block, expected] = [network.subnets.join(", "), node?.facts.subnet];
-  const another = `the network ${name} has the subnet ${block}, but the state says ${expected}`;
-  return [
-    ...(expected === undefined || expected === block
-      ? []
-      : [problem("network-block", another, upAgain(context))]),
-    ...onHost(host.on, await findings(host, network)),
-  ];
+  const subnet = network.subnets.join(", ");
+  const expected = node?.facts.subnet;
+  const subnetFaults: Finding[] = [];
+  if (expected !== undefined && expected !== subnet) {
+    const what = `the network ${name} has the subnet ${subnet}, but the state says ${expected}`;
+    subnetFaults.push(problem("network-block", what, upAgain(context)));
+  }
+  const driverFaults = onHost(host.on, await findings(host, network));
+  return [...subnetFaults, ...driverFaults];
 }

@@ -6,8 +6,8 @@ import { namespaceFaults } from "./namespace.ts";
 import { networkFaults } from "./network.ts";
 
 /**
- * An object of an environment, by its name on a host; `on` is undefined for the host that runs
- * `lab`.
+ * Identifies an object of an environment, such as a container. `on` names the host that has the
+ * object, and is undefined for the workstation.
  */
 export interface ObjectRef {
   readonly kind: string;
@@ -15,7 +15,10 @@ export interface ObjectRef {
   readonly on: string | undefined;
 }
 
-/** What is wrong with a container, network or namespace, or else with its host. */
+/**
+ * Returns the faults of a container, network or namespace. For any other kind of object, returns
+ * the faults of the object's host.
+ */
 export function objectFaults(
   context: EnvironmentContext,
   { kind, name, on }: ObjectRef,
@@ -23,5 +26,6 @@ export function objectFaults(
   const host = environmentHost(context, on);
   if (kind === "container") return containerFaults(context, host, name);
   if (kind === "network") return networkFaults(context, host, name);
-  return kind === "namespace" ? namespaceFaults(context, host, name) : hostFaults(host);
+  if (kind === "namespace") return namespaceFaults(context, host, name);
+  return hostFaults(host);
 }

@@ -12,8 +12,8 @@ import type { EnvironmentContext } from "./context.ts";
 import { judged } from "./unseen.ts";
 
 /**
- * Returns the listeners on a port that should be closed, in the namespace of a container's
- * processes.
+ * Reports programs that listen on a port that should be closed. Searches the network namespace of
+ * every process in the container `name`.
  */
 export async function listenerFaults(
   { session, on }: ObservedHost,
@@ -25,13 +25,13 @@ export async function listenerFaults(
   if (top === undefined)
     throw new ProbeError(`the processes of ${name} could not be listed: docker top failed`);
   const pids = top.split("\n").filter((line) => /^\d+$/.test(line.trim()));
-  // A process may have ended since.
-  const asked = pids.map((pid) =>
+  // Ignore a process whose sockets cannot be listed, because it may have exited since `docker top`.
+  const queries = pids.map((pid) =>
     ifSeen(listeners(session, port, netnsExecOfProcess(Number(pid)))),
   );
-  const found = (await Promise.all(asked)).filter((each) => each !== undefined);
+  const found = (await Promise.all(queries)).filter((each) => each !== undefined);
   if (found.length === 0)
-    throw new ProbeError(`the sockets of ${name} could not be listed: that needs root and ss`);
+    throw new ProbeError(`the sockets of ${name} could not be listed: listing needs root and ss`);
   return [...new Set(found.flat())].map((program) => {
     const what = `${program} listens on port ${port}, where the lab expects no listener`;
     return problem("port-listener", what, runOn(on, sh`docker restart ${name}`));
@@ -39,8 +39,8 @@ export async function listenerFaults(
 }
 
 /**
- * What the firewalls of a lab's hosts block between them. It asks no engine, which hangs while its
- * cluster store has no quorum.
+ * Reports firewall rules that block the ports that a cluster lab needs between its hosts. The
+ * function does not query Docker, because an engine hangs while its cluster store has no quorum.
  */
 export async function hostPortFaults(
   { outputs, hosts }: EnvironmentContext,
@@ -68,7 +68,8 @@ export async function hostPortFaults(
       what: `on ${name}, ${each.what}`,
     }));
   };
-  return (
-    await Promise.all(members.map(({ host, own }) => judged(host, faultsOn(host, own))))
-  ).flat();
+  const faultsByHost = await Promise.all(
+    members.map(({ host, own }) => judged(host, faultsOn(host, own))),
+  );
+  return faultsByHost.flat();
 }

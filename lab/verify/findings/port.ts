@@ -9,31 +9,27 @@ import type { EnvironmentContext, EnvironmentHost } from "./context.ts";
 import { hostFaults } from "./host.ts";
 import { judged } from "./unseen.ts";
 
-/** A container that a port of its host leads to, as the engine shows it. */
+/** Returns the containers that currently publish a host port, according to the Docker engine. */
 export const behind = async ({ session }: ObservedHost, port: number) =>
   [...(await observe(session).containers()).values()].flatMap((container) =>
     container.published.flatMap((published) => {
-      const [, address = "", number, inside = ""] = /^(.*):(\d+)->(.*)$/.exec(published) ?? [];
-      return Number(number) === port ? [{ container, address, inside }] : [];
+      const [, address = "", hostPort, inside = ""] = /^(.*):(\d+)->(.*)$/.exec(published) ?? [];
+      return Number(hostPort) === port ? [{ container, address, inside }] : [];
     }),
   );
 
-/** The containers that the state publishes at a port of a host. */
+/** Returns the containers that should publish a host port, according to the Pulumi state. */
 export const meantAt = (
   { outputs: { topology } }: EnvironmentContext,
   { on }: ObservedHost,
   port: number,
 ) =>
   topology.links.flatMap(({ kind, from, to, facts }) => {
-    const [outside, container] = [from, to].map((id) =>
-      topology.nodes.find((node) => node.id === id),
-    );
-    return kind === "publish" &&
-      outside?.in === hostId(on) &&
-      container &&
-      outside.facts.port === String(port)
-      ? [{ container: container.name, outside: outside.name, inside: facts.port ?? "" }]
-      : [];
+    const outside = topology.nodes.find((node) => node.id === from);
+    const container = topology.nodes.find((node) => node.id === to);
+    if (kind !== "publish" || outside?.in !== hostId(on) || !container) return [];
+    if (outside.facts.port !== String(port)) return [];
+    return [{ container: container.name, outside: outside.name, inside: facts.port ?? "" }];
   });
 
 export async function portFaults(
@@ -41,29 +37,26 @@ export async function portFaults(
   host: EnvironmentHost,
   port: number,
 ): Promise<Finding[]> {
-  const meant = meantAt(context, host, port);
-  if (meant.length === 0) return [];
+  const expected = meantAt(context, host, port);
+  if (expected.length === 0) return [];
   const down = await hostFaults(host);
   if (down.length > 0) return down;
   const found = await behind(host, port);
   const taken = found.length === 0 ? await judged(host, takenFaults(host, port)) : [];
   const faults = await Promise.all(
-    meant.map(({ container }) => containerFaults(context, host, container)),
+    expected.map(({ container }) => containerFaults(context, host, container)),
   );
-  return [
-    ...taken,
-    ...found
-      .filter(
-        ({ container }) => !meant.some((each) => each.container === nameInTopology(container)),
-      )
-      .map((each) =>
-        problem(
-          "port-elsewhere",
-          `port ${each.address}:${port} leads to ${each.container.name}, but the state says otherwise`,
-        ),
-      ),
-    ...faults.flat(),
-  ];
+  const unexpected = found.filter(
+    ({ container }) => !expected.some((each) => each.container === nameInTopology(container)),
+  );
+  const wrongContainers = unexpected.map((each) =>
+    problem(
+      "port-elsewhere",
+      `port ${each.address}:${port} leads to ${each.container.name}, ` +
+        "but the state records a different container",
+    ),
+  );
+  return [...taken, ...wrongContainers, ...faults.flat()];
 }
 
 const takenFaults = async ({ session, name }: ObservedHost, port: number): Promise<Finding[]> =>

@@ -11,19 +11,23 @@ import type { ObservedHost } from "../../hosts/session.ts";
 import { identityOf, markOf } from "../declared/ours.ts";
 
 /**
- * - `up`: it is there, and works
- * - `down`: it is there, and does not
- * - `missing`: its host says that it is not there
- * - `unknown`: its host could not be asked
+ * The status of a container, network or namespace on a host.
+ * - `up`: the object exists and works
+ * - `down`: the object exists but does not work
+ * - `missing`: the host reports that the object does not exist
+ * - `unknown`: the host could not be queried
  */
 export type Presence = "up" | "down" | "missing" | "unknown";
 
-/** The kinds of objects that a host lists. */
+/** The kinds of topology node whose existence can be checked by listing the objects on a host. */
 const LISTED = ["network", "container", "namespace"] as const;
 type Listed = (typeof LISTED)[number];
 export const isListed = (kind: string): kind is Listed => LISTED.some((each) => each === kind);
 
-/** Whether an object is on a host. `lab inspect` and the picture both ask here, and so agree. */
+/**
+ * Returns the status of a container, network or namespace on a host. `lab inspect` and the topology
+ * diagram both use this function, so that they always agree.
+ */
 export const presenceOf = async (
   host: ObservedHost,
   kind: Listed,
@@ -36,24 +40,25 @@ async function observedPresence(
   name: string,
 ): Promise<Presence> {
   const { containers, namespaces, networks, interfaces } = observe(session);
-  if (kind === "container") return ofContainer((await containers()).get(name));
+  if (kind === "container") return containerPresence((await containers()).get(name));
   if (kind === "namespace") return (await namespaces()).includes(name) ? "up" : "missing";
   const network = (await networks()).get(name);
   if (!network) return "missing";
   if (network.driver !== "bridge") return "up";
-  return (await interfaces()).some((each) => each.name === network.bridge && isUp(each))
-    ? "up"
-    : "down";
+  const isBridgeUp = (await interfaces()).some(
+    (each) => each.name === network.bridge && isUp(each),
+  );
+  return isBridgeUp ? "up" : "down";
 }
 
-function ofContainer(container: Container | undefined): Presence {
+function containerPresence(container: Container | undefined): Presence {
   if (!container) return "missing";
   return container.running && container.health !== "unhealthy" ? "up" : "down";
 }
 
 /**
- * The objects on a host that carry an environment's mark and are not in its topology, as nodes for
- * it.
+ * Returns a topology node for each object on a host that has an environment's owner mark but is not
+ * in the environment's topology.
  */
 export async function unexpectedOn(
   environment: string,
@@ -78,17 +83,22 @@ export async function unexpectedOn(
   ].filter(({ id }) => !nodes.some((each) => each.id === id));
 }
 
-/** The namespaces whose loopback says that they are an environment's. Only root sees that. */
+/**
+ * Returns the network namespaces that have an environment's owner mark as the alias of their
+ * loopback interface. Reading the alias needs root, so the list is empty without root.
+ */
 export async function markedNamespaces(
   environment: string,
   { session }: ObservedHost,
 ): Promise<string[]> {
   if (needsRoot(session)) return [];
   const { namespaces, inside } = observe(session);
-  const marked = (await namespaces()).map(async (name) =>
-    (await inside(name)).some((each) => each.name === "lo" && each.alias === markOf(environment))
-      ? [name]
-      : [],
-  );
+  const marked = (await namespaces()).map(async (name) => {
+    const interfaces = await inside(name);
+    const isMarked = interfaces.some(
+      (each) => each.name === "lo" && each.alias === markOf(environment),
+    );
+    return isMarked ? [name] : [];
+  });
   return (await Promise.all(marked)).flat();
 }

@@ -15,22 +15,27 @@ import {
 import { swarmMembership } from "../../hosts/swarmMembership.ts";
 import { type EnvironmentContext, type EnvironmentHost, environmentHost } from "./context.ts";
 
-/** The command that reverts manual changes to a swarm. */
-const again = ({ environment }: EnvironmentContext): Shell =>
+/** Returns the `lab recover` command, which reverts manual changes to a swarm. */
+const recoverCommand = ({ environment }: EnvironmentContext): Shell =>
   placed(sh`npx lab recover ${environment}`);
 
-/** Whether a container of an environment is a task of a service, which its swarm replaces. */
+/**
+ * True if the named container is a task of a swarm service. The swarm replaces a task that stops.
+ */
 export const isTask = ({ outputs: { checks } }: EnvironmentContext, name: string): boolean =>
   checks.some((check) => check.kind === "swarmService" && check.service === name);
 
-/** Returns the faults that a manager reports, or a fault if it does not answer. */
-const unlessUnanswered = (
+/**
+ * Returns the findings of a query to the swarm's managers. If the managers do not respond, returns
+ * that failure as a finding.
+ */
+const queryManagers = (
   context: EnvironmentContext,
   ask: () => Promise<Finding[]>,
 ): Promise<Finding[]> =>
   ask().catch((error) => {
     if (error instanceof ProbeError)
-      return [problem("swarm-managers", error.message, again(context))];
+      return [problem("swarm-managers", error.message, recoverCommand(context))];
     throw error;
   });
 
@@ -38,127 +43,108 @@ const allManagers = ({ outputs: { checks } }: EnvironmentContext): string[] => [
   ...new Set(checks.flatMap((check) => (check.kind === "swarmNodes" ? managersOf(check) : []))),
 ];
 
-/** What is wrong with nodes of a swarm, as a manager sees them. */
+/** Returns the faults of the named swarm nodes, according to a swarm manager. */
 export async function swarmNodeFaults(
   context: EnvironmentContext,
   names: readonly string[],
 ): Promise<Finding[]> {
-  return unlessUnanswered(context, async () => {
+  return queryManagers(context, async () => {
     const sessions = (name: string | undefined) => environmentHost(context, name).session;
     const nodes = await nodesOfAny(sessions, allManagers(context));
     const faults = names.map(async (name): Promise<Finding[]> => {
-      const own = nodes.filter((node) => node.name === name);
-      const [node] = own;
-      const wrong = (id: string, what: string) => [problem(id, `${name} ${what}`, again(context))];
+      const entries = nodes.filter((node) => node.name === name);
+      const [node] = entries;
+      const wrong = (id: string, what: string) => [
+        problem(id, `${name} ${what}`, recoverCommand(context)),
+      ];
       if (!node)
         return wrong(
           "swarm-removed",
           "is not a node of the swarm: its engine has left, or was removed",
         );
-      if (own.length > 1)
+      if (entries.length > 1)
         return wrong(
           "swarm-twice",
           "is listed twice in the swarm: its engine has joined a second time",
         );
-      return [
-        ...(node.state === "ready" ? [] : [await silentFault(context, name)]),
-        ...changedFaults(context, node),
-      ];
+      if (node.state === "ready") return manualChangeFaults(context, node);
+      return [await silentFault(context, name), ...manualChangeFaults(context, node)];
     });
     return (await Promise.all(faults)).flat();
   });
 }
 
-/** Why a node does not answer the managers, as far as its engine tells. */
+/** Asks a swarm node's Docker engine why the node does not respond to the swarm's managers. */
 async function silentFault(context: EnvironmentContext, name: string): Promise<Finding> {
   const membership = await swarmMembership(environmentHost(context, name).session);
   if (membership.kind === "left") {
     const what = `${name} is not in a swarm: its engine has left, or lost the data of the swarm`;
-    return problem("swarm-left", what, again(context));
+    return problem("swarm-left", what, recoverCommand(context));
   }
   if (membership.kind === "error") {
     return problem(
       "swarm-error",
       `${name} cannot take part in the swarm: ${membership.self.problem}`,
-      again(context),
+      recoverCommand(context),
     );
   }
   return warning("swarm-silent", `the engine of ${name} does not answer the managers of the swarm`);
 }
 
-/** Manual changes to a node. */
-function changedFaults(
+/** Reports manual changes to the availability, role or labels of a swarm node. */
+function manualChangeFaults(
   context: EnvironmentContext,
   { name, role, availability, labels }: SwarmNode,
 ): Finding[] {
-  const checks = context.outputs.checks.flatMap((check) =>
-    check.kind === "swarmNodes" ? [check] : [],
-  );
+  const checks = context.outputs.checks.filter((check) => check.kind === "swarmNodes");
   const roles = checks.flatMap(({ expect }) => expect[name] ?? []);
   const missing = checks.flatMap((check) => missingLabels(check.labels?.[name], labels));
-  const fix = again(context);
-  return [
-    ...(availability === "active"
-      ? []
-      : [
-          problem(
-            "swarm-availability",
-            `${name} is set to ${availability}, so it takes no tasks`,
-            fix,
-          ),
-        ]),
-    ...roles
-      .filter((wanted) => wanted !== role)
-      .map((wanted) =>
-        problem(
-          "swarm-role",
-          `${name} is a ${role}, but the lab expects a ${wanted}: it was changed by hand`,
-          fix,
-        ),
-      ),
-    ...missing.map((label) =>
-      problem(
-        "swarm-label",
-        `${name} does not have the label ${label}, which is used to place tasks`,
-        fix,
-      ),
-    ),
-  ];
+  const fix = recoverCommand(context);
+
+  const faults: Finding[] = [];
+  if (availability !== "active") {
+    const what = `${name} is set to ${availability}, so it takes no tasks`;
+    faults.push(problem("swarm-availability", what, fix));
+  }
+  for (const wanted of roles) {
+    if (wanted === role) continue;
+    const what = `${name} is a ${role}, but the lab expects a ${wanted}: it was changed by hand`;
+    faults.push(problem("swarm-role", what, fix));
+  }
+  for (const label of missing) {
+    const what = `${name} does not have the label ${label}, which is used to place tasks`;
+    faults.push(problem("swarm-label", what, fix));
+  }
+  return faults;
 }
 
-/** What is wrong with a service, as a manager sees it. */
+/** Returns the faults of a swarm service and its tasks, according to a swarm manager. */
 export async function serviceFaults(
   context: EnvironmentContext,
   { session }: EnvironmentHost,
   service: string,
   tasks: number,
 ): Promise<Finding[]> {
-  return unlessUnanswered(context, async () => {
+  return queryManagers(context, async () => {
     const found = await swarmTasks(session, service);
     const replicas = await swarmReplicas(session, service);
     const names = new Map((await swarmNodes(session)).map(({ id, name }) => [id, name]));
-    if (!found)
-      return [
-        problem(
-          "service-missing",
-          `the managers have no service ${service}: it was removed`,
-          again(context),
-        ),
-      ];
-    return [
-      ...(replicas === undefined || replicas === tasks
-        ? []
-        : [
-            problem(
-              "service-scale",
-              `the service ${service} is set to ${replicas} tasks, but the lab expects ${tasks}: it was scaled by hand`,
-              again(context),
-            ),
-          ]),
-      ...found
-        .filter(({ state }) => state !== "running")
-        .map((task) => taskFault(context, service, task, names.get(task.nodeId))),
-    ];
+    if (!found) {
+      const what = `the managers have no service ${service}: it was removed`;
+      return [problem("service-missing", what, recoverCommand(context))];
+    }
+    const faults: Finding[] = [];
+    if (replicas !== undefined && replicas !== tasks) {
+      const what =
+        `the service ${service} is set to ${replicas} tasks, but the lab expects ${tasks}: ` +
+        "it was scaled by hand";
+      faults.push(problem("service-scale", what, recoverCommand(context)));
+    }
+    for (const task of found) {
+      if (task.state === "running") continue;
+      faults.push(taskFault(context, service, task, names.get(task.nodeId)));
+    }
+    return faults;
   });
 }
 
@@ -170,7 +156,7 @@ function taskFault(
 ): Finding {
   if (on !== undefined && NO_IMAGE.test(why)) {
     const what = `${on} has no image of the service ${service} (${why}): it was removed`;
-    return problem("service-image", what, again(context));
+    return problem("service-image", what, recoverCommand(context));
   }
   const where = on === undefined ? "" : ` on ${on}`;
   return warning("service-task", `a task of the service ${service}${where} is ${state}: ${why}`);

@@ -19,9 +19,10 @@ import type { NamespaceGraph } from "../../network/trace/namespaceGraph.ts";
 import { type EnvironmentContext, namesOf } from "./context.ts";
 import { environmentNamespaceGraph } from "./inventory.ts";
 
-// The checks of a lab say which packets must arrive, and so what to probe for a check or an object.
+// A lab's checks declare which packets must arrive. This file uses those declarations to choose the
+// network probes that diagnose a failed check or an object.
 
-const AT_ONCE = 8;
+const CONCURRENCY = 8;
 
 function idOf(end: Source | Exclude<Target, { address: string }>): string {
   if (end === "host") return hostId(undefined);
@@ -36,7 +37,10 @@ interface Traffic {
   readonly from: Source;
   readonly to: Target;
   readonly port?: number;
-  /** `name`: only its name must resolve. `nothing`: packets must not arrive. */
+  /**
+   * The expected outcome of the traffic. `packets`: packets must arrive. `name`: only the target's
+   * name must resolve. `nothing`: packets must not arrive.
+   */
   readonly wants: "packets" | "name" | "nothing";
 }
 
@@ -57,15 +61,11 @@ function trafficOf(check: Check): Traffic | undefined {
         : { from: check.from, to: check.to, port: check.port, wants: "packets" };
     case "counts":
       return { from: check.from ?? "host", to: check.to, port: check.port, wants: "packets" };
-    case "answers":
-      return (
-        check.outside && {
-          from: fromHost(check.on),
-          to: { address: check.outside.address },
-          port: check.outside.port,
-          wants: "packets",
-        }
-      );
+    case "answers": {
+      if (!check.outside) return undefined;
+      const { address, port } = check.outside;
+      return { from: fromHost(check.on), to: { address }, port, wants: "packets" };
+    }
     case "reach": {
       const to = check.name === undefined ? check.to : { address: check.name };
       return check.expect === "open"
@@ -102,48 +102,56 @@ async function probeTraffic(
   });
 }
 
-/** Probes what a check sends. An end that is missing or out of reach has findings of its own. */
+/**
+ * Diagnoses the network traffic that a check sends. If the sender or target is missing or
+ * unreachable, the traffic is not probed, because that object's findings report the fault.
+ */
 export async function diagnoseCheck(context: EnvironmentContext, check: Check): Promise<Diagnosis> {
   const traffic = trafficOf(check);
   if (!traffic) return merged();
   return probeTraffic(environmentNamespaceGraph(context), traffic).catch(notProbed);
 }
 
-/** The ids of the objects that traffic concerns: its ends, and their networks and ports. */
-function concerned(context: EnvironmentContext, { from, to, port }: Traffic): string[] {
+/**
+ * Returns the topology ids of the objects that some traffic involves: the sender, the target, and
+ * the networks and published ports of both.
+ */
+function involvedIds(context: EnvironmentContext, { from, to, port }: Traffic): string[] {
   const { nodes, links } = context.outputs.topology;
   const isOnSender = (id: string) => isHost(from) && hostOf(id) === hostOfSource(from);
-  const owners = (address: string, of: string | undefined) => [
-    ...nodes.flatMap(({ id, name, kind, facts }) => {
+  const addressOwners = (address: string, of: string | undefined): string[] => {
+    const ids: string[] = [];
+    for (const { id, name, kind, facts } of nodes) {
       const isPort =
         isOnSender(id) && of === undefined && kind === "port" && facts.port === String(port);
-      return isPort ||
-        name === of ||
-        (!isAddress(address) && namesOf(context, address).includes(name))
-        ? id
-        : [];
-    }),
-    ...links.flatMap(({ facts, kind, ...ends }) => {
-      if (kind === "shares")
-        return isOnSender(ends.from) &&
-          nodes.some((each) => each.id === ends.from && each.facts.listens === `${port}/tcp`)
-          ? ends.from
-          : [];
-      return (["from", "to"] as const).flatMap((side) =>
-        facts[`${side}Address`]?.startsWith(`${address}/`) ? ends[side] : [],
-      );
-    }),
-  ];
-  const ends = [idOf(from), ...("address" in to ? owners(to.address, to.of) : [idOf(to)])];
-  const isPart = ({ kind, to: id }: (typeof links)[number]) =>
+      const hasTargetName = !isAddress(address) && namesOf(context, address).includes(name);
+      if (isPort || name === of || hasTargetName) ids.push(id);
+    }
+    for (const link of links) {
+      if (link.kind === "shares") {
+        const listensOnPort = nodes.some(
+          (each) => each.id === link.from && each.facts.listens === `${port}/tcp`,
+        );
+        if (isOnSender(link.from) && listensOnPort) ids.push(link.from);
+        continue;
+      }
+      if (link.facts.fromAddress?.startsWith(`${address}/`)) ids.push(link.from);
+      if (link.facts.toAddress?.startsWith(`${address}/`)) ids.push(link.to);
+    }
+    return ids;
+  };
+  const targets = "address" in to ? addressOwners(to.address, to.of) : [idOf(to)];
+  const ends = [idOf(from), ...targets];
+  const isPortOrNetworkLink = ({ kind, to: id }: (typeof links)[number]) =>
     kind === "publish" || id.startsWith("network:");
-  return [
-    ...ends,
-    ...links.flatMap((link) => (ends.includes(link.from) && isPart(link) ? link.to : [])),
-  ];
+  const attachments = links.filter((link) => ends.includes(link.from) && isPortOrNetworkLink(link));
+  return [...ends, ...attachments.map((link) => link.to)];
 }
 
-/** An object's own faults, and those of the traffic that its lab expects it to take part in. */
+/**
+ * Probes the traffic of every check that involves the object `id`, and returns the faults found
+ * together with the object's known faults, `own`.
+ */
 export async function withTrafficFaults(
   context: EnvironmentContext,
   id: string,
@@ -153,27 +161,29 @@ export async function withTrafficFaults(
   const checks = context.outputs.checks.filter((check) => {
     const traffic = trafficOf(check);
     if (!traffic) return false;
-    const ids = concerned(context, traffic);
-    // What passes between the containers of other hosts also passes those hosts.
+    const ids = involvedIds(context, traffic);
+    // Traffic to or from a container on a remote host also involves that host.
     return (
       ids.includes(id) ||
       ids.some((each) => hostOf(each) !== undefined && hostId(hostOf(each)) === id)
     );
   });
   const found = await pMap(checks, (check) => diagnoseCheck(context, check), {
-    concurrency: AT_ONCE,
+    concurrency: CONCURRENCY,
   });
   const { faults, unsent } = merged(...found);
   const all = withObserved(own, faults);
-  // Without a finding, the object would count as healthy.
+  // If a probe could not be sent, report that. An object without any finding would count as
+  // healthy.
   return all.length === 0 && unsent
     ? [skipped("not-probed", `its traffic could not be probed: ${unsent}`)]
     : all;
 }
 
 /**
- * Findings of probes that a difference from the state already explains, by the id of that
- * difference.
+ * Maps the id of a drift finding (a difference from the Pulumi state) to the ids of the probe
+ * findings that the drift already explains. For example, a stopped container explains a missing
+ * listener.
  */
 const FOLLOWS_FROM: Readonly<Record<string, RegExp>> = {
   "container-network": /^(network|name|listener|port)-/,
@@ -185,7 +195,10 @@ const FOLLOWS_FROM: Readonly<Record<string, RegExp>> = {
   "port-missing": /^(listener|port)-/,
 };
 
-/** Joins the differences from the state with what probes have found, each cause once. */
+/**
+ * Merges the differences from the Pulumi state with the findings of network probes, so that each
+ * cause is reported only once.
+ */
 export function withObserved(
   declared: readonly Finding[],
   observed: readonly Finding[],

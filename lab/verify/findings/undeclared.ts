@@ -7,23 +7,29 @@ import type { ObservedHost } from "../../hosts/session.ts";
 import { identityOf } from "../declared/ours.ts";
 import { expectedOf } from "./expected.ts";
 
-/** A container's place on a network that the environment does not declare. */
+/** A connection between a container and a network that the environment does not declare. */
 export interface UndeclaredAttachment {
   readonly container: string;
   readonly network: string;
-  /** Empty if the container has no address there. */
+  /** The container's address on the network; empty if the container has no address. */
   readonly address: string;
   /**
-   * True for somebody else's container on a network of the environment; false for a container of
-   * the environment.
+   * True if a foreign container has joined one of the environment's networks. False if one of the
+   * environment's containers has joined an extra network.
    */
   readonly isForeign: boolean;
 }
 
-/** A swarm connects the tasks of a service with a published port to this network. */
+/**
+ * Docker Swarm automatically connects a service's tasks to the `ingress` network if the service
+ * publishes a port.
+ */
 const INGRESS = "ingress";
 
-/** What has been connected to the environment's networks, or to its containers, on a host. */
+/**
+ * Returns the undeclared network connections on a host: foreign containers on the environment's
+ * networks, and extra networks of the environment's containers.
+ */
 export async function undeclaredOn(
   environment: string,
   topology: Topology,

@@ -4,8 +4,9 @@ import type { EnvironmentHost } from "./context.ts";
 import { hostFaults } from "./host.ts";
 
 /**
- * A rule's findings. If observation fails, returns the reason as skipped, never as a problem or an
- * empty list.
+ * Awaits the findings of a diagnosis on a host. If the host cannot be inspected, returns a
+ * "skipped" finding with the reason, so that the failure is mistaken neither for a problem nor for
+ * a clean result.
  */
 export const judged = (host: EnvironmentHost, findings: Promise<Finding[]>): Promise<Finding[]> =>
   findings.catch(async (error) => {

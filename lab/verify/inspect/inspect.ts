@@ -11,14 +11,16 @@ export function inspect(environment: string, outputs: Outputs): Promise<Inspecte
   );
 }
 
-/** Exit code: 0 as the state says, 1 not as the state says, 2 a host could not be inspected. */
+/**
+ * Returns the exit code of `lab inspect`: 0 if all hosts match the Pulumi state, 1 if a host
+ * differs from the state, and 2 if a host could not be inspected.
+ */
 export function inspectCode(
   found: readonly Pick<InspectedHost, "seen" | "missing" | "unexpected" | "undeclared">[],
 ): 0 | 1 | 2 {
   if (found.some(({ seen }) => !seen)) return 2;
-  return found.some(
+  const hasDrift = found.some(
     ({ missing, unexpected, undeclared }) => [...missing, ...unexpected, ...undeclared].length > 0,
-  )
-    ? 1
-    : 0;
+  );
+  return hasDrift ? 1 : 0;
 }

@@ -28,50 +28,56 @@ export interface NamedObject {
   readonly name: string;
 }
 
-/** One host of an environment, and the objects of the environment on it. */
+/** The result of `lab inspect` for one host: the environment's objects on that host. */
 export interface InspectedHost {
   readonly host: string;
   readonly address: string;
-  /** Whether it could be inspected; if not, only its name and address are known. */
+  /** True if the host could be inspected. If false, only the host's name and address are known. */
   readonly seen: boolean;
-  /** Version of its engine, or why nothing is known of it. */
+  /** The version of the host's Docker engine, or the reason why the version is unknown. */
   readonly engine: string;
-  /** The engine's cluster store, or its role in a swarm; empty without either. */
+  /**
+   * The engine's cluster store URL, or else the engine's swarm role. Empty if the engine has
+   * neither.
+   */
   readonly store: string;
   /**
-   * Its member of the etcd cluster; undefined where none answers. `healthy`: it has a quorum behind
-   * it.
+   * The etcd member on the host, or undefined if no member responds. `healthy` is true if the
+   * member's cluster has a quorum.
    */
   readonly member:
     | { readonly name: string; readonly role: string; readonly healthy: boolean }
     | undefined;
-  /** With the number of their containers. */
+  /** The environment's networks on the host. `count` is the number of connected containers. */
   readonly networks: readonly (Network & {
     readonly count: number;
     readonly overlay?: OverlayFacts;
   })[];
   readonly containers: readonly Omit<Container, "details">[];
-  /** Network namespaces that have a name; their interfaces need root. */
+  /** The environment's named network namespaces on the host. `interfaces` is empty without root. */
   readonly namespaces: readonly {
     readonly name: string;
     readonly interfaces: readonly Omit<Interface, "link">[];
   }[];
   readonly volumes: readonly string[];
-  /** The virtual machines of the environment, which this host runs. */
+  /** The environment's virtual machines that run on the host. */
   readonly machines: readonly HostMachine[];
   readonly keys: readonly { readonly key: string; readonly meaning: string }[];
-  /** In the state, but missing or stopped on the host. */
+  /**
+   * Objects that are recorded in the Pulumi state but missing on the host, and VMs that are not
+   * running properly.
+   */
   readonly missing: readonly NamedObject[];
-  /** Marked as the environment's, but not in the state. */
+  /** Objects that have the environment's owner mark but are not recorded in the Pulumi state. */
   readonly unexpected: readonly NamedObject[];
   /**
-   * Other people's containers on the environment's networks, and links of its containers that the
-   * state does not have.
+   * Network connections that are not recorded in the Pulumi state: foreign containers on the
+   * environment's networks, and extra networks of the environment's containers.
    */
   readonly undeclared: readonly UndeclaredAttachment[];
 }
 
-const NOTHING = {
+const NO_OBJECTS = {
   store: "",
   member: undefined,
   networks: [],
@@ -85,7 +91,10 @@ const NOTHING = {
   undeclared: [],
 };
 
-/** An unreachable host gives `seen: false`, not an error. */
+/**
+ * Lists an environment's objects on one host. Returns `seen: false` instead of throwing if the host
+ * is unreachable.
+ */
 export async function inspectHost(
   environment: string,
   outputs: Outputs,
@@ -97,12 +106,12 @@ export async function inspectHost(
     address: on === undefined ? "-" : (outputs.hosts[on]?.address ?? "-"),
   };
   if (on === undefined && isWhollyOnHosts(outputs))
-    return { ...known, seen: true, engine: "not used", ...NOTHING };
+    return { ...known, seen: true, engine: "not used", ...NO_OBJECTS };
   try {
     return { ...known, seen: true, ...(await objectsOn(environment, outputs, host)) };
   } catch (error) {
     if (!(error instanceof ProbeError)) throw error;
-    return { ...known, seen: false, engine: error.message, ...NOTHING };
+    return { ...known, seen: false, engine: error.message, ...NO_OBJECTS };
   }
 }
 
@@ -110,12 +119,12 @@ async function objectsOn(environment: string, { topology }: Outputs, host: Obser
   const { on, session } = host;
   const identity = identityOf(environment);
   const labels = stackLabels(identity);
-  // What labs have in common, such as docker0, is there with any engine.
+  // Skip topology nodes that belong to no particular lab, such as docker0: every engine has them.
   const expected = topology.nodes.filter(
     ({ lab, in: inside }) => lab !== undefined && inside === hostId(on),
   );
   if (await lacksEngine(session)) return withoutEngine(environment, host, expected);
-  const [containers, all] = await Promise.all([session.containers(), session.networks()]);
+  const [containers, allNetworks] = await Promise.all([session.containers(), session.networks()]);
   const [engine, store, role, volumes, namespaces, member, machines] = await Promise.all([
     engineVersion(session),
     clusterStore(session),
@@ -125,11 +134,11 @@ async function objectsOn(environment: string, { topology }: Outputs, host: Obser
     on === undefined ? undefined : etcdMember(session),
     on === undefined ? machinesOf(session, ownerOf(identity), machineNames(topology)) : [],
   ]);
-  // A member that does not answer is reported as missing.
+  // Do not read keys from an etcd member that does not respond. The member is reported as missing.
   const keys = member ? await storeKeys(session) : [];
   const own = ownContainers(containers, labels).map(({ details: _, ...container }) => container);
   const networks = await Promise.all(
-    labelled(all, labels).map(async (network) => {
+    labelled(allNetworks, labels).map(async (network) => {
       const count = [...containers.values()].filter(
         ({ addresses }) => network.name in addresses,
       ).length;
@@ -172,17 +181,20 @@ async function withoutEngine(
     etcdMember(host.session),
     namespacesOf(environment, host, expected),
   ]);
-  const isThere = ({ kind, name }: NamedObject) =>
+  const exists = ({ kind, name }: NamedObject) =>
     kind === "member"
       ? member?.name === name
       : kind === "namespace" && namespaces.some((each) => each.name === name);
   const missing = expected.filter(
-    (each) => (isListed(each.kind) || each.kind === "member") && !isThere(each),
+    (each) => (isListed(each.kind) || each.kind === "member") && !exists(each),
   );
-  return { ...NOTHING, engine: "none", member, namespaces, missing };
+  return { ...NO_OBJECTS, engine: "none", member, namespaces, missing };
 }
 
-/** The namespaces that the state has, and those with the environment's mark. */
+/**
+ * Returns the host's network namespaces that are recorded in the Pulumi state or have the
+ * environment's owner mark.
+ */
 async function namespacesOf(
   environment: string,
   host: ObservedHost,
@@ -193,24 +205,25 @@ async function namespacesOf(
     ...expected.map(({ name }) => name),
     ...(await markedNamespaces(environment, host)),
   ];
-  const shown = async (name: string) => ({
-    name,
-    interfaces: (needsRoot(host.session) ? [] : await inside(name)).map(
-      ({ link: _, ...rest }) => rest,
-    ),
-  });
-  return Promise.all((await namespaces()).filter((name) => wanted.includes(name)).map(shown));
+  const withInterfaces = async (name: string) => {
+    const interfaces = needsRoot(host.session) ? [] : await inside(name);
+    return { name, interfaces: interfaces.map(({ link: _, ...rest }) => rest) };
+  };
+  const names = (await namespaces()).filter((name) => wanted.includes(name));
+  return Promise.all(names.map(withInterfaces));
 }
 
-/** The virtual machines that the state has; empty without root. */
+/**
+ * Returns the status of the VMs that are recorded in the Pulumi state. Without root, the list is
+ * empty.
+ */
 async function machinesOf(
   session: HostSession,
   owner: string,
   names: ReadonlyMap<string, string>,
 ): Promise<HostMachine[]> {
-  return names.size === 0
-    ? []
-    : (expectedMachines(names, owner, await readMachines(session)) ?? []);
+  if (names.size === 0) return [];
+  return expectedMachines(names, owner, await readMachines(session)) ?? [];
 }
 
 async function volumesOf(

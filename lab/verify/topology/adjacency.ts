@@ -2,47 +2,54 @@ import { GWBRIDGE } from "../../../components/lib/util/dockerNames.ts";
 import { INTERFACE_LINKS } from "../../../stacks/topology/parts.ts";
 import type { Topology, TopologyLink, TopologyNode } from "../../../stacks/topology/topology.ts";
 
-/** One step of a packet, from a node to the next. */
+/** One step on a packet's path, from one topology node to the next. */
 export interface Hop {
   readonly from: string;
   readonly to: string;
   /**
-   * The link that it takes, in either direction; undefined if a host's kernel forwards the packet.
+   * The topology link that the packet crosses, in either direction. Undefined if a host's kernel
+   * forwards the packet.
    */
   readonly link: TopologyLink | undefined;
-  /** Describes what carries it. */
+  /** Tells the user how the packet makes this hop, for example "veth pair to docker0". */
   readonly by: string;
 }
 
-/** Another network stack that is reachable without a router. */
+/** A network stack that a given stack can reach directly, without a router in between. */
 export interface Neighbour {
-  /** Id of the node whose stack it is. */
+  /** The id of the topology node that owns the neighbouring network stack. */
   readonly stack: string;
   readonly hops: readonly Hop[];
-  /** The first bridge on the path; undefined for a direct veth pair. */
+  /** The first bridge on the path to the neighbour; undefined for a direct veth pair. */
   readonly bridge: TopologyNode | undefined;
-  /** Whether packets to all other addresses go there. */
+  /** True if the neighbour is the default gateway. */
   readonly router: boolean;
 }
 
 /** The connections between the network stacks of a topology. */
 export interface Adjacency {
-  /** Returns the node of that id; throws if there is none. */
+  /** Returns the topology node with the given id. Throws if the node does not exist. */
   readonly node: (id: string) => TopologyNode;
   /**
-   * Returns the id of the node that has the network stack of a container, namespace or host. A
-   * container with the host's namespace has the host's, and a practice node is a host in a
-   * container: both have one stack, the host's.
+   * Returns the id of the topology node that owns the network stack of a container, namespace or
+   * host. A container with `--network host` uses its host's stack. A practice node appears as both
+   * a container and a host, and the host node owns the stack.
    */
   readonly stackOf: (id: string) => string;
-  /** Returns the hops from a node to its stack; none if the node is the stack. */
+  /**
+   * Returns the hops from a topology node to the owner of the node's network stack. The list is
+   * empty if the node is the owner.
+   */
   readonly toStack: (id: string) => readonly Hop[];
-  /** Returns the same hops in reverse. */
+  /** Returns the hops from the owner of a node's network stack to the node: `toStack` reversed. */
   readonly fromStack: (id: string) => readonly Hop[];
   readonly neighbours: (stack: string) => readonly Neighbour[];
 }
 
-/** Returns the name of a bridge: its interface if that has the same name on every host. */
+/**
+ * Returns a name for a network's bridge in messages: the interface name if the topology records a
+ * fixed name, otherwise "the bridge of NETWORK".
+ */
 export const bridgeOf = ({ name, facts }: TopologyNode): string =>
   facts.interface ?? `the bridge of ${name}`;
 
@@ -55,7 +62,7 @@ export function adjacencyOf({ nodes, links }: Topology): Adjacency {
   };
   const linksOf = (kind: TopologyLink["kind"], id: string) =>
     links.filter((link) => link.kind === kind && (link.from === id || link.to === id));
-  const plugsOf = (id: string) => INTERFACE_LINKS.flatMap((kind) => linksOf(kind, id));
+  const interfaceLinksOf = (id: string) => INTERFACE_LINKS.flatMap((kind) => linksOf(kind, id));
   const otherEnd = ({ from, to }: TopologyLink, id: string) => node(from === id ? to : from);
 
   const hostIn = (id: string) => nodes.find((each) => each.kind === "host" && each.in === id);
@@ -65,8 +72,10 @@ export function adjacencyOf({ nodes, links }: Topology): Adjacency {
     return hostIn(id)?.id ?? (owner === undefined ? id : stackOf(owner));
   };
   const toStack = (id: string): Hop[] => {
-    const [stack, link] = [stackOf(id), shared(id)];
-    const [self, { name }] = [node(id), node(stack)];
+    const stack = stackOf(id);
+    const link = shared(id);
+    const self = node(id);
+    const { name } = node(stack);
     const by = link
       ? `${self.name} has the network namespace of ${name}`
       : `the container ${self.name} is the host ${name}, a practice node`;
@@ -75,9 +84,12 @@ export function adjacencyOf({ nodes, links }: Topology): Adjacency {
   const fromStack = (id: string): Hop[] =>
     toStack(id).map((hop) => ({ ...hop, from: hop.to, to: hop.from }));
 
-  /** Returns what is attached to a bridge and reachable through it. */
+  /**
+   * Returns the network stacks that are attached to a bridge, each with the hops from the bridge.
+   * Containers cannot reach each other through docker_gwbridge, so that bridge has no members.
+   */
   const members = (bridge: TopologyNode) =>
-    (bridge.name === GWBRIDGE ? [] : plugsOf(bridge.id)).map((link) => {
+    (bridge.name === GWBRIDGE ? [] : interfaceLinksOf(bridge.id)).map((link) => {
       const end = otherEnd(link, bridge.id);
       const by =
         link.kind === "veth"
@@ -88,7 +100,9 @@ export function adjacencyOf({ nodes, links }: Topology): Adjacency {
         hops: [{ from: bridge.id, to: end.id, link, by }, ...toStack(end.id)],
       };
     });
-  /** Returns what is attached to an overlay network's bridges on other hosts. */
+  /**
+   * Returns the network stacks that are attached to an overlay network's bridges on other hosts.
+   */
   const remoteMembers = (bridge: TopologyNode) =>
     linksOf("vxlan", bridge.id).flatMap((link) => {
       const far = otherEnd(link, bridge.id);
@@ -98,8 +112,8 @@ export function adjacencyOf({ nodes, links }: Topology): Adjacency {
     });
 
   /**
-   * Returns the host of a bridge, which is the router of everything on it unless the network is
-   * internal; none for another driver.
+   * Returns the host of a bridge network as a neighbour. The host is the network's default gateway,
+   * unless the network is internal. Returns an empty list for any driver other than bridge.
    */
   const routers = (before: readonly Hop[], bridge: TopologyNode): Neighbour[] => {
     if (bridge.facts.driver !== "bridge") return [];
@@ -110,9 +124,10 @@ export function adjacencyOf({ nodes, links }: Topology): Adjacency {
     return [{ stack: id, hops, bridge, router: bridge.facts.internal === undefined }];
   };
 
-  const byCable = (stack: string, id: string): Neighbour[] =>
-    plugsOf(id).flatMap((link): Neighbour[] => {
-      const [other, inside] = [otherEnd(link, id), id === stack ? [] : fromStack(id)];
+  const byInterface = (stack: string, id: string): Neighbour[] =>
+    interfaceLinksOf(id).flatMap((link): Neighbour[] => {
+      const other = otherEnd(link, id);
+      const inside = id === stack ? [] : fromStack(id);
       if (other.kind !== "network") {
         const hop = { from: id, to: other.id, link, by: `veth pair to ${other.name}` };
         const hops = [...inside, hop, ...toStack(other.id)];
@@ -134,13 +149,13 @@ export function adjacencyOf({ nodes, links }: Topology): Adjacency {
       return [...others, ...routers(before, other)];
     });
 
-  /** Returns everything on the bridges of a host. */
+  /** Returns the network stacks that a host reaches through the routes to its bridge networks. */
   const byRoute = ({ id, name }: TopologyNode): Neighbour[] =>
     nodes
       .filter((each) => each.kind === "network" && each.in === id && each.facts.driver === "bridge")
       .flatMap((bridge) => {
-        const block = bridge.facts.subnet ?? "the subnet of that network";
-        const by = `the routing table of ${name}: ${block} is on ${bridgeOf(bridge)}`;
+        const subnet = bridge.facts.subnet ?? "the subnet of that network";
+        const by = `the routing table of ${name}: ${subnet} is on ${bridgeOf(bridge)}`;
         const first = { from: id, to: bridge.id, link: undefined, by };
         return members(bridge).map(({ stack, hops }) => ({
           stack,
@@ -150,7 +165,10 @@ export function adjacencyOf({ nodes, links }: Topology): Adjacency {
         }));
       });
 
-  /** Hosts that the environment did not create are on an existing network. */
+  /**
+   * The hosts that the environment did not create. These hosts are assumed to reach each other over
+   * an existing network.
+   */
   const hosts = nodes.filter((each) => each.kind === "host" && each.in === undefined);
   const byLan = ({ id, name }: TopologyNode): Neighbour[] =>
     hosts.map((other) => {
@@ -165,12 +183,12 @@ export function adjacencyOf({ nodes, links }: Topology): Adjacency {
 
   const neighbours = (stack: string): Neighbour[] => {
     const self = node(stack);
-    const found = [
-      ...byCable(stack, stack),
-      ...(self.kind === "host" && self.in !== undefined ? byCable(stack, self.in) : []),
-      ...(self.kind === "host" ? byRoute(self) : []),
-      ...(hosts.includes(self) ? byLan(self) : []),
-    ];
+    const found = byInterface(stack, stack);
+    if (self.kind === "host") {
+      if (self.in !== undefined) found.push(...byInterface(stack, self.in));
+      found.push(...byRoute(self));
+    }
+    if (hosts.includes(self)) found.push(...byLan(self));
     return found.filter((each) => each.stack !== stack);
   };
   return { node, stackOf, toStack, fromStack, neighbours };

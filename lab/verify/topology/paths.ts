@@ -5,23 +5,23 @@ import { type Adjacency, adjacencyOf, bridgeOf, type Hop, type Neighbour } from 
 
 export type { Hop } from "./adjacency.ts";
 
-/** A path of packets from end to end, and of the responses back. */
+/** A path on which packets reach their destination, and replies return. */
 export interface OpenPath {
   readonly blocked?: undefined;
   readonly hops: readonly Hop[];
 }
 
-/** A path that ends early. */
+/** A path on which packets do not reach their destination. */
 export interface BlockedPath {
-  /** Why, in a sentence without a full stop. */
+  /** The reason why the path is blocked, as a sentence without a full stop. */
   readonly blocked: string;
-  /** The hops up to that point. */
+  /** The hops that the packet makes before the path is blocked. */
   readonly hops: readonly Hop[];
-  /** Id of the last node that has the packet. */
+  /** The id of the last topology node that the packet reaches. */
   readonly at: string;
   /**
-   * Whether the packet goes to another owner of that address, by a default route or on a network
-   * with the same subnet.
+   * True if the packet may reach a different machine with the target's address, because the packet
+   * follows a default route or stays on a network with the same subnet.
    */
   readonly astray: boolean;
   /** Ids of the source and destination networks, if the host's isolation rules are the cause. */
@@ -32,40 +32,41 @@ export type Path = OpenPath | BlockedPath;
 
 /**
  * Returns the path of a packet between two nodes of a topology, as Docker and the kernel are known
- * to forward it; inspects no host. A network stands for the host's address on its bridge, a member
- * of etcd for its host, a port for the container behind it. Throws if the topology has no such
- * node.
+ * Predicts a packet's path between two topology nodes from the forwarding rules of Docker and the
+ * kernel, without inspecting any host. A network node stands for the host's address on the
+ * network's bridge. An etcd member stands for the member's host, and a port for the container that
+ * publishes the port. Throws if either node does not exist.
  */
 export function pathBetween(topology: Topology, from: string, to: string): Path {
   const adjacency = adjacencyOf(topology);
-  const [start, end] = [adjacency.node(from), adjacency.node(to)];
+  const start = adjacency.node(from);
+  const end = adjacency.node(to);
   if (from === to) return { hops: [] };
-  const ports = portsOf(topology);
+  const mappingOf = portMappingsOf(topology);
   if (start.kind === "port") {
-    const hop = ports(start);
+    const hop = mappingOf(start);
     if (hop?.to === to) return { hops: [hop] };
-    const blocked = `the port ${start.name} leads to ${hop ? adjacency.node(hop.to).name : "no container"} and nowhere else`;
+    const destination = hop ? adjacency.node(hop.to).name : "no container";
+    const blocked = `the port ${start.name} leads to ${destination} and nowhere else`;
     return { blocked, hops: [], at: from, astray: false };
   }
-  if (end.kind === "port") return toPort(adjacency, start, end, ports(end));
+  if (end.kind === "port") return toPort(adjacency, start, end, mappingOf(end));
   const path = walk(adjacency, placeOf(start), placeOf(end));
-  // A practice node is both a container and a host: at either end, drop the half that was not asked
-  // for.
-  const hops = path.hops.slice(
-    Math.max(
-      0,
-      path.hops.findLastIndex((hop) => hop.from === from),
-    ),
-  );
+  // A practice node appears in the topology as both a container and a host. If the path starts or
+  // ends at a practice node, trim the path to whichever of the two the caller named.
+  const departure = path.hops.findLastIndex((hop) => hop.from === from);
+  const hops = path.hops.slice(Math.max(0, departure));
   const arrived = hops.findIndex((hop) => hop.to === to);
   return arrived < 0 ? { ...path, hops } : { hops: hops.slice(0, arrived + 1) };
 }
 
-const placeOf = ({ id, kind, in: inside }: TopologyNode): string =>
-  (kind === "network" || kind === "member" ? inside : undefined) ?? id;
+function placeOf({ id, kind, in: host }: TopologyNode): string {
+  const standsForHost = kind === "network" || kind === "member";
+  return standsForHost ? (host ?? id) : id;
+}
 
-/** Returns the hop from a port to the container behind it. */
-const portsOf =
+/** Returns a function that finds the hop from a published port to the port's container. */
+const portMappingsOf =
   ({ links }: Topology) =>
   ({ id, name }: TopologyNode): Hop | undefined => {
     const link = links.find(({ kind, from }) => kind === "publish" && from === id);
@@ -81,11 +82,11 @@ function toPort(
 ): Path {
   const host = adjacency.node(port.in ?? "");
   const address = port.facts.address ?? port.name;
-  const way = walk(adjacency, placeOf(start), host.id);
-  if (way.blocked !== undefined) return way;
+  const toHost = walk(adjacency, placeOf(start), host.id);
+  if (toHost.blocked !== undefined) return toHost;
   if (address.startsWith("127.") && adjacency.stackOf(placeOf(start)) !== host.id) {
     const blocked = `${port.name} is a loopback address: only ${host.name} itself reaches it`;
-    return { ...way, blocked, at: host.id, astray: false };
+    return { ...toHost, blocked, at: host.id, astray: false };
   }
   const hop = {
     from: host.id,
@@ -93,7 +94,9 @@ function toPort(
     link: undefined,
     by: `${port.name} is an address of ${host.name}`,
   };
-  return { hops: [...way.hops, hop, ...(mapping ? [mapping] : [])] };
+  const hops = [...toHost.hops, hop];
+  if (mapping) hops.push(mapping);
+  return { hops };
 }
 
 /** Finds the path between two network stacks, through as many routers as needed. */
@@ -106,11 +109,11 @@ function walk(adjacency: Adjacency, from: string, to: string): Path {
   while (stack !== target) {
     const ways = adjacency.neighbours(stack.id);
     const way = ways.find((each) => each.stack === target.id) ?? ways.find(({ router }) => router);
-    const trouble = troubleOf(adjacency, { stack, target, entry, ways, way, goals });
-    if (trouble) return { ...trouble, hops, at: stack.id };
+    const obstacle = obstacleAt(adjacency, { stack, target, entry, ways, way, goals });
+    if (obstacle) return { ...obstacle, hops, at: stack.id };
     const [first, ...rest] = way?.hops ?? [];
-    // A host forwards packets that come from a bridge of its engine and leave to another network
-    // than the engine's.
+    // A host applies NAT to a packet that arrives on a Docker bridge and is forwarded to a network
+    // outside the host's Docker engine.
     if (first) hops.push(entry ? masqueraded(first, stack) : first, ...rest);
     entry = way?.bridge;
     stack = adjacency.node(way?.stack ?? "");
@@ -123,28 +126,34 @@ const masqueraded = (hop: Hop, { name }: TopologyNode): Hop => ({
   by: `NAT: MASQUERADE to the address of ${name}, and ${hop.by}`,
 });
 
-/** A packet at a network stack on its path. */
+/**
+ * The routing situation of a packet that has reached one network stack on the way to the target.
+ */
 interface Stage {
   readonly stack: TopologyNode;
   readonly target: TopologyNode;
-  /** The bridge that it arrived on. */
+  /** The bridge on which the packet arrived at the current network stack. */
   readonly entry: TopologyNode | undefined;
-  /** The possible next stacks, and the one to take. */
+  /** All neighbours of the current network stack. */
   readonly ways: readonly Neighbour[];
+  /** The packet's next hop: the target if that is a neighbour, otherwise the default gateway. */
   readonly way: Neighbour | undefined;
-  /** The stacks from which the target is reachable. */
+  /** The network stacks that are direct neighbours of the target. */
   readonly goals: readonly Neighbour[];
 }
 
-/** Returns why the packet goes no further; undefined if it does. */
-function troubleOf(
+/**
+ * Returns the reason why a packet cannot continue from the current network stack, or undefined if
+ * the packet can continue.
+ */
+function obstacleAt(
   adjacency: Adjacency,
   stage: Stage,
 ): Omit<BlockedPath, "hops" | "at"> | undefined {
   const { stack, target, entry, ways, way, goals } = stage;
   const dropped = (blocked: string) => ({ blocked, astray: false });
-  if (ways.length === 0) return dropped(alone(stack));
-  if (goals.length === 0) return dropped(alone(target));
+  if (ways.length === 0) return dropped(unconnectedReason(stack));
+  if (goals.length === 0) return dropped(unconnectedReason(target));
   const bridge = way?.bridge;
   if (entry && bridge && entry !== bridge && entry.in === bridge.in) {
     const chains = `the DOCKER-ISOLATION chains of ${stack.name}`;
@@ -156,16 +165,18 @@ function troubleOf(
   if (parent && way === undefined) {
     const { driver, parent: name } = parent.facts;
     return dropped(
-      `a host and the containers of ${aDriver(driver)} network cannot reach each other through the parent ${name}`,
+      `a host and the containers of ${aDriver(driver)} network cannot ` +
+        `reach each other through the parent ${name}`,
     );
   }
-  const isShutIn =
+  const isInternalOnly =
     stack.kind !== "host" && ways.every(({ bridge }) => bridge?.facts.internal !== undefined);
-  if (isShutIn) return dropped(`${stack.name} is on internal networks only, which have no way out`);
-  const double = target.kind === "host" ? undefined : sameBlock(goals, ways);
-  if (double)
+  if (isInternalOnly)
+    return dropped(`${stack.name} is on internal networks only, which have no way out`);
+  const overlapping = target.kind === "host" ? undefined : overlappingNetwork(goals, ways);
+  if (overlapping)
     return {
-      blocked: `${stack.name} looks for the address on its own network ${double}`,
+      blocked: `${stack.name} looks for the address on its own network ${overlapping}`,
       astray: true,
     };
   if (way) return undefined;
@@ -186,7 +197,8 @@ function troubleOf(
 }
 
 /**
- * Returns a network on a host that has a parent and that others are on; undefined if there is none.
+ * Returns a network of the given host that has a parent interface, such as a macvlan network, and
+ * that connects to one of `others`. Returns undefined if no network matches.
  */
 const parentBetween = (
   { id }: TopologyNode,
@@ -194,7 +206,7 @@ const parentBetween = (
 ): TopologyNode | undefined =>
   others.find(({ bridge }) => bridge?.facts.parent !== undefined && bridge.in === id)?.bridge;
 
-function alone({ kind, name }: TopologyNode): string {
+function unconnectedReason({ kind, name }: TopologyNode): string {
   if (kind === "host") return `no network of the environment leads to ${name}`;
   return kind === "container"
     ? `${name} is on the network none: it has no interface but lo`
@@ -202,10 +214,13 @@ function alone({ kind, name }: TopologyNode): string {
 }
 
 /**
- * Returns the network here whose subnet overlaps with that of the target's network; undefined if
- * there is none.
+ * Returns the name of a network of the current stack whose subnet overlaps a different network of
+ * the target. Returns undefined if no subnets overlap.
  */
-function sameBlock(goals: readonly Neighbour[], ways: readonly Neighbour[]): string | undefined {
+function overlappingNetwork(
+  goals: readonly Neighbour[],
+  ways: readonly Neighbour[],
+): string | undefined {
   const bridges = (all: readonly Neighbour[]) => all.flatMap(({ bridge }) => bridge ?? []);
   const clash = (a: TopologyNode, b: TopologyNode) =>
     a.facts.subnet && b.facts.subnet ? overlap(a.facts.subnet, b.facts.subnet) : a.name === b.name;

@@ -5,14 +5,18 @@ import { running } from "../../../hosts/required.ts";
 import { NOT_RUN, runFrom } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
-/** A service without a health check may still be starting when `up` has ended. */
+/**
+ * How long to retry the connection. A service without a health check may still be starting after
+ * `pulumi up` has finished.
+ */
 const STARTING_MS = 10_000;
 const CONNECT_SEC = 3;
 
 /**
- * The engine's proxy accepts every connection, and closes it if the container refuses. So the
- * connection must bring data, or stay open for a second. `read` exits with more than 128 after its
- * timeout (bash(1)).
+ * Bash code that tests a published port. Docker's userland proxy accepts every connection, and then
+ * closes the connection if the container refuses. The test therefore passes only if data arrives or
+ * the connection stays open for a second. `read` exits with a code above 128 when it times out
+ * (bash(1)).
  */
 const CONNECT =
   'exec 3<>"/dev/tcp/$0/$1" || exit 2; read -r -t 1 -n 1 _ <&3; code=$?; [ "$code" -eq 0 ] || [ "$code" -gt 128 ]';
@@ -24,14 +28,15 @@ const OUTCOMES: Readonly<Record<string, string>> = {
 const LOOPBACKS: Readonly<Record<string, string>> = { "0.0.0.0": "127.0.0.1", "::": "::1" };
 
 export default checkKind("answers", {
-  how: "the container's host connects to the published port: the service must send something, or keep the connection open",
+  how:
+    "the container's host connects to the published port: " +
+    "the service must send something, or keep the connection open",
   mayBe: "a service that is stopped, listens on another port, or listens only on its own loopback",
   isSlow: () => true,
   async probe({ container, on, port }, sessions, signal) {
     const { published } = await running(sessions(on), container);
-    const [, bound, hostPort = ""] = published.flatMap(
-      (text) => new RegExp(`^(.*):(\\d+)->${port}/tcp$`).exec(text) ?? [],
-    );
+    const mapping = new RegExp(`^(.*):(\\d+)->${port}/tcp$`);
+    const [, bound, hostPort = ""] = published.flatMap((text) => mapping.exec(text) ?? []);
     if (bound === undefined) return { passed: false, actual: `${port}/tcp is not published` };
     const address = LOOPBACKS[bound] ?? bound;
     const script = `timeout ${CONNECT_SEC} bash --norc -c "$0" "$1" "$2" 2>/dev/null; echo $?`;

@@ -2,8 +2,12 @@ import { running } from "../../../hosts/required.ts";
 import { checkKind } from "../kind.ts";
 
 export default checkKind("attached", {
-  how: "the engine is asked for the container's networks: they must be the lesson's and no others",
-  mayBe: "docker network connect or disconnect by hand, or another container of that name",
+  how:
+    "the engine is asked for the container's networks: " +
+    "the container must be on the expected network and no other",
+  mayBe:
+    "a manual docker network connect or disconnect, " +
+    "or a different container with the same name",
   async probe({ container, on, network, expect }, sessions) {
     const { addresses } = await running(sessions(on), container);
     const found = Object.entries(addresses).map(

@@ -2,17 +2,21 @@ import { hostCertificates, judgeCertificates } from "../../../hosts/etcd/certifi
 import { checkKind } from "../kind.ts";
 
 export default checkKind("certificates", {
-  how: "the certificates that etcd and the engine use are read on the host: their dates, their CA, and the addresses they are for",
+  how:
+    "the certificates that etcd and the engine use are read on the host, " +
+    "and checked for their dates, CA and addresses",
   mayBe:
-    "certificates that were not renewed in time, files of another cluster, or a host with another address",
+    "certificates that were not renewed in time or belong to another cluster, " +
+    "or a host whose address has changed",
   async probe({ on, address }, sessions) {
     const found = await hostCertificates(sessions(on));
     if (!found) return { passed: false, actual: `${on} does not answer` };
     if (found.length === 0) return { passed: false, actual: `etcd on ${on} has no certificate` };
     const findings = judgeCertificates(found, address);
-    const said = findings.map(({ level, what, fix }) =>
+    const messages = findings.map(({ level, what, fix }) =>
       level === "warning" ? `${what}: ${fix}` : what,
     );
-    return { passed: findings.every(({ level }) => level !== "problem"), actual: said.join("; ") };
+    const passed = findings.every(({ level }) => level !== "problem");
+    return { passed, actual: messages.join("; ") };
   },
 });

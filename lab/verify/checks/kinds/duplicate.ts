@@ -6,8 +6,10 @@ import { inspected } from "../../../hosts/sessions.ts";
 import { checkKind } from "../kind.ts";
 
 export default checkKind("duplicate", {
-  how: "a container of the same name is run on the other host: the engine must refuse it",
-  mayBe: "a store that does not answer, or a network that is not shared",
+  how:
+    "a container of the same name is run on the other host, " +
+    "whose engine must refuse the duplicate",
+  mayBe: "a cluster store that does not respond, or a network that the hosts do not share",
   isSlow: () => true,
   async probe({ on, network, container, holder }, sessions) {
     const session = sessions(on);
@@ -18,24 +20,27 @@ export default checkKind("duplicate", {
         `${on} already has a container ${container}, so a duplicate cannot be tested`,
       );
     }
-    // Any image will do, since the container must never start.
+    // Any image will do, because the engine must refuse to start the duplicate container.
     const image = await session.runOrUndefined(["docker", "images", "--quiet", "--no-trunc"]);
-    // It must not use the other container's address either: an engine that had the address keeps
-    // routing its packets to itself.
+    // Give the duplicate an address at the end of the subnet, away from the original container's
+    // address. An engine that once held the original's address would keep routing packets for that
+    // address to its own host.
     const [subnet = ""] = subnets;
     const address = parseCidr(subnet).endAddressExclusive().correctForm();
-    // The name is free while the other host restarts, and taking it then would prevent the
-    // container from starting there. So check last, and again, that the container runs.
-    const [held] = readContainers(
+    // While the original container's host restarts, the container's name is free. A duplicate that
+    // took the name then would prevent the original from starting. So confirm that the original
+    // runs, with a fresh query and as the last step before the test.
+    const [original] = readContainers(
       await inspected(holder, sessions(holder).run, "container", [container]),
     );
-    if (!held?.running) throw new ProbeError(`the container ${container} is not running`);
-    // It is removed by its id, since the name may be another one's by now, and before printing,
-    // since the reader may have exited.
+    if (!original?.running) throw new ProbeError(`the container ${container} is not running`);
+    // The script removes the duplicate by id, because another container may have the name by then.
+    // The removal comes before any output, because a write would kill the script if the `lab`
+    // command has already exited.
     const script = `{ id=$(docker create --name "$0" --network "$1" --ip "$3" "$2" true); } 2>&1 || exit 0
       said=$(docker start "$id" 2>&1); code=$?
     docker rm --force --volumes "$id" >/dev/null; echo "$said"; echo "exit code $code"`;
-    const said = await session.runOrUndefined([
+    const output = await session.runOrUndefined([
       "sh",
       "-c",
       script,
@@ -46,10 +51,10 @@ export default checkKind("duplicate", {
     ]);
     const refused = new RegExp(
       `endpoint with name ${container} already exists in network ${network}`,
-    ).exec(said ?? "");
+    ).exec(output ?? "");
     return {
       passed: refused !== null,
-      actual: refused?.[0] ?? `not refused: ${said?.slice(-80) ?? "no answer"}`,
+      actual: refused?.[0] ?? `not refused: ${output?.slice(-80) ?? "no answer"}`,
     };
   },
 });

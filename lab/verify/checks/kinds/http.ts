@@ -3,7 +3,7 @@ import { addressOf } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
 export default checkKind("http", {
-  how: "a page is fetched by GET, and a line of it compared with what the lesson says",
+  how: "the page is fetched with HTTP GET, and must contain the expected line",
   mayBe: "a stopped service, an unreachable back end, or missing NAT",
   async probe({ from, to, port, expect }, sessions, signal, slowness) {
     const url = `http://${await addressOf(sessions, to)}:${port}/`;

@@ -2,27 +2,35 @@ import { ProbeError } from "../../../hosts/probeError.ts";
 import { running } from "../../../hosts/required.ts";
 import { checkKind } from "../kind.ts";
 
-/** Time for it to join; an engine may wait for longer, as on a drained node. */
+/**
+ * How long the duplicate container may take to start and join the network. Without a limit, the
+ * engine may wait much longer, for example on a drained swarm node.
+ */
 const JOIN_SEC = 8;
 
 export default checkKind("namesake", {
-  how: "a container of the same name is run on the other host, the name is looked up there, and the container removed again",
+  how:
+    "a container of the same name is run on the other host, " +
+    "the name is looked up on that host, and the duplicate is then removed",
   mayBe:
-    "an engine that refuses the name, or a network whose engines do not tell each other about their containers",
+    "an engine that refuses the name, " +
+    "or a network whose engines do not tell each other about their containers",
   isSlow: () => true,
-  // While it runs, the name has two addresses.
+  // While this check runs, the container's name resolves to two addresses, which would break other
+  // checks.
   runsAlone: true,
   async probe({ on, network, container, holder, like }, sessions) {
     const session = sessions(on);
-    const first = await running(sessions(holder), container);
+    const original = await running(sessions(holder), container);
     const { name: neighbour } = await running(session, like);
     if ((await session.containers()).has(container)) {
       throw new ProbeError(
         `${on} already has a container ${container}, so a duplicate cannot be tested`,
       );
     }
-    // The names of other hosts arrive a moment later. nslookup is BusyBox's, which prints its
-    // server's address with a port.
+    // The script retries the DNS lookup, because an engine learns the container names of other
+    // hosts with a short delay. BusyBox's nslookup also prints the name server's address, but with
+    // a port, so the sed pattern skips that line.
     const script = `image=$(docker inspect --format '{{.Image}}' "$2")
       { id=$(docker create --name "$0" --network "$1" "$image" sleep 60); } 2>&1 || exit 0
       said=$(timeout ${JOIN_SEC} docker start "$id" 2>&1)
@@ -34,14 +42,14 @@ export default checkKind("namesake", {
     done
     docker rm --force --volumes "$id" >/dev/null 2>&1
     if [ "$code" -eq 0 ]; then echo "let in" $found; else echo "$said" | tail -n 1; fi`;
-    const said =
+    const output =
       (await session.runOrUndefined(["sh", "-c", script, container, network, neighbour])) ??
       "no answer";
-    const addresses = /^let in (.*)$/m.exec(said)?.[1]?.split(" ");
-    if (!addresses) return { passed: false, actual: `not let in: ${said.slice(-120)}` };
-    const isFirst = addresses.includes(first.addresses[network] ?? "");
+    const addresses = /^let in (.*)$/m.exec(output)?.[1]?.split(" ");
+    if (!addresses) return { passed: false, actual: `not let in: ${output.slice(-120)}` };
+    const includesOriginal = addresses.includes(original.addresses[network] ?? "");
     return {
-      passed: isFirst && addresses.length === 2,
+      passed: includesOriginal && addresses.length === 2,
       actual: `let in: ${container} is ${addresses.join(" and ")}`,
     };
   },

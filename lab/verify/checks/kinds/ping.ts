@@ -6,8 +6,12 @@ import { checkKind } from "../kind.ts";
 import { overlayFit } from "../mtu.ts";
 
 export default checkKind("ping", {
-  how: "one echo request is sent (icmp(7)), and whether a reply comes is compared with what the lesson says",
-  mayBe: "no route there or back, a link that is down, a firewall rule, or a stopped target",
+  how:
+    "one echo request is sent (icmp(7)), and the outcome, a reply or silence, " +
+    "is compared with the expected outcome",
+  mayBe:
+    "a missing route in either direction, a link that is down, a firewall rule, " +
+    "or a stopped target",
   isSlow: ({ expect }) => expect === "silence",
   async probe({ from, to, size: given, between, expect }, sessions) {
     const address = await addressOf(sessions, to);
@@ -16,11 +20,12 @@ export default checkKind("ping", {
     if (fit?.problem) return { passed: false, actual: fit.problem };
     const size = fit?.size ?? given;
     const command = pingCommand(address, PATIENCE_SEC, size);
-    // A name must be resolved by the container itself.
-    const said = await sayFrom(sessions, from, command, isIPv4(address) ? "network" : "container");
-    const answer = pingAnswer(said);
+    // To ping a host name, run ping inside the container, so that the container's resolver is used.
+    const mode = isIPv4(address) ? "network" : "container";
+    const outcome = await sayFrom(sessions, from, command, mode);
+    const answer = pingAnswer(outcome);
     if (answer === undefined)
-      throw new ProbeError(`no ping was sent: ${said.text.split("\n").at(-1)}`);
+      throw new ProbeError(`no ping was sent: ${outcome.text.split("\n").at(-1)}`);
     return {
       passed: answer === expect,
       actual: `${answer} from ${address}${size ? ` to ${size} bytes` : ""}`,

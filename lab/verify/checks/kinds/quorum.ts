@@ -5,7 +5,9 @@ import { etcdHealthy, etcdMembers, etcdVersion } from "../../../hosts/etcd.ts";
 import { checkKind } from "../kind.ts";
 
 export default checkKind("quorum", {
-  how: "a v2 quorum read is made, which needs a majority; each member is asked for its version, and the local one for alarms, database size and disk space",
+  how:
+    "a v2 quorum read is made, which needs a majority; each member is asked " +
+    "for its version, and the local one for alarms, database size and disk space",
   mayBe:
     "members that are stopped or cannot reach each other, a full disk, or a database at its quota",
   async probe({ on, members }, sessions) {
@@ -23,13 +25,14 @@ export default checkKind("quorum", {
     const failed = (actual: string) => ({ passed: false, actual: `${actual}${problems}` });
     if (!healthy)
       return failed(
-        `no quorum: ${alive}, and ${names.length} tolerate ${counted(failureTolerance(names.length), "failure")}`,
+        `no quorum: ${alive}, and ${names.length} ` +
+          `tolerate ${counted(failureTolerance(names.length), "failure")}`,
       );
-    if (room?.alarms === undefined) return failed(`quorum, ${alive}; its alarms cannot be read`);
-    const isWhole =
+    if (room?.alarms === undefined) return failed(`quorum, ${alive}; etcd's alarms cannot be read`);
+    const hasAllMembers =
       known.map(({ name }) => name).join() === names.join() && answering === names.length;
     return problems === ""
-      ? { passed: isWhole, actual: `healthy, ${alive}` }
+      ? { passed: hasAllMembers, actual: `healthy, ${alive}` }
       : failed(`quorum, ${alive}`);
   },
 });

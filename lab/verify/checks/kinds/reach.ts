@@ -2,13 +2,19 @@ import { setTimeout } from "node:timers/promises";
 import { checkKind } from "../kind.ts";
 import { probeReach } from "../reachProbe.ts";
 
-/** A service without a health check may still be starting when `up` has ended. */
+/**
+ * How long to wait for the target to listen. A service without a health check may still be starting
+ * after `pulumi up` has finished.
+ */
 const STARTING_MS = 8_000;
 
 export default checkKind("reach", {
-  how: "a temporary container in the sender's network namespace connects to each address of the target, and to its published ports",
+  how:
+    "a temporary container in the sender's network namespace connects to " +
+    "each address of the target, and to its published ports",
   mayBe:
-    "a network that was connected or lost, a published port, a firewall rule, or a target that does not listen",
+    "a network that was connected or disconnected, a published port, a firewall rule, " +
+    "or a target that does not listen",
   isSlow: () => true,
   async probe(check, sessions, signal) {
     const end = Date.now() + STARTING_MS;

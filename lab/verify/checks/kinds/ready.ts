@@ -3,7 +3,9 @@ import { ProbeError } from "../../../hosts/probeError.ts";
 import { checkKind } from "../kind.ts";
 
 export default checkKind("ready", {
-  how: "the engine is asked whether the container runs and passes its health check, or has completed its job",
+  how:
+    "the engine is asked whether the container runs and passes its health check, " +
+    "or has completed its job",
   mayBe: "a service that has crashed or was stopped, or whose health check fails",
   async probe({ container: name, on, isOneOff }, sessions) {
     const container = (await sessions(on).containers()).get(name);

@@ -1,8 +1,8 @@
 import { checkKind } from "../kind.ts";
 
 export default checkKind("shared", {
-  how: "each engine is asked for the id of the network: all must match",
-  mayBe: "an engine without the store, or one that lost it",
+  how: "each engine is asked for the id of the network, and all ids must match",
+  mayBe: "an engine that has no cluster store, or has lost its connection to the store",
   async probe({ network, hosts }, sessions) {
     const ids = await Promise.all(
       hosts.map(

@@ -3,9 +3,12 @@ import { checkKind } from "../kind.ts";
 import { container, host } from "../participants.ts";
 
 export default checkKind("swarmService", {
-  how: "a manager is asked for the tasks of the service: one must run on each of the hosts, and none elsewhere",
+  how:
+    "a swarm manager is asked for the tasks of the service: " +
+    "one task must run on each expected host, and none elsewhere",
   mayBe:
-    "a service that was scaled or removed by hand, a task that fails its health check, or a node that takes no tasks",
+    "a service that was scaled or removed by hand, a task that fails its health check, " +
+    "or a node that takes no tasks",
   participants: ({ service, expect }) => expect.flatMap((on) => [container(service, on), host(on)]),
   async probe({ on, service, expect }, sessions) {
     const session = sessions(on);
@@ -23,7 +26,8 @@ export default checkKind("swarmService", {
     );
     const passed =
       waiting.length === 0 && JSON.stringify(running.sort()) === JSON.stringify([...expect].sort());
-    const run = `${running.length} of ${expect.length} run${running.length > 0 ? `, on ${running.join(", ")}` : ""}`;
-    return { passed, actual: [run, ...waiting].join("; ") };
+    const where = running.length > 0 ? `, on ${running.join(", ")}` : "";
+    const summary = `${running.length} of ${expect.length} run${where}`;
+    return { passed, actual: [summary, ...waiting].join("; ") };
   },
 });

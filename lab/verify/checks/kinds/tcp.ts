@@ -12,7 +12,9 @@ import { addressOf, sayFrom } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
 export default checkKind("tcp", {
-  how: "a TCP connection is opened: open, refused (the host is up, the port is closed) or silent (nothing comes back)",
+  how:
+    "a TCP connection is opened: " +
+    "open, refused (the host is up, the port is closed) or silent (nothing comes back)",
   mayBe: "a service that is stopped, listens elsewhere or is unreachable",
   async probe({ from, to, port, expect }, sessions) {
     const address = await addressOf(sessions, to);
@@ -24,7 +26,10 @@ export default checkKind("tcp", {
   },
 });
 
-/** Same as {@link probeTcp} from any place. Throws a ProbeError if the probe cannot run there. */
+/**
+ * Tests a TCP port as {@link probeTcp} does, but from any host, container or network namespace.
+ * Throws a ProbeError if the probe cannot be run from that source.
+ */
 export async function probeTcpFrom(
   sessions: HostSessions,
   from: Source,

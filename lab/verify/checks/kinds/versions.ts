@@ -2,8 +2,10 @@ import { etcdVersion } from "../../../hosts/etcd.ts";
 import { checkKind } from "../kind.ts";
 
 export default checkKind("versions", {
-  how: "each host's etcd is asked for its version: all must have the same one, from 3.3 to 3.5",
-  mayBe: "a stopped member, or an upgrade on only one host",
+  how:
+    "each host's etcd is asked for its version: " +
+    "all versions must be equal, and between 3.3 and 3.5",
+  mayBe: "a stopped etcd member, or an upgrade on only one host",
   async probe({ hosts }, sessions) {
     const found = await Promise.all(
       hosts.map(async (host) => (await etcdVersion(sessions(host))) ?? `none on ${host}`),
