@@ -134,8 +134,7 @@ export async function memberFaults(
     faults.push(problem("etcd-silent", what));
   }
   if (store?.url === "") {
-    const what =
-      `the engine of ${name} has no cluster store, ` + "so it cannot see the other hosts' networks";
+    const what = `the engine of ${name} has no cluster store, so it cannot see the other hosts' networks`;
     faults.push(problem("engine-store", what, upAgain(context)));
   }
   return faults;
