@@ -9,13 +9,13 @@ import { declareProbe, type Inputs, judge, planProbe } from "./probeStep.ts";
 
 export interface ReachabilityArgs {
   /**
-   * The sender: the id of a running container, such as {@link Container.containerId}. Its image
-   * needs no shell.
+   * The sender: the id of a running container, such as {@link Container.containerId}. The sender's
+   * image needs no shell.
    */
   readonly from: pulumi.Input<string>;
   /**
-   * The target: the id of a running container on the same engine. It must listen on `port` by the
-   * time its id is known.
+   * The target: the id of a running container on the same engine. The target must listen on `port`
+   * by the time its id is known.
    */
   readonly to: pulumi.Input<string>;
   /** The TCP port inside the target. */
@@ -26,8 +26,8 @@ export interface ReachabilityArgs {
    */
   readonly expect: pulumi.Input<"open" | "blocked">;
   /**
-   * The id of the image for the probe's temporary containers, on the same engine. It needs BusyBox,
-   * or bash and `timeout`.
+   * The id of the image for the probe's temporary containers, on the same engine. The image needs
+   * BusyBox, or bash and `timeout`.
    * @default - the engine builds `packagedImage("tiny")`, which needs Debian's image and packages
    */
   readonly image?: pulumi.Input<string>;
@@ -38,10 +38,11 @@ export interface ReachabilityArgs {
  * expectation does not hold, `up` fails with the cause and a fix. **This detects a leak, and does
  * not block a leak**: the containers keep running as they are.
  *
- * The probe is a step that runs temporary containers in the network namespaces of both ends, so it
- * needs no root. It runs again when an end is replaced, when the networks or the published ports of
- * an end change, and after a failure. A preview sends nothing, and does not see a changed firewall
- * rule. `blocked` holds only if the target listens on the port.
+ * The probe is a step that runs temporary containers in the network namespaces of the sender and
+ * the target, so the probe needs no root. The probe runs again when either container is replaced,
+ * when a container's networks or published ports change, and after a failure. A preview sends
+ * nothing, and does not see a changed firewall rule. `blocked` holds only if the target listens on
+ * the port.
  *
  * @example
  * ```ts
@@ -82,8 +83,8 @@ export class Reachability extends pulumi.ComponentResource {
       return { holds: step.stdout.apply((printed) => judge(this, plan, printed)) };
     });
     this.holds = pulumi.output(verdict.then(({ holds }) => holds));
-    // The registration keeps an inline program running until the verdict. The output `holds`
-    // reports a refusal.
+    // Registering the verdict keeps an Automation API program running until the probe has ended.
+    // The error is dropped here because the output `holds` already reports it.
     this.registerOutputs(verdict.catch(() => ({})));
   }
 }
@@ -91,7 +92,7 @@ export class Reachability extends pulumi.ComponentResource {
 function argumentProblem({ port, expect }: Omit<Inputs, "image">): string | undefined {
   if (!Number.isInteger(port) || port < 1 || port > 65_535)
     return `port: expected 1 to 65535, got ${port}`;
-  return ["open", "blocked"].includes(expect)
-    ? undefined
-    : `expect: expected open or blocked, got ${JSON.stringify(expect)}`;
+  if (!["open", "blocked"].includes(expect))
+    return `expect: expected open or blocked, got ${JSON.stringify(expect)}`;
+  return undefined;
 }

@@ -1,16 +1,16 @@
 # shellcheck shell=sh
-# Opens TCP connections, from inside a container or on a host. Arguments: a label, the patience in
-# seconds, then an address or a name and a port for each connection. Prints a line for each
-# connection. It uses the nc of BusyBox, or else bash. Changes nothing.
+# Tries TCP connections from inside a container or on a host, with BusyBox's nc or else with bash.
+# Prints the outcome of each connection on a line, and changes nothing.
+# Arguments: LABEL TIMEOUT_SECONDS, then ADDRESS PORT for each connection. ADDRESS may be a name.
 set -u
 label=$1 patience=$2
 shift 2
 
-# try ADDRESS PORT
+# try ADDRESS PORT: opens a connection and closes it at once.
 try() {
   if nc --help 2>&1 | grep -q BusyBox; then
-    # One of BusyBox's two versions of nc needs this option to say why it has failed, and the other
-    # version lacks the option.
+    # BusyBox has two variants of nc. The first reports why a connection failed only with -v, and
+    # the second rejects -v.
     verbose=$(nc --help 2>&1 | grep -q '^[[:space:]]*-v' && echo -v)
     timeout "$patience" nc ${verbose:+"$verbose"} "$1" "$2" -e true
   else
@@ -19,12 +19,12 @@ try() {
   fi
 }
 
-# outcome ADDRESS PORT
+# outcome ADDRESS PORT: tries a connection, and prints the result as one word.
 outcome() {
   said=$(LC_ALL=C try "$1" "$2" 2>&1 </dev/null)
   case "$? $said" in
   "0 "*) echo open ;;
-  # The codes of the timeout of GNU and of BusyBox.
+  # On a timeout, GNU's timeout(1) exits with 124, and BusyBox's with 143.
   "124 "* | "143 "*) echo silent ;;
   *"onnection refused"*) echo refused ;;
   *"is unreachable"* | *"No route to host"*) echo unreachable ;;

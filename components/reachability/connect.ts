@@ -1,34 +1,39 @@
 import { bareScript } from "../host-script/scriptText.ts";
+import { quote } from "../lib/util/quote.ts";
 
-// The one probe for TCP: that of `Reachability`, and that of the checks of labs. It needs no
-// Pulumi.
+// The TCP probe that the component `Reachability` and the checks of labs share. This file does not
+// import Pulumi.
 
-const SCRIPT = bareScript(new URL("connect.sh", import.meta.url));
+const CONNECT_SCRIPT = bareScript(new URL("connect.sh", import.meta.url));
+const ROUTE_SCRIPT = bareScript(new URL("route.sh", import.meta.url));
 
-/** Seconds without an answer after which a connection counts as silent. */
+/** Seconds without a response after which a connection counts as silent. */
 const PATIENCE_SEC = 3;
 
 export interface Endpoint {
-  /** An address, or a name for the sender's resolver. */
+  /** An IP address, or a name that the sender's resolver looks up. */
   readonly address: string;
   readonly port: number;
 }
 
-/** `unknown` means that the name does not resolve. */
-const OUTCOMES = ["open", "refused", "silent", "unreachable", "unknown"] as const;
+/**
+ * The results of a connection attempt. `unknown` means that the name does not resolve. `unrouted`
+ * means that no packet was sent, because only the default route leads to the address.
+ */
+const OUTCOMES = ["open", "refused", "silent", "unreachable", "unknown", "unrouted"] as const;
 export type Outcome = (typeof OUTCOMES)[number];
 
-/** The probe could not run, so nothing is known. */
+/** Thrown if the probe could not run, so that nothing is known about the connection. */
 export class ProbeFailure extends Error {}
 
 /**
- * The command that connects to these endpoints from where it runs. `label` tells its output from
- * that of other probes.
+ * Returns a command that connects to each endpoint. The label tells the command's output apart from
+ * the output of other probes.
  */
 export const connectCommand = (label: string, endpoints: readonly Endpoint[]): string[] => [
   "sh",
   "-c",
-  SCRIPT,
+  CONNECT_SCRIPT,
   "sh",
   label,
   String(PATIENCE_SEC),
@@ -36,9 +41,9 @@ export const connectCommand = (label: string, endpoints: readonly Endpoint[]): s
 ];
 
 /**
- * Runs a command in a temporary container of `image`, in the network namespace of another container
- * or of the host. So the other container needs no shell, and the user needs no root. `network` is
- * `host` or `container:ID`.
+ * Wraps a command so that it runs in a temporary container of `image`, in the network namespace
+ * `network` (`host` or `container:ID`). The probed container then needs no shell, and the user
+ * needs no root.
  */
 export const inNetworkOf = (
   network: string,
@@ -46,28 +51,51 @@ export const inNetworkOf = (
   [program = "", ...args]: readonly string[],
 ): string[] => [
   ...["docker", "run", "--rm", `--network=${network}`, "--pull=never", "--no-healthcheck"],
-  ...[
-    "--read-only",
-    "--cap-drop=ALL",
-    "--security-opt=no-new-privileges",
-    "--user=65534",
-    `--entrypoint=${program}`,
-  ],
+  ...["--read-only", "--cap-drop=ALL", "--security-opt=no-new-privileges", "--user=65534"],
+  `--entrypoint=${program}`,
   ...["--", image, ...args],
 ];
 
 /**
- * The outcome for an endpoint in the output of a probe. Throws a ProbeFailure if the output has
- * none.
+ * Returns a command for the engine's host that connects from `network` to the endpoint, but only if
+ * the sender or its host has a specific route to the address. By the default route the packet would
+ * leave the host, and a stranger with the same address could accept the connection.
  */
-export function outcomeIn(printed: string, label: string, { address, port }: Endpoint): Outcome {
-  const start = `<dockernet:tcp> ${label} ${address} ${port} `;
+export function connectIfRouted(
+  network: string,
+  image: string,
+  label: string,
+  endpoint: Endpoint,
+): string[] {
+  const shellLine = (namespace: string, command: readonly string[]): string =>
+    inNetworkOf(namespace, image, command).map(quote).join(" ");
+  const readRoute = ["sh", "-c", ROUTE_SCRIPT, "sh", endpoint.address];
+  const script = [
+    "set -e",
+    `sender=$(${shellLine(network, readRoute)})`,
+    `host=$(${shellLine("host", readRoute)})`,
+    'case "$sender $host" in',
+    `"default default") echo ${quote(`${outputPrefix(label, endpoint)}unrouted`)} ;;`,
+    `*specific*) ${shellLine(network, connectCommand(label, [endpoint]))} ;;`,
+    "esac",
+  ];
+  return ["sh", "-c", script.join("\n")];
+}
+
+const outputPrefix = (label: string, { address, port }: Endpoint): string =>
+  `<dockernet:tcp> ${label} ${address} ${port} `;
+
+/**
+ * Finds an endpoint's outcome in the output of a probe. Throws a ProbeFailure if the output has no
+ * outcome for the endpoint.
+ */
+export function outcomeIn(printed: string, label: string, endpoint: Endpoint): Outcome {
+  const prefix = outputPrefix(label, endpoint);
   const lines = printed.replaceAll(/(?!\n)\p{Cc}/gu, "").split("\n");
-  const said = lines.find((line) => line.startsWith(start))?.slice(start.length);
-  const outcome = OUTCOMES.find((each) => each === said);
+  const reported = lines.find((line) => line.startsWith(prefix))?.slice(prefix.length);
+  const outcome = OUTCOMES.find((each) => each === reported);
   if (outcome) return outcome;
-  const reason =
-    said?.replace(/^failed /, "") ??
-    lines.findLast((line) => line !== "" && !line.startsWith("<dockernet:"));
+  const lastError = lines.findLast((line) => line !== "" && !line.startsWith("<dockernet:"));
+  const reason = reported?.replace(/^failed /, "") ?? lastError;
   throw new ProbeFailure(`the probe could not run: ${reason || "it printed nothing"}`);
 }

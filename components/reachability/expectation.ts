@@ -1,17 +1,24 @@
 import { word } from "../lib/util/quote.ts";
-import { type Endpoint, type Outcome, outcomeIn } from "./connect.ts";
+import {
+  connectCommand,
+  connectIfRouted,
+  type Endpoint,
+  inNetworkOf,
+  type Outcome,
+  outcomeIn,
+} from "./connect.ts";
 
-// Which connections decide whether one container reaches a port of another, and what their outcomes
-// mean. It needs no Pulumi.
+// Chooses the connections that show whether a container reaches a port of another container, and
+// judges their outcomes. This file does not import Pulumi.
 
 export type ExpectedReachability = "open" | "blocked";
 
-/** A container at one end, as its engine describes it. */
+/** The sender or the target of a probe, as the engine reports that container. */
 export interface ContainerEndpoint {
   readonly name: string;
-  /** Its IPv4 address on each network. */
+  /** The container's IPv4 address on each network, by network name. */
   readonly addresses: Readonly<Record<string, string>>;
-  /** The ports that its host publishes for it. */
+  /** The container's published ports. `inside` is the port within the container. */
   readonly published: readonly (Endpoint & { readonly inside: number })[];
 }
 
@@ -20,10 +27,12 @@ export interface ReachabilityQuestion {
   readonly to: ContainerEndpoint;
   readonly port: number;
   /**
-   * The target's networks whose addresses mean the target on the sender's host. Every host has its
-   * own bridges, with the same subnets.
+   * The target's networks whose addresses the sender may try. A bridge network of another host is
+   * left out, because every host uses the same subnets for its own bridges.
    */
   readonly visibleNetworks: readonly string[];
+  /** The target's networks on which the host has no address; see {@link isHiddenFromHost}. */
+  readonly hiddenNetworks: readonly string[];
   /** The addresses at which the sender would reach the target's host. */
   readonly hostAddresses: readonly string[];
   /**
@@ -33,26 +42,40 @@ export interface ReachabilityQuestion {
   readonly isOnHost: boolean;
 }
 
-/** A way from the sender to the target: over a network, or through a published port. */
+/** An address of the target: on a network, or else a published port of the target's host. */
 interface Route extends Endpoint {
   readonly network?: string;
 }
 
-/** The labels of the two probes. */
+const BRIDGE_OPTION = "com.docker.network.bridge";
+
+/**
+ * True if the host has no address on such a network, and so no route to the network's subnet. The
+ * host forwards packets for that subnet to its default gateway.
+ */
+export const isHiddenFromHost = (
+  driver: string,
+  options: Readonly<Record<string, string>>,
+): boolean =>
+  driver === "overlay" ||
+  options[`${BRIDGE_OPTION}.gateway_mode_ipv4`] === "isolated" ||
+  options[`${BRIDGE_OPTION}.inhibit_ipv4`] === "true";
+
+/** The labels that tell the sender's probe and the target's probe apart in the output. */
 export const PROBES = { sender: "sender", target: "target" } as const;
 
 const LOOPBACK = "127.0.0.1";
 
 /**
- * The connections that the target makes to itself. They show whether it listens, without which a
- * failed connection proves nothing.
+ * Returns the endpoints at which the target connects to itself. If the target does not listen, a
+ * failed connection from the sender proves nothing.
  */
 export const ownEndpoints = ({ to, port }: Pick<ReachabilityQuestion, "to" | "port">): Endpoint[] =>
   [...Object.values(to.addresses), LOOPBACK].map((address) => ({ address, port }));
 
 /**
- * The connections that the sender tries. They go to addresses, because a name that does not resolve
- * proves nothing.
+ * Returns the endpoints that the sender tries. The endpoints are addresses and not names, because a
+ * name that does not resolve proves nothing about the network.
  */
 export function routesOf({
   to,
@@ -75,7 +98,28 @@ export function routesOf({
   return [...overNetworks, ...throughHost];
 }
 
-/** Why an expectation does not hold. */
+/**
+ * Returns the commands that try the routes from the sender's network namespace. The commands run on
+ * the sender's host.
+ */
+export function senderCommands(
+  { from, hiddenNetworks }: ReachabilityQuestion,
+  routes: readonly Route[],
+  senderId: string,
+  image: string,
+): string[][] {
+  const namespace = `container:${senderId}`;
+  const mayLeaveHost = ({ network = "" }: Route): boolean =>
+    hiddenNetworks.includes(network) && !(network in from.addresses);
+  const safeRoutes = routes.filter((route) => !mayLeaveHost(route));
+  const guardedCommands = routes
+    .filter(mayLeaveHost)
+    .map((route) => connectIfRouted(namespace, image, PROBES.sender, route));
+  const safeCommand = inNetworkOf(namespace, image, connectCommand(PROBES.sender, safeRoutes));
+  return [safeCommand, ...guardedCommands];
+}
+
+/** The reason why an expectation does not hold, with a fix. */
 export interface Violation {
   readonly id:
     | "listener-missing"
@@ -86,20 +130,23 @@ export interface Violation {
     | "no-shared-network"
     | "packet-lost";
   readonly what: string;
-  /** The shared network that is the cause. */
+  /** For `leak-network`, the network that both containers are on. */
   readonly network?: string;
   readonly fix: string;
 }
 
 const shown = ({ address, port }: Endpoint): string => `${address}:${port}`;
 
-/** Judges the output of both probes. Throws a ProbeFailure if a probe could not run. */
+/**
+ * Compares the output of the sender's and the target's probes with the expectation. Throws a
+ * ProbeFailure if a probe could not run.
+ */
 export function violationsOf(
   question: ReachabilityQuestion,
   expected: ExpectedReachability,
   printed: string,
 ): Violation[] {
-  const notListening = listenerBreach(question, printed);
+  const notListening = listenerViolation(question, printed);
   if (notListening) return [notListening];
   const tried = routesOf(question).map((route) => ({
     ...route,
@@ -107,10 +154,10 @@ export function violationsOf(
   }));
   const open = tried.filter(({ outcome }) => outcome === "open");
   if (expected === "blocked") return leaks(question, open);
-  return open.length > 0 ? [] : [noWay(question, tried)];
+  return open.length > 0 ? [] : [unreachableViolation(question, tried)];
 }
 
-function listenerBreach(
+function listenerViolation(
   { to, port }: ReachabilityQuestion,
   printed: string,
 ): Violation | undefined {
@@ -145,8 +192,9 @@ function leaks({ from, to }: ReachabilityQuestion, open: readonly Route[]): Viol
       fix: `take one of the two containers off that network: in its declaration, or with docker network disconnect if it was connected by hand`,
     }),
   );
-  // Over a shared network, the target's other addresses may answer too.
-  const [routed] = shared.length === 0 ? overNetworks : [];
+  // Through a shared network the target also responds at its other addresses, which is no second
+  // leak.
+  const routed = shared.length === 0 ? overNetworks[0] : undefined;
   if (routed) {
     found.push({
       id: "leak-route",
@@ -165,7 +213,7 @@ function leaks({ from, to }: ReachabilityQuestion, open: readonly Route[]): Viol
   return found;
 }
 
-function noWay(
+function unreachableViolation(
   { from, to, port }: ReachabilityQuestion,
   tried: readonly (Route & { readonly outcome: Outcome })[],
 ): Violation {

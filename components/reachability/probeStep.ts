@@ -15,12 +15,13 @@ import {
   ownEndpoints,
   PROBES,
   routesOf,
+  senderCommands,
   violationsOf,
 } from "./expectation.ts";
 import { type AskedOnEngine, askEngine, EndProblem } from "./question.ts";
 
-// The step of a `Reachability`: whether it runs in this update, its inputs, and the verdict on its
-// output.
+// The probe step of a `Reachability`. This file decides whether the step runs in this update,
+// declares the step, and judges the step's output.
 
 const PROBE_LIMIT_SEC = 60;
 
@@ -34,7 +35,7 @@ export interface Inputs {
 
 type LastProbe = RecordedResource<{ create: string; stdin: string; stdout: string }>;
 
-/** What the step does in this run. */
+/** What the probe step does in the current preview or update. */
 type Plan =
   | {
       readonly action: "probe";
@@ -44,17 +45,17 @@ type Plan =
       readonly expect: ExpectedReachability;
       readonly script: string;
     }
-  /** The last probe stays valid, or nothing can be known. */
+  /** The result of the last probe is still valid, or the engine cannot be read. */
   | { readonly action: "keep" }
-  /** A preview does not know the ends yet, or the update may start them first. */
+  /** The preview does not know both containers yet, or the update may start them first. */
   | { readonly action: "probe later" };
 
-/** Compares both ends with the last probe. It only reads. */
+/** Decides whether to probe, by comparing both containers with the last probe. Only reads. */
 export async function planProbe(
   component: pulumi.Resource,
   inputs: Inputs | undefined,
 ): Promise<Plan> {
-  // Mocks have no engine.
+  // Under Pulumi's test mocks there is no Docker engine to read.
   if (!connection()) return { action: "keep" };
   const [engine, last] = await Promise.all([
     engineOf(component),
@@ -75,13 +76,15 @@ export async function planProbe(
     (error: Error) => error,
   );
   if (asked instanceof Error) {
-    const reason =
-      asked instanceof EndProblem
-        ? asked.message
-        : `cannot read both ends from the engine: ${asked.message}`;
+    if (asked instanceof EndProblem) {
+      if (!isPreview) throw refusal(asked.message, component);
+      await reportDrift(asked.message, component);
+      return { action: "probe later" };
+    }
+    const reason = `cannot read the sender and the target from the engine: ${asked.message}`;
     if (!isPreview) throw refusal(reason, component);
-    await (asked instanceof EndProblem ? reportDrift : reportUnknown)(reason, component);
-    return { action: asked instanceof EndProblem || !last ? "probe later" : "keep" };
+    await reportUnknown(reason, component);
+    return { action: last ? "keep" : "probe later" };
   }
 
   const script = scriptOf(asked, inputs);
@@ -94,8 +97,9 @@ export async function planProbe(
 }
 
 /**
- * The digest makes any change of an end a change of the step, also a change that the connections do
- * not show.
+ * Returns the probe step's script. The first line has a digest of both containers' networks and
+ * ports, so that Pulumi reruns the step after any change to them, even if the probed addresses stay
+ * the same.
  */
 function scriptOf(asked: AskedOnEngine, { image, expect }: Inputs): string {
   const probes = [
@@ -104,11 +108,7 @@ function scriptOf(asked: AskedOnEngine, { image, expect }: Inputs): string {
       image,
       connectCommand(PROBES.target, ownEndpoints(asked)),
     ),
-    inNetworkOf(
-      `container:${asked.senderId}`,
-      image,
-      connectCommand(PROBES.sender, routesOf(asked)),
-    ),
+    ...senderCommands(asked, routesOf(asked), asked.senderId, image),
   ];
   const lines = probes.map(
     (command) => `timeout ${PROBE_LIMIT_SEC} ${command.map(quote).join(" ")} </dev/null 2>&1 || :`,
@@ -118,7 +118,7 @@ function scriptOf(asked: AskedOnEngine, { image, expect }: Inputs): string {
 
 const STEP_INPUTS = ["create", "environment", "interpreter", "logging", "stdin"];
 
-/** The step `probe`, which only measures. The program judges its output. */
+/** Declares the step `probe`. The step only measures; {@link judge} evaluates its output. */
 export function declareProbe(
   component: pulumi.Resource,
   name: string,
@@ -127,7 +127,8 @@ export function declareProbe(
   opts: pulumi.ComponentResourceOptions | undefined,
 ): local.Command {
   const options = { ...commandOptions(component), parent: component, dependsOn: opts?.dependsOn };
-  // How this machine reaches the engine may differ from a colleague's, and is no reason to probe.
+  // Each workstation may connect to the engine differently. Ignore those inputs, so that a
+  // colleague's `up` does not probe again.
   if (plan.action === "keep")
     return new local.Command(`${name}-probe`, {}, { ...options, ignoreChanges: STEP_INPUTS });
   if (plan.action === "probe later") {
@@ -145,7 +146,7 @@ export function declareProbe(
   const args = {
     interpreter: guarded([...shell.interpreter]),
     environment: guarded(shell.environment),
-    // The number makes an update of a probe that has failed.
+    // A new attempt number makes Pulumi rerun a failed probe whose script is unchanged.
     create: `sh -s probe ${attempt}`,
     stdin: gated(plan.script, inputs),
     logging: "none" as const,
@@ -162,20 +163,20 @@ export function judge(component: pulumi.Resource, plan: Plan, printed: string): 
   return true;
 }
 
-/** Undefined if the expectation holds. */
+/** Returns the error message for the user, or undefined if the expectation holds. */
 function failureOf(
   asked: AskedOnEngine,
   expect: ExpectedReachability,
   printed: string,
 ): string | undefined {
   try {
-    const breaches = violationsOf(asked, expect, printed);
-    return breaches.length === 0
+    const violations = violationsOf(asked, expect, printed);
+    return violations.length === 0
       ? undefined
-      : breaches.map(({ what, fix }) => `${what}\nFix: ${fix}`).join("\n");
+      : violations.map(({ what, fix }) => `${what}\nFix: ${fix}`).join("\n");
   } catch (error) {
     if (error instanceof ProbeFailure)
-      return `${error.message}\nFix: give the argument image the id of an image with BusyBox`;
+      return `${error.message}\nFix: set the argument image to the id of an image that has BusyBox`;
     throw error;
   }
 }

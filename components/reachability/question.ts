@@ -1,13 +1,17 @@
 import type { Engine } from "../lib/pulumi/engine.ts";
 import type { InspectedContainer } from "../lib/util/inspected.ts";
-import type { ContainerEndpoint, ReachabilityQuestion } from "./expectation.ts";
+import {
+  type ContainerEndpoint,
+  isHiddenFromHost,
+  type ReachabilityQuestion,
+} from "./expectation.ts";
 
-/** An end cannot be probed. */
+/** Thrown if the sender or the target is missing, is stopped or has no address. */
 export class EndProblem extends Error {}
 
 /**
- * A question about two containers of one engine, with the ids of the containers in whose networks
- * the probes run.
+ * A reachability question about two containers on the same engine. The probes run in the network
+ * namespaces of the containers with these ids.
  */
 export interface AskedOnEngine extends ReachabilityQuestion {
   readonly senderId: string;
@@ -15,8 +19,8 @@ export interface AskedOnEngine extends ReachabilityQuestion {
 }
 
 /**
- * Reads both ends from their engine. Throws an EndProblem if an end is missing or stopped, and
- * another error if the engine cannot tell.
+ * Reads the sender and the target from their engine. Throws an EndProblem if a container is missing
+ * or stopped, and another error if the engine cannot be read.
  */
 export async function askEngine(
   engine: Engine,
@@ -36,13 +40,18 @@ export async function askEngine(
   }
   const senderEnd = endOf(sender);
   const isOnHost = sender.owner.HostConfig.NetworkMode === "host";
+  const targetNetworks = Object.keys(targetEnd.addresses);
+  const hiddenNetworks = (await engine.networks(targetNetworks))
+    .filter(({ Driver, Options }) => isHiddenFromHost(Driver, Options ?? {}))
+    .map(({ Name }) => Name);
   return {
     senderId: sender.container.Id,
     targetId: target.container.Id,
     from: senderEnd,
     to: targetEnd,
     port,
-    visibleNetworks: Object.keys(targetEnd.addresses),
+    visibleNetworks: targetNetworks,
+    hiddenNetworks,
     hostAddresses: isOnHost
       ? ["127.0.0.1"]
       : await engine.bridgeGateways(Object.keys(senderEnd.addresses)),
@@ -52,7 +61,7 @@ export async function askEngine(
 
 interface Joined {
   readonly container: InspectedContainer;
-  /** The container whose network namespace it has: usually itself. */
+  /** The owner of the network namespace: `container`, unless its mode is `container:ID`. */
   readonly owner: InspectedContainer;
 }
 

@@ -108,16 +108,19 @@ export class Engine {
     return this.existing("volume", names);
   }
 
+  /** Inspects the named networks, and leaves out a network that does not exist. */
+  networks(names: readonly string[]): Promise<readonly InspectedNetwork[]> {
+    return this.existing("network", names);
+  }
+
   /**
    * Returns the host's IPv4 addresses on the named networks. For an overlay network, the result is
    * the host's address on docker_gwbridge, the bridge for outbound traffic.
    */
   async bridgeGateways(names: readonly string[]): Promise<string[]> {
-    const networks = await this.existing<InspectedNetwork>("network", names);
+    const networks = await this.networks(names);
     const leadsOutside = networks.some(({ Driver, Internal }) => Driver === "overlay" && !Internal);
-    const outward = leadsOutside
-      ? await this.existing<InspectedNetwork>("network", [GWBRIDGE])
-      : [];
+    const outward = leadsOutside ? await this.networks([GWBRIDGE]) : [];
     return [...networks, ...outward]
       .filter(({ Driver }) => Driver === "bridge")
       .flatMap(({ IPAM }) => IPAM.Config ?? [])

@@ -63,7 +63,9 @@ export interface InspectedVolume {
 }
 
 export interface InspectedNetwork {
+  readonly Name: string;
   readonly Driver: string;
+  readonly Options: Readonly<Record<string, string>> | null;
   readonly Internal: boolean;
   readonly IPAM: {
     readonly Config: readonly { readonly Subnet: string; readonly Gateway?: string }[] | null;

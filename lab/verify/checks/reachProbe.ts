@@ -8,10 +8,12 @@ import {
 } from "../../../components/reachability/connect.ts";
 import {
   type ContainerEndpoint,
+  isHiddenFromHost,
   ownEndpoints,
   PROBES,
   type ReachabilityQuestion,
   routesOf,
+  senderCommands,
   type Violation,
   violationsOf,
 } from "../../../components/reachability/expectation.ts";
@@ -23,20 +25,37 @@ import { ProbeError } from "../../hosts/probeError.ts";
 import { running } from "../../hosts/required.ts";
 import type { HostSession, HostSessions } from "../../hosts/session.ts";
 
-// The probe of the component `Reachability`, for the checks of an application.
+// Runs the probe of the component `Reachability` for the `reaches` and `blocked` checks of the lab
+// `app`.
 
 type ReachCheck = CheckOf<"reach">;
 
 export interface Verdict {
-  /** Empty if the expectation holds. */
+  /** The ways in which the expectation fails; empty if the expectation holds. */
   readonly breaches: readonly Violation[];
   /** The sender's connections, each with its outcome. */
   readonly tried: string;
 }
 
+/** Returns the id of the probe's image on a host. Throws a ProbeError if the state has no id. */
+function probeImage(check: ReachCheck, on: string | undefined): string {
+  const image = check.images?.[on ?? LOCAL];
+  if (image !== undefined) return image;
+  throw new ProbeError("the probe could not run: the last up has not brought its image");
+}
+
+/** Runs a probe's command on a host, and returns the output. */
+async function runProbe(session: HostSession, command: string[]): Promise<string> {
+  const { ok, text } = await session.outcome(command);
+  if (ok) return text;
+  // A probe without endpoints has no outcome that could be missing, so check the exit code too.
+  const reason = text.split("\n").find((line) => /error/i.test(line)) ?? text;
+  throw new ProbeError(`the probe could not run: ${reason}`);
+}
+
 /**
- * Connects from the network namespace `network` (`host` or `container:ID`) of a host, and returns
- * what the probe prints.
+ * Connects to endpoints from a network namespace (`host` or `container:ID`) on the host `on`, and
+ * returns the probe's output.
  */
 type Connect = (
   on: string | undefined,
@@ -45,21 +64,11 @@ type Connect = (
   to: readonly Endpoint[],
 ) => Promise<string>;
 
-/** Throws a ProbeError if the probe cannot run. */
+/** Tests an expectation with real connections. Throws a ProbeError if the probe cannot run. */
 export async function probeReach(check: ReachCheck, sessions: HostSessions): Promise<Verdict> {
   const connect: Connect = async (on, network, label, endpoints) => {
-    const image = check.images?.[on ?? LOCAL];
-    if (image === undefined)
-      throw new ProbeError("the probe could not run: the last up has not brought its image");
-    const { ok, text } = await sessions(on).outcome(
-      inNetworkOf(network, image, connectCommand(label, endpoints)),
-    );
-    // Also if there is no endpoint whose outcome could be missing.
-    if (!ok)
-      throw new ProbeError(
-        `the probe could not run: ${text.split("\n").find((line) => /error/i.test(line)) ?? text}`,
-      );
-    return text;
+    const command = inNetworkOf(network, probeImage(check, on), connectCommand(label, endpoints));
+    return runProbe(sessions(on), command);
   };
   try {
     const { to } = check;
@@ -79,12 +88,14 @@ async function probeService(
   const { from, port, expect, name } = check;
   const [sender, target] = await Promise.all([joined(sessions, from), joined(sessions, to)]);
   const question = await questionOf(check, to, sender, target, sessions);
-  // The application connects by name, so the name must lead there too.
+  // The application connects by name, so an open port must also be reachable by that name.
   const byName = expect === "open" && name !== undefined ? [{ address: name, port }] : [];
   const endpoints = [...byName, ...routesOf(question)];
+  const image = probeImage(check, from.on);
+  const commands = senderCommands(question, endpoints, sender.container.id, image);
   const outputs = await Promise.all([
     connect(to.on, `container:${target.container.id}`, PROBES.target, ownEndpoints(question)),
-    connect(from.on, `container:${sender.container.id}`, PROBES.sender, endpoints),
+    ...commands.map((command) => runProbe(sessions(from.on), command)),
   ]);
   const printed = outputs.join("\n");
   const breaches = violationsOf(question, expect, printed);
@@ -99,7 +110,7 @@ async function probeService(
   };
 }
 
-/** Probes an address or a name that the user has given. */
+/** Probes a target that is no service: an address or a DNS name from the user's settings. */
 async function probeOutside(
   { from, port, expect }: ReachCheck,
   address: string,
@@ -120,7 +131,8 @@ async function probeOutside(
       tried,
     };
   }
-  // No probe can run in that target, so the sender's host shows whether the target listens.
+  // A probe cannot run inside an external target. Connect from the sender's host instead, to learn
+  // whether the target listens at all.
   const ofHost = outcomeIn(
     await connect(from.on, "host", PROBES.target, [endpoint]),
     PROBES.target,
@@ -151,7 +163,7 @@ const outcomesOf = (endpoints: readonly Endpoint[], printed: string): string =>
 
 interface Joined {
   readonly container: Container;
-  /** The container whose network namespace it has: usually itself. */
+  /** The owner of the network namespace: `container`, unless its mode is `container:ID`. */
   readonly owner: Container;
 }
 
@@ -178,12 +190,17 @@ async function questionOf(
   target: Joined,
   sessions: HostSessions,
 ): Promise<ReachabilityQuestion> {
-  const ends = { from: endOf(sender), to: endOf(target), port };
-  const targetNetworks = Object.keys(ends.to.addresses);
+  const targetEnd = endOf(target);
+  const targetNetworks = Object.keys(targetEnd.addresses);
   if (targetNetworks.length === 0)
     throw new ProbeError(`the container ${to.container} has no address`);
+  const networks = await sessions(to.on).networks();
+  const hiddenNetworks = targetNetworks.filter((name) => {
+    const network = networks.get(name);
+    return network !== undefined && isHiddenFromHost(network.driver, network.options);
+  });
+  const ends = { from: endOf(sender), to: targetEnd, port, hiddenNetworks };
   if (from.on !== to.on) {
-    const networks = await sessions(to.on).networks();
     const visibleNetworks = targetNetworks.filter(
       (name) => networks.get(name)?.driver === "overlay",
     );
@@ -202,8 +219,8 @@ async function questionOf(
 }
 
 /**
- * The addresses at which a container reaches its host. From an overlay, that is the address on the
- * bridge that leads outside.
+ * Returns the addresses at which a container reaches its host. A container on an overlay network
+ * reaches its host through docker_gwbridge.
  */
 async function bridgeGateways(
   session: HostSession,
