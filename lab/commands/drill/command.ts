@@ -28,7 +28,7 @@ interface Options extends Partial<Record<Action, string | true>> {
   readonly json?: true;
 }
 
-/** What an action says, by label. */
+/** The output of an action. Each key is a label in the text output, and a key in the JSON. */
 type Answer = Readonly<Record<string, string | readonly string[]>>;
 
 const action = (name: Action, help: string, value = ""): Option =>
@@ -38,8 +38,8 @@ export const drillCommand = (): Command =>
   new Command("drill")
     .summary("break a lab on purpose, to practise finding the cause")
     .description(
-      "Breaks one thing and describes only the symptom. Without an option it shows the running drill, or the list. Needs root for " +
-        "labs on this host. Exit codes: 0 success, 1 --check finds it unsolved, 2 the command failed.",
+      "Breaks one thing and describes only the symptom. Without an option, shows the running drill, or the list. Needs root for " +
+        "labs on this host. Exit codes: 0 success, 1 --check finds the drill unsolved, 2 the command failed.",
     )
     .argument("<environment>", "stack of this project")
     .addOption(action("list", "list the drills"))
@@ -51,7 +51,7 @@ export const drillCommand = (): Command =>
       ),
     )
     .addOption(new Option("--lab <lab>", "list or pick only drills of this lab").choices(LAB_NAMES))
-    .option("--level <level>", "only those of this level, 1 to 3", wholeNumber(1, 3))
+    .option("--level <level>", "list or pick only drills of this level, 1 to 3", wholeNumber(1, 3))
     .option("--yes-on-my-hosts", "allow a drill on your own hosts")
     .addOption(action("hint", "show the next hint"))
     .addOption(action("check", "end the drill if all checks of its lab pass"))
@@ -63,15 +63,7 @@ export const drillCommand = (): Command =>
 async function run(environment: string, options: Options): Promise<void> {
   const print = (data: unknown, text: string) =>
     console.log(options.json ? JSON.stringify(data, undefined, 2) : text);
-  const say = (answer: Answer) =>
-    print(
-      answer,
-      labelled(
-        Object.entries(answer).flatMap(([label, values]) =>
-          [values].flat().map((value) => [label, value]),
-        ),
-      ),
-    );
+  const say = (answer: Answer) => print(answer, answerText(answer));
   await requireEngine(environment);
   if (options.stop) return say({ undone: (await undoDrill(environment)) ?? "nothing" });
   const context = contextOf(environment, await readOutputs(environment));
@@ -83,10 +75,10 @@ async function run(environment: string, options: Options): Promise<void> {
     if (!drill)
       throw new LabError(`there is no such drill; see npx lab drill ${environment} --list`);
     await start(context, drill, options.yesOnMyHosts ?? false);
-    return say({ drill: drill.name, symptom: drill.symptom });
+    return say(introduction(environment, drill));
   }
   const journal = options.list ? undefined : readJournal(environment);
-  if (journal) return say(await goOn(context, journal, options));
+  if (journal) return say(await continueDrill(context, journal, options));
   if (options.hint || options.check || options.solve)
     throw new LabError(`no drill is running; start one: npx lab drill ${environment} --start`);
   const rows = offered.map(({ lab, level, name, symptom }) => ({ lab, level, name, symptom }));
@@ -99,17 +91,34 @@ async function run(environment: string, options: Options): Promise<void> {
   );
 }
 
+function answerText(answer: Answer): string {
+  const rows: [string, string][] = [];
+  for (const [label, values] of Object.entries(answer)) {
+    for (const value of [values].flat()) rows.push([label, value]);
+  }
+  return labelled(rows);
+}
+
+/** Describes a running drill, and tells the user how to continue. */
+function introduction(environment: string, drill: Drill): Answer {
+  const command = `npx lab drill ${environment}`;
+  return {
+    drill: drill.name,
+    symptom: drill.symptom,
+    next: `${command} --hint gives a hint, --check tests your repair, --stop undoes the drill`,
+  };
+}
+
 function pick(
   offered: readonly Drill[],
   { start: name, seed = randomInt(2 ** 32) }: Options,
 ): Drill | undefined {
   if (typeof name === "string") return offered.find((each) => each.name === name);
-  return offered[
-    createHash("sha256").update(String(seed)).digest().readUInt32BE() % offered.length
-  ];
+  const hash = createHash("sha256").update(String(seed)).digest().readUInt32BE();
+  return offered[hash % offered.length];
 }
 
-async function goOn(
+async function continueDrill(
   context: EnvironmentContext,
   journal: Journal,
   { hint, check, solve }: Options,
@@ -132,7 +141,7 @@ async function goOn(
       lesson: drill.teaches,
     };
   }
-  if (!check) return { drill: drill.name, symptom: drill.symptom };
+  if (!check) return introduction(environment, drill);
   const failed = (await failing(context, drill.lab)).map(
     (each) => `${each.check.id}: ${each.actual}`,
   );

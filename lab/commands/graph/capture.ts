@@ -5,10 +5,10 @@ import type { PlayedHop } from "../../teach/page/browser/view.ts";
 import type { Model } from "../../teach/picture/model.ts";
 import { hopText, reportOf } from "../terminal/packets.ts";
 
-/** Enough for hours of playback. */
+/** The size limit for a capture file, which is enough for hours of playback. */
 const MAX_MIB = 16;
 
-/** The hops in a file of `lab capture --pcap`, all of which must be in the picture. */
+/** Reads the hops from a file of `lab capture --pcap`. Throws if the picture lacks a hop. */
 export function playedHops(file: string, { nodes }: Pick<Model, "nodes">): PlayedHop[] {
   const found = statSync(file, { throwIfNoEntry: false });
   if (!found?.isFile()) throw new LabError(`there is no file ${file}`);
@@ -27,8 +27,8 @@ export function playedHops(file: string, { nodes }: Pick<Model, "nodes">): Playe
     })),
   );
   if (played.length === 0) throw new LabError(`${file} has no packets`);
-  const strange = played.find(({ node }) => !nodes.some(({ id }) => id === node));
-  if (strange)
-    throw new LabError(`${file} was captured at ${strange.at}, which is not in this picture`);
+  const unknownHop = played.find(({ node }) => !nodes.some(({ id }) => id === node));
+  if (unknownHop)
+    throw new LabError(`${file} was captured at ${unknownHop.at}, which is not in this picture`);
   return played;
 }

@@ -16,6 +16,7 @@ import { drawSvgWithLegend } from "../../teach/picture/svg.ts";
 import { contextOf } from "../../verify/findings/context.ts";
 import { jsonOf } from "../terminal/json.ts";
 import { playedHops } from "./capture.ts";
+import { failureReason } from "./failureReason.ts";
 
 /** Output formats, with their file extensions. */
 const FORMATS: Readonly<
@@ -48,7 +49,7 @@ export const graphCommand = (): Command =>
     .summary("draw an environment")
     .description(
       "Draws hosts, containers, networks and the links between them: from the stack's state alone, or with --live as " +
-        "they are now. Exit codes: 0 success, 1 with --live something differs from the state, 2 it could not be drawn.",
+        "they are now. Exit codes: 0 success, 1 with --live something differs from the state, 2 the command failed.",
     )
     .argument("<environment>", "stack of this project")
     .addOption(
@@ -86,7 +87,10 @@ export const graphCommand = (): Command =>
           ? await livePaths(contextOf(environment, outputs), legible(model))
           : undefined;
       write(file, await (isPage ? drawPage(legible(model), played, paths) : draw(model)));
-      process.exitCode = isSound(model) ? 0 : 1;
+      const reason = failureReason(environment, legible(model));
+      if (reason === undefined) return;
+      console.error(reason);
+      process.exitCode = 1;
     });
 
 export function destination(
@@ -116,7 +120,7 @@ export function destination(
   };
 }
 
-/** The model with every text in one line that any format can contain. */
+/** Removes line breaks and control characters from all texts, so that any format is safe. */
 const legible = (model: Model): Model =>
   JSON.parse(JSON.stringify(model), (_, value) =>
     typeof value === "string" ? printable(value).replaceAll("\n", " ") : value,
@@ -134,8 +138,3 @@ function write(file: string, text: string): void {
   }
   console.error(`${file} written`);
 }
-
-/** Whether everything that was inspected is as it should be. */
-const isSound = ({ nodes, links, checks }: Model): boolean =>
-  [...nodes, ...links].every(({ state }) => state === "up" || state === "unknown") &&
-  checks.every(({ passed }) => passed);
