@@ -1,5 +1,4 @@
 import { failureTolerance } from "../../../../components/etcd-cluster/settings.ts";
-import { counted } from "../../../../components/lib/util/lists.ts";
 import { etcdRoom, roomProblems } from "../../../hosts/etcd/room.ts";
 import { etcdHealthy, etcdMembers, etcdVersion } from "../../../hosts/etcd.ts";
 import { checkKind } from "../kind.ts";
@@ -20,14 +19,11 @@ export default checkKind("quorum", {
       ...Object.values(members).map((url) => etcdVersion(session, url)),
     ]);
     const answering = answers.filter((answer) => answer !== undefined).length;
-    const alive = `${answering} of ${names.length} members answer ${on}`;
+    const alive = `${on} reaches ${answering} of ${names.length} members`;
     const problems = (room ? roomProblems(room) : []).map(({ what }) => `; ${what}`).join("");
     const failed = (actual: string) => ({ passed: false, actual: `${actual}${problems}` });
-    if (!healthy)
-      return failed(
-        `no quorum: ${alive}, and ${names.length} ` +
-          `tolerate ${counted(failureTolerance(names.length), "failure")}`,
-      );
+    const quorum = names.length - failureTolerance(names.length);
+    if (!healthy) return failed(`no quorum: ${alive}, and a quorum needs ${quorum}`);
     if (room?.alarms === undefined) return failed(`quorum, ${alive}; etcd's alarms cannot be read`);
     const hasAllMembers =
       known.map(({ name }) => name).join() === names.join() && answering === names.length;
