@@ -5,12 +5,7 @@ import { withState } from "./stacks/environment/withState.ts";
 import { hostRecordOf } from "./stacks/settings/hostRecord.ts";
 import { hidesOutputs, readConfig } from "./stacks/settings/readConfig.ts";
 
-// The SDK captures a stack trace for every property of every resource: a third of the time of a
-// preview. Node.js's option --stack-trace-limit in NODE_OPTIONS, with any number but its default,
-// turns stack traces on again.
-if (Error.stackTraceLimit === 10) Error.stackTraceLimit = 0;
-
-/** Builds the configured labs and returns the stack's outputs. */
+/** The Pulumi program: reads the settings, builds their labs, and returns the stack's outputs. */
 export default async () => {
   const config = await withState(readConfig());
   const resources = collectResources();
@@ -19,3 +14,8 @@ export default async () => {
   if (hidesOutputs()) showDirections(outputs);
   return published;
 };
+
+// Pulumi's SDK captures a stack trace for every property of every resource, which takes a third of
+// a preview's time. To get stack traces back, put --stack-trace-limit=20 into NODE_OPTIONS.
+const DEFAULT_STACK_TRACE_LIMIT = 10;
+if (Error.stackTraceLimit === DEFAULT_STACK_TRACE_LIMIT) Error.stackTraceLimit = 0;
