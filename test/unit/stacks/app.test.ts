@@ -33,7 +33,7 @@ const shopWith = (services: object, more: object = {}) => ({
 });
 const ACROSS = { host: "node1", placement: { db: "node2" } };
 
-describe("the lab app", function () {
+describe("the app lab, which runs a Compose project", function () {
   this.timeout(30_000);
   const keyFile = join(scratchFolder(), "key");
   before(() => execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", keyFile]));
@@ -62,12 +62,16 @@ describe("the lab app", function () {
   const fitted = (settings: Record<string, string>, state: readonly ExistingResource[] = []) =>
     fitToState(parseConfig({ project: "dockernet", stack: "vms" }, settings), state);
 
-  /** The project's part of the state that an `up` with these settings leaves. */
+  /**
+   * Returns the Compose project's resources in the Pulumi state after a mocked `pulumi up` with
+   * `settings`.
+   */
   async function stateAfter(settings: Record<string, string>): Promise<ExistingResource[]> {
     const { seen, requests } = await built("vms", settings);
     const project = "urn:pulumi:vms::dockernet::dockernet:index:ComposeProject";
     return requests.map((request) => {
-      const [type, name] = [request.getType(), request.getName()];
+      const type = request.getType();
+      const name = request.getName();
       const container = request.getParent().includes("dockernet:index:Container::")
         ? "$dockernet:index:Container"
         : "";
@@ -86,29 +90,32 @@ describe("the lab app", function () {
     const sharing = (web: object, db: object) =>
       shopWith({ web: { image, ...web }, db: { image, ...db } });
     const REFUSALS: Record<string, [settings: () => Record<string, string>, ...named: string[]]> = {
-      "no file": [() => raw({ files: [] }), "app.files"],
-      "a file that is missing": [() => raw({ files: ["missing.yaml"] }), "missing.yaml"],
-      "a placement without a host": [
+      "an empty list of Compose files": [() => raw({ files: [] }), "app.files"],
+      "a Compose file that does not exist": [
+        () => raw({ files: ["missing.yaml"] }),
+        "missing.yaml",
+      ],
+      "app.placement without app.host": [
         () => raw({ placement: { db: "node2" } }),
         "app.placement",
         "app.host",
       ],
-      "an unknown host": [
+      "a placement on an unknown host": [
         () => raw({ host: "node1", placement: { db: "node3" } }),
         "app.placement.db",
         "node3",
       ],
-      "an unknown service": [
+      "a placement of an unknown service": [
         () => raw({ host: "node1", placement: { bd: "node2" } }),
         "placement.bd",
         "db",
       ],
-      "a host that is gone beside a host that runs": [
+      "a placement on a host marked gone while another host is still in use": [
         () => raw(ACROSS, SHOP, { hosts: [host(1), host(2, { gone: true })] }),
         "app.placement.db",
         "node2",
       ],
-      "a network across hosts without the lab swarm": [
+      "a network across hosts without the swarm lab": [
         () => raw(ACROSS, SHOP, { labs: ["app"] }),
         "networks.back",
         "swarm",
@@ -134,7 +141,7 @@ describe("the lab app", function () {
         "web",
         "up",
       ],
-      "a shared namespace on two hosts": [
+      "a network namespace shared by services on two hosts": [
         () => raw(ACROSS, sharing({ network_mode: "service:db" }, {})),
         "db",
         "web",
@@ -151,20 +158,20 @@ describe("the lab app", function () {
     ];
     const many = { image, scale: 15 };
     Object.assign(REFUSALS, {
-      "a misspelt sender, with the nearest name": [
+      "a misspelt source service, and suggests the closest name": [
         expecting({ from: "proxi", reaches: "db:1" }),
         "expect[0].from",
         "proxi",
         "proxy",
       ],
-      "a misspelt target, with the nearest name": [
+      "a misspelt target service, and suggests the closest name": [
         expecting({ from: "db", blocked: "wbe:1" }),
         "expect[0].blocked",
         "wbe",
         "web",
       ],
       "a target without a port": [expecting({ from: "web", reaches: "db" }), "reaches", "db:5432"],
-      "a port that does not exist": [
+      "a target port above 65535": [
         expecting({ from: "web", reaches: "db:65536" }),
         "reaches",
         "65535",
@@ -175,32 +182,32 @@ describe("the lab app", function () {
         "reaches",
         "blocked",
       ],
-      "a blocked DNS name": [
+      "an external DNS name as a blocked target": [
         expecting({ from: "web", blocked: "db.example:1" }),
         "expect[0].blocked",
         "db.example",
       ],
-      "a broken address": [
+      "a malformed IP address as a target": [
         expecting({ from: "web", reaches: "10.0.8:1" }),
         "expect[0].reaches",
         "10.0.8",
       ],
-      "a target on the host's network": [
+      "a blocked target that uses network_mode: host": [
         expecting({ from: "web", blocked: "db:1" }, { db: { image, network_mode: "host" } }),
         "db",
         "host",
       ],
-      "a sender without a replica": [
+      "a source service that is scaled to 0": [
         expecting({ from: "web", blocked: "db:1" }, { web: { image, scale: 0 } }),
         "expect[0].from",
         "web",
       ],
-      "two expectations of one connection": [
+      "two expectations for the same connection": [
         () => raw({ expect: twice }),
         "expect[1]",
         "expect[0]",
       ],
-      "more than 200 checks": [
+      "expectations that expand to more than 200 checks": [
         expecting({ from: "web", reaches: "db:1" }, { web: many, db: many }),
         "225",
         "200",
@@ -211,7 +218,7 @@ describe("the lab app", function () {
     }
   });
 
-  it("makes an internal overlay of the network across hosts, and a bridge of the other network", async () => {
+  it("uses an overlay for a network that spans hosts, and a bridge otherwise", async () => {
     const { seen, topology } = await built("vms", raw(ACROSS));
     const script = textOf(inputsOf(seen, "command:remote:Command", "app-back@node1").stdin);
     assert.match(script, /^INTERNAL='true'$[\s\S]*^NAME='shop_back-overlay'$/m);
@@ -231,7 +238,7 @@ describe("the lab app", function () {
     assert.equal(fitted(raw(ACROSS, model, { labs: ["app"] })).application?.model.name, "shop");
   });
 
-  it("turns the swarm's hit counter off, unless swarm.services asks for it", () => {
+  it("turns off the swarm lab's hit counter unless swarm.services is true", () => {
     assert.equal(fitted(raw(ACROSS)).settings.swarm.services, false);
     assert.equal(
       fitted(raw(ACROSS, SHOP, { swarm: { services: true } })).settings.swarm.services,
@@ -239,7 +246,7 @@ describe("the lab app", function () {
     );
   });
 
-  it("checks each container and each published TCP port, and gives the URLs of pages", async () => {
+  it("declares a check per container and published TCP port, and outputs web URLs", async () => {
     const { checks, urls, notes, topology } = await built(
       "vms",
       raw(ACROSS, SHOP, { publishAddress: "0.0.0.0" }),
@@ -258,7 +265,7 @@ describe("the lab app", function () {
     );
   });
 
-  it("has a check for each pair of containers in an expectation, and the probe's image on their hosts", async () => {
+  it("declares a check per container pair, and puts the probe image on their hosts", async () => {
     const expect = [
       { from: "web", reaches: "db:5432" },
       { from: "sidecar", blocked: "192.0.2.1:80" },
@@ -285,7 +292,7 @@ describe("the lab app", function () {
     assert.deepEqual(images.map(({ name }) => name).sort(), ["tiny-node1", "tiny-node2"]);
   });
 
-  it("expects no path out of an internal network, and the owner's paths for a service in another's namespace", async () => {
+  it("expects no route out of an internal network; a sidecar shares its owner's routes", async () => {
     const { topology } = await built(
       "vms",
       raw({ host: "node1" }, shopWith({ sidecar: { image, network_mode: "service:web" } })),
@@ -310,7 +317,7 @@ describe("the lab app", function () {
     assert.deepEqual(expectedOf(topology, "shop-sidecar-1", "node1")?.networks, []);
   });
 
-  it("accepts an exit with code 0 only from a job, and from a service that nothing marks as a server", async () => {
+  it("lets only jobs and services with no sign of being a server exit with code 0", async () => {
     const services = {
       db: { image },
       migration: { image, depends_on: ["db"] },
@@ -338,17 +345,17 @@ describe("the lab app", function () {
     );
   });
 
-  it("does not announce the deletion of a volume that a project keeps", () => {
+  it("does not warn about data loss for a Compose volume, which is kept on delete", () => {
     const urn =
       "urn:pulumi:vms::dockernet::dockernet:index:Lab$dockernet:index:ComposeProject$docker:index/volume:Volume::app-data";
     assert.deepEqual(deletedBy([{ op: "delete", urn }]), []);
   });
 
-  describe("after an up", () => {
+  describe("on a later pulumi up", () => {
     const ON_ONE = { host: "node1" };
     const moving = (service: string) => ({ host: "node1", placement: { [service]: "node2" } });
 
-    it("lets a service without data move", async () => {
+    it("lets a service without volumes move to another host", async () => {
       fitted(raw(moving("web")), await stateAfter(raw(ON_ONE)));
     });
 
@@ -364,7 +371,7 @@ describe("the lab app", function () {
       });
     }
 
-    it("refuses to move a volume from the workstation to a host, also under another service's name", async () => {
+    it("refuses to move a volume to another host, even if its service is renamed", async () => {
       const state = await stateAfter(raw({}));
       const { db, ...others } = SHOP.services;
       assert.throws(
@@ -373,7 +380,7 @@ describe("the lab app", function () {
       );
     });
 
-    it("lets a service move once its mount is :ro, or after an up without the service", async () => {
+    it("lets a service move once its mount is :ro, or after it was scaled to 0", async () => {
       const mounting = (mount: string) => shopWith({ db: { image, volumes: [mount] } });
       fitted(
         raw(moving("db"), mounting("./a:/a:ro")),
@@ -385,7 +392,7 @@ describe("the lab app", function () {
       );
     });
 
-    it("refuses another project name, unless projectName gives it", async () => {
+    it("refuses a changed Compose project name unless projectName confirms it", async () => {
       const state = await stateAfter(raw(ON_ONE));
       assert.throws(
         () => fitted(raw(ON_ONE, { ...SHOP, name: "store" }), state),
@@ -394,7 +401,7 @@ describe("the lab app", function () {
       fitted(raw({ ...ON_ONE, projectName: "store" }), state);
     });
 
-    it("stops if its record cannot be read", async () => {
+    it("throws if the project's record in the Pulumi state is damaged", async () => {
       const state = await stateAfter(raw(ON_ONE));
       for (const RECORD of ["{", "null", '{"projectName":"shop","services":{"db":{}}}']) {
         const damaged = state.map((each) =>

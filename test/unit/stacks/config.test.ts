@@ -29,7 +29,7 @@ describe("parseConfig", () => {
     assert.equal(new Set(ports.map(({ value }) => value)).size, 3);
   });
 
-  it("takes a number or boolean in quotes as one, and leaves texts alone", () => {
+  it("converts quoted numbers and booleans, but not in settings that are strings", () => {
     const quoted = {
       ports: '{"port":"8080"}',
       swarm: '{"debian":"12","services":"false","environment":{"N":"1"}}',
@@ -42,19 +42,19 @@ describe("parseConfig", () => {
     assert.throws(() => parse({ ports: '{"port":"70000"}' }), /ports\.port: .* 65535/);
   });
 
-  it("names sshConfig for a host's address that is a DNS name", () => {
+  it("refuses a DNS name as a host's address, and suggests sshConfig", () => {
     const hosts = JSON.stringify([
       { name: "a", address: "vm1.example.org", hostKey: "ssh-ed25519 A" },
     ]);
     assert.throws(() => parse({ hosts }), /hosts\.0\.address: .*sshConfig/);
   });
 
-  it("takes the lab etcd with swarm, and not with overlay, which has the cluster", () => {
+  it("accepts the etcd lab with swarm, but not with overlay, which has its own etcd", () => {
     assert.deepEqual(parse({ labs: '["etcd","swarm"]' }).labs, ["etcd", "swarm"]);
     assert.throws(() => parse({ labs: '["etcd","overlay"]' }), /labs: .*etcd or overlay/);
   });
 
-  it("uses the stack's settings", () => {
+  it("uses the stack's settings instead of the defaults", () => {
     const raw = {
       labs: '["counter"]',
       counter: '{"subnet":"172.20.8.0/24","gateway":"172.20.8.254","port":5000}',
@@ -80,7 +80,7 @@ describe("parseConfig", () => {
     assert.equal(config.publishAddress, "0.0.0.0");
   });
 
-  it("builds the lab that needs root only if a stack lists it, with the tutorial's addresses or others", () => {
+  it("defaults the namespaces lab to the tutorial's addresses, and accepts others", () => {
     assert.deepEqual(parse({}).settings.namespaces.addresses, ["192.168.1.1/24", "192.168.1.2/24"]);
     const config = parse({
       labs: '["namespaces"]',
@@ -96,7 +96,7 @@ describe("parseConfig", () => {
     });
   }
 
-  it("warns of public addresses, and of no others", () => {
+  it("warns about public IP addresses in selected labs, but not about private ones", () => {
     const warnings = (raw: Record<string, string>) =>
       publicAddresses(parse({ labs: '["ports","bridge","namespaces","overlay"]', ...raw })).map(
         (each) => / is public,/.test(each) && each.split(" is public")[0],
@@ -138,7 +138,7 @@ describe("parseConfig", () => {
     );
   });
 
-  it("says what is expected for a value of any wrong type at any place, without schema jargon", () => {
+  it("explains a wrongly typed value in any setting without schema jargon", () => {
     const host = { name: "a", address: "10.0.0.1", hostKey: "ssh-ed25519 A" };
     const wrong = [
       null,
@@ -157,7 +157,9 @@ describe("parseConfig", () => {
       [[]],
       "x".repeat(999),
     ];
-    /** Settings with a value at a path, which goes through the first host of a list. */
+    /**
+     * Returns settings that have `value` at `path`. A path under `hosts` goes into the first host.
+     */
     const settings = (path: readonly string[], value: unknown): unknown => {
       const [key = "", ...rest] = path;
       if (rest.length === 0) return { [key]: value };
@@ -180,7 +182,7 @@ describe("parseConfig", () => {
         } catch (error) {
           const [first, ...lines] = (error as Error).message.split("\n");
           assert.match(first ?? "", /^settings of stack basics /);
-          // The system's message follows for a file that cannot be read.
+          // Skip lines about an unreadable file, which quote the operating system's error message.
           for (const line of lines.filter((each) => !/: E[A-Z]+: /.test(each))) {
             assert.match(
               line,
@@ -198,7 +200,7 @@ describe("parseConfig", () => {
     }
   });
 
-  it("lists all problems at once, and says where the settings are", () => {
+  it("lists all problems in one error that names the settings file", () => {
     const raw = { publishAddress: "x", ports: '{"subnet":"y","port":0}' };
     assert.throws(
       () => parse(raw),
@@ -206,13 +208,13 @@ describe("parseConfig", () => {
     );
   });
 
-  it("allows a lab that is not built to overlap one that is", () => {
+  it("allows a port conflict with a lab that is not selected", () => {
     assert.doesNotThrow(() =>
       parse({ labs: '["ports"]', ports: '{"port":80}', counter: '{"port":80}' }),
     );
   });
 
-  it("refuses an unknown image origin", () => {
+  it("refuses an unknown value of DOCKERNET_IMAGES", () => {
     assert.throws(
       () => parseConfig(BASICS, {}, "docker"),
       /DOCKERNET_IMAGES: expected official or debian, got docker/,
@@ -220,8 +222,8 @@ describe("parseConfig", () => {
   });
 });
 
-describe("a built-in environment", () => {
-  it("has its settings, overridden by those of the stack, key by key of a map", () => {
+describe("the preset of a built-in environment", () => {
+  it("supplies defaults, which the stack's settings override key by key", () => {
     const preset = withPreset("practice", {});
     assert.deepEqual(JSON.parse(preset.ports ?? ""), { port: 80 });
     const own = { labs: '["ports"]', overlay: '{"nodes":3}', publishAddress: "0.0.0.0" };
@@ -231,17 +233,17 @@ describe("a built-in environment", () => {
     assert.equal(publishAddress, "0.0.0.0");
   });
 
-  it("passes on values that are not maps, for later validation", () => {
+  it("leaves a value that is not a map unchanged, for validation to refuse later", () => {
     assert.equal(withPreset("practice", { overlay: "7" }).overlay, "7");
     assert.equal(withPreset("practice", { overlay: "[" }).overlay, "[");
   });
 
-  it("does not affect a stack of another name", () => {
+  it("does not apply to a stack with another name", () => {
     assert.deepEqual(withPreset("mine", { labs: "[]" }), { labs: "[]" });
     assert.deepEqual(withPreset("toString", {}), {});
   });
 
-  it("is not a file that Pulumi writes into and Git tracks", () => {
+  it("has a Pulumi.NAME.yaml that Git ignores, because Pulumi writes to that file", () => {
     const files = execFileSync("git", ["ls-files", "stacks"], {
       cwd: PROJECT,
       encoding: "utf8",

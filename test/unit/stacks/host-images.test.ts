@@ -10,7 +10,7 @@ import { PROJECT } from "../../../toolchain/environment.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 import { built } from "../built.ts";
 
-describe("the images of the user's hosts", () => {
+describe("the container images for the user's own hosts", () => {
   const keyFile = join(scratchFolder(), "key");
   const hostKey = `ssh-ed25519 ${"AAAAC3NzaC1lZDI1NTE5AAAAI".padEnd(68, "B")}`;
   const hosts = [1, 2].map((number) => ({
@@ -55,7 +55,7 @@ describe("the images of the user's hosts", () => {
     });
   }
 
-  it("are brought once per host, the same way whatever the local images come from", async () => {
+  it("are set up once per host, whatever the lab order or local image source", async () => {
     const scripts = async (labs: readonly string[], origin: string) => {
       const { seen } = await built("vms", raw({ labs, counter: { host: "node1" } }), origin);
       const images = seen.filter(({ name }) => name.includes("-image@"));
@@ -69,8 +69,9 @@ describe("the images of the user's hosts", () => {
     assert.deepEqual(await scripts(["counter", "swarm"], "official"), first);
   });
 
-  it("have the same build context in a clone with other modes, line endings and stray files", () => {
-    const [original, clone] = [join(PROJECT, "images", "web"), scratchFolder()];
+  it("have the same build context despite file modes, line endings and stray files", () => {
+    const original = join(PROJECT, "images", "web");
+    const clone = scratchFolder();
     cpSync(original, clone, { recursive: true });
     const app = join(clone, "app.py");
     writeFileSync(app, readFileSync(app, "utf8").replaceAll("\n", "\r\n"));

@@ -23,7 +23,7 @@ const SETTINGS = {
   gone: false,
 };
 
-describe("ownHost", () => {
+describe("ownHost, which resolves the SSH login of a user's host", () => {
   const folder = scratchFolder();
 
   const host = (keyFile: string) => ownHost({ ...SETTINGS, keyFile });
@@ -34,17 +34,17 @@ describe("ownHost", () => {
   };
   const openKey = (name: string) => makeKey(name, "-t", "ed25519", "-N", "");
   const lockedKey = (name: string) => makeKey(name, "-t", "ed25519", "-N", "a passphrase");
-  /** A file in the format of ssh_config(5) with these lines. */
+  /** Writes an ssh_config(5) file with the given lines and returns the file's path. */
   const configFile = (...lines: string[]) => {
     const file = join(folder, "config");
     writeFileSync(file, [...lines, ""].join("\n"));
     return file;
   };
-  /** A host whose entry in an sshConfig has these lines. */
+  /** Resolves a host whose entry in the `sshConfig` file has the given lines. */
   const configured = (...lines: string[]) =>
     ownHost({ ...SETTINGS, sshConfig: configFile("Host a", ...lines.map((line) => `  ${line}`)) });
 
-  it("takes a host key that the settings leave out from known_hosts, and refuses a host that is not there", () => {
+  it("reads an omitted hostKey from known_hosts, and refuses a host not listed there", () => {
     const keyFile = openKey("for-known");
     const hostKey = readFileSync(`${keyFile}.pub`, "utf8").split(" ").slice(0, 2).join(" ");
     const known = join(folder, "known");
@@ -60,7 +60,7 @@ describe("ownHost", () => {
     ["PEM", ["-t", "ecdsa", "-m", "PEM"]],
     ["PKCS#8", ["-t", "ecdsa", "-m", "PKCS8"]],
   ] as const) {
-    it(`reads a key in ${what}, and refuses one with a passphrase by the name of its file`, () => {
+    it(`reads a private key in ${what}, but refuses a key that has a passphrase`, () => {
       assert.match(
         host(makeKey(`${options.at(-1)}-open`, ...options, "-N", "")).privateKey ?? "",
         /PRIVATE KEY/,
@@ -73,7 +73,7 @@ describe("ownHost", () => {
     });
   }
 
-  it("refuses connections and keys that the provider does not support, each by name", () => {
+  it("reads the login from sshConfig, and refuses options that Pulumi cannot use", () => {
     const key = openKey("configured");
     const file = `IdentityFile ${key}`;
     assert.deepEqual(
@@ -93,19 +93,19 @@ describe("ownHost", () => {
     }
   });
 
-  it("expands tokens in the path of a key like ssh", () => {
+  it("expands %h, %r and %% in an IdentityFile path as ssh does", () => {
     mkdirSync(join(folder, "a 100% b", "10.0.0.2"), { recursive: true });
     const file = openKey("a 100% b/10.0.0.2/ann");
     const line = `IdentityFile "${folder}/a 100%% b/%h/%r"`;
     assert.equal(configured("HostName 10.0.0.2", "User ann", line).ssh.keyFile, file);
   });
 
-  it("detects a public key", () => {
+  it("refuses a public key as keyFile, and names the private key's file", () => {
     const key = openKey("pair");
     assert.throws(() => host(`${key}.pub`), naming(`keyFile: ${key}.pub`, "public", ` ${key}`));
   });
 
-  it("refuses a key that others can read, and says how to restrict it", () => {
+  it("refuses a key file that other users can read, and suggests chmod 600", () => {
     const file = openKey("others");
     chmodSync(file, 0o644);
     assert.throws(() => host(file), naming(`keyFile: ${file}`, "0644", `chmod 600 ${file}`));
@@ -118,7 +118,7 @@ describe("ownHost", () => {
   describe("with an SSH agent", () => {
     const none = /Could not open a connection to your authentication agent/;
 
-    it("uses an agent that holds a key, if no file has it", async () => {
+    it("uses the agent if no usable private key file is configured", async () => {
       const locked = lockedKey("agent-locked");
       const own = ["id_rsa", "id_ecdsa", "id_ed25519"].map((name) => join(homedir(), ".ssh", name));
       await withAgent([openKey("agent-key")], () => {
@@ -141,7 +141,7 @@ describe("ownHost", () => {
       });
     });
 
-    it("prefers a readable file", async () => {
+    it("prefers a usable key file to the agent", async () => {
       const file = openKey("agent-file");
       await withAgent([file], () => {
         const locked = lockedKey("agent-second");
@@ -152,7 +152,7 @@ describe("ownHost", () => {
       });
     });
 
-    it("names both options if there is no agent, or one without a key", async () => {
+    it("suggests both keyFile and ssh-add if the agent is missing or has no keys", async () => {
       const ways = (...said: string[]) => naming("keyFile:", "ssh-add FILE", ...said);
       assert.throws(() => ownHost(SETTINGS), none);
       await withAgent([], () =>
@@ -161,14 +161,15 @@ describe("ownHost", () => {
       process.env.SSH_AUTH_SOCK = join(folder, "nobody");
       assert.throws(() => ownHost(SETTINGS), ways("Error connecting to agent"));
       delete process.env.SSH_AUTH_SOCK;
-      const [locked, absent] = [lockedKey("unloaded"), join(folder, "absent")];
+      const locked = lockedKey("unloaded");
+      const absent = join(folder, "absent");
       assert.throws(
         () => configured(`IdentityFile ${locked}`, `IdentityFile ${absent}`),
         ways("Could not open a connection", `${locked}, ${absent}`),
       );
     });
 
-    it("refuses an agent that the environment does not set, unless a file has the key", () => {
+    it("refuses an IdentityAgent other than SSH_AUTH_SOCK, unless a key file is usable", () => {
       assert.throws(
         () => configured(`IdentityFile ${join(folder, "absent")}`, "IdentityAgent /run/other"),
         naming("sshConfig: a ", "IdentityAgent /run/other", "SSH_AUTH_SOCK", "keyFile"),
@@ -177,7 +178,7 @@ describe("ownHost", () => {
       assert.equal(configured(`IdentityFile ${key}`, "IdentityAgent /run/other").ssh.keyFile, key);
     });
 
-    it("asks no agent for a host that is gone", () => {
+    it("needs no agent or key for a host that is marked gone", () => {
       const { ssh, privateKey } = ownHost({ ...SETTINGS, gone: true });
       assert.deepEqual([ssh.keyFile, privateKey], [undefined, ""]);
     });
@@ -195,7 +196,10 @@ describe("ownHost", () => {
       [hostKey = "", other = ""] = [openKey("jump-host"), openKey("jump-other")].map(lineOf);
       known = join(folder, "known hosts");
     });
-    /** A host whose sshConfig has these lines, with this entry for the jump host. */
+    /**
+     * Resolves a host whose `sshConfig` entry has the given ProxyJump value. `entry` holds the
+     * lines of the entry for the jump host, which is named bastion.
+     */
     const behind = (
       proxyJump: string,
       entry: readonly string[] = [],
@@ -212,7 +216,7 @@ describe("ownHost", () => {
       });
     const knows = (...lines: string[]) => writeFileSync(known, [...lines, ""].join("\n"));
 
-    it("reads everything from an sshConfig, like ssh", () => {
+    it("reads the jump host's address, user, port and keys from sshConfig as ssh does", () => {
       const own = openKey("jump-own");
       knows(
         `bastion.example.org,10.0.0.9 ${hostKey}`,
@@ -235,7 +239,7 @@ describe("ownHost", () => {
       assert.equal(behind("none").jump, undefined);
     });
 
-    it("uses the host's own key if the jump host has none, from a file or the agent", async () => {
+    it("logs in to the jump host with the target's key or the agent if it has no key", async () => {
       knows(`bastion ${hostKey}`);
       assert.deepEqual(behind("root@bastion", [`IdentityFile ${folder}/absent`]).jump, {
         address: "bastion",
@@ -255,7 +259,7 @@ describe("ownHost", () => {
       });
     });
 
-    it("prefers the settings to the sshConfig, and needs no sshConfig", () => {
+    it("prefers the jump setting to ProxyJump, and works without an sshConfig", () => {
       const jump = { address: "192.0.2.7", user: "ann", port: 2222, keyFile: key, hostKey };
       const all = { ...jump, privateKey: readFileSync(key, "utf8") };
       assert.deepEqual(ownHost({ ...SETTINGS, keyFile: openKey("own"), jump }).jump, all);
@@ -268,13 +272,13 @@ describe("ownHost", () => {
       );
     });
 
-    it("passes the connection to the lab command, without a private key", () => {
+    it("passes the jump host's login to the lab command without the private key", () => {
       const jump = { address: "192.0.2.7", user: "ann", port: 2222, hostKey };
       const access = accessToOwn(ownHost({ ...SETTINGS, keyFile: key, jump }));
       assert.deepEqual(access.jump, { ...jump, keyFile: key });
     });
 
-    it("reads known_hosts like ssh: hashed, by an alias, in IPv6, and without revoked keys", () => {
+    it("supports hashed names, HostKeyAlias, IPv6 and revoked keys in known_hosts", () => {
       knows(`bastion ${hostKey}`);
       execFileSync("ssh-keygen", ["-q", "-H", "-f", known], { stdio: "ignore" });
       assert.match(readFileSync(known, "utf8"), /^\|1\|/);
@@ -311,7 +315,7 @@ describe("ownHost", () => {
       }
     });
 
-    it("finds the hashed entry of a name with capitals", () => {
+    it("finds the hashed known_hosts entry for a host name with capital letters", () => {
       knows(`bastion ${hostKey}`);
       execFileSync("ssh-keygen", ["-q", "-H", "-f", known], { stdio: "ignore" });
       assert.equal(
@@ -320,7 +324,7 @@ describe("ownHost", () => {
       );
     });
 
-    it("is refused without its host key, in a sentence that says how to get it", () => {
+    it("refuses a jump host without exactly one known host key, and suggests ssh-keyscan", () => {
       const refusal = (got: number) =>
         naming(
           "jump.hostKey:",
@@ -346,7 +350,7 @@ describe("ownHost", () => {
       });
     });
 
-    it("is refused without an address", () => {
+    it("refuses a jump host without an address", () => {
       assert.throws(
         () => ownHost({ ...SETTINGS, keyFile: key, jump: { hostKey } }),
         naming("jump.address:", "ProxyJump"),
@@ -357,7 +361,7 @@ describe("ownHost", () => {
       );
     });
 
-    it("is refused in a chain, and with connections that Pulumi does not support", () => {
+    it("refuses a chain of jump hosts, and SSH options that Pulumi does not support", () => {
       knows(`bastion ${hostKey}`);
       assert.throws(() => behind("one,two"), naming("sshConfig: a ", "ProxyJump one,two"));
       assert.throws(
@@ -368,7 +372,7 @@ describe("ownHost", () => {
         assert.throws(() => behind("bastion", [line]), naming("sshConfig: bastion", line));
     });
 
-    it("is refused with an unusable key, by the setting's name", () => {
+    it("refuses an unusable key for the jump host, and names jump.keyFile", () => {
       knows(`bastion ${hostKey}`);
       const locked = lockedKey("jump-closed");
       const jump = { address: "bastion", hostKey, keyFile: locked };
@@ -385,13 +389,13 @@ describe("ownHost", () => {
       });
     });
 
-    it("is ignored for a host that is gone", () => {
+    it("ignores the jump host of a host that is marked gone", () => {
       assert.equal(behind("one,two", [], { gone: true }).jump, undefined);
     });
   });
 });
 
-describe("knownHosts", () => {
+describe("knownHosts, which recognises hosts from the previous update", () => {
   const host = (name: string, place: string, key = name): OwnHost => {
     const address = `10.0.0.${place}`;
     const hostKey = `ssh-ed25519 ${key} a comment`;
@@ -406,14 +410,14 @@ describe("knownHosts", () => {
       gone: false,
     };
   };
-  /** The record of an `up` with this host. */
+  /** Returns the host record that a `pulumi up` with the given host would leave in the state. */
   const lastUp = ({ name, ssh, hostKey, identity }: OwnHost): HostRecord => ({
     hosts: [{ name, login: { address: ssh.address, hostKey, identity } }],
   });
   const identity = (last: HostRecord, now: OwnHost, lab: "overlay" | "swarm" = "overlay") =>
     knownHosts({ labs: [lab], hosts: [now] }, last)[0]?.identity;
 
-  it("gives a machine at another address its first one as identity, and another machine none", () => {
+  it("identifies a moved host by its original address if name and host key match", () => {
     const first = lastUp(host("a", "1"));
     const moved = lastUp({ ...host("a", "9"), identity: "10.0.0.1" });
     for (const [last, now, expected] of [
@@ -430,13 +434,13 @@ describe("knownHosts", () => {
     }
   });
 
-  it("refuses another address for the node of a swarm, with the old one", () => {
+  it("refuses a new address for a swarm node, and names the old address", () => {
     assert.throws(() => identity(lastUp(host("a", "1")), host("a", "9"), "swarm"), /10\.0\.0\.1/);
     assert.equal(identity(lastUp(host("a", "1")), host("a", "9", "another"), "swarm"), undefined);
   });
 });
 
-describe("nodesProblem", () => {
+describe("nodesProblem, which guards practice nodes against replacement", () => {
   const now = {
     lab: "overlay",
     subnet: "10.0.0.0/24",
@@ -449,7 +453,7 @@ describe("nodesProblem", () => {
     hosts: [{ name: "docker-node1", practiceNode: { kind, lab, address } }],
   });
 
-  it("knows the nodes of older states, which the first release calls machines", () => {
+  it("recognises nodes in older states, including the first release's machine: ids", () => {
     for (const id of ["host:docker-node1", "machine:docker-node1"]) {
       const inferred = (...nodes: object[]) =>
         InferredHostRecord.parse({ hosts: {}, topology: { nodes } });
@@ -464,7 +468,7 @@ describe("nodesProblem", () => {
       );
     }
   });
-  it("refuses settings that replace a practice node, and no others", () => {
+  it("refuses a changed subnet, kind or lab, but accepts additional nodes", () => {
     const same = last("container", "10.0.0.141");
     assert.equal(nodesProblem(now, same), undefined);
     assert.equal(nodesProblem({ ...now, count: 3 }, same), undefined);

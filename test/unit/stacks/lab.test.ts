@@ -10,7 +10,7 @@ import { naming } from "../../support/assertions.ts";
 import { recordResources, settled } from "../mocks.ts";
 
 describe("a lab's container with a second network", () => {
-  it("is recorded on both networks", async () => {
+  it("appears on both networks in the topology", async () => {
     const identity = { project: "dockernet", stack: "practice" };
     const seen = await recordResources(identity);
     const shared = share(parseConfig(identity, { labs: '["bridge"]' }, "debian"));

@@ -7,7 +7,7 @@ import { PROJECT } from "../../../toolchain/environment.ts";
 const FOLDER = join(PROJECT, "stacks/labs");
 
 describe("the labs", () => {
-  it("have a folder each with a description and a build, and every folder is a lab's", () => {
+  it("match the folders in stacks/labs, each with a description.ts and a build.ts", () => {
     const folders = readdirSync(FOLDER, { withFileTypes: true }).filter((entry) =>
       entry.isDirectory(),
     );
@@ -18,7 +18,7 @@ describe("the labs", () => {
     }
   });
 
-  it("keep their places in the list, which pick their subnets and ports", () => {
+  it("keep their order in LAB_NAMES, which determines their default subnets and ports", () => {
     const places = [
       "ports",
       "counter",
@@ -34,13 +34,13 @@ describe("the labs", () => {
     assert.deepEqual(LAB_NAMES.slice(0, places.length), places);
   });
 
-  it("have a lesson each", () => {
+  it("each have a lesson in docs/course", () => {
     const lessons = LAB_NAMES.map((name) => (name === "etcd" ? "quorum" : name));
     for (const name of lessons)
       assert.ok(existsSync(join(PROJECT, "docs/course", `${name}.md`)), name);
   });
 
-  it("are in the order of the rows, no row twice but in etcd, which is a part of overlay", () => {
+  it("have unique, ascending tutorial rows, except etcd, which is part of overlay", () => {
     const rows = LABS_BY_ROW.filter((name) => name !== "etcd").map(
       (name) => describedLab(name).row,
     );

@@ -16,7 +16,7 @@ import { naming } from "../../support/assertions.ts";
 import { withAgent } from "../../support/hosts/sshAgent.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
-describe("advice for a failed login", () => {
+describe("the advice from ~/.ssh/config after a failed SSH login", () => {
   const home = scratchFolder();
   const file = join(home, ".ssh", "config");
   const keyFile = join(home, "key");
@@ -46,7 +46,10 @@ describe("advice for a failed login", () => {
 
   const configure = (...lines: string[]) => writeFileSync(file, `${lines.join("\n")}\n`);
   const settingsIn = (fix: string) => parse(/\{.*\}/.exec(fix)?.[0] ?? "{}");
-  /** Does what the advice says, and returns the host that results. */
+  /**
+   * Applies the advice to the settings and the SSH config file, asserts that no further advice
+   * follows, and returns the resolved host.
+   */
   function followed(settings: HostSettings, step: LoginStep) {
     const { fix } = hostLoginAdvice(settings, step) ?? assert.fail("no advice");
     const [, entry, lines] = /"(Host \S+)".*, with ([^;]*)/.exec(fix) ?? [];
@@ -56,7 +59,7 @@ describe("advice for a failed login", () => {
     return ownHost(changed);
   }
 
-  it("leads to a user whose name YAML would read as a number", () => {
+  it("keeps a numeric user name a string when the advice is pasted into YAML", () => {
     configure("Host a", "User 1000");
     assert.equal(followed(base, "authentication").ssh.user, "1000");
   });
@@ -68,7 +71,7 @@ describe("advice for a failed login", () => {
     wildcard: ["Host *"],
   };
   for (const [matched, entry] of Object.entries(entries)) {
-    it(`leads to the User, Port and IdentityFile of an entry that matches by ${matched}`, () => {
+    it(`suggests the User, Port and IdentityFile of an entry that matches by ${matched}`, () => {
       configure(...entry, "User admin7", "Port 2222", `IdentityFile ${keyFile}`);
       assert.equal(ownHost(base).ssh.user, "root");
       const { ssh, sudo } = followed({ ...base, keyFile: undefined }, "connection");
@@ -76,7 +79,7 @@ describe("advice for a failed login", () => {
       assert.equal(followed(base, "authentication").ssh.user, "admin7");
     });
 
-    it(`leads to the ProxyJump of an entry that matches by ${matched}`, () => {
+    it(`suggests the ProxyJump of an entry that matches by ${matched}`, () => {
       const known = join(home, "known");
       writeFileSync(known, `bastion ${readFileSync(`${keyFile}.pub`, "utf8")}`);
       const bastion = ["Host bastion", "ProxyJump none", `UserKnownHostsFile ${known}`];
@@ -86,13 +89,13 @@ describe("advice for a failed login", () => {
     });
   }
 
-  it("leads to sshConfig for a HostName that is not the address", () => {
+  it("suggests sshConfig if the entry's HostName differs from the host's address", () => {
     configure("Host a", "HostName a.example.org", "User admin7");
     const { ssh } = followed(base, "connection");
     assert.deepEqual([ssh.address, ssh.user], ["a.example.org", "admin7"]);
   });
 
-  it("leads to an entry under the host's name if sshConfig has one for its address, or none", () => {
+  it("suggests adding an entry for the host's name if sshConfig lacks one", () => {
     const settings = { ...base, sshConfig: file };
     configure(`Host ${address}`, "User admin7", "Port 2222");
     assert.deepEqual(followed(settings, "connection").ssh, {
@@ -105,7 +108,7 @@ describe("advice for a failed login", () => {
     assert.equal(followed(settings, "connection").ssh.address, address);
   });
 
-  it("leads to the settings of a jump host that has an entry", () => {
+  it("suggests the jump settings from the jump host's entry", () => {
     configure("Host bastion", "HostName 192.0.2.7", "User ann7", "Port 2222");
     const settings = { ...base, jump: { address: "bastion", hostKey } };
     const advised = (step: LoginStep) => settingsIn(jumpLoginAdvice(settings, step)?.fix ?? "");
@@ -113,7 +116,7 @@ describe("advice for a failed login", () => {
     assert.deepEqual(advised("authentication"), { user: "ann7" });
   });
 
-  it("is absent if the settings override the entry, the entry cannot be the cause, or the file is invalid", () => {
+  it("is omitted if the entry is overridden or irrelevant, or the file is invalid", () => {
     configure(`Host ${address}`, "User admin7");
     assert.equal(hostLoginAdvice({ ...base, user: "ann" }, "authentication"), undefined);
     assert.equal(hostLoginAdvice(base, "connection"), undefined);
@@ -121,7 +124,7 @@ describe("advice for a failed login", () => {
     assert.equal(hostLoginAdvice(base, "authentication"), undefined);
   });
 
-  it("does not ask for a keyFile that the agent has", async () => {
+  it("does not suggest a keyFile whose key the SSH agent already has", async () => {
     configure(`Host ${address}`, `IdentityFile ${keyFile}`);
     const advice = await withAgent([keyFile], () =>
       hostLoginAdvice({ ...base, keyFile: undefined }, "authentication"),
@@ -129,7 +132,7 @@ describe("advice for a failed login", () => {
     assert.equal(advice, undefined);
   });
 
-  it("is part of the errors for an unknown host key and a missing key", async () => {
+  it("is included in the errors for an unknown host key and a missing private key", async () => {
     configure(`Host ${address}`, "Port 2222", `IdentityFile ${keyFile}`);
     assert.throws(
       () => ownHost({ ...base, hostKey: undefined }),
@@ -143,7 +146,7 @@ describe("advice for a failed login", () => {
     });
   });
 
-  it("names the setting user before ssh-copy-id if root is only the default", () => {
+  it("suggests setting user before ssh-copy-id if the user only defaulted to root", () => {
     configure();
     const refused = problem("ssh-key", "rejected", "ssh-copy-id");
     const failure = {

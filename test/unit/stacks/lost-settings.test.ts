@@ -27,9 +27,9 @@ const swarmNode = (host: string, pool = "10.20.0.0/16") =>
 const practiceNodes = (...numbers: number[]) =>
   numbers.map((number) => resource("dockernet:index:PracticeNode", `docker-node${number}`));
 
-describe("default settings", () => {
+describe("the guard against default settings replacing a lost settings file", () => {
   for (const { commit } of RELEASES) {
-    it(`do not displace a lab in the state of ${commit}`, () => {
+    it(`refuses defaults that would remove a lab from the state of release ${commit}`, () => {
       const state = stateOf(commit);
       assert.match(problemOf("mine", {}, state) ?? "", /\boverlay\b/);
       assert.match(problemOf("mine", { probes: "false" }, state) ?? "", /\boverlay\b/);
@@ -39,7 +39,7 @@ describe("default settings", () => {
     });
   }
 
-  it("apply to a new environment, and to one that they have built", () => {
+  it("accepts defaults for a new environment, or for one built from the defaults", () => {
     assert.equal(problemOf("mine", {}, []), undefined);
     assert.equal(
       problemOf("swarm", {}, [...practiceNodes(1, 2), swarmNode("docker-node1")]),
@@ -47,29 +47,29 @@ describe("default settings", () => {
     );
   });
 
-  it("do not displace a preset's further nodes", () => {
+  it("refuses defaults that would remove a practice node beyond the preset's count", () => {
     assert.match(problemOf("swarm", {}, practiceNodes(1, 2, 3)) ?? "", /docker-node3/);
     assert.equal(problemOf("swarm", { swarm: '{"nodes":2}' }, practiceNodes(1, 2, 3)), undefined);
   });
 
-  it("do not displace the user's hosts, even those with the names of practice nodes", () => {
+  it("refuses defaults that would drop a user's host, even one named like a practice node", () => {
     assert.match(problemOf("swarm", {}, [swarmNode("docker-node1")]) ?? "", /docker-node1/);
     assert.equal(problemOf("swarm", { hosts: "[]" }, [swarmNode("docker-node1")]), undefined);
   });
 
-  it("do not displace a swarm with another pool", () => {
+  it("refuses defaults that would change a swarm's address pool", () => {
     const state = [...practiceNodes(1, 2), swarmNode("docker-node1", "10.21.0.0/16")];
     assert.match(problemOf("swarm", {}, state) ?? "", /10\.21\.0\.0\/16/);
     assert.equal(problemOf("swarm", { swarm: '{"pool":"10.20.0.0/16"}' }, state), undefined);
   });
 });
 
-describe("the data that an update deletes", () => {
+describe("the list of data that an update would delete", () => {
   const names = (op: string, state: readonly ExistingResource[]) =>
     deletedBy(state.map(({ urn }) => ({ op, urn }))).map((each) => each.split(" ").at(-1));
 
   for (const { commit } of RELEASES) {
-    it(`is that of etcd, the nodes and the counter in the state of ${commit}`, () => {
+    it(`names etcd, the nodes and the counter's volume for the state of ${commit}`, () => {
       const nodes = ["docker-node1", "docker-node2"];
       for (const op of ["delete", "replace"]) {
         assert.deepEqual(names(op, stateOf(commit)), [...nodes, ...nodes, "hit-counter-hits"]);

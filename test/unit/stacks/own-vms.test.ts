@@ -10,7 +10,9 @@ import { scratchFolder } from "../../support/workshop.ts";
 
 const PAGE = readFileSync(join(PROJECT, "docs/guides/own-hosts.md"), "utf8");
 const HOST_KEY = `ssh-ed25519 ${"AAAAC3NzaC1lZDI1NTE5AAAAI".padEnd(68, "B")}`;
-/** SSH configuration that Lima and Vagrant write for a machine. */
+/**
+ * Returns the SSH config that Lima writes for a VM. `vagrant` below returns Vagrant's equivalent.
+ */
 const lima = (node: string, key: string) => `Host lima-${node}
   IdentityFile "${key}"
   StrictHostKeyChecking no
@@ -41,7 +43,7 @@ const vagrant = (node: string, key: string) => `Host ${node}
   HostKeyAlgorithms +ssh-rsa
 `;
 
-describe("the page on virtual machines of the user's", () => {
+describe("the example settings in docs/guides/own-hosts.md", () => {
   const folder = scratchFolder();
   const key = join(folder, "key");
   before(() => {
@@ -51,7 +53,7 @@ describe("the page on virtual machines of the user's", () => {
     writeFileSync(join(folder, "vagrant.ssh"), nodes.map((node) => vagrant(node, key)).join(""));
   });
 
-  it("has settings that pulumi up accepts, and hosts whose SSH configuration gives address, port and user", async () => {
+  it("are valid, and resolve to the expected SSH address, port and user", async () => {
     const hostsOfPage = () =>
       [...PAGE.matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, block = ""]) => {
         const text = block

@@ -29,7 +29,7 @@ import { inputsOf } from "../mocks.ts";
 
 const hostKey = `ssh-ed25519 ${"AAAAC3NzaC1lZDI1NTE5AAAAI".padEnd(68, "B")}`;
 
-describe("labs on hosts", () => {
+describe("placing labs on the user's hosts", () => {
   const keyFile = join(scratchFolder(), "key");
   before(() => execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", keyFile]));
 
@@ -53,14 +53,15 @@ describe("labs on hosts", () => {
   const ON_SWARM = { ...ACROSS, labs: ["etcd", "swarm", "counter"] };
 
   /**
-   * The state that an `up` with these settings leaves, as far as the guards against data loss read
-   * it.
+   * Returns the Pulumi state after a mocked `pulumi up` with `settings`. The state has only the
+   * fields that the guards against data loss read.
    */
   const stateAfter = async (settings: object) => {
     const { seen, requests } = await built("vms", raw(settings));
     const typeOf = (parent: string) => parent.split("::")[2] ?? "";
     return requests.map((request) => {
-      const [type, name] = [request.getType(), request.getName()];
+      const type = request.getType();
+      const name = request.getName();
       const urn = `urn:pulumi:vms::dockernet::${typeOf(request.getParent())}$${type}::${name}`;
       return {
         type,
@@ -70,7 +71,7 @@ describe("labs on hosts", () => {
     });
   };
 
-  it("does without the local engine's answer only if no lab can be there", () => {
+  it("needs no local engine only if every selected lab is known to run remotely", () => {
     const name = uniqueName("placed");
     const withLabs = (labs: string[]) => {
       const config = { "dockernet:labs": labs, "dockernet:hosts": [host(1), host(2)] };
@@ -89,7 +90,7 @@ describe("labs on hosts", () => {
   });
 
   for (const lab of ["namespaces", "bridge", "links", "ports", "isolation", "counter", "macvlan"]) {
-    it(`has all resources, checks and objects of ${lab} on its host`, async () => {
+    it(`puts all resources, checks and topology nodes of ${lab} on the chosen host`, async () => {
       const { requests, checks, topology, hosts } = await built(
         "vms",
         raw({ labs: [lab], [lab]: { host: "node2" } }),
@@ -110,7 +111,7 @@ describe("labs on hosts", () => {
     });
   }
 
-  it("refuses hosts that cannot have the lab, by their setting", () => {
+  it("refuses an impossible placement, and names the setting at fault", () => {
     for (const [settings, setting] of [
       [{ labs: ["ports"], ports: { host: "node3" } }, "ports.host"],
       [{ ...ACROSS, labs: ["counter"] }, "counter.redisHost"],
@@ -123,7 +124,7 @@ describe("labs on hosts", () => {
     }
   });
 
-  it("allows a port once on each host", () => {
+  it("allows the same port on two hosts, but not twice on one host", () => {
     const on = (host: string) =>
       configOf({
         labs: ["ports", "counter"],
@@ -134,7 +135,7 @@ describe("labs on hosts", () => {
     assert.throws(() => on("node1"), naming("counter.port", "ports.port"));
   });
 
-  it("warns of a lab that stays here although there are hosts", () => {
+  it("warns about a lab that stays on the workstation although hosts are configured", () => {
     const levels = (settings: object) =>
       judgePlacement(configOf({ labs: ["ports"], ...settings })).map(({ level }) => level);
     assert.deepEqual([{}, { hosts: [] }, { ports: { host: "node1" } }].flatMap(levels), [
@@ -144,7 +145,7 @@ describe("labs on hosts", () => {
     ]);
   });
 
-  it("gives a URL at the host's address, or a tunnel", () => {
+  it("gives a URL for a port on 0.0.0.0, and otherwise an SSH tunnel command", () => {
     const to = (settings: object) => directionsTo(configOf(settings), "web", "node1", 80);
     assert.deepEqual(to({ publishAddress: "0.0.0.0" }), { urls: { web: "http://10.0.8.1:80/" } });
     assert.deepEqual(to({}).urls, {});
@@ -156,7 +157,7 @@ describe("labs on hosts", () => {
     assert.match(String(behind.notes), /-J root@10.0.9.1:22 root@10.0.8.1 /);
   });
 
-  it("keeps redis on its machine, and lets the application move", async () => {
+  it("refuses to move redis to another machine, but lets the web app move", async () => {
     const refusalsAfter = async (settings: object) => {
       const type = "docker:index/volume:Volume";
       const outputs = inputsOf((await built("vms", raw(settings))).seen, type, "hit-counter-hits");
@@ -178,7 +179,7 @@ describe("labs on hosts", () => {
   });
 
   for (const settings of [ACROSS, ON_SWARM]) {
-    it(`has one hit counter on the network of ${settings.labs}, whose containers leave it one by one`, async () => {
+    it(`builds one hit counter for ${settings.labs}, chained after each host's containers`, async () => {
       const { seen, requests, urls } = await built(
         "vms",
         raw({ ...settings, publishAddress: "0.0.0.0" }),
@@ -204,7 +205,7 @@ describe("labs on hosts", () => {
     });
   }
 
-  it("keeps the swarm's own counter beside a counter on one host", () => {
+  it("keeps the swarm's own hit counter if the counter lab runs on a single host", () => {
     for (const counter of [{ host: "node1" }, { host: "node1", redisHost: "node1" }]) {
       assert.equal(configOf({ ...ON_SWARM, counter }).settings.swarm.services, true);
     }
@@ -220,14 +221,14 @@ describe("labs on hosts", () => {
     fitToState(configOf(ON_SWARM), await stateAfter(ON_SWARM));
   });
 
-  it("advises one update to a swarm if no overlay runs, and keeps the other labs", async () => {
+  it("suggests switching to a swarm in one update if the overlay lab is not running", async () => {
     const refused = { ...ACROSS, labs: ["overlay", "counter", "ports"] };
     const state = await stateAfter(ON_SWARM);
     const updates = settingsAfter(wayToSwarm(configOf(refused), runsClusterStore(state)), refused);
     assert.deepEqual(updates, [{ ...ACROSS, labs: ["etcd", "swarm", "counter", "ports"] }]);
   });
 
-  it("advises updates from a running overlay to a swarm that all keep redis's volume", async () => {
+  it("suggests two updates from a running overlay to a swarm, keeping redis's volume", async () => {
     let state = await stateAfter(ACROSS);
     const updates = settingsAfter(wayToSwarm(configOf(ACROSS), runsClusterStore(state)), ACROSS);
     assert.deepEqual(
@@ -241,7 +242,7 @@ describe("labs on hosts", () => {
     assert.deepEqual(updates.at(-1), ON_SWARM);
   });
 
-  it("warns of the settings of a lab that is not built, but not of those that practice nodes use", () => {
+  it("warns about settings of an unselected lab, unless practice nodes use them", () => {
     const unused = (settings: object) =>
       unusedSettings({ ...configOf(settings), given: Object.keys(settings) }).map(
         (warning) => warning.split(" ")[0],
@@ -256,7 +257,7 @@ describe("labs on hosts", () => {
   });
 
   for (const lab of ["overlay", "swarm"]) {
-    it(`knows the hosts of ${lab} by name, in any order and after others come and go`, async () => {
+    it(`keeps the numbers of ${lab}'s hosts when hosts are reordered, added or removed`, async () => {
       const settings = (...all: number[]) => ({ labs: [lab], hosts: all.map((n) => host(n)) });
       const { config, topology } = await built("vms", raw(settings(1, 2, 3)));
       const last = hostRecordOf(config);
@@ -277,7 +278,7 @@ describe("labs on hosts", () => {
     });
   }
 
-  it("stops at an unreadable record of the hosts, and at unreadable outputs of an older state", () => {
+  it("throws if the state's host record, or an older state's topology, is damaged", () => {
     const config = configOf({ labs: ["swarm"], hosts: [host(1), host(2)] });
     const fitTo = (outputs: Record<string, unknown>) =>
       fitToState(config, [{ urn: "urn", type: RECORD_TYPE, outputs }]);

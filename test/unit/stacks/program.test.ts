@@ -22,9 +22,9 @@ const namesOf = (seen: readonly Registered[]) =>
     .filter(({ type, inputs }) => type.startsWith("docker:") && inputs.labels)
     .map(({ inputs }) => inputs.name);
 
-describe("the program", () => {
+describe("the Pulumi program", () => {
   for (const origin of ["official", "debian"]) {
-    it(`gives every container, network and volume its owner's labels, and no input an unresolved output (${origin})`, async () => {
+    it(`labels Docker objects with their owner, and stringifies no Output (${origin})`, async () => {
       const { seen } = await built("practice", TUTORIAL_PORTS, origin);
       const kinds = /^docker:.*:(Container|Network|Volume)$/;
       for (const { type, inputs } of seen.filter((each) => kinds.test(each.type))) {
@@ -39,7 +39,7 @@ describe("the program", () => {
     });
   }
 
-  it("uses official images by tag and digest, and always builds the project's own", async () => {
+  it("pins official images by tag and digest, and builds the box and web images", async () => {
     const { seen } = await built("practice", {}, "official");
     const images = seen.filter(({ type }) => type.endsWith(":RemoteImage"));
     const pulled = images.filter(({ inputs }) => !inputs.build);
@@ -52,9 +52,9 @@ describe("the program", () => {
     );
   });
 
-  // The images of the lab app are the user's.
+  // Skip the app lab, because its images come from the user's Compose files.
   for (const lab of LAB_NAMES.filter((name) => name !== "app")) {
-    it(`creates for the lab ${lab} the images that the doctor lists`, async () => {
+    it(`creates exactly the images that lab doctor expects for the ${lab} lab`, async () => {
       const raw = { labs: JSON.stringify([lab]) };
       const { seen } = await built("basics", raw);
       assert.deepEqual(
@@ -67,7 +67,7 @@ describe("the program", () => {
     });
   }
 
-  it("uses the tutorial's names in practice, and unique names elsewhere", async () => {
+  it("uses the tutorial's names in the practice stack, and prefixed names in others", async () => {
     const practice = namesOf((await built("practice", TUTORIAL_PORTS)).seen);
     const basics = namesOf((await built("basics")).seen);
     assert.deepEqual([...practice].sort(), [
@@ -102,7 +102,7 @@ describe("the program", () => {
     { labs: '["swarm"]' },
     { labs: '["overlay"]', overlay: '{"practiceNodes":"vm"}' },
   ]) {
-    it(`reserves the name of everything that it creates on this host and its engine, with ${JSON.stringify(settings)}`, async () => {
+    it(`reserves the name of every local object it creates for ${JSON.stringify(settings)}`, async () => {
       const { seen, requests, config } = await built("basics", settings);
       const local = requests.filter(
         (each) => each.getType().startsWith("docker:") && each.getProvider() === "",
@@ -131,7 +131,7 @@ describe("the program", () => {
     });
   }
 
-  it("keeps variables of the swarm's front end secret if they are secret in the settings", async () => {
+  it("keeps the swarm web service's variables secret if the settings are secret", async () => {
     const seen = await recordResources(SWARM);
     const raw = { labs: '["swarm"]', swarm: '{"environment":{"TOKEN":"hush"}}' };
     buildLabs({ ...parseConfig(SWARM, raw, "debian"), secret: true });
@@ -149,7 +149,7 @@ describe("the program", () => {
     assert.ok(seen.every(({ name }) => !name.includes("redis")));
   });
 
-  it("declares checks that match their schema, have unique ids, and cover every row of docs/reference/tutorial-coverage.md in order", async () => {
+  it("declares valid, unique checks for every row of tutorial-coverage.md, in order", async () => {
     const labs = JSON.stringify(TOGETHER.toReversed());
     const outputs = await built("practice", { ...TUTORIAL_PORTS, labs });
     const swarm = await built("swarm", { labs: '["swarm"]' });
@@ -194,7 +194,7 @@ describe("the program", () => {
     }
   });
 
-  it("builds two namespaces and their veth pair, with separate names in either environment, and covers row 3", async () => {
+  it("builds the namespaces lab: two namespaces, a veth pair and the checks of row 3", async () => {
     const labs = { labs: '["namespaces"]' };
     const { seen, ...outputs } = await built("basics", labs);
     assert.deepEqual(
@@ -211,7 +211,7 @@ describe("the program", () => {
     );
   });
 
-  it("puts the containers of the lab macvlan on the parent that the lab creates, after it, with addresses of the upper half", async () => {
+  it("builds the macvlan lab on its own parent interface, in the subnet's upper half", async () => {
     const { seen, ...outputs } = await built("basics", {
       labs: '["macvlan"]',
       macvlan: '{"subnet":"10.1.2.0/24"}',
@@ -249,7 +249,7 @@ describe("the program", () => {
     assert.equal(outputs.checks.length, 20);
   });
 
-  it("creates resources on an engine after its identity, and needs none for namespaces of this host", async () => {
+  it("records the engine's identity first, unless no lab needs an engine", async () => {
     const stdin = (seen: readonly Registered[]) =>
       seen.find(({ name, inputs }) => name === "engine" && inputs.stdin);
     const elsewhere = await recordResources(BASICS);
@@ -272,7 +272,7 @@ describe("the program", () => {
     assert.equal(stdin(none.seen), undefined);
   });
 
-  it("does not contain the checkout's path, so that another clone shows no change", async () => {
+  it("keeps the checkout's path out of all inputs, so another clone shows no diff", async () => {
     const { seen, ...outputs } = await built("practice", ALL_LABS);
     const hosts = await Promise.all(
       Object.values(outputs.hosts).map((host) => resolved(output(host))),
@@ -286,7 +286,7 @@ describe("the program", () => {
     );
   });
 
-  it("replaces a container for changes that no engine makes in place, not for its engine's own settings, and resources on a node's engine with its volume", async () => {
+  it("sets replaceOnChanges, ignoreChanges and replaceWith on Docker resources", async () => {
     const { requests } = await built("practice", ALL_LABS);
     const containers = requests.filter(
       (request) => request.getType() === "docker:index/container:Container",
@@ -316,7 +316,7 @@ describe("the program", () => {
     ]);
   });
 
-  it("creates each lab below one component of its name, and shared resources beside the labs", async () => {
+  it("creates one Lab component per lab, and shared resources at the top level", async () => {
     const { requests } = await built("practice", ALL_LABS);
     const top = requests
       .filter((request) => request.getParent() === "")
@@ -335,7 +335,7 @@ describe("the program", () => {
     );
   });
 
-  it("makes practice nodes as virtual machines by one setting, each with the LAN's address that a container has", async () => {
+  it("creates VMs for practiceNodes: vm, at the addresses that containers would get", async () => {
     const vms = { labs: '["overlay"]', overlay: '{"practiceNodes":"vm","subnet":"10.9.0.0/24"}' };
     const { seen, ...outputs } = await built("basics", vms);
     const types = seen.map(({ type }) => type);
@@ -357,7 +357,7 @@ describe("the program", () => {
     );
   });
 
-  it("gives practice nodes the slowness of their lab, and the time to start for it", async () => {
+  it("passes a lab's slowness to its practice nodes, and scales their start timeout", async () => {
     for (const lab of ["overlay", "swarm"]) {
       const { seen, hosts } = await built("basics", {
         labs: `["${lab}"]`,
@@ -374,7 +374,7 @@ describe("the program", () => {
     }
   });
 
-  it("chains the containers of each user-defined network, but not those of the default bridge or of different hosts", async () => {
+  it("chains containers on a user-defined network, not on docker0 or across hosts", async () => {
     const { requests } = await built("practice", ALL_LABS);
     const pairs = requests
       .filter((request) => request.getType() === "docker:index/container:Container")
@@ -395,7 +395,7 @@ describe("the program", () => {
     assert.deepEqual([...ordered, "test5,test6", "test12,test13"].filter(isOrdered), ordered);
   });
 
-  it("exports the same outputs as it builds", async () => {
+  it("exports the urls, checks and hosts outputs from index.ts", async () => {
     const { default: program } = await import("../../../index.ts");
     await recordResources(BASICS);
     const { urls, checks, hosts } = (await runtime.runInPulumiStack(program)) ?? assert.fail();
@@ -407,8 +407,9 @@ describe("the program", () => {
   it("has one component class per file, with the file's name and its own type token", async () => {
     const folder = new URL("../../../components/", import.meta.url);
     const files = readdirSync(folder, { recursive: true, encoding: "utf8" });
-    // A script on a host is one resource, a command of the provider's.
-    const others = ["HostScript.ts", "AddressClaim.ts", "LabContainer.ts", "PublishedService.ts"]; // the last three are former names
+    // HostScript is a single Command resource and not a component. The other three files only
+    // provide the former names of renamed components.
+    const others = ["HostScript.ts", "AddressClaim.ts", "LabContainer.ts", "PublishedService.ts"];
     const classes = files.filter(
       (file) => /^[A-Z]\w+\.ts$/.test(basename(file)) && !others.includes(basename(file)),
     );

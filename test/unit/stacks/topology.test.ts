@@ -6,7 +6,7 @@ import { TOGETHER } from "../together.ts";
 
 const everything = () => built("basics", EVERYTHING);
 
-/** Values of a field, anywhere in the checks. */
+/** Returns the distinct string values of `field` at any depth in the checks. */
 const valuesOf = (checks: unknown, field: string): string[] => {
   const found = new Set<string>();
   JSON.stringify(checks, (key, value) => {
@@ -17,7 +17,10 @@ const valuesOf = (checks: unknown, field: string): string[] => {
 };
 const namesOf = ({ nodes }: Topology, kind: string) =>
   nodes.filter((each) => each.kind === kind).map(({ name }) => name);
-/** Resources on this host's engine; engines of other hosts have their own providers. */
+/**
+ * Returns the names of the Docker resources of one kind on the workstation's engine. Resources on
+ * practice nodes are recognised by their provider and left out.
+ */
 const made = (seen: readonly Registered[], kind: string) =>
   seen
     .filter(
@@ -29,8 +32,9 @@ const made = (seen: readonly Registered[], kind: string) =>
     .map(({ inputs }) => inputs.name);
 
 describe("the topology", () => {
-  it("matches its schema, and is the same every time", async () => {
-    const [first, second] = [await everything(), await everything()];
+  it("matches its schema, and is identical for two builds", async () => {
+    const first = await everything();
+    const second = await everything();
     assert.deepEqual(Topology.parse(JSON.parse(JSON.stringify(first.topology))), first.topology);
     assert.deepEqual(first.topology, second.topology);
   });
@@ -64,10 +68,11 @@ describe("the topology", () => {
     assert.deepEqual(drawn.sort(), expected.sort());
   });
 
-  it("has the containers and networks that the program creates here, plus those that every engine has", async () => {
+  it("has the local containers and networks of the program, plus Docker's built-in ones", async () => {
     const { seen, topology: all } = await everything();
     const topology = { ...all, nodes: all.nodes.filter((node) => node.in === "host:") };
-    const linked = "dockernet-basics-test8"; // created by a script, because the provider has no links
+    // A script creates test8, because the Docker provider does not support legacy links.
+    const linked = "dockernet-basics-test8";
     assert.deepEqual(
       namesOf(topology, "container").sort(),
       [...made(seen, "Container"), linked].sort(),
@@ -79,7 +84,7 @@ describe("the topology", () => {
     assert.deepEqual(networks.sort(), made(seen, "Network").sort());
   });
 
-  it("assigns each object of a lab to the lab, and shared ones to none", async () => {
+  it("tags each object with its lab, and leaves shared objects untagged", async () => {
     for (const lab of TOGETHER) {
       const { topology } = await built("basics", { labs: JSON.stringify([lab]) });
       assert.deepEqual([...new Set(topology.nodes.flatMap((node) => node.lab ?? []))], [lab]);
@@ -91,7 +96,7 @@ describe("the topology", () => {
     );
   });
 
-  it("puts a practice node in its container, and a user's host nowhere", async () => {
+  it("nests a practice node in its container, and leaves a user's host at the top level", async () => {
     const { topology } = await everything();
     const node = topology.nodes.find(({ id }) => id === "host:docker-node1");
     assert.equal(node?.in, "container:dockernet-basics-docker-node1");
@@ -116,7 +121,7 @@ describe("the topology", () => {
     );
   });
 
-  it("grows with the hosts: each pair of members and of bridges is linked once", async () => {
+  it("links each pair of etcd members and of VXLAN endpoints once, for 4 nodes", async () => {
     const { topology } = await built("basics", { labs: '["overlay"]', overlay: '{"nodes":4}' });
     for (const kind of ["peer", "vxlan"])
       assert.equal(topology.links.filter((link) => link.kind === kind).length, 6);

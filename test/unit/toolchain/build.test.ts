@@ -20,7 +20,7 @@ import { SetupError } from "../../../toolchain/step.ts";
 import { naming } from "../../support/assertions.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
-/** A fake Go that records its calls, and copies the module's main.go as the program. */
+/** A fake `go` command that logs its calls, and "builds" by copying main.go to the output path. */
 const GO = `#!/bin/sh
 echo "$*" >>"$GO_JOURNAL"
 case $1 in
@@ -34,7 +34,7 @@ build)
 esac
 `;
 
-describe("a program that is built from source", () => {
+describe("a Go program that is built from source", () => {
   const { PATH } = process.env;
   let scratch: string;
   let program: GoProgram;
@@ -78,7 +78,7 @@ describe("a program that is built from source", () => {
     (error: Error) =>
       error instanceof SetupError && naming(...named)(error);
 
-  it("is compiled once, in its folder, without cgo, with the machine's own settings", async () => {
+  it("is compiled once, in its module folder, without cgo, keeping the user's GOFLAGS", async () => {
     assert.equal(isBuilt(program), undefined);
     const lines: string[] = [];
     const path = await build(program, { log: (line) => lines.push(line) });
@@ -95,12 +95,13 @@ describe("a program that is built from source", () => {
       "0 private.example,github.com/kreuzwerker -v -mod=readonly -buildvcs=false -trimpath";
     assert.ok(journal.includes(`${join(PROJECT, program.folder)} ${environment} `), journal);
 
-    process.env.PATH = ""; // a call of Go would fail
+    // With an empty PATH, any further call of `go` would fail.
+    process.env.PATH = "";
     assert.equal(await build(program), path);
     assert.equal(isBuilt(program), path);
   });
 
-  it("is compiled again when its sources, its module file or its flags change, but not for its documentation", async () => {
+  it("is rebuilt if sources, go.sum or flags change, but not for docs or tests", async () => {
     const first = await build(program);
     change("README.md", "of no matter");
     change("main_test.go", "package main");
@@ -114,13 +115,13 @@ describe("a program that is built from source", () => {
     assert.equal(readFileSync(first, "utf8"), "package main");
   });
 
-  it("may be built by several processes at once", async () => {
+  it("leaves a single cache entry if three builds run at the same time", async () => {
     const paths = await Promise.all([build(program), build(program), build(program)]);
     assert.equal(new Set(paths).size, 1);
     assert.deepEqual(readdirSync(join(scratch, "cache", "toolchain")).length, 1);
   });
 
-  it("reports in one sentence that Go is missing or too old", async () => {
+  it("fails with a SetupError that names the required Go if Go is missing or too old", async () => {
     process.env.GO_VERSION = "1.25";
     await assert.rejects(build(program), refusal("tool", "Go 1.25.1", " 1.25"));
     process.env.GO_VERSION = "";
@@ -139,7 +140,7 @@ describe("a program that is built from source", () => {
     assert.deepEqual(readdirSync(join(scratch, "cache", "toolchain")), []);
   });
 
-  it("is one of the project's, each a module with all its checksums", () => {
+  it("is listed in GO_PROGRAMS, with a go.sum and no replace outside its folder", () => {
     for (const name of [
       "cli",
       "command",

@@ -9,7 +9,7 @@ import { scratchFolder } from "../../support/workshop.ts";
 describe("a user's checkout", () => {
   const work = scratchFolder();
 
-  it("gives its files fixed modes in images, whatever its umask", () => {
+  it("has Dockerfiles that set the mode of each copied file, so umask does not matter", () => {
     const files = globSync("{images,test/support/images}/*/Dockerfile", { cwd: PROJECT });
     const copied = files.flatMap((file) => {
       const text = readFileSync(join(PROJECT, file), "utf8");
@@ -31,8 +31,9 @@ describe("a user's checkout", () => {
     assert.ok(new Set(copied).size >= 3, copied.join());
   });
 
-  it("has line endings that Linux reads, even if git is configured for Windows", () => {
-    const [origin, clone] = [join(work, "origin"), join(work, "clone")];
+  it("has LF line endings even if git runs with core.autocrlf=true", () => {
+    const origin = join(work, "origin");
+    const clone = join(work, "clone");
     const git = (...args: string[]) =>
       execFileSync("git", [
         "-c",
@@ -62,14 +63,14 @@ describe("a user's checkout", () => {
       assert.equal(readFileSync(join(clone, name), "utf8"), "one\ntwo\n", name);
   });
 
-  it("can hold a key in a folder of any name, which ssh would expand", () => {
+  it("can hold an SSH key at a path with a space, a percent sign and a quote", () => {
     const file = join(work, 'a b%20c"d', "key");
     const target = { address: "10.0.0.9", hostKey: "ssh-ed25519 AAAA", keyFile: file };
     const given = execFileSync("ssh", ["-G", ...sshOptions(target), "10.0.0.9"]);
     assert.match(String(given), /^identityfile .*a b%%20c"d\/key$/m);
   });
 
-  it("is refused in one sentence in a folder that PATH cannot hold", () => {
+  it("is refused by bootstrap.sh if its path has a colon, a newline or a $ expansion", () => {
     for (const name of ["a:b", "c\nd", "e$" + "{f}"]) {
       const script = join(work, name, "toolchain", "bootstrap.sh");
       mkdirSync(dirname(script), { recursive: true });

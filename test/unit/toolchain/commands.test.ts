@@ -17,7 +17,7 @@ import { stream, which } from "../../../toolchain/run.ts";
 import { systemProblem } from "../../../toolchain/systemProblem.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
-describe("the commands of a checkout", () => {
+describe("a checkout's wrapper scripts pulumi.sh and lab.sh", () => {
   let checkout: string;
   let path: string;
   beforeEach(() => {
@@ -32,7 +32,7 @@ describe("the commands of a checkout", () => {
     }
   });
 
-  /** A fake CLI that prints its arguments. */
+  /** Writes a fake `pulumi` into `folder` that prints the PULUMI_* variables under test. */
   const bringPulumi = (folder: string) => {
     const shown = [
       "PULUMI_HOME",
@@ -53,7 +53,7 @@ describe("the commands of a checkout", () => {
     bringPulumi(path);
   };
   const execute = (command: string, env: NodeJS.ProcessEnv = {}, verb = "version") => {
-    // A home of the Pulumi CLI without a login.
+    // Point PULUMI_HOME at a scratch folder, which has no Pulumi login unless a test adds one.
     const own = { PATH: path, HOME: "/elsewhere", PULUMI_HOME: join(checkout, "home") };
     const script = join(checkout, "toolchain", "commands", command);
     const { status, stdout, stderr } = spawnSync("sh", [script, verb], {
@@ -63,8 +63,9 @@ describe("the commands of a checkout", () => {
     return { status, stdout, stderr };
   };
 
-  it("say what to run first if there is neither a set-up nor a pulumi", () => {
-    // The project's own command of that name does not count.
+  it("suggest npm start if the set-up has not run and no pulumi is on PATH", () => {
+    // The `pulumi` in node_modules/.bin is the project's wrapper and must not count as a Pulumi
+    // CLI.
     const bin = join(checkout, "node_modules", ".bin");
     mkdirSync(bin, { recursive: true });
     bringPulumi(bin);
@@ -75,7 +76,7 @@ describe("the commands of a checkout", () => {
     }
   });
 
-  it("need no set-up if the user has a pulumi and a backend", () => {
+  it("work without the set-up if the user has a Pulumi CLI and a backend", () => {
     bringPulumi(path);
     const { status, stdout } = execute("pulumi.sh", { PULUMI_BACKEND_URL: "s3://states" });
     assert.equal(status, 0);
@@ -96,8 +97,8 @@ describe("the commands of a checkout", () => {
     ["no credentials", undefined, {}, true],
     ["an empty credentials file", "", {}, true],
     ["credentials after a logout", plain({}), {}, true],
-    ["a login", plain({ current: "s3://states" }), {}, false],
-    ["a token alone", undefined, { PULUMI_ACCESS_TOKEN: "token" }, false],
+    ["an existing Pulumi login", plain({ current: "s3://states" }), {}, false],
+    ["only PULUMI_ACCESS_TOKEN", undefined, { PULUMI_ACCESS_TOKEN: "token" }, false],
     ["encrypted credentials", '{"$pulumiSecureStore":1,"data":"AAAA"}', {}, false],
     ["damaged credentials", '{"curr', {}, false],
   ];
@@ -111,13 +112,13 @@ describe("the commands of a checkout", () => {
     });
   }
 
-  it("do not log in to the checkout's backend, or out of it", () => {
+  it("do not set the checkout's backend for pulumi login and pulumi logout", () => {
     setUp();
     for (const verb of ["login", "logout"])
       assert.match(execute("pulumi.sh", {}, verb).stdout, /^PULUMI_BACKEND_URL=$/m);
   });
 
-  it("let more operations than Pulumi wait at the same time on a machine with few processors", () => {
+  it("raise PULUMI_PARALLEL to 32 on a machine with few CPUs, unless the user set it", () => {
     setUp();
     const parallel = (processors: number, env: NodeJS.ProcessEnv = {}) => {
       writeFileSync(join(path, "nproc"), `#!/bin/sh\necho ${processors}\n`, { mode: 0o755 });
@@ -128,7 +129,7 @@ describe("the commands of a checkout", () => {
     assert.equal(parallel(2, { PULUMI_PARALLEL: "4" }), "4");
   });
 
-  it("run on the installed Node.js that fits the machine, without npm's link and with another node beside the CLI", () => {
+  it("run the Node.js from node_modules that matches the CPU, not the node on PATH", () => {
     setUp();
     for (const [platform, script] of Object.entries({ arm64: "exit 126", x64: "echo packaged" })) {
       const bin = join(checkout, "node_modules", `node-linux-${platform}`, "bin");
@@ -138,13 +139,13 @@ describe("the commands of a checkout", () => {
     assert.equal(execute("lab.sh").stdout, "packaged\n");
   });
 
-  it("report a set-up of another machine", () => {
+  it("blame a set-up from another machine if the recorded Pulumi CLI is missing", () => {
     setUp();
     rmSync(join(path, "pulumi"));
     assert.match(execute("lab.sh").stderr, /^error: .*Pulumi CLI .* another machine/);
   });
 
-  it("look for the user's Pulumi where the CLI does, whatever HOME is", () => {
+  it("default PULUMI_HOME to the account's home folder, not to $HOME, as Pulumi does", () => {
     setUp();
     assert.match(
       execute("pulumi.sh").stdout,
@@ -154,7 +155,7 @@ describe("the commands of a checkout", () => {
     assert.match(stdout, new RegExp(`^PULUMI_HOME=${join(accountHome(), ".pulumi")}$`, "m"));
   });
 
-  it("accept an empty passphrase, and use the checkout's if there is none", () => {
+  it("use the checkout's passphrase only if the user set none, not even an empty one", () => {
     setUp();
     const file = (env?: NodeJS.ProcessEnv) =>
       /^PULUMI_CONFIG_PASSPHRASE_FILE=(.*)$/m.exec(execute("pulumi.sh", env).stdout)?.[1];
@@ -165,7 +166,7 @@ describe("the commands of a checkout", () => {
 });
 
 describe("bootstrap.sh", () => {
-  it("installs all packages whatever the user's npm settings omit, and only once", () => {
+  it("installs all npm packages once, even if the user's npm settings omit some", () => {
     const checkout = realpathSync(scratchFolder());
     mkdirSync(join(checkout, "toolchain"));
     for (const name of ["bootstrap.sh", "commands"]) {
@@ -204,14 +205,14 @@ describe("bootstrap.sh", () => {
     assert.match(first.stdout, /npm packages installed in/, first.stderr);
     assert.ok(existsSync(join(checkout, "node_modules", ".bin", "dev-command")));
     assert.equal(start().stdout, "42\n");
-    // Packages that npm removes later are installed again.
+    // If npm removes packages later, the next run of bootstrap.sh must install the packages again.
     npm("prune", "--omit=dev", "--offline", "--no-audit");
     assert.match(start().stdout, /installing the npm packages/);
   }).timeout(120_000);
 });
 
-describe("a system error", () => {
-  it("is described in one sentence: a missing program, a file that is not writable, a failed command", async () => {
+describe("systemProblem", () => {
+  it("explains a missing program, an unwritable file and a failed command, not a bug", async () => {
     const said = (work: () => unknown) =>
       Promise.resolve()
         .then(work)
@@ -233,8 +234,8 @@ describe("a system error", () => {
 });
 
 describe("an outdated Node.js", () => {
-  it("is reported by the first files that the commands load", () => {
-    // The same file, with an older version number.
+  it("makes each entry point exit with code 2 and name the required version", () => {
+    // Run the current Node.js binary, but make the binary report an older version.
     const old = 'Object.defineProperty(process.versions, "node", { value: "22.17.1" });';
     for (const file of ["lab/main.js", "lab/guard.js", "lab/backend.js"]) {
       const args = [

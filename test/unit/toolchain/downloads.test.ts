@@ -16,7 +16,7 @@ import {
 } from "../../../toolchain/downloads.ts";
 import { messageOf, naming } from "../../support/assertions.ts";
 
-describe("the downloads of the set-up", () => {
+describe("the set-up's downloads of Pulumi archives", () => {
   const archive = providerArchive("docker", "5.2.0");
   const name = basename(archive.path);
   const LIST = "pulumi-docker_5.2.0_checksums.txt";
@@ -69,7 +69,10 @@ describe("the downloads of the set-up", () => {
     server.close();
   });
 
-  /** Downloads the archive, and returns what the set-up prints. */
+  /**
+   * Downloads the archive, passes the file to `use`, and returns what the set-up printed. Also
+   * asserts that the output does not contain the password.
+   */
   async function download(use: (file: string) => void): Promise<string> {
     const lines: string[] = [];
     const log = mock.method(console, "log", (line: string) => lines.push(line));
@@ -88,7 +91,7 @@ describe("the downloads of the set-up", () => {
     assert.doesNotMatch(message, /hunter2/);
   }
 
-  it("ask GitHub and Pulumi's site through the proxy with its login, and find nothing if it refuses both", async () => {
+  it("try GitHub and get.pulumi.com through the proxy, and find nothing if it refuses", async () => {
     forget();
     for (const scheme of ["http://", ""]) {
       tunnels.clear();
@@ -101,14 +104,14 @@ describe("the downloads of the set-up", () => {
     }
   });
 
-  it("fail with a malformed proxy", async () => {
+  it("fail with an error that names http_proxy if the proxy URL is malformed", async () => {
     for (const password of ["hunter2#", "hunter2%"]) {
       process.env.http_proxy = `http://me:${password}@${address}`;
       await assertRefused("http_proxy");
     }
   });
 
-  it("come from a mirror whose password is in no command line, and are removed after their use", async () => {
+  it("keep the mirror's password out of command lines, and are deleted after use", async () => {
     const children: ChildProcess[] = [];
     const record = (event: unknown) => children.push((event as { process: ChildProcess }).process);
     const seen: string[] = [];
@@ -121,7 +124,7 @@ describe("the downloads of the set-up", () => {
     assert.doesNotMatch(children.flatMap(({ spawnargs }) => spawnargs).join(), /hunter2/);
   });
 
-  it("fail with a mirror that is no URL, lacks the file or refuses, where a build from source would hide that", async () => {
+  it("fail instead of building from source if the mirror URL is bad, or gives 401 or 404", async () => {
     for (const [mirror, said] of [
       ["me:hunter2@mirror.example", "mirror.example"],
       [`http://me:a/hunter2@${address}`, "%2F"],
@@ -133,12 +136,12 @@ describe("the downloads of the set-up", () => {
     }
   });
 
-  it("use no file that broke off", async () => {
+  it("are not used if the connection closes before the file is complete", async () => {
     answers[name] = cut;
     await assertRefused(name);
   });
 
-  it("are verified with lists in the formats of the releases", async () => {
+  it("are verified against SHA-256 and SHA-1 checksum lists in Pulumi's formats", async () => {
     assert.equal(cliArchive("3.259.0").checksums, "pulumi-3.259.0-checksums.txt");
     for (const [algorithm, path] of [
       ["sha256", name],
@@ -150,10 +153,10 @@ describe("the downloads of the set-up", () => {
   });
 
   for (const [what, answer, said] of [
-    ["has another checksum", body(`${sum("sha256", "other")}  ${name}\n`), sum("sha256")],
+    ["has a different checksum", body(`${sum("sha256", "other")}  ${name}\n`), sum("sha256")],
     ["lacks the archive", body(`${sum("sha256")}  other.tar.gz\n`), LIST],
-    ["breaks off", cut, LIST],
-    ["cannot be served", status(503), "503"],
+    ["is truncated", cut, LIST],
+    ["fails with HTTP 503", status(503), "503"],
   ] as const) {
     it(`are not used if the list of checksums ${what}`, async () => {
       answers[LIST] = answer;
@@ -161,7 +164,7 @@ describe("the downloads of the set-up", () => {
     });
   }
 
-  it("are used with a warning if a mirror has no list", async () => {
+  it("are used with a warning if the mirror has no checksum list", async () => {
     for (const code of [403, 404]) {
       answers[LIST] = status(code);
       naming("warning", name, LIST, String(code))({ message: await download(() => {}) });

@@ -29,7 +29,7 @@ describe("a checkout whose packages are older than its code, as after git pull",
   });
 
   for (const command of ["lab/guard.js preview", "lab/main.js doctor --help"]) {
-    it(`names a missing package and the set-up, without a stack trace: ${command}`, () => {
+    it(`names the missing package and npm run setup, without a stack trace: ${command}`, () => {
       const { status, stderr } = node(...command.split(" "));
       assert.equal(status, 2);
       assert.match(stderr, /^error: .*\(zod\).*npm run setup/);
@@ -37,19 +37,19 @@ describe("a checkout whose packages are older than its code, as after git pull",
     });
   }
 
-  it("tells the user's own CLI about a package that is too old", () => {
+  it("reports a package that is too old when a Pulumi CLI runs main.js directly", () => {
     mkdirSync(zod);
     writeFileSync(join(zod, "package.json"), JSON.stringify({ name: "zod", version: "1.0.0" }));
     writeFileSync(join(zod, "index.js"), "");
     assert.match(node("main.js").stderr, /RunError: .*\(zod\).*npm run setup/);
   });
 
-  it("shows the original error if the lock file cannot be read", () => {
+  it("shows the original error if package-lock.json cannot be parsed", () => {
     writeFileSync(lock, "<<<<<<< HEAD");
     assert.match(node("main.js").stderr, /ERR_MODULE_NOT_FOUND.*zod/);
   });
 
-  it("does not blame packages that are up to date", () => {
+  it("does not blame the packages for an error if they are up to date", () => {
     assert.equal(packagesProblem(new TypeError("a defect")), undefined);
   });
 });

@@ -21,7 +21,10 @@ import { type Installed, installPackage } from "../../support/package/built.ts";
 import { FORWARD } from "../../support/package/examples.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
-/** A program's body: makes two components under Pulumi's mocks and prints what was registered. */
+/**
+ * The body of a test program that creates two components under Pulumi's mocks and prints the
+ * registered resources.
+ */
 const BODY = `
 const seen = [];
 pulumi.runtime.setMocks({
@@ -43,7 +46,10 @@ const MADE = [
   ["command:local:Command", "key", "timeout -k 30 300 sh -s -- up"],
 ];
 
-/** A strict program that uses arguments, outputs and types of the package. */
+/**
+ * A TypeScript program that uses the package's arguments, outputs and types, and must compile in
+ * strict mode.
+ */
 const TYPED = `
 import * as pulumi from "@pulumi/pulumi";
 import { BridgeNetwork, Container, type ContainerArgs, type Host, packagedImage, ServiceImage, VethPair } from "dockernet";
@@ -81,7 +87,7 @@ describe("the npm package", function () {
   };
   const node = (...args: string[]) => run(process.execPath, args, { cwd: installed.program });
 
-  /** Compiles programs strictly; throws with the compiler's errors. */
+  /** Type-checks programs in strict mode, and throws the compiler's errors if the check fails. */
   const compile = (options: readonly string[], ...programs: string[]) =>
     run("tsc", [...STRICT, "--types", "node", ...options, ...programs], {
       cwd: installed.program,
@@ -95,7 +101,7 @@ describe("the npm package", function () {
     api = publicApi(installed.unpacked);
   });
 
-  it("has modules with declarations and maps, and nothing that its components do not need", () => {
+  it("contains modules, declarations, source maps, scripts and images, and no extras", () => {
     const modules = paths().flatMap((path) => /^dist\/(.*)\.js$/.exec(path)?.[1] ?? []);
     assert.ok(modules.includes("index") && modules.length > 40, modules.join());
     const compiled = modules.flatMap((module) =>
@@ -135,14 +141,14 @@ describe("the npm package", function () {
     assert.ok(command.length < 450_000, `${command.length} bytes`);
   });
 
-  it("has the command dockernet", async () => {
+  it("provides a working dockernet command", async () => {
     assert.match(
       await run(join(installed.unpacked, manifest.bin.dockernet), ["--help"]),
       /^ +explain .*^ +capture /ms,
     );
   });
 
-  it("brings two packages besides its peers, whose ranges include what this project runs with", () => {
+  it("has two dependencies, and peer and Node.js ranges that fit the supported versions", () => {
     const { dependencies, peerDependencies, devDependencies, engines } = manifest;
     assert.deepEqual(Object.keys(dependencies), ["@balena/dockerignore", "ip-address"]);
     assert.deepEqual(Object.keys(peerDependencies), [
@@ -179,12 +185,12 @@ describe("the npm package", function () {
     );
   });
 
-  it("satisfies publint", async () => {
+  it("passes publint in strict mode", async () => {
     const { messages } = await publint({ pkgDir: installed.unpacked, pack: false, strict: true });
     assert.deepEqual(messages, []);
   });
 
-  it("has maps with its sources", () => {
+  it("embeds the TypeScript source in each source map", () => {
     for (const map of globSync("**/*.js.map", { cwd: join(installed.unpacked, "dist") })) {
       const { sourcesContent } = JSON.parse(
         readFileSync(join(installed.unpacked, "dist", map), "utf8"),
@@ -194,7 +200,7 @@ describe("the npm package", function () {
     }
   });
 
-  it("finds its scripts, and the scripts that those include", async () => {
+  it("contains every shell script that a module or another script refers to", async () => {
     const { readScript } = await import(
       pathToFileURL(join(installed.unpacked, "dist/host-script/scriptText.js")).href
     );
@@ -206,10 +212,11 @@ describe("the npm package", function () {
       );
     }
     for (const module of globSync("dist/**/*.js", { cwd: installed.unpacked })) {
+      // Strip doc comments, because their examples refer to files that are not in the package.
       const text = readFileSync(join(installed.unpacked, module), "utf8").replaceAll(
         /^ \*.*/gm,
         "",
-      ); // without examples
+      );
       for (const [, name = ""] of text.matchAll(/new URL\("([^"]+)", import\.meta\.url\)/g))
         assert.ok(
           existsSync(join(installed.unpacked, dirname(module), name)),
@@ -218,7 +225,7 @@ describe("the npm package", function () {
     }
   });
 
-  it("has the build contexts that packagedImage names", async () => {
+  it("contains the Docker build contexts that packagedImage returns", async () => {
     const text =
       'import { packagedImage } from "dockernet"; console.log(JSON.stringify(["web", "box", "node"].map((each) => packagedImage(each))))';
     for (const { repository, context, base } of JSON.parse(
@@ -230,7 +237,7 @@ describe("the npm package", function () {
     }
   });
 
-  it("is imported by an ES module and required by a CommonJS program", async () => {
+  it("can be imported by an ES module and required by a CommonJS program", async () => {
     const esm = write(
       "program.mjs",
       `import * as pulumi from "@pulumi/pulumi";\nimport { BridgeNetwork, SshKey } from "dockernet";\n${BODY}`,
@@ -243,10 +250,11 @@ describe("the npm package", function () {
       assert.deepEqual(JSON.parse(printed).sort(), [...MADE].sort());
   });
 
-  it("is loaded by Pulumi's own TypeScript loader, as a CommonJS program", async () => {
+  it("can be loaded by Pulumi's TypeScript loader from a CommonJS program", async () => {
     const program = `import * as pulumi from "@pulumi/pulumi";\nimport { BridgeNetwork, SshKey } from "dockernet";\n${BODY}`;
     write("loaded.ts", program.replace("const seen = []", "const seen: unknown[] = []"));
-    // What cmd/run/run.js of the SDK does for a program without "type": "module".
+    // This loader imitates how cmd/run/run.js in the Pulumi SDK loads a program whose package.json
+    // lacks "type": "module".
     const loader = write(
       "loader.cjs",
       `const { typeScriptRequireStrings } = require("@pulumi/pulumi/tsutils");
@@ -281,7 +289,7 @@ describe("the npm package", function () {
     });
   }
 
-  it("has an example for each component, of at most ten lines but for a whole overlay, which compiles and runs", async () => {
+  it("has a short example for each component, which compiles and runs", async () => {
     const examples = componentsOf(api).map(({ name, example }) => ({
       name,
       lines: example.split("\n"),
@@ -320,15 +328,15 @@ describe("the npm package", function () {
     );
   });
 
-  it("has declarations without errors, for programs that check those of libraries", () => {
+  it("has type declarations that compile without skipLibCheck", () => {
     assert.deepEqual(api.errors, []);
   });
 
-  it("exports every type that a public declaration names", () => {
+  it("exports every type that a public declaration refers to", () => {
     assert.deepEqual(api.missing, []);
   });
 
-  it("has the reference in docs/reference/, and nothing else is there", () => {
+  it("matches the generated pages in docs/reference/, which has no stale files", () => {
     const folder = join(PROJECT, "docs", "reference");
     const pages = referencePages(api);
     assert.deepEqual(
@@ -345,7 +353,7 @@ describe("the npm package", function () {
     }
   });
 
-  it("has the schema of the provider for other languages", () => {
+  it("ships an up-to-date provider schema for other Pulumi languages", () => {
     const written = readFileSync(join(PROJECT, "components", "provider", "schema.json"), "utf8");
     const why = "the package has changed; npm run reference writes components/provider/schema.json";
     assert.equal(written, schemaText(api, manifest), why);
@@ -355,7 +363,7 @@ describe("the npm package", function () {
     );
   });
 
-  it("offers every component to other languages, with all arguments, outputs, comments and defaults", () => {
+  it("has each component's arguments, outputs, comments and defaults in the schema", () => {
     const { resources, types } = JSON.parse(
       readFileSync(join(PROJECT, "components", "provider", "schema.json"), "utf8"),
     );
@@ -397,7 +405,7 @@ describe("the npm package", function () {
       assert.ok(token in (kind === "types" ? types : resources), token);
   });
 
-  it("has a meaning for everything public, and a default or the lack of one for each optional argument", () => {
+  it("has a doc comment for every member of a public component or type", () => {
     const items = [...componentsOf(api), ...typesOf(api)];
     const members = items.flatMap(({ name, members }) =>
       members.map((each) => ({ ...each, of: name })),
@@ -409,7 +417,7 @@ describe("the npm package", function () {
     );
   });
 
-  it("has at most three required arguments for a component, apart from those that say what it connects", () => {
+  it("requires at most three arguments per component, apart from a list of exceptions", () => {
     const types = typesOf(api);
     const required = componentsOf(api).map(({ name, argsType }) => {
       const args = types.find((type) => type.name === argsType)?.members ?? [];

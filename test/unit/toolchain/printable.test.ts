@@ -8,8 +8,8 @@ import { printable } from "../../../toolchain/printable.ts";
 
 const SEED = 1;
 
-describe("text for a terminal", () => {
-  it("has no control character, and as JSON the same values", () => {
+describe("printable, which sanitises text for a terminal", () => {
+  it("escapes control characters, and keeps the values of JSON text", () => {
     const text = fc.string({ unit: "binary" });
     fc.assert(
       fc.property(text, (any) => {
@@ -20,8 +20,9 @@ describe("text for a terminal", () => {
       }),
       { seed: SEED },
     );
+    // These long inputs would time out if masking passwords took more than linear time.
     for (const part of ["http://a:", "a:=", "@"])
-      assert.ok(printable(`${part.repeat(50_000)}/@b:1`)); // in linear time
+      assert.ok(printable(`${part.repeat(50_000)}/@b:1`));
     assert.equal(printable("one\ttwo\r\n\u001b[31mred"), "one two\n\\u001b[31mred");
   });
 
@@ -39,11 +40,11 @@ describe("text for a terminal", () => {
     ["etcd:3.5@sha256:4bf3"],
   ];
   for (const [text, shown = text] of cases) {
-    it(`${text} is ${shown === text ? "unchanged" : "without its password"}`, () =>
+    it(`${shown === text ? "does not change" : "masks the password in"} ${text}`, () =>
       assert.equal(printable(text), shown));
   }
 
-  it("is what commands print, also of what the user typed", () => {
+  it("is applied to the lab command's output, including echoed user input", () => {
     const lab = join(PROJECT, "lab", "lab.ts");
     const { stderr, status } = spawnSync(process.execPath, [lab, "verify", "--\u001b[2J"], {
       encoding: "utf8",
@@ -55,7 +56,7 @@ describe("text for a terminal", () => {
 });
 
 describe("a table", () => {
-  it("has straight columns whatever its cells contain", () => {
+  it("aligns columns with wide, combining and control characters and multi-line cells", () => {
     const rows = [
       ["\u7db2\u8def", "a"],
       ["e\u0301\u{1f433}", "b\nc"],

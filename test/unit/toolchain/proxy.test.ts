@@ -11,7 +11,10 @@ const NAMES = ["http_proxy", "https_proxy", "all_proxy", "no_proxy"].flatMap((na
   name.toUpperCase(),
 ]);
 
-/** Proxy variables of the project's commands, if the user's shell has these. */
+/**
+ * Runs proxy.sh with the user's variables, and returns the proxy variables that the project's
+ * commands would get.
+ */
 function settled(user: Readonly<Record<string, string>>): Record<string, string> {
   const script = "set -eu; . toolchain/commands/proxy.sh; env";
   const { stdout, stderr, status } = spawnSync("sh", ["-c", script], {
@@ -27,7 +30,7 @@ describe("a proxy in the user's environment", () => {
   const PROXY = "http://10.1.2.3:3128";
   const OWN = "localhost,127.0.0.1,::1";
 
-  it("is never used for this machine, whichever variable names it", () => {
+  it("is never used for localhost, whichever variable sets the proxy", () => {
     assert.deepEqual(settled({}), {});
     for (const name of ["https_proxy", "HTTPS_PROXY"]) {
       const { https_proxy, HTTPS_PROXY, no_proxy, NO_PROXY, no_grpc_proxy, http_proxy } = settled({
@@ -42,7 +45,7 @@ describe("a proxy in the user's environment", () => {
     }
     assert.equal(settled({ grpc_proxy: PROXY }).no_grpc_proxy, OWN);
   });
-  it("keeps the user's exceptions, and adds an engine on another machine", () => {
+  it("keeps the user's no_proxy entries, and adds a remote DOCKER_HOST to them", () => {
     const user = { http_proxy: PROXY, no_proxy: "example.org,127.0.0.1", NO_PROXY: ".corp" };
     assert.equal(settled(user).NO_PROXY, "example.org,127.0.0.1,.corp,localhost,::1");
     assert.equal(settled({ http_proxy: PROXY, no_proxy: "*" }).no_proxy, "*");
@@ -53,7 +56,7 @@ describe("a proxy in the user's environment", () => {
       OWN,
     );
   });
-  it("is used to test whether Pulumi's site answers, as for a download", async () => {
+  it("is used for the request that tests whether a download site is reachable", async () => {
     const asked: string[] = [];
     const proxy = createServer((request, response) => {
       asked.push(String(request.url));
@@ -78,7 +81,7 @@ describe("a proxy in the user's environment", () => {
       proxy.close();
     }
   });
-  it("is reported by the doctor, with a warning if it refuses connections", () => {
+  it("is reported by lab doctor, with a warning if the proxy refuses connections", () => {
     const judged = (line: string) =>
       judgeProxies(readFacts(`proxy ${line}`)).map(({ level, what }) => `${level}: ${what}`);
     assert.match(

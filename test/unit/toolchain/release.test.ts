@@ -7,7 +7,7 @@ import { PROJECT } from "../../../toolchain/environment.ts";
 import { openSteps } from "../../../toolchain/package/readiness.ts";
 import { FIT } from "../../runner/matrix/rows.ts";
 
-/** The parts of a workflow that a test reads. */
+/** The fields of a GitHub Actions workflow that these tests read. */
 const Workflow = z.object({
   jobs: z.record(
     z.string(),
@@ -28,11 +28,11 @@ describe("a release of the npm package", () => {
     changelog: "# Changelog\n\n## [1.2.3] - 2026-01-01\n",
   };
 
-  it("is ready in a clean checkout, on the tag of its version, with an entry in its changelog", () => {
+  it("is ready with a clean checkout, a version tag and a changelog entry", () => {
     assert.deepEqual(openSteps(ready), []);
   });
 
-  it("names what is missing", () => {
+  it("lists uncommitted files, a missing changelog entry and a missing tag as steps", () => {
     assert.deepEqual(
       openSteps({
         version: "1.2.4",
@@ -49,7 +49,7 @@ describe("a release of the npm package", () => {
   });
 });
 
-describe("the workflow for forks", () => {
+describe("the GitHub Actions workflow test.yml", () => {
   const { jobs } = Workflow.parse(
     parse(readFileSync(join(PROJECT, ".github", "workflows", "test.yml"), "utf8")),
   );
@@ -57,7 +57,7 @@ describe("the workflow for forks", () => {
     steps.flatMap(({ run }) => run ?? []),
   );
 
-  it("runs npm scripts and test files that exist", () => {
+  it("refers only to npm scripts and test files that exist", () => {
     const { scripts } = JSON.parse(readFileSync(join(PROJECT, "package.json"), "utf8"));
     const used = commands.flatMap((command) => [
       ...command.matchAll(/\bnpm (?:run (\S+)|(start|test))/g),
@@ -76,7 +76,7 @@ describe("the workflow for forks", () => {
     );
   });
 
-  it("has an engine of each generation that the labs run on", () => {
+  it("tests each major Docker version that the labs support", () => {
     const generations = new Set(FIT.map(({ id }) => id.replace(/-.*/, "")));
     const engines = jobs.engine?.strategy?.matrix.engine ?? [];
     assert.deepEqual(new Set(engines.map((engine) => engine.replace(/\..*/, ""))), generations);

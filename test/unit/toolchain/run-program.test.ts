@@ -7,7 +7,7 @@ import { scratchFolder } from "../../support/workshop.ts";
 
 const START = join(PROJECT, "toolchain", "runProgram.cjs");
 
-describe("the start of a program by the language host", () => {
+describe("runProgram.cjs, which starts a Pulumi program for the language host", () => {
   let project: string;
   beforeEach(() => {
     project = scratchFolder();
@@ -19,7 +19,10 @@ describe("the start of a program by the language host", () => {
     const { status, stdout, stderr } = spawnSync("node", [START], { cwd, env, encoding: "utf8" });
     return { status, stdout, stderr };
   };
-  /** An SDK whose start prints the variable by which it loads TypeScript. */
+  /**
+   * Installs a fake Pulumi SDK whose entry point prints PULUMI_NODEJS_TYPESCRIPT, the variable that
+   * turns on the SDK's TypeScript loader.
+   */
   const installSdk = () => {
     const sdk = join(project, "node_modules", "@pulumi", "pulumi", "cmd", "run");
     mkdirSync(sdk, { recursive: true });
@@ -42,7 +45,7 @@ describe("the start of a program by the language host", () => {
     });
   }
 
-  it("reads the file of the project for a program in a folder below it", () => {
+  it("finds Pulumi.yaml in a parent folder of the program", () => {
     installSdk();
     const folder = join(project, "programs", "a");
     mkdirSync(folder, { recursive: true });
@@ -52,7 +55,7 @@ describe("the start of a program by the language host", () => {
     );
   });
 
-  it("starts this checkout's SDK for a project without one", () => {
+  it("uses this checkout's Pulumi SDK if the project has none installed", () => {
     assert.match(start("runtime: nodejs").stderr, /--monitor=addr must be provided/);
   });
 });

@@ -19,7 +19,10 @@ describe("the set-up", () => {
     console.log = log;
   });
 
-  /** A step that is missing until it is installed. */
+  /**
+   * Returns a set-up step that reports itself as missing unless `there` returns true. Installing
+   * the step appends the step's name to `installed`.
+   */
   const missing = (name: string, installed: string[], there = () => false): Step => ({
     name,
     look: async (): Promise<StepState> =>
@@ -38,7 +41,7 @@ describe("the set-up", () => {
       console.log = log;
     });
 
-  it("announces in one line what it will install, installs it in order, and prints each step's time", async () => {
+  it("announces its plan, installs the steps in order, and prints each step's time", async () => {
     const installed: string[] = [];
     await run([[missing("engine", installed), missing("base image", installed)]]);
     assert.deepEqual(installed, ["engine", "base image"]);
@@ -52,7 +55,7 @@ describe("the set-up", () => {
     ]);
   });
 
-  it("waits for another apt process, as on a machine that has just started", async () => {
+  it("retries while another process holds the apt lock, as happens after a boot", async () => {
     const held = `[ -e ${folder}/waited ] || { touch ${folder}/waited; echo 'E: Could not get lock /x' >&2; exit 100; }`;
     program("apt-get", `case "$*" in *--simulate*) ;; *) ${held} ;; esac`);
     await aptInstall(["curl"]);
@@ -63,9 +66,10 @@ describe("the set-up", () => {
     ["Debian 12", true, "N", ["docker.io iptables"]],
     ["Debian 13 with AppArmor", false, "Y", ["docker.io iptables apparmor", "docker-cli"]],
   ] as const) {
-    it(`installs the engine on ${system} with what it needs`, async () => {
+    it(`installs Docker and the packages that Docker needs on ${system}`, async () => {
       const own = fakePrograms();
-      const [calls, enabled] = [join(own.folder, "calls"), join(own.folder, "enabled")];
+      const calls = join(own.folder, "calls");
+      const enabled = join(own.folder, "enabled");
       own.program(
         "apt-get",
         `case "$*" in *--simulate*) ;; *) shift 3; echo "$*" >>${calls} ;; esac`,
@@ -78,7 +82,7 @@ describe("the set-up", () => {
     });
   }
 
-  it("installs nothing that is present, nor what an earlier step provided", async () => {
+  it("skips a step that is already present or that an earlier step has provided", async () => {
     const installed: string[] = [];
     const engine = missing("engine", installed);
     const base = missing("base image", installed, () => installed.includes("engine"));
@@ -90,7 +94,7 @@ describe("the set-up", () => {
     );
   });
 
-  it("builds the base image only if the engine says that it is absent", async () => {
+  it("builds the base image if Docker reports no such image, not on other errors", async () => {
     const built = join(folder, "built");
     program("mmdebstrap", `touch ${built}`);
     program("docker", "echo 'Error response from daemon: i/o timeout' >&2; exit 1");
@@ -105,7 +109,7 @@ describe("the set-up", () => {
     assert.equal(existsSync(built), true);
   });
 
-  it("stops at the first step that fails, with its message", async () => {
+  it("stops at the first failing step, and reports that step's error", async () => {
     const installed: string[] = [];
     const broken: Step = {
       name: "engine",

@@ -34,13 +34,13 @@ interface Point {
   readonly ok: boolean;
   readonly id: number;
   readonly name: string;
-  /** The parser reads it from the diagnostics. */
+  /** The check's duration in milliseconds, which the TAP parser reads from the diagnostics. */
   readonly time: number;
   readonly diag: Readonly<Record<string, unknown>>;
 }
 
-describe("results as TAP", () => {
-  it("are parsed by a TAP parser to the same checks, whatever their texts", () => {
+describe("check results as TAP", () => {
+  it("parse back to the same results, even with special characters in the text", () => {
     const points: Point[] = [];
     const strict = new Parser({ strict: true });
     let outcome: { ok: boolean; count: number; failures: unknown[] } | undefined;
@@ -62,18 +62,18 @@ describe("results as TAP", () => {
   });
 });
 
-describe("results as JUnit XML", () => {
+describe("check results as JUnit XML", () => {
   const xml = resultJunit("practice", RESULTS);
   const list = (name: string) => ["testsuite", "testcase"].includes(name);
   const read = () =>
     new XMLParser({ ignoreAttributes: false, attributeNamePrefix: "", isArray: list }).parse(xml);
 
-  it("are well-formed for any name of an environment", () => {
+  it("are well-formed for environment names such as true, 0 and a&b", () => {
     for (const name of ["true", "false", "0", "a&b"])
       assert.equal(XMLValidator.validate(resultJunit(name, RESULTS)), true);
   });
 
-  it("are well-formed, with a suite per lab, counts, and times in seconds", () => {
+  it("have one test suite per lab, with test counts and times in seconds", () => {
     assert.equal(XMLValidator.validate(xml), true);
     const { testsuites } = read();
     assert.deepEqual(
@@ -95,7 +95,7 @@ describe("results as JUnit XML", () => {
     );
   });
 
-  it("show the result and the hint of a failure, with escapes for characters that XML cannot contain", () => {
+  it("show a failed check's result and hint, and escape characters that XML forbids", () => {
     const [, failed] = read().testsuites.testsuite[0].testcase;
     assert.equal(failed.classname, "practice.counter");
     assert.equal(failed.time, "3.400");
@@ -107,8 +107,8 @@ describe("results as JUnit XML", () => {
   });
 });
 
-describe("the end of a table of results", () => {
-  it("is the count, and after a failure a hint and the repair command", () => {
+describe("the summary below the table of check results", () => {
+  it("counts the results, and adds a hint and the repair command after a failure", () => {
     assert.equal(conclusion("practice", RESULTS.slice(0, 1)), "1 passed, 0 failed");
     const leak = { passed: false, check: { id: "12.4-blocked", kind: "reach", expect: "blocked" } };
     assert.doesNotMatch(conclusion("practice", [leak as never]), /recover/);
@@ -119,7 +119,7 @@ describe("the end of a table of results", () => {
   });
 });
 
-describe("--only", () => {
+describe("lab verify --only", () => {
   const checks = ["8.1-a", "8.3-dns", "8.3-http", "8.10-x"].map((id) =>
     published(id, "counter", id),
   );
@@ -140,7 +140,7 @@ describe("--only", () => {
     [["*-{a,x}"], ["8.1-a", "8.10-x"]],
   ];
   for (const [patterns, ids] of cases) {
-    it(`${patterns.join(" ") || "without patterns"}: ${ids.join(" ")}`, () => {
+    it(`${patterns.join(" ") || "without patterns"} selects ${ids.join(" ")}`, () => {
       assert.deepEqual(
         select(all, patterns).map(({ id }) => id),
         ids,
@@ -148,15 +148,15 @@ describe("--only", () => {
     });
   }
 
-  it("refuses a pattern without a match, and lists the checks", () => {
+  it("refuses a pattern that matches no check, and lists the valid labs, rows and ids", () => {
     assert.throws(() => select(all, ["8.1", "7", "x*"]), {
       message: / 7, x\*.*\n {2}labs: counter, overlay, late\n {2}rows: 8\.1, 8\.3.*\n {2}ids: 8/,
     });
   });
 });
 
-describe("progress", () => {
-  it("counts, and names the check that has been running longest", () => {
+describe("the progress line of lab verify", () => {
+  it("counts finished and failed checks, and names the longest-running check", () => {
     const { begins, ends, line } = countProgress(3);
     const [first, second] = RESULTS.map(({ check }) => check) as [Check, Check];
     begins(first);
@@ -169,8 +169,8 @@ describe("progress", () => {
   });
 });
 
-describe("the matrix", () => {
-  it("marks each pair, explains its marks, and lists the faults", () => {
+describe("the reachability matrix", () => {
+  it("prints a symbol for each pair, a legend, and the pairs with an unexpected result", () => {
     const pair = (
       from: string,
       to: string,
@@ -184,7 +184,9 @@ describe("the matrix", () => {
       actual,
       ...(why !== undefined && { why }),
     });
-    const [here, a, b] = ["host:", "container:a", "container:b@node"] as const;
+    const here = "host:";
+    const a = "container:a";
+    const b = "container:b@node";
     assert.equal(
       matrixTable([
         pair(here, a, true, true),

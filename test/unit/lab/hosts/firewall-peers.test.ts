@@ -9,7 +9,7 @@ const fixes = (found: Firewall, peer: string, port: string) =>
 const input = (policy: string, ...rules: string[]) =>
   firewall("*filter", `:INPUT ${policy} [0:0]`, ...rules.map((each) => `-A INPUT ${each}`));
 
-describe("the firewall between two hosts", () => {
+describe("the firewall diagnosis for traffic from a peer host", () => {
   const RICH =
     "--add-rich-rule='rule family=ipv4 source address=10.0.0.13 port port=2379 protocol=tcp accept'";
   const COMMANDS = {
@@ -20,13 +20,13 @@ describe("the firewall between two hosts", () => {
   for (const manager of ["ufw", "firewalld"] as const) {
     const found = firewallIn(...managed(manager));
 
-    it(`is opened by a command of ${manager} for the peer alone, and none of its own rules is blamed`, () => {
+    it(`suggests a ${manager} command that opens a blocked port for the peer only`, () => {
       assert.equal(managerOf(found), manager);
       assert.deepEqual(fixes(found, "10.0.0.13", "tcp/2379"), [COMMANDS[manager]]);
       assert.equal(fixes(found, "10.0.0.12", "udp/4789").length, 1);
     });
 
-    it(`has no fault at a port that ${manager} has opened`, () => {
+    it(`reports no fault for a port that ${manager} has opened`, () => {
       assert.deepEqual(
         [...fixes(found, "10.0.0.12", "tcp/2379"), ...fixes(found, "10.0.0.13", "tcp/22")],
         [],
@@ -34,21 +34,22 @@ describe("the firewall between two hosts", () => {
     });
   }
 
-  it("has no manager if ufw is disabled and has left its chains", () => {
+  it("detects no firewall manager if a disabled ufw has left its chains behind", () => {
     assert.equal(
       managerOf(firewall("*filter", ":ufw-before-input - [0:0]", "-A INPUT -j ufw-before-input")),
       undefined,
     );
   });
 
-  it("is opened for the peer alone where a policy drops", () => {
+  it("suggests an ACCEPT rule for the peer only if the INPUT policy is DROP", () => {
     assert.deepEqual(fixes(input("DROP"), "10.0.0.12", "tcp/2379"), [
       "iptables -I INPUT -s 10.0.0.12 -p tcp --dport 2379 -j ACCEPT",
     ]);
   });
 
-  it("blames the first rule that drops the packet, and none that it does not reach", () => {
-    const [drop, all] = ["-p tcp -m tcp --dport 2379 -j DROP", "-j DROP"];
+  it("blames only the first DROP rule that the peer's packet reaches", () => {
+    const drop = "-p tcp -m tcp --dport 2379 -j DROP";
+    const all = "-j DROP";
     const blamed = (...rules: string[]) =>
       fixes(input("ACCEPT", ...rules), "10.0.0.12", "tcp/2379");
     assert.deepEqual(blamed("-s 10.0.0.0/24 -j ACCEPT", drop), []);

@@ -30,9 +30,11 @@ const HEAD = [
 ];
 const title = (...lines: string[]) =>
   foreignRules(firewall(...lines), PACKETS).map((each) => each.what);
-/** Rules of an nftables table that is not the engine's, as JSON. */
+/** Returns the line that read.sh prints for an nftables table that Docker did not create. */
 const native = (policy: string, ...rules: readonly unknown[][]) => {
-  const [family, table, name] = ["inet", "mine", "forward"];
+  const family = "inet";
+  const table = "mine";
+  const name = "forward";
   const chain = { chain: { family, table, name, hook: "forward", policy } };
   const listed = rules.map((expr, index) => ({
     rule: { family, table, chain: name, handle: index + 1, expr },
@@ -46,18 +48,18 @@ const state = (...states: string[]) => ({
   match: { op: "in", left: { ct: { key: "state" } }, right: states },
 });
 
-describe("the firewall of an engine", () => {
+describe("the firewall rules of a Docker engine", () => {
   for (const engine of ENGINES) {
     describe(engine, () => {
       const found = firewallIn(...recorded(engine));
 
-      it("has no foreign rules, and everything that its networks need", () => {
+      it("reports no foreign rule and no missing rule for an unmodified firewall", () => {
         for (const failure of ["lost", "arrived", undefined] as const)
           assert.deepEqual(foreignRules(found, PACKETS, failure, true), []);
         assert.deepEqual(dropping(found, {}), []);
         assert.deepEqual(lostBy(found, NETWORKS), []);
       });
-      it("translates addresses, isolates bridges and forwards to published ports", () => {
+      it("finds the rules for masquerading, bridge isolation and published ports", () => {
         assert.match(
           masquerade(found, "10.1.0.0/24")?.text ?? "",
           /10\.1\.0\.0\/24 .*masquerade|masquerade/i,
@@ -75,18 +77,16 @@ describe("the firewall of an engine", () => {
           /^[^\n]*dnat[^\n]*10\.1\.0\.2:80$/i,
         );
       });
-      it("lacks everything for an unknown bridge", () => {
+      it("reports every rule as missing for a bridge that no rule mentions", () => {
         const lost = lostBy(found, [...NETWORKS, bridgeNetwork("n3", "br-3", "10.3.0.0/24")]);
         assert.match(lostInWords(lost), /n3 \(address translation, outbound traffic, isolation\)$/);
       });
     });
   }
 
-  it("whose rules were flushed has lost them; its chains remain", () => {
-    const [all, kept] = [
-      recorded("20.10"),
-      recorded("20.10").filter((line) => !line.startsWith("rules.nft -A ")),
-    ];
+  it("reports which rules each network lacks after a flush or the deletion of a rule", () => {
+    const all = recorded("20.10");
+    const kept = recorded("20.10").filter((line) => !line.startsWith("rules.nft -A "));
     const every = "address translation, outbound traffic, isolation";
     assert.equal(
       lostInWords(lostBy(firewallIn(...kept), NETWORKS)),
@@ -97,20 +97,20 @@ describe("the firewall of an engine", () => {
     assert.equal(without("-s 10.1.0.0/24"), "n1 (address translation)");
     assert.equal(without("-i br-1 ! -o br-1 -j ACCEPT"), "n1 (outbound traffic)");
     assert.equal(without("-A DOCKER-ISOLATION-STAGE-2 -o br-2"), "n2 (isolation)");
-    // The rules exist, but no packet reaches them.
+    // Without the jump from FORWARD, the isolation rules still exist but no packet reaches them.
     assert.equal(
       without("-A FORWARD -j DOCKER-ISOLATION"),
       "bridge (isolation), n1 (isolation), n2 (isolation)",
     );
   });
-  it("whose nftables table was removed has lost everything", () => {
+  it("reports missing rules for every network if Docker's nftables table was removed", () => {
     const empty = firewallIn(
       "iptables iptables v1.8.9 (nf_tables)",
       'rules.nftables {"nftables":[]}',
     );
     assert.equal(lostBy(empty, NETWORKS).length, 3);
   });
-  it("has lost nothing if the engine is set to write no rules", () => {
+  it("reports no missing rules if dockerd runs with --iptables=false", () => {
     const bare = firewall(...HEAD, ":DOCKER - [0:0]");
     const lost = (command: string) =>
       lostByEngine(bare, {
@@ -119,7 +119,7 @@ describe("the firewall of an engine", () => {
       }).length;
     assert.deepEqual(["dockerd", "dockerd --iptables=false"].map(lost), [3, 0]);
   });
-  it("needs only what a network's options require", () => {
+  it("requires fewer rules for an internal, routed or non-masquerading network", () => {
     const bare = firewall(...HEAD, ":DOCKER - [0:0]");
     const network = (name: string, value: string, internal = false) =>
       bridgeNetwork("n", "br-n", "10.9.0.0/24", {
@@ -133,13 +133,13 @@ describe("the firewall of an engine", () => {
       "n (outbound traffic)",
     );
   });
-  it("is unknown if its rules may be in nftables and no command lists them", () => {
+  it("reports no missing rules if the rules may be in nftables, which cannot be listed", () => {
     assert.deepEqual(lostBy(firewall("*filter", ":FORWARD ACCEPT [0:0]"), NETWORKS), []);
   });
 });
 
-describe("foreign rules", () => {
-  it("are named with their effect, and the command that removes them", () => {
+describe("foreign firewall rules (rules that Docker did not add)", () => {
+  it("are reported with their effect and the command that removes them", () => {
     const accept = "-A DOCKER-USER -p icmp -j ACCEPT";
     const [one] = foreignRules(firewall(...HEAD, accept, "-A FORWARD -o br-1 -j DOCKER"), PACKETS);
     assert.match(one?.what ?? "", /^iptables .*: -A DOCKER-USER -p icmp -j ACCEPT \(.*through/);
@@ -165,7 +165,7 @@ describe("foreign rules", () => {
       "iptables-legacy -t filter -D DOCKER-USER -s 10.1.0.2/32 -j DROP",
     );
   });
-  it("are not to be removed if they keep others out too", () => {
+  it("get no delete command as their fix if they also block unrelated traffic", () => {
     for (const condition of ["", "! -s 10.9.0.1/32 ", "-m conntrack --ctstate NEW "]) {
       const [found] = foreignRules(
         firewall(...HEAD, `-A DOCKER-USER ${condition}-j DROP`),
@@ -174,7 +174,7 @@ describe("foreign rules", () => {
       assert.doesNotMatch(found?.fix ?? assert.fail(condition), / -D /);
     }
   });
-  it("are those for a block, but not the engine's own for it", () => {
+  it("include a rule for an address in the subnet, but not Docker's MASQUERADE rules", () => {
     const nat = ["*nat", ":POSTROUTING ACCEPT [0:0]"];
     const foreign = "-A POSTROUTING -s 10.1.0.9/32 -p tcp -j RETURN";
     const engines = [
@@ -188,7 +188,7 @@ describe("foreign rules", () => {
     assert.deepEqual(fixes("10.1.0.0/24"), [`iptables -t nat ${foreign.replace("-A", "-D")}`]);
     assert.deepEqual(fixes("10.2.0.0/24", "10.1.0.8"), []);
   });
-  it("accept packets that the engine would drop on its bridges only, and drop packets on any interface", () => {
+  it("include DROP rules on any interface of the path, but ACCEPT rules only on bridges", () => {
     const packets = between(["10.1.0.2"], ["br-1"], ["eth0"]);
     const found = (condition: string) =>
       ["ACCEPT", "DROP"].map(
@@ -202,7 +202,7 @@ describe("foreign rules", () => {
     assert.deepEqual(found("-o eth0"), [0, 1]);
     assert.deepEqual(found("-o br-2"), [0, 0]);
   });
-  it("are found in chains that other rules jump to, with all conditions on the way", () => {
+  it("are found in a custom chain only if the jump to that chain matches the packets", () => {
     const chain = (condition: string) =>
       title(
         ...HEAD,
@@ -213,7 +213,7 @@ describe("foreign rules", () => {
     assert.match(chain("-i br-1").join(), /-A mine -j REJECT/);
     assert.deepEqual(chain("-i eth9"), []);
   });
-  it("are ignored without effect, or behind the engine's decision", () => {
+  it("are ignored if they cannot affect the packets or come after Docker's ACCEPT", () => {
     const drop = "-A FORWARD -j REJECT --reject-with icmp-host-prohibited";
     const engines = "-A FORWARD -i br-1 ! -o br-1 -j ACCEPT";
     assert.equal(title(...HEAD, drop, engines).length, 1);
@@ -226,11 +226,9 @@ describe("foreign rules", () => {
       assert.deepEqual(title(...HEAD, `-A DOCKER-USER ${none}`, engines), [], none);
     assert.deepEqual(title(...HEAD, ":INPUT ACCEPT [0:0]", "-A INPUT -j DROP"), []);
   });
-  it("drop packets that are lost, and accept those that arrive", () => {
-    const [drop, accept] = [
-      firewall(...HEAD, "-A DOCKER-USER -j DROP"),
-      firewall(...HEAD, "-A DOCKER-USER -j ACCEPT"),
-    ];
+  it("are DROP rules if a packet was lost, and ACCEPT rules if it arrived unexpectedly", () => {
+    const drop = firewall(...HEAD, "-A DOCKER-USER -j DROP");
+    const accept = firewall(...HEAD, "-A DOCKER-USER -j ACCEPT");
     const count = (rules: typeof drop, failure: "lost" | "arrived") =>
       foreignRules(rules, PACKETS, failure).length;
     assert.deepEqual([count(drop, "lost"), count(drop, "arrived")], [1, 0]);
@@ -247,12 +245,12 @@ describe("foreign rules", () => {
     ["-p icmp -j DROP", true],
     ["-p tcp -j DROP", false],
   ] as const) {
-    it(`concern echo requests or not: ${text}`, () => {
+    it(`${yes ? "match" : "do not match"} a ping between the two bridges: ${text}`, () => {
       const way = rulePathsIn(firewall(...HEAD, `-A DOCKER-USER ${text}`)).at(-1);
       assert.equal(mayHold(way?.conditions ?? [], { ...PACKETS, protocol: ["icmp"] }), yes);
     });
   }
-  it("of nftables are found beside those of an engine of either kind", () => {
+  it("are found in a custom nftables table, whether Docker uses iptables or nftables", () => {
     for (const engine of ENGINES) {
       const lines = recorded(engine).filter((line) => !line.startsWith("rules.nftables "));
       const [one] = foreignRules(
@@ -270,7 +268,7 @@ describe("foreign rules", () => {
     );
     assert.deepEqual(foreignRules(firewallIn("iptables x (nf_tables)", harmless), PACKETS), []);
   });
-  it("include a chain whose policy drops packets that none of its rules accepts", () => {
+  it("include an nftables chain with a drop policy, unless a rule accepts the packets", () => {
     const policy = (...rules: unknown[][]) =>
       foreignRules(firewallIn("iptables x (nf_tables)", native("drop", ...rules)), PACKETS, "lost");
     const open = [state("established", "related"), { accept: null }];

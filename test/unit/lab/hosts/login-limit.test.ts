@@ -20,13 +20,13 @@ const CASES: readonly [what: string, rules: readonly string[], level?: Level][] 
   ["ufw that exempts the client's subnet", ufwAfter("-s 192.0.2.0/24")],
   ["ufw that exempts another client", ufwAfter("-s 192.0.2.2/32"), "problem"],
   ["ufw that exempts an interface", ufwAfter("-i wg0"), "warning"],
-  ["a limit of the user's own", own("-m limit --limit 3/min -j ACCEPT"), "warning"],
-  ["a limit on the log", own("-m limit --limit 3/min -j LOG")],
+  ["a custom iptables rate limit", own("-m limit --limit 3/min -j ACCEPT"), "warning"],
+  ["a rate limit on a LOG rule", own("-m limit --limit 3/min -j LOG")],
 ];
 
-describe("a limit on the rate of SSH connections", () => {
+describe("the detection of a firewall rate limit on SSH connections", () => {
   for (const [what, rules, level] of CASES) {
-    it(`${what}: ${level ?? "none"}`, () => {
+    it(`reports ${level ? `a ${level}` : "nothing"} for ${what}`, () => {
       const firewall = { ...readIptables(rules, "nft", "iptables"), hasNftables: false };
       assert.equal(loginLimit(firewall, LOGIN)?.level, level);
     });

@@ -19,8 +19,8 @@ const machine = (state: HostMachine["state"], what = ""): HostMachine => ({
   what,
 });
 
-describe("virtual machines of this host", () => {
-  it("are read from the lines of the script, with the reason in full", () => {
+describe("the practice VMs on the workstation", () => {
+  it("are parsed from the script's output, including the full reason for a damaged VM", () => {
     const lines = [
       "machine a dockernet/x running",
       "machine b - damaged its disk cannot be read: qemu-img: Could not open 'b'",
@@ -39,7 +39,7 @@ describe("virtual machines of this host", () => {
     assert.equal(parseMachines(readFacts("machine.hidden ann\n")), undefined);
   });
 
-  it("are those that the topology names, and another owner's machine of that name is none of them", () => {
+  it("are matched to the topology by name, and count as gone if the owner differs", () => {
     const host = (name: string, facts: Record<string, string>) =>
       ({ id: `host:${name}`, kind: "host", name, facts }) as const;
     const nodes = [
@@ -67,7 +67,7 @@ describe("virtual machines of this host", () => {
     assert.equal(expectedMachines(names, OWNER, undefined), undefined);
   });
 
-  it("are faults unless they run, and only those that cannot be reached keep from looking", () => {
+  it("are reported as skipped when stopped, and as a problem when unsupervised", () => {
     assert.deepEqual(machineFaults(machine("running"), "x"), []);
     const [stopped] = machineFaults(machine("stopped", "none of its processes is running"), "x");
     assert.deepEqual(
@@ -81,7 +81,7 @@ describe("virtual machines of this host", () => {
     assert.equal(machineFaults(machine("unsupervised"), "x")[0]?.level, "problem");
   });
 
-  it("are judged by lab doctor with what recover does to their disks", () => {
+  it("get a fix from lab doctor that says whether the VM keeps its disk", () => {
     const fixes = (["running", "stopped", "damaged"] as const).map(
       (state) => judgeMachines([machine(state)], "x")[0]?.fix,
     );
@@ -93,7 +93,7 @@ describe("virtual machines of this host", () => {
     assert.deepEqual(judgeMachines([], "x"), []);
   });
 
-  it("are replaced by recover only where the disk is lost", () => {
+  it("are replaced by lab recover only if the VM's disk is damaged", () => {
     const does = (...machines: HostMachine[]) => machineSteps("x", machines).map((step) => step.id);
     assert.deepEqual(does(), []);
     assert.deepEqual(does(machine("stopped"), machine("disconnected")), ["machine-stopped"]);
@@ -103,7 +103,7 @@ describe("virtual machines of this host", () => {
     ]);
   });
 
-  it("are one resource, on which everything on them depends", () => {
+  it("are found in the Pulumi state by their exact host name", () => {
     const urn = (name: string) =>
       `urn:pulumi:x::dockernet::dockernet:index:PracticeVm$command:local:Command::${name}`;
     const resources = ["docker-node1-ready", "docker-node2", "docker-node1"].map((name) => ({

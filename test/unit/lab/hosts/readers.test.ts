@@ -3,7 +3,7 @@ import { readContainers } from "../../../../lab/hosts/containers.ts";
 import { isUp, parseInterfaces, readInterfaces } from "../../../../lab/hosts/interfaces.ts";
 import { readNetworks } from "../../../../lab/hosts/networks.ts";
 
-/** The fields of docker inspect's output that are read; `more` overrides them. */
+/** Returns minimal `docker inspect` output for a container. `more` overrides top-level fields. */
 const inspected = (more: object = {}) => ({
   Id: "c0ffee",
   Name: "/peer8",
@@ -28,8 +28,8 @@ const inspected = (more: object = {}) => ({
   ...more,
 });
 
-describe("a reader of a host's output", () => {
-  it("returns the fields of a container that all commands need", () => {
+describe("parsing the output of docker and ip", () => {
+  it("returns a container's state, addresses, ports and details from docker inspect", () => {
     const [container] = readContainers(JSON.stringify([inspected()]));
     const { details, ...rest } = container ?? assert.fail();
     assert.deepEqual(rest, {
@@ -68,7 +68,7 @@ describe("a reader of a host's output", () => {
     });
   });
 
-  it("returns a container's links, by their aliases, and the output of its last health check", () => {
+  it("returns a container's links by alias, and the output of its last health check", () => {
     const Log = [{ Output: "no\n" }, { Output: "connection refused\n" }];
     const State = {
       ...inspected().State,
@@ -89,7 +89,7 @@ describe("a reader of a host's output", () => {
     assert.deepEqual(container.details.extraHosts, ["db:10.0.0.9"]);
   });
 
-  it("returns a network's IPv4 blocks, and its bridge by the given name or by its id", () => {
+  it("returns a network's IPv4 subnets, and its bridge name from the options or the id", () => {
     const network = {
       Id: "0123456789abcdef",
       Name: "demo",
@@ -107,7 +107,7 @@ describe("a reader of a host's output", () => {
     );
   });
 
-  it("returns the kind of an interface, which ip link shows without addresses", () => {
+  it("returns the MAC, MTU and counters from ip link, and a VNI only for VXLAN", () => {
     const flags = ["BROADCAST", "UP"];
     const vxlan = {
       ifindex: 7,
@@ -144,7 +144,7 @@ describe("a reader of a host's output", () => {
     assert.throws(() => parseInterfaces("x", "ip link"), /^Error: ip link .*"x"$/);
   });
 
-  it("returns the parent and the mode of a macvlan interface, which has no other end, in its parent's namespace and in another", () => {
+  it("returns a parent and no veth peer for macvlan and ipvlan interfaces in any namespace", () => {
     const flags = ["UP", "LOWER_UP"];
     const macvlan = { info_kind: "macvlan", info_data: { mode: "bridge", flags: ["nopromisc"] } };
     const moved = { ifindex: 9, ifname: "eth0", link_index: 4, flags, linkinfo: macvlan };
@@ -169,7 +169,7 @@ describe("a reader of a host's output", () => {
     );
   });
 
-  it("returns every IPv4 address of an interface, its state, its other end, its bridge and its mark", () => {
+  it("returns an interface's IPv4 addresses, state, veth peer, bridge and alias", () => {
     const inet = (local: string, prefixlen: number) => ({
       family: local.includes(":") ? "inet6" : "inet",
       local,
@@ -202,7 +202,7 @@ describe("a reader of a host's output", () => {
       assert.throws(() => readInterfaces(wrong));
   });
 
-  it("accepts an interface without carrier that is up, but a veth end only with its other end", () => {
+  it("counts a bridge without carrier as up, but not a veth end without carrier", () => {
     const bridge = { ifindex: 2, ifname: "br0", flags: ["UP"] };
     const cable = { ifindex: 3, ifname: "veth0", link_index: 9, flags: ["UP"] };
     const up = { ...cable, ifname: "veth1", flags: ["UP", "LOWER_UP"] };

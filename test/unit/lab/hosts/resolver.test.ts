@@ -15,7 +15,8 @@ import { fakeProgramsHere } from "../../fakes.ts";
 
 describe("a container's hosts file", () => {
   const { folder, program } = fakeProgramsHere();
-  const [inside, source] = [join(folder, "inside"), join(folder, "source")];
+  const inside = join(folder, "inside");
+  const source = join(folder, "source");
   const container = (hostsFile = source, mounts = ["/etc/hosts"]) => {
     const details = {
       hostsFile,
@@ -31,7 +32,7 @@ describe("a container's hosts file", () => {
     program("docker", `cat ${inside}`);
   };
 
-  it("is read to its last line at the limit, and refused above it", async () => {
+  it("is read completely at the size limit, and refused above the limit", async () => {
     has("10.0.0.1 DB # db2".padStart(MAX_BYTES, "\n"));
     const { text } = await etcFile(here(), "hosts", container());
     assert.deepEqual(
@@ -42,7 +43,7 @@ describe("a container's hosts file", () => {
     await assert.rejects(etcFile(here(), "hosts", container()), ProbeError);
   });
 
-  it("is neither empty nor the source of its mount if it cannot be read", async () => {
+  it("causes a ProbeError if unreadable, with no fallback to the mount's source", async () => {
     writeFileSync(source, "10.0.0.1 db\n");
     program("docker", "printf '>0'; exit 1");
     await assert.rejects(resolverOf(here(), container()), ProbeError);
@@ -52,7 +53,7 @@ describe("a container's hosts file", () => {
     );
   });
 
-  it("may be written only if it is the engine's copy", async () => {
+  it("is writable only if it is the engine's copy and no mount covers it", async () => {
     has("");
     const copy = join(folder, "containers", "0".repeat(64), "hosts");
     const containers = [
@@ -68,7 +69,7 @@ describe("a container's hosts file", () => {
     );
   });
 
-  it("has a bounded number of findings, the last of which counts the entries", async () => {
+  it("yields only 11 findings for 5000 bad entries, and the last gives the total", async () => {
     has("0.0.0.0 blocked\n".repeat(5000));
     const found = await hostsFileFaults({ session: here([]) } as never, container(), []);
     assert.equal(found.length, 11);
@@ -76,7 +77,7 @@ describe("a container's hosts file", () => {
   });
 });
 
-describe("a search for a name", () => {
+describe("a DNS lookup through the search domains of resolv.conf", () => {
   const numbers = Array.from({ length: 100 }, (_, index) => index + 1);
   const settings = readResolvConf(
     [
@@ -86,7 +87,7 @@ describe("a search for a name", () => {
     ].join("\n"),
   );
   const SILENCE: ProbeAnswer = { ok: false, result: "silence" };
-  /** The first server is down. */
+  /** Returns a fake DNS query that resolves only `known`. The first name server never responds. */
   const knowing =
     (known: string) =>
     async (server: string, name: string): Promise<ProbeAnswer> =>
@@ -94,7 +95,7 @@ describe("a search for a name", () => {
         ? SILENCE
         : { ok: true, result: "reply", addresses: name === known ? [server] : [] };
 
-  it("stops at the first address", async () => {
+  it("sends no more queries after a batch of names returns an address", async () => {
     let queries = 0;
     await searchFor("db", settings, (server, name) => {
       queries++;
@@ -103,13 +104,13 @@ describe("a search for a name", () => {
     assert.equal(queries, 3 * NAMES_AT_ONCE);
   });
 
-  it("goes on to the limit with the first server that answers", async () => {
+  it("tries up to MAX_DOMAINS search domains on the first server that responds", async () => {
     assert.deepEqual((await searchFor("db", settings, knowing(`db.d${MAX_DOMAINS}`))).addresses, [
       "192.0.2.2",
     ]);
   });
 
-  it("does not call a name unknown that may be past the limit", async () => {
+  it("throws instead of reporting an unknown name if search domains were left out", async () => {
     const ask = knowing(`db.d${MAX_DOMAINS + 1}`);
     await assert.rejects(searchFor("db", settings, ask), ProbeError);
     assert.deepEqual((await searchFor("db.", settings, ask)).addresses, []);
@@ -119,13 +120,14 @@ describe("a search for a name", () => {
 
 describe("a DNS probe", () => {
   const { program } = fakeProgramsHere();
-  const [base64, dd] = [which("base64"), which("dd")];
+  const base64 = which("base64");
+  const dd = which("dd");
 
-  it("is one datagram, also if coreutils write in parts as uutils do", async () => {
+  it("sends one datagram even if base64 and dd write in chunks, as uutils does", async () => {
     const inParts = `{ ${dd} bs=1 count=13 status=none; sleep 0.1; cat; }`;
     program("base64", `${base64} "$@" | ${inParts}`);
     program("dd", `${dd} "$@" | ${inParts}`);
-    // A whole query can be read as a reply without addresses.
+    // The server echoes each datagram. A complete DNS query parses as a reply without addresses.
     const echo = createSocket("udp4", (bytes, { port, address }) =>
       echo.send(bytes, port, address),
     );

@@ -3,7 +3,7 @@ import { parseInterfaces } from "../../../../lab/hosts/interfaces.ts";
 import { inspected, openSession } from "../../../../lab/hosts/sessions.ts";
 import { bridgeFaults } from "../../../../lab/network/drivers/bridge.ts";
 
-describe("docker inspect's output for several objects", () => {
+describe("docker inspect with several object names", () => {
   const told = (stderr: string, stdout = "[1]") =>
     inspected(
       "docker-node1",
@@ -12,7 +12,7 @@ describe("docker inspect's output for several objects", () => {
       ["test12", "test13"],
     );
 
-  it("is used for the existing ones if another is missing, whatever ssh prints", async () => {
+  it("returns the existing objects if one is missing, even with ssh noise on stderr", async () => {
     assert.equal(await told("Error: No such container: test13\n"), "[1]");
     assert.equal(await told("Error response from daemon: network demo not found\n"), "[1]");
     assert.equal(
@@ -22,7 +22,7 @@ describe("docker inspect's output for several objects", () => {
       "[1]",
     );
   });
-  it("is an error for any other message: then it is unknown which objects exist", async () => {
+  it("throws on any other error, because it is then unknown which objects exist", async () => {
     const silent = / docker-node1 .* containers: /;
     for (const stderr of [
       "",
@@ -38,7 +38,7 @@ describe("docker inspect's output for several objects", () => {
   });
 });
 
-/** Output of `docker network inspect` for docker0's network, with the engine's addresses. */
+/** Returns `docker network inspect` output for the default bridge, with the given IPAM config. */
 const bridgeNetwork = (...blocks: readonly object[]) => ({
   Id: "a085e54c868bbfe1c062bc5d924c53a5a41f9e5ee04fb49ad39e8b9d9634414e",
   Name: "bridge",
@@ -51,7 +51,7 @@ const bridgeNetwork = (...blocks: readonly object[]) => ({
   Labels: {},
 });
 
-/** An interface docker0 as printed by `ip -j address show`. */
+/** Returns the docker0 interface in the format of `ip -j address show`. */
 const docker0 = (...addresses: readonly string[]) => ({
   ifindex: 3,
   ifname: "docker0",
@@ -65,7 +65,7 @@ const docker0 = (...addresses: readonly string[]) => ({
   })),
 });
 
-describe("the address of docker0", () => {
+describe("the gateway address of docker0", () => {
   const networkOf = async (blocks: readonly object[], addresses: readonly string[]) => {
     const answers: Record<string, string> = {
       "docker network ls": "a085e54c868b",
@@ -82,7 +82,7 @@ describe("the address of docker0", () => {
     return { network, asked };
   };
 
-  it("is the engine's, which it reports from its second start on", async () => {
+  it("comes from the engine, which reports the gateway from its second start on", async () => {
     const { network, asked } = await networkOf(
       [{ Subnet: "172.17.0.0/16", Gateway: "172.17.0.1" }],
       [],
@@ -90,7 +90,7 @@ describe("the address of docker0", () => {
     assert.equal(network.gateway, "172.17.0.1");
     assert.equal(asked.length, 2);
   });
-  it("is the interface's own after an engine's very first start, whatever other addresses it has", async () => {
+  it("is docker0's address inside the subnet if the engine reports no gateway", async () => {
     const { network } = await networkOf([{ Subnet: "172.17.0.0/16" }], ["192.0.2.1", "172.17.0.9"]);
     assert.equal(network.gateway, "172.17.0.9");
     assert.deepEqual(
@@ -98,12 +98,12 @@ describe("the address of docker0", () => {
       [],
     );
   });
-  it("is the IPv4 one if there are others", async () => {
+  it("is the IPv4 address if the network also has an IPv6 gateway", async () => {
     const six = { Subnet: "fd00::/64", Gateway: "fd00::1" };
     const { network } = await networkOf([six, { Subnet: "172.17.0.0/16" }], ["172.17.0.1"]);
     assert.deepEqual([network.gateway, network.subnets], ["172.17.0.1", ["172.17.0.0/16"]]);
   });
-  it("is undefined if neither has it", async () => {
+  it("is undefined and reported as missing if neither the engine nor docker0 has it", async () => {
     const { network } = await networkOf([{ Subnet: "172.17.0.0/16" }], []);
     assert.equal(network.gateway, undefined);
     const [lost, ...more] = bridgeFaults(network, parseInterfaces(JSON.stringify([docker0()])));

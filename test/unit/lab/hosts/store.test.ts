@@ -10,7 +10,7 @@ import {
 } from "../../../../lab/hosts/etcd.ts";
 import { openSession } from "../../../../lab/hosts/sessions.ts";
 
-/** A host on which curl returns these answers, by URL path, and fails for all others. */
+/** Returns a fake host on which curl returns `answers` by URL path and fails for other paths. */
 const answering = (answers: Readonly<Record<string, unknown>>) =>
   openSession("node", (command) => {
     const path = command.at(-1)?.replace(/^http:\/\/[^/]+/, "") ?? "";
@@ -20,7 +20,7 @@ const answering = (answers: Readonly<Record<string, unknown>>) =>
   });
 const NETWORK = "/docker/network/v1.0/network/abc";
 
-describe("a host's own etcd", () => {
+describe("querying the etcd member on a host", () => {
   const node = answering({
     "/version": { etcdserver: "3.4.23", etcdcluster: "3.4.0" },
     "/v2/keys/?quorum=true": { action: "get", node: { dir: true } },
@@ -53,7 +53,7 @@ describe("a host's own etcd", () => {
     },
   });
 
-  it("reports its version, its role, its members and networks", async () => {
+  it("returns the version, health, role, member list and stored networks", async () => {
     assert.equal(await etcdVersion(node), "3.4.23");
     assert.equal(await etcdHealthy(node), true);
     assert.deepEqual(await etcdSelf(node), { name: "a", role: "leader" });
@@ -65,7 +65,7 @@ describe("a host's own etcd", () => {
     assert.equal(await storedNetwork(node, "def"), undefined);
   });
 
-  it("shows keys with a meaning, and no empty folders", async () => {
+  it("lists and explains the keys, and omits empty directories", async () => {
     assert.deepEqual(
       (await storeKeys(node)).map(({ key }) => key),
       [NETWORK, "/docker/nodes/10.0.0.1:2375"],
@@ -74,7 +74,7 @@ describe("a host's own etcd", () => {
     assert.equal(meaningOf("/mine"), "not the engine's");
   });
 
-  it("is unhealthy without a quorum, and undefined if it does not answer", async () => {
+  it("reports unhealthy without a quorum, and no data if etcd does not respond", async () => {
     assert.equal(
       await etcdHealthy(
         answering({ "/v2/keys/?quorum=true": { errorCode: 300, message: "Raft Internal Error" } }),

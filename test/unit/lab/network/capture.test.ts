@@ -12,7 +12,7 @@ import { pcapngWriter, readPcapng } from "../../../../lab/network/capture/pcapng
 
 const SEEDED = { seed: 4789 };
 const hex = (text: string) => Buffer.from(text.replaceAll(" ", ""), "hex");
-/** An ICMP echo between two addresses of 10.0.0.0/24. */
+/** Returns an Ethernet frame with an ICMP echo packet between two addresses of 10.0.0.0/24. */
 const echo = (type: string, from: string, to: string) =>
   hex(
     `${"02".repeat(12)} 0800 4500001c 00074000 40010000 0a0000${from} 0a0000${to} ${type}000000 00010001`,
@@ -26,7 +26,10 @@ const seen = (place: CapturePoint, time: number, bytes: Buffer) => ({
   frame: { time, bytes, linkType: ETHERNET },
   packet: decode(bytes),
 });
-/** A ping through NAT and one of strangers; the far host's clock is behind. */
+/**
+ * A ping and its reply, each captured on both sides of a NAT, plus one unrelated ping. The clock of
+ * the far host is behind the clock of the near host.
+ */
 const SIGHTINGS = [
   seen(NEAR, 2 ** 50, echo("08", "01", "03")),
   seen(FAR, 1, echo("08", "02", "03")),
@@ -45,8 +48,8 @@ function linedUp(sightings: typeof SIGHTINGS) {
   return journeys.take(6);
 }
 
-describe("a capture", () => {
-  it("lines up each packet through NAT, in whatever order its sightings arrive", () => {
+describe("packet capture", () => {
+  it("matches each packet across NAT, in whatever order the captured frames arrive", () => {
     const property = fc.property(
       fc.shuffledSubarray(SIGHTINGS, { minLength: SIGHTINGS.length }),
       (sightings) => {
@@ -73,7 +76,7 @@ describe("a capture", () => {
     fc.assert(property, { ...SEEDED, numRuns: 1_000 });
   });
 
-  it("reads tcpdump's output of either byte order, byte by byte, after a greeting", async () => {
+  it("parses tcpdump output in either byte order, in 1-byte chunks, after a banner", async () => {
     const head = "00".repeat(16);
     for (const text of [
       `d4c3b2a1 ${head} 01000000 02000000 03000000 01000000 01000000 ff`,
@@ -86,8 +89,9 @@ describe("a capture", () => {
     }
   });
 
-  it("is read from its file as it was written, and a damaged file crashes nothing", () => {
-    const [journeys, parts] = [linedUp(SIGHTINGS), [] as Buffer[]];
+  it("reads back the pcapng file that it wrote, and does not crash on a damaged file", () => {
+    const journeys = linedUp(SIGHTINGS);
+    const parts: Buffer[] = [];
     journeys.forEach(pcapngWriter((bytes) => parts.push(bytes)));
     const file = Buffer.concat(parts);
     assert.deepEqual(readPcapng(file)?.map(reportOf), journeys.map(reportOf));
@@ -100,7 +104,7 @@ describe("a capture", () => {
     });
   });
 
-  it("ends on its host when the connection falls silent", async () => {
+  it("stops the capturing process when no heartbeat arrives on standard input", async () => {
     const shell = spawn("sh", ["-s"]);
     shell.stdin.write(
       `SILENCE_SEC=0.2\n${readScript(new URL("../../../../lab/network/capture/tcpdump.sh", import.meta.url))}\ncapture sleep 600\n`,

@@ -44,7 +44,10 @@ const textsOf = (pieces: readonly string[], numRuns: number): string[] =>
   });
 const TEXTS = [...PIECES, ...textsOf(PIECES, 30)];
 
-/** The only rule of a firewall, as iptables-save prints it. */
+/**
+ * Parses an iptables-save DROP rule with the given options, and asserts that exactly one rule
+ * results.
+ */
 function ruleWith(options: string): Rule {
   const [rule, ...more] = firewall(
     "*filter",
@@ -60,7 +63,7 @@ const commented = (text: string): Rule =>
 const fixOf = ([finding]: readonly Finding[]): string => finding?.fix ?? assert.fail("no fix");
 const netnsOf = (name: string, more: object = {}) =>
   ({ name, host: {}, containers: [], enter: ["enter", name], ...more }) as never;
-/** The words of a command, with the value in place of each X. */
+/** Splits a command into words and replaces each word X with `value`. */
 const call = (command: string, value: string): string[] =>
   command.split(" ").map((each) => (each === "X" ? value : each));
 const operand = (text: string): string => (text.startsWith("-") ? "-- X" : "X");
@@ -68,19 +71,19 @@ const operand = (text: string): string => (text.startsWith("-") ? "-- X" : "X");
 type Case = readonly [fix: Shell | string, ...calls: string[][]];
 
 const PRODUCERS: Readonly<Record<string, (text: string) => Case | Promise<Case>>> = {
-  "the comment of a rule in a namespace": (text) => [
+  "the comment of an iptables rule in a namespace": (text) => [
     commandIn(netnsOf(text), commented(text).removal),
     ["enter", text],
     call("iptables -t filter -D INPUT -m comment --comment X -j DROP", text),
   ],
-  "the interface of a rule": (text) => {
+  "the interface name in an iptables rule": (text) => {
     const name = text.replace(/[ \n-]/g, "_");
     return [
       ruleWith(`! -i ${name} -o ${name}`).removal,
       call("iptables -t filter -D INPUT ! -i X -o X -j DROP", name),
     ];
   },
-  "the table of an nftables rule": (text) => {
+  "the table name of an nftables rule": (text) => {
     const rule = { family: "inet", table: `;${text}`, chain: text, handle: 4 };
     const [read] = readNftables(
       JSON.stringify({ nftables: [{ rule: { ...rule, expr: [] } }] }),
@@ -91,7 +94,7 @@ const PRODUCERS: Readonly<Record<string, (text: string) => Case | Promise<Case>>
       ["nft", "-j", JSON.stringify({ nftables: [{ delete: { rule } }] })],
     ];
   },
-  "an nftables chain whose policy drops": (text) => {
+  "the name of an nftables chain with a drop policy": (text) => {
     const chain = {
       family: "inet",
       table: "t",
@@ -121,7 +124,7 @@ const PRODUCERS: Readonly<Record<string, (text: string) => Case | Promise<Case>>
       appended({ op: "in", left: { ct: { key: "state" } }, right: ["established", "related"] }),
     ];
   },
-  "a chain in two commands, which a second shell runs": (text) => {
+  "a chain name in two commands that run in a nested shell": (text) => {
     const name = `${text}.`;
     const chain = {
       backend: "nft",
@@ -143,27 +146,27 @@ const PRODUCERS: Readonly<Record<string, (text: string) => Case | Promise<Case>>
       ),
     ];
   },
-  "an interface on a path": (name) => [
+  "the name of an interface on a packet's path": (name) => [
     fixOf(
       downLinks([{ netns: netnsOf("n", { enter: [] }), device: { name, state: "down" } } as never]),
     ),
     call("ip link set dev X up", name),
   ],
-  "an interface in a container": (name) => [
+  "the name of an interface in a container": (name) => [
     fixOf([interfaceDown({ role: "container end", name, container: { name: "web", pid: 7 } })]),
     call("nsenter --net --target 7 ip link set dev X up", name),
   ],
-  "an extra interface": (name) => [
+  "the name of a foreign interface": (name) => [
     fixOf(foreignInterfaces("host", [name], [{ name, index: 1 } as never])),
     call("ip link delete X", name),
   ],
-  "a bridge": (name) => [
+  "the name of a bridge": (name) => [
     fixOf(
       bridgeFaults(bridgeNetwork("n", name, "10.0.0.0/24"), [{ name, state: "down" } as never]),
     ),
     call("ip link set dev X up", name),
   ],
-  "the table of a route": async (table) => {
+  "the name of a routing table": async (table) => {
     const read = async () => JSON.stringify([{ type: "blackhole", dst: "default", table }]);
     const at = netnsOf("n", { enter: [], host: { session: { readOrUndefined: read } } });
     const found = await wrongRoutes(
@@ -172,11 +175,11 @@ const PRODUCERS: Readonly<Record<string, (text: string) => Case | Promise<Case>>
     );
     return [fixOf(found), call("ip route del blackhole default table X", table)];
   },
-  "a foreign network": (name) => [
+  "the name of a foreign network": (name) => [
     fixOf(foreignObject("mine", "network", { name, labels: {} })),
     call(`docker network rm ${operand(name)}`, name),
   ],
-  "a network to join": async (name) => {
+  "the name of a network that a container should join": async (name) => {
     const graph = {
       hostNamespaces: async () => ({ networks: [bridgeNetwork(name, "br0", "10.0.0.0/24")] }),
     } as never;
@@ -189,7 +192,7 @@ const PRODUCERS: Readonly<Record<string, (text: string) => Case | Promise<Case>>
   },
 };
 
-describe("a fix that is pasted from the terminal", () => {
+describe("a suggested fix command that is pasted into a shell", () => {
   const { folder, PATH, program } = fakePrograms();
   const record = (words: string) => `printf '%s\\0' "\${0##*/}" ${words} END`;
   before(() => {
@@ -198,7 +201,10 @@ describe("a fix that is pasted from the terminal", () => {
     program("enter", `${record('"$1"')}; shift; exec "$@"`);
   });
 
-  /** The calls that a shell makes. Bash expands `!`, as it does at a prompt. */
+  /**
+   * Runs the printed fixes in a shell and returns the words of each program call. History expansion
+   * is turned on in bash, so that `!` behaves as it does at an interactive prompt.
+   */
   function paste(shell: "sh" | "bash", fixes: readonly (Shell | string)[]): string[][] {
     const lines = fixes.map((fix) =>
       printable(labelled([["fix", String(fix)]])).replace(/^Fix: +/, ""),
@@ -222,9 +228,9 @@ describe("a fix that is pasted from the terminal", () => {
   }
 
   for (const [what, produce] of Object.entries(PRODUCERS)) {
-    it(`passes on ${what} unchanged`, async () => {
+    it(`preserves special characters in ${what}`, async () => {
       for (const shell of ["bash", "sh"] as const) {
-        // In dash, no word on one line can end with a newline.
+        // dash has no single-line quoting for a word that ends with a newline, so skip such texts.
         const texts = TEXTS.filter((text) => shell === "bash" || !text.endsWith("\n"));
         const cases = await Promise.all(texts.map(produce));
         assert.deepEqual(
@@ -238,7 +244,7 @@ describe("a fix that is pasted from the terminal", () => {
     });
   }
 
-  it("keeps a value as one word where a password in it is masked", () => {
+  it("keeps a URL as one shell word when the URL's password is masked", () => {
     const texts = textsOf(["http://u:", "u:", "@h:1", "'", '"', " ", "\n", "$(touch M)"], 150);
     for (const shell of ["bash", "sh"] as const) {
       const calls = paste(
@@ -253,14 +259,14 @@ describe("a fix that is pasted from the terminal", () => {
     assert.deepEqual(paste("sh", [sh`ip ${"http://u:it's@h"}`]), [["ip", "http://u:***@h"]]);
   });
 
-  it("only lists the rules if a name would become the option that runs a program", () => {
+  it("lists the rules instead of deleting one if a name would parse as --modprobe", () => {
     for (const option of ["-M/x", "-vM /x", "--modp=/x"]) {
       const [words = []] = paste("sh", [ruleWith(`-i a ${option}`).removal]);
       assert.deepEqual([words.includes("-L"), words.join().includes("/x")], [true, false]);
     }
   });
 
-  it("restarts the engine, starts the containers that the question needs, and has its remark in the caution", () => {
+  it("restarts Docker, then starts the needed containers, with the caution kept apart", () => {
     const { fix, caution } = restartOf(undefined, ["db", "web"]);
     assert.deepEqual(paste("sh", [fix]), [
       ["systemctl", "restart", "docker"],
@@ -269,13 +275,13 @@ describe("a fix that is pasted from the terminal", () => {
     assert.notEqual(caution, "");
   });
 
-  it("names its host, whatever a comment says", () => {
+  it("is prefixed with its host, even if a rule's comment mentions npx lab", () => {
     const finding = problem("firewall-rule", "", commented("see npx lab verify").removal);
     assert.match(fixOf(onHost("node", [finding])), /^on node: iptables /);
   });
 });
 
-describe("the source of a fix for something that was read from a host", () => {
+describe("source code that builds a fix command from a host's data", () => {
   const isFix = (node: ts.Node, { parent } = node): boolean =>
     ts.isCallExpression(parent)
       ? /^(problem|warning|skipped)$/.test(parent.expression.getText()) &&
@@ -283,7 +289,7 @@ describe("the source of a fix for something that was read from a host", () => {
       : (ts.isVariableDeclaration(parent) || ts.isPropertyAssignment(parent)) &&
         parent.name.getText() === "fix";
 
-  it("has no template without the tag sh", () => {
+  it("uses the sh tag on every template literal, so that values are quoted", () => {
     const untagged: string[] = [];
     const visit = (node: ts.Node, isInFix: boolean): void => {
       if (ts.isTaggedTemplateExpression(node)) return;

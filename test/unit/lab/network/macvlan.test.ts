@@ -52,7 +52,7 @@ describe("a check of the kind macvlan", () => {
     return macvlan.probe({ ...common, ...check }, () => session);
   };
 
-  it("passes for an interface on the parent, in its mode, with a MAC address of its own", async () => {
+  it("passes if eth0 has the expected parent and mode, and its own MAC address", async () => {
     assert.deepEqual(await prove([eth0]), {
       passed: true,
       actual: `eth0 has ${MAC}, mode bridge; its parent is veth-lan, which has 4a:f6:00:00:00:01`,
@@ -60,19 +60,19 @@ describe("a check of the kind macvlan", () => {
   });
 
   const wrong: readonly (readonly [what: string, inside: readonly object[], actual: RegExp])[] = [
-    ["no eth0", [{ ...eth0, ifname: "eth1" }], /^mac1 has no eth0$/],
+    ["a container without eth0", [{ ...eth0, ifname: "eth1" }], /^mac1 has no eth0$/],
     [
-      "an end of a cable",
+      "an eth0 that is a veth interface",
       [{ ...eth0, linkinfo: { info_kind: "veth" } }],
       /^eth0 is not a macvlan interface: its type is veth$/,
     ],
-    ["another mode", [{ ...eth0, linkinfo: info("private") }], /mode private/],
+    ["an eth0 in the wrong mode", [{ ...eth0, linkinfo: info("private") }], /mode private/],
     [
-      "the parent's MAC address",
+      "an eth0 with its parent's MAC address",
       [{ ...eth0, address: parent.address }],
       /^eth0 has 4a:f6:00:00:00:01/,
     ],
-    ["another parent", [{ ...eth0, link_index: 5 }], /parent .*number 5\b/],
+    ["an eth0 on the wrong parent", [{ ...eth0, link_index: 5 }], /parent .*number 5\b/],
   ];
   for (const [what, inside, actual] of wrong) {
     it(`fails for ${what}`, async () => {
@@ -83,7 +83,7 @@ describe("a check of the kind macvlan", () => {
   }
 });
 
-describe("faults of a container on a macvlan network", () => {
+describe("the diagnosis of a container on a macvlan network", () => {
   const network = {
     name: "macvlan-net",
     driver: "macvlan",
@@ -91,9 +91,8 @@ describe("faults of a container on a macvlan network", () => {
     options: { parent: "veth-lan", macvlan_mode: "bridge" },
   } as unknown as Network;
   const faults = (inside: readonly object[], outside: readonly object[] = [parent]) => {
-    const [own = [], others = []] = [inside, outside].map((each) =>
-      parseInterfaces(JSON.stringify(each)),
-    );
+    const own = parseInterfaces(JSON.stringify(inside));
+    const others = parseInterfaces(JSON.stringify(outside));
     const wired = {
       container: container as unknown as Container,
       network,
@@ -105,11 +104,11 @@ describe("faults of a container on a macvlan network", () => {
   };
   const titles = (...args: Parameters<typeof faults>) => faults(...args).map(({ what }) => what);
 
-  it("are none if all is well", () => {
+  it("reports nothing for a correctly configured interface", () => {
     assert.deepEqual(faults([eth0]), []);
   });
 
-  it("are a lost interface, one that is down, and one in another mode, each with its repair", () => {
+  it("reports a container interface that is missing, down or in the wrong mode", () => {
     const [lost] = faults([]);
     assert.match(lost?.what ?? "", / mac1 .*no macvlan .* 10\.1\.2\.129 /);
     assert.equal(lost?.fix, "docker restart mac1");
@@ -122,7 +121,7 @@ describe("faults of a container on a macvlan network", () => {
     );
   });
 
-  it("are a parent that is gone or down, and another macvlan interface on it", () => {
+  it("reports a missing or down parent, and an extra macvlan interface on the host", () => {
     const other = { ifindex: 1, ifname: "lo", flags: UP };
     assert.match(titles([eth0], [other]).join("\n"), /^veth-lan\b.* macvlan-net\b.* not on .*$/);
     assert.match(titles([eth0], [{ ...parent, flags: [] }]).join(), /the parent of .*, is down$/);
@@ -139,7 +138,7 @@ describe("faults of a container on a macvlan network", () => {
   });
 });
 
-describe("the paths of the lab macvlan", () => {
+describe("the expected network paths in the macvlan lab", () => {
   const path = async (from: string, to: string) => {
     const { topology } = await built("practice", { labs: '["bridge","macvlan"]' });
     const { hops, blocked } = pathBetween(topology, from, to);
@@ -157,5 +156,6 @@ describe("the paths of the lab macvlan", () => {
     ["container:mac1", "container:test5", /^no route of mac1 leads to/],
   ];
   for (const [from, to, way] of ways)
-    it(`${from} to ${to}`, async () => assert.match(await path(from, to), way));
+    it(`finds the path from ${from} to ${to}, or the reason why there is none`, async () =>
+      assert.match(await path(from, to), way));
 });

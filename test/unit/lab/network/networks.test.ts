@@ -7,7 +7,7 @@ import { driverOf } from "../../../../lab/network/drivers/drivers.ts";
 import { cableFaults } from "../../../../lab/network/faults/cable.ts";
 import { pathBetween } from "../../../../lab/verify/topology/paths.ts";
 
-describe("a network of the driver ipvlan", () => {
+describe("an ipvlan network", () => {
   const flags = ["UP", "LOWER_UP"];
   const network = {
     name: "lan",
@@ -25,16 +25,15 @@ describe("a network of the driver ipvlan", () => {
     addr_info: [{ family: "inet", local: "10.1.2.9", prefixlen: 24 }],
   });
   const faults = (...inside: readonly object[]) => {
-    const [own = [], outside = []] = [inside, [{ ifindex: 4, ifname: "eth1", flags }]].map((all) =>
-      parseInterfaces(JSON.stringify(all)),
-    );
+    const own = parseInterfaces(JSON.stringify(inside));
+    const outside = parseInterfaces(JSON.stringify([{ ifindex: 4, ifname: "eth1", flags }]));
     const wired = { container, network, cables: [], inside: own, outside };
     return driverOf(network)
       .wiring?.({ name: "this host" }, wired)
       .map(({ id }) => id);
   };
 
-  it("has a file of its own, and the faults of every network with a parent", () => {
+  it("has its own driver description, and reports a wrong mode or a missing interface", () => {
     assert.notEqual(driverOf(network).what, driverOf({ driver: "macvlan" }).what);
     assert.deepEqual(
       [faults(eth0("l2")), faults(eth0("l3")), faults()],
@@ -42,7 +41,7 @@ describe("a network of the driver ipvlan", () => {
     );
   });
 
-  it("leads to its neighbours and not to the host", () => {
+  it("connects its containers to each other, but not to the host", () => {
     const node = (id: string, kind: "container" | "network", facts = {}) => ({
       id,
       kind,
@@ -70,7 +69,7 @@ describe("a network of the driver ipvlan", () => {
   });
 });
 
-describe("a container whose cable is a port of no bridge", () => {
+describe("a container whose veth peer is not attached to a bridge", () => {
   const flags = ["UP", "LOWER_UP"];
   const veth = { flags, linkinfo: { info_kind: "veth" } };
   const address = [{ family: "inet", local: "10.1.2.9", prefixlen: 24 }];
@@ -90,7 +89,7 @@ describe("a container whose cable is a port of no bridge", () => {
     overlay: [],
     "vendor/acme:latest": [],
   })) {
-    it(`has ${ids.length} faults on a network of the driver ${driver}`, async () => {
+    it(`gets ${ids.join(", ") || "no finding"} if the network's driver is ${driver}`, async () => {
       const session = {
         networks: async () =>
           new Map([

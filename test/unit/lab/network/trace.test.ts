@@ -10,7 +10,7 @@ import { packetsOf, translationAt } from "../../../../lab/network/trace/nat.ts";
 
 const printing = (...lines: string[]) => openSession("host", async () => lines.join("\n"));
 
-describe("route lookups that share a process", () => {
+describe("route lookups that are batched into one ip process", () => {
   const lookUp = (count: number, ...lines: string[]) => {
     const netns = { host: { session: printing(...lines) }, enter: [] } as never;
     return Promise.all(Array.from({ length: count }, () => lookUpRoute(netns, "")));
@@ -26,13 +26,13 @@ describe("route lookups that share a process", () => {
     );
   });
 
-  it("fail if an answer is missing, and do not call that a missing route", async () => {
+  it("throw a ProbeError instead of reporting no route if output is missing", async () => {
     await assert.rejects(lookUp(2, route("a")), ProbeError);
     await assert.rejects(lookUp(1, "sh: ip: not found"), ProbeError);
   });
 });
 
-describe("destination NAT on a path", () => {
+describe("destination NAT on a packet's path", () => {
   const lines = [
     "*nat",
     ":PREROUTING ACCEPT [7:0]",
@@ -52,10 +52,10 @@ describe("destination NAT on a path", () => {
     return found && [found.address, found.port, found.rule.packets];
   };
 
-  it("applies to a published port of the host", () =>
+  it("translates a published host port to the container's address and port", () =>
     assert.deepEqual(translated("eth0", "local", 8080), ["172.17.0.2", 80, 2]));
 
-  it("leaves other ports, other hosts and returned packets alone", () => {
+  it("does not translate other ports, other hosts or packets that match a RETURN rule", () => {
     const others = [
       translated("eth0", "local", 80),
       translated("eth0", "unicast", 8080),
@@ -65,8 +65,8 @@ describe("destination NAT on a path", () => {
   });
 });
 
-describe("the inputs of a diagnosis", () => {
-  it("a socket takes IPv4 connections unless it is bound elsewhere, or to IPv6 alone", async () => {
+describe("parsing the inputs of a connection diagnosis", () => {
+  it("treats a socket as reachable unless bound to another address or only to IPv6", async () => {
     const bound = ["0.0.0.0", "*", "[::ffff:10.0.0.2]", "10.0.0.2%eth0", "[::]", "127.0.0.1"];
     const sockets = await socketsIn(
       printing(...bound.map((address) => `LISTEN 0 9 ${address}:80 *:*`)),
@@ -77,7 +77,7 @@ describe("the inputs of a diagnosis", () => {
     );
   });
 
-  it("only a name server's clear answer means that a name is unknown", () => {
+  it("treats NXDOMAIN as an unknown name, but not SERVFAIL or a truncated reply", () => {
     const addresses = (hex: string) => readDnsReply(Buffer.from(hex, "hex")).addresses;
     assert.deepEqual(
       ["000181830000000000000000", "000181820000000000000000", "00"].map(addresses),
@@ -85,7 +85,7 @@ describe("the inputs of a diagnosis", () => {
     );
   });
 
-  it("a target may be a URL, whose password is never repeated", () => {
+  it("accepts a URL as a target, and never prints the URL's password", () => {
     const texts = [
       "postgresql+psycopg://me:p@ss@db/shop",
       "jdbc:mysql://db:3307/a?b",
@@ -102,7 +102,7 @@ describe("the inputs of a diagnosis", () => {
     );
   });
 
-  it("a target is a name or an IPv4 address, with an optional port", () => {
+  it("accepts NAME:PORT as a target, and refuses a malformed name or port", () => {
     assert.deepEqual(parseTarget("my_db.local:5432"), { name: "my_db.local", port: 5432 });
     for (const text of ["", "-f", "a..b", "db:", "db:65536", "$(id)", "x".repeat(64)])
       assert.throws(() => parseTarget(text));

@@ -7,7 +7,7 @@ import { judgeHost } from "../../../../lab/operate/doctor/host.ts";
 
 const facts = (...lines: string[]) => readFacts(lines.join("\n"));
 
-describe("lab doctor on a user whom the engine's socket denies", () => {
+describe("lab doctor when the user is denied access to the Docker socket", () => {
   const denied = (...lines: string[]) =>
     judgeEngineAccess(
       facts("access.code 1", "access.said permission denied", "access.gid 1000", ...lines),
@@ -23,24 +23,24 @@ describe("lab doctor on a user whom the engine's socket denies", () => {
       "sudo groupadd --system docker && sudo chgrp docker /s && sudo usermod -aG docker ann",
     ],
   ]) {
-    it(`advises ${commands} for the mode and group ${socket}`, () => {
+    it(`suggests ${commands} if the socket's mode and group are ${socket}`, () => {
       const { id, level, fix } = denied(`access.socket ${socket} /s`);
       assert.deepEqual([id, level, fix], ["engine-access", "problem", commands]);
     });
   }
 
-  it("advises no group if the socket's permissions are not the cause", () => {
+  it("does not suggest usermod if the socket's permissions are not the cause", () => {
     const { level, fix } = denied("access.socket 660 1000 ann /s");
     assert.deepEqual([level, fix?.includes("usermod")], ["problem", false]);
   });
 
-  it("keeps the problem on a host that is in use, and skips an engine that is slow", () => {
+  it("never lowers denied access to a warning, and reports a timeout as skipped", () => {
     assert.equal(fixedBy([denied("access.socket 660 102 docker /s")])[0]?.level, "problem");
     assert.equal(judgeEngineAccess(facts("access.code 124"), "ann").level, "skipped");
   });
 });
 
-describe("lab doctor on an engine with a missing part", () => {
+describe("lab doctor when the Docker CLI or daemon is missing or stopped", () => {
   const NO_COMMAND = "engine.missing docker";
   const NO_ANSWER =
     "engine.said Cannot connect to the Docker daemon at unix:///var/run/docker.sock.";
@@ -59,14 +59,14 @@ describe("lab doctor on an engine with a missing part", () => {
       NO_DAEMON,
     ],
   ] as const) {
-    it(`advises ${advised} for ${lines.join(", ")}`, () => {
+    it(`suggests ${advised} for the facts ${lines.join(", ")}`, () => {
       const [found] = judgeEngine(facts(...lines), ["ports"], false);
       assert.deepEqual([found?.id, found?.level], ["engine", "problem"]);
       assert.ok(found?.fix?.includes(advised), found?.fix);
     });
   }
 
-  it("reports a problem only if up does not install the engine", () => {
+  it("reports a missing engine as a problem only if pulumi up will not install it", () => {
     const levels = ["new", "repair", "none"].map((installation) => {
       const found = judgeHost(
         facts(NO_COMMAND, "engine.absent yes", `installation ${installation}`),

@@ -31,13 +31,13 @@ import { scratchFolder } from "../../../support/workshop.ts";
 import { TOGETHER } from "../../together.ts";
 import { ENGINES, inspectedNetwork, NETWORKS, recorded } from "../hosts/firewall/samples.ts";
 
-/** Findings that are not fine, as `LEVEL ID`. */
+/** Returns `LEVEL ID` for each finding whose level is not "ok". */
 const bad = (findings: readonly Finding[]) =>
   findings.filter(({ level }) => level !== "ok").map(({ level, id }) => `${level} ${id}`);
 
 /**
- * What the doctor's scripts print of a host, by key: a text, what is printed as JSON, or several;
- * undefined for nothing.
+ * The facts that the scripts of `lab doctor` print about a host, by key. A string is printed as it
+ * is, an object as JSON, an array as one line per item, and undefined prints no line.
  */
 type Facets = Readonly<Record<string, unknown>>;
 const linesOf = (facets: Facets) =>
@@ -66,7 +66,7 @@ const configOf = (raw: Readonly<Record<string, unknown>> = {}): Config => {
   );
 };
 const CONFIG = configOf();
-/** A host that can run every lab. */
+/** The script output for a healthy host that can run every lab. */
 const WELL = [
   ...recorded("20.10"),
   ...modulesOf(TOGETHER).map((name) => `module.${name} there`),
@@ -85,7 +85,7 @@ const WELL = [
     "vm.disk": "9000000",
   }),
 ];
-/** Such a host with other facets. */
+/** Returns the facts of a healthy host, with the keys in `changed` replaced. */
 const host = (changed: Facets) =>
   readFacts(
     [
@@ -99,13 +99,16 @@ const RULES = recorded("20.10").flatMap((line) => /^rules.nft (.*)/.exec(line)?.
 const addedRules = (...lines: string[]) => ({ "rules.nft": [...RULES, ...lines] });
 const NFTABLES = engine("29.0.0", { FirewallBackend: { Driver: "nftables" } });
 
-/** What is different on a host, and what the doctor finds there. */
+/**
+ * Each case has a title, the facts that differ from a healthy host, and the findings expected from
+ * `lab doctor`.
+ */
 const HOSTS: readonly (readonly [what: string, Facets, ...expected: string[]])[] = [
-  ["nothing", {}],
-  ["an engine of 29", engine("29.1.0")],
-  ["an engine without links", engine("30.0.0-rc.1"), "problem engine-version"],
-  ["an engine whose version is no number", engine("library-import"), "skipped engine-version"],
-  ["an engine of a day's build", engine("0.0.0-20250901"), "skipped engine-version"],
+  ["nothing wrong", {}],
+  ["Docker 29", engine("29.1.0")],
+  ["Docker 30, which has no legacy links", engine("30.0.0-rc.1"), "problem engine-version"],
+  ["a non-numeric Docker version", engine("library-import"), "skipped engine-version"],
+  ["a nightly build of Docker", engine("0.0.0-20250901"), "skipped engine-version"],
   ["an engine for Windows", engine("28.0.0", { OSType: "windows" }), "problem engine-kind"],
   [
     "a rootless engine",
@@ -118,7 +121,7 @@ const HOSTS: readonly (readonly [what: string, Facets, ...expected: string[]])[]
     "warning engine-kind",
   ],
   [
-    "Ubuntu's snap",
+    "Docker installed as an Ubuntu snap",
     engine("28.0.0", { DockerRootDir: "/var/snap/docker/common/var-lib-docker" }),
     "problem engine-kind",
   ],
@@ -127,73 +130,80 @@ const HOSTS: readonly (readonly [what: string, Facets, ...expected: string[]])[]
     engine("28.0.0", { SecurityOptions: ["name=selinux"] }),
     "warning selinux",
   ],
-  ["Podman's command", silent({ "engine.part": "Podman 4.3.1" }), "problem engine-kind"],
+  ["Podman's CLI as docker", silent({ "engine.part": "Podman 4.3.1" }), "problem engine-kind"],
   [
-    "Podman",
+    "Podman as the engine",
     { ...engine("4.3.1"), "engine.part": ["Podman Engine", "Conmon"] },
     "problem engine-kind",
   ],
-  ["an engine that copies images", engine("20.10.24", { Driver: "vfs" }), "warning storage-driver"],
+  ["the vfs storage driver", engine("20.10.24", { Driver: "vfs" }), "warning storage-driver"],
   ["no engine", silent({ "engine.missing": "docker" }), "problem engine"],
   ["an engine that does not respond", silent({ "engine.failed": "124" }), "problem engine"],
   [
-    "an engine that a new command misses",
+    "a connection error in the ServerErrors of docker info",
     engine("", { ServerErrors: ["Cannot connect"] }),
     "problem engine",
   ],
   [
-    "an engine that refuses the user",
+    "an engine that denies the user access",
     silent({ "engine.said": "permission denied while trying" }),
     "problem engine",
   ],
   [
-    "an engine without the command's API",
+    "a Docker CLI that is too old for the engine",
     silent({ "engine.said": "client version 1.41 is too old" }),
     "problem engine",
   ],
   [
-    "a context that was removed",
+    "a Docker context that no longer exists",
     silent({ "engine.said": 'context "gone" does not exist' }),
     "problem engine",
   ],
   ["a kernel without veth", { "module.veth": "missing" }, "problem kernel-module"],
   ["a kernel without br_netfilter", { "module.br_netfilter": "missing" }, "warning kernel-module"],
-  ["a kernel that cannot be asked", { "module.vxlan": undefined }, "skipped kernel-module"],
+  ["an unknown vxlan module state", { "module.vxlan": undefined }, "skipped kernel-module"],
   ["an engine, but no ping", { ping: "missing" }, "warning ping"],
-  ["forwarding off", { forward: "0" }, "problem ip-forward"],
+  ["IP forwarding turned off", { forward: "0" }, "problem ip-forward"],
   [
     "a small disk and little memory",
     { disk: "1048575 /", memory: "524287" },
     "problem disk",
     "warning memory",
   ],
-  ["just enough room", { disk: "1048576 /", memory: "524288" }],
-  ["AppArmor with its program", { apparmor: "there" }],
-  ["AppArmor without its program", { apparmor: "missing" }, "problem apparmor"],
+  ["exactly the minimum disk space and memory", { disk: "1048576 /", memory: "524288" }],
+  ["AppArmor and apparmor_parser", { apparmor: "there" }],
+  ["AppArmor but no apparmor_parser", { apparmor: "missing" }, "problem apparmor"],
   ["a user who is not root", { user: "1000 ann" }, "problem root"],
   [
-    "rules that only root can list",
+    "firewall rules that only root can list",
     { iptables: undefined, "rules.nft": undefined },
     "skipped firewall",
   ],
   [
-    "no rules of the engine",
+    "no Docker firewall rules and no networks",
     { "rules.nft": undefined, networks: "[]" },
     "problem engine-settings",
     "warning firewall",
   ],
   [
-    "rules that were flushed",
+    "flushed firewall rules",
     { "rules.nft": RULES.filter((line) => !line.startsWith("-A ")) },
     "problem firewall",
   ],
   [
-    "another backend that drops",
+    "a FORWARD policy of DROP in the iptables backend that Docker does not use",
     { "rules.legacy": ["*filter", ":FORWARD DROP [0:0]"] },
     "problem firewall",
   ],
-  ["another backend that accepts", { "rules.legacy": ["*filter", ":FORWARD ACCEPT [0:0]"] }],
-  ["a command for the other backend", { iptables: "iptables v1.8.9 (legacy)" }, "warning firewall"],
+  [
+    "a FORWARD policy of ACCEPT in the iptables backend that Docker does not use",
+    { "rules.legacy": ["*filter", ":FORWARD ACCEPT [0:0]"] },
+  ],
+  [
+    "a legacy iptables command while Docker's rules are in iptables-nft",
+    { iptables: "iptables v1.8.9 (legacy)" },
+    "warning firewall",
+  ],
   ["an nftables engine and no nft", { ...NFTABLES, "rules.nft": undefined }, "skipped firewall"],
   [
     "an nftables engine and an nft that fails",
@@ -206,25 +216,28 @@ const HOSTS: readonly (readonly [what: string, Facets, ...expected: string[]])[]
     "problem firewall",
   ],
   [
-    "a rule of the user's",
+    "a custom DROP rule in DOCKER-USER",
     { "rules.nft": ["*filter", "-A DOCKER-USER -i eth1 -j DROP", ...RULES] },
     "warning firewall",
   ],
-  ["a rule after one that returns", addedRules("*filter", "-A DOCKER-USER -i eth1 -j DROP")],
   [
-    "a rule in a table of its own",
+    "a custom DROP rule after the RETURN in DOCKER-USER",
+    addedRules("*filter", "-A DOCKER-USER -i eth1 -j DROP"),
+  ],
+  [
+    "a custom DROP rule in the raw table",
     addedRules("*raw", ":PREROUTING ACCEPT [0:0]", "-A PREROUTING -s 10.1.0.2/32 -j DROP"),
     "warning firewall",
   ],
 ];
 
-/**
- * Settings of an engine with which some labs cannot pass their checks, those labs, and how to fix
- * it.
- */
 const bridge = (name: string, value: string) =>
   networks({ options: { [`com.docker.network.bridge.${name}`]: value } });
 const NO_ICC = bridge("enable_icc", "false");
+/**
+ * Engine settings that make the checks of some labs fail. Each case has the setting, the host's
+ * facts, the affected labs and the expected fix.
+ */
 const SETTINGS: readonly (readonly [setting: string, Facets, labs: string, fix: RegExp])[] = [
   [
     "icc: false",
@@ -273,13 +286,13 @@ const SETTINGS: readonly (readonly [setting: string, Facets, labs: string, fix: 
   ],
 ];
 
-describe("lab doctor on neighbours that route to a container", () => {
+describe("lab doctor on whether LAN neighbours can route directly to a container", () => {
   const levels = (rules: (typeof ENGINES)[number], facets: Facets, config = CONFIG) =>
     judgeDirectRouting(readFacts([...recorded(rules), ...linesOf(facets)].join("\n")), config).map(
       ({ level }) => level,
     );
 
-  it("warns about engines before 28", () => {
+  it("warns about Docker versions before 28", () => {
     for (const version of ["20.10.24+dfsg1", "27.5.1"])
       assert.deepEqual(levels("20.10", engine(version)), ["warning"]);
     assert.deepEqual(levels("29", engine("28.0.0")), ["ok"]);
@@ -287,7 +300,7 @@ describe("lab doctor on neighbours that route to a container", () => {
     assert.deepEqual(levels("29", engine("library-import")), ["skipped"]);
   });
 
-  it("warns about a newer engine whose filter is off or missing", () => {
+  it("warns about Docker 28 or later if its filter rules are turned off or missing", () => {
     assert.deepEqual(
       levels("29", { ...engine("29.1.3"), daemon: { "allow-direct-routing": true } }),
       ["warning"],
@@ -295,7 +308,7 @@ describe("lab doctor on neighbours that route to a container", () => {
     assert.deepEqual(levels("20.10", engine("28.3.2")), ["warning"]);
   });
 
-  it("is silent if no port is published, or all are meant to be reached", () => {
+  it("reports nothing if no port is published, or ports are published on 0.0.0.0", () => {
     for (const config of [
       configOf({ labs: ["isolation", "links"] }),
       { ...CONFIG, publishAddress: "0.0.0.0" },
@@ -305,12 +318,13 @@ describe("lab doctor on neighbours that route to a container", () => {
   });
 });
 
-describe("lab doctor judges a host with", () => {
+describe("lab doctor on a single host", () => {
   for (const [what, changed, ...expected] of HOSTS) {
-    it(what, () => assert.deepEqual(bad(judgeHere(CONFIG, host(changed))), expected));
+    it(`reports ${expected.join(" and ") || "no fault"} for a host with ${what}`, () =>
+      assert.deepEqual(bad(judgeHere(CONFIG, host(changed))), expected));
   }
   for (const [setting, changed, labs, fix] of SETTINGS) {
-    it(`an engine that runs with ${setting}: ${Object.keys(changed).join()}`, () => {
+    it(`names the labs that ${setting} breaks, given ${Object.keys(changed).join()}`, () => {
       const judged = judgeHere(CONFIG, host(changed)).find(({ id }) => id === "engine-settings");
       assert.match(
         judged?.what ?? "",
@@ -321,7 +335,7 @@ describe("lab doctor judges a host with", () => {
       assert.ok(!bad(others).includes("problem engine-settings"));
     });
   }
-  it("settings that matter only if images must be built", () => {
+  it("reports the engine settings that break image builds if an image must be built", () => {
     const two = configOf({ labs: ["ports", "counter"] });
     const stops = SETTINGS.filter(([, changed]) => {
       const judged = judgeHere(two, host({ ...changed, image: images(["ports"]) }));
@@ -333,22 +347,22 @@ describe("lab doctor judges a host with", () => {
     );
   });
   for (const name of ENGINES) {
-    it(`the rules of engine ${name}, as recorded`, () => {
+    it(`accepts the recorded firewall rules of Docker ${name}`, () => {
       const lines = [...recorded(name), ...linesOf({ ...engine("29.0.0"), networks: networks() })];
       assert.deepEqual(bad(judgeFirewall(readFacts(lines.join("\n")))), []);
     });
   }
-  it("an API that is too new for the provider built from source, and none for the official one, which negotiates", () => {
+  it("reports a too new engine API only for the source-built Docker provider", () => {
     const speaks = facts({ ...engine("29.9.0"), "engine.speaks": "1.60 1.50" });
     assert.deepEqual(bad(judgeEngine(speaks, ["ports"], true)), ["problem engine-api"]);
     assert.deepEqual(bad(judgeEngine(speaks, ["ports"], false)), []);
   });
 
-  it("no engine, if no lab needs one", () => {
+  it("accepts a missing engine if no selected lab needs Docker", () => {
     assert.deepEqual(judgeEngine(facts({ "engine.missing": "docker" }), ["namespaces"]), []);
   });
 
-  it("virtual machines as practice nodes", () => {
+  it("checks the architecture, QEMU, KVM, memory and disk if practice nodes are VMs", () => {
     const vms = configOf({ overlay: { practiceNodes: "vm", nodes: 2 } });
     const judge = (changed: Facets, config = vms) =>
       bad(judgeHere(config, host({ image: images(["overlay"]), ...changed })));
@@ -365,8 +379,8 @@ describe("lab doctor judges a host with", () => {
   });
 });
 
-describe("lab doctor judges", () => {
-  it("addresses by the setting that chooses them, and the overlay's block against the nodes' LAN", () => {
+describe("the individual checks of lab doctor", () => {
+  it("reports name, port, address and subnet conflicts, with the setting to change", () => {
     const overlay = '{"subnet":"10.10.0.0/16"}';
     const raw = {
       labs: '["ports","overlay"]',
@@ -398,7 +412,7 @@ describe("lab doctor judges", () => {
     );
   });
 
-  it("results of the components' own checks, and what they could not read", () => {
+  it("reports a component's failed check as a problem, and an unreadable one as skipped", () => {
     const said = facts({
       "check.member.ports": "",
       "check.store.engine": "it is version 28.0.0",
@@ -412,14 +426,14 @@ describe("lab doctor judges", () => {
     assert.equal(judgeChecks(said, "overlay").length, 4);
   });
 
-  it("a host without write access", () => {
+  it("reports an unwritable /etc as read-only for root, and as missing root for a user", () => {
     const judge = (user: string) =>
       bad(judgeHost(facts({ user, "module.veth": "there", unwritable: "/etc" }), ["namespaces"]));
     assert.deepEqual(judge("0 root"), ["problem read-only", "skipped firewall"]);
     assert.deepEqual(judge("1000 ann"), ["problem root", "skipped firewall"]);
   });
 
-  describe("hosts against each other", () => {
+  describe("across several hosts", () => {
     const access = { address: "", port: 22, user: "root", keyFile: "", hostKey: "", sudo: false };
     const known = (name: string, facets: Facets) => {
       const host: PlannedHost = {
@@ -431,7 +445,7 @@ describe("lab doctor judges", () => {
       return { host, facts: facts(facets), between: [1000, 1002] as const, findings: [] };
     };
 
-    it("two with the same name or the same machine-id", () => {
+    it("reports two hosts with the same hostname or machine-id", () => {
       const found = bad(
         alike(["a", "bb"].map((name) => known(name, { hostname: "vm", "machine-id": "1" }))),
       );
@@ -442,14 +456,14 @@ describe("lab doctor judges", () => {
       );
     });
 
-    it("a clock, by its minimum offset", () => {
+    it("warns about a clock that is over 5 s off, allowing for the query's duration", () => {
       const at = (time: number) => bad(clocks([known("a", { time: String(time) })])).join();
       for (const time of [995, 1001, 1007]) assert.equal(at(time), "");
       assert.equal(at(990), "warning clock");
       assert.equal(at(1012), "warning clock");
     });
 
-    it("a clock is a problem only if etcd would reject new certificates", () => {
+    it("reports clock skew as a problem only if etcd would reject new certificates", () => {
       const at = (offset: number, days?: number) =>
         bad(clocks([known("a", { time: String(1000 + offset) })], days)).join();
       assert.deepEqual([at(-7_200, 365), at(2 * 86_400, 1)], ["problem clock", "problem clock"]);
@@ -458,7 +472,7 @@ describe("lab doctor judges", () => {
       assert.deepEqual(bad(clocks([known("a", { time: undefined })], 365)), ["skipped clock"]);
     });
 
-    describe("the source address of 10.0.0.2", () => {
+    describe("the source address from which host 10.0.0.2 connects to its peers", () => {
       const peers = ["a", "ccc"].map((name) => known(name, {}).host);
       const judgeSources = (sources: readonly string[], facets: Facets = {}) => {
         const answers = readFacts(
@@ -474,19 +488,19 @@ describe("lab doctor judges", () => {
         assert.deepEqual(bad(judgeSources(["10.0.0.2"])), ["skipped source-address"]);
       });
 
-      it("is advised as the address of a host without a member", () => {
+      it("is suggested for dockernet:hosts if it differs and the host has no etcd member", () => {
         const found = judgeSources(["10.0.0.9", "10.0.0.9"]);
         assert.deepEqual(bad(found), ["problem source-address"]);
         assert.match(found[0]?.fix ?? "", /dockernet:hosts.* 10\.0\.0\.9$/);
       });
 
-      it("is corrected by routes if the host has a member, or if its peers see different addresses", () => {
+      it("gets a routing fix if the host has an etcd member or the address varies by peer", () => {
         const withMember = judgeSources(["10.0.0.9", "10.0.0.9"], { certificate: "etcd" });
         assert.deepEqual(routedPeers(withMember), ["10.0.0.1", "10.0.0.3"]);
         assert.deepEqual(routedPeers(judgeSources(["10.0.0.2", "10.0.0.9"])), ["10.0.0.3"]);
       });
 
-      it("is not reported for a host that does not have its address", () => {
+      it("is not reported if the host lacks its configured address altogether", () => {
         assert.deepEqual(
           judgeSources(["10.0.0.9", "10.0.0.9"], { "check.member.address": "no interface" }),
           [],
@@ -516,7 +530,7 @@ describe("lab doctor judges", () => {
       );
     };
 
-    it("a host without ping, which gets a note about the path MTU only if no lab needs an engine there", () => {
+    it("reports the path MTU as skipped without ping only if the host needs no engine", () => {
       const from = known("bb", {});
       const levelWith = (labs: PlannedHost["labs"]) => {
         const answers = facts({ "10.0.0.1": ["whole no-ping"] });
@@ -527,7 +541,7 @@ describe("lab doctor judges", () => {
       assert.deepEqual([levelWith(["etcd", "swarm"]), levelWith(["etcd"])], ["ok", "skipped"]);
     });
 
-    it("a cluster whose first up failed before the quorum has nothing to recover", () => {
+    it("knows that etcd once had a quorum only if the state has the quorum resource", () => {
       const inCluster =
         "urn:pulumi:a::dockernet::dockernet:index:Lab$dockernet:index:EtcdCluster$command:remote:Command";
       const stateWith = (...names: string[]) =>
@@ -541,7 +555,7 @@ describe("lab doctor judges", () => {
       assert.equal(hasHadQuorum([{ urn: `${inFirstRelease}::etcd-quorum@node1` }]), true);
     });
 
-    it("full-size packets", () => {
+    it("warns if the path MTU to a peer is smaller than the interface's MTU", () => {
       assert.deepEqual(judge(1500, ["whole 1500", ...quiet]), []);
       assert.deepEqual(judge(9000, ["whole 9000", ...quiet]), []);
       assert.deepEqual(judge(9000, ["whole 1500", ...quiet]), ["warning mtu"]);
@@ -550,7 +564,7 @@ describe("lab doctor judges", () => {
       assert.deepEqual(judge(1500, ["whole 0", ...quiet]), ["skipped mtu"]);
     });
 
-    it("open ports, whether a process listens or not", () => {
+    it("treats open and refused ports as reachable, and reports ports that time out", () => {
       const silent = quiet.map((line) => line.replace(/ .*/, " silent"));
       const before = judge(1500, ["whole 1500", ...silent]);
       assert.deepEqual(
@@ -563,7 +577,7 @@ describe("lab doctor judges", () => {
       assert.equal(judge(1500, ["whole 1500"]).length, 5, "a host without bash");
     });
 
-    it("a closed port, which the fix opens for the other host alone", () => {
+    it("suggests a rule that opens a blocked port for the peer host only", () => {
       const [, closed] = judged(1500, ["whole 1500", "tcp/2379 silent"]);
       assert.equal(
         closed?.fix,
@@ -571,18 +585,18 @@ describe("lab doctor judges", () => {
       );
     });
 
-    it("a closed port, which the fix also opens for another source address", () => {
+    it("also opens a blocked port for the peer's actual source address if it differs", () => {
       const [, closed] = judged(1500, ["whole 1500", "tcp/2379 silent", "source 10.0.0.9"]);
       assert.deepEqual(closed?.fix?.match(/(?<=-s )\S+/g), ["10.0.0.2", "10.0.0.9"]);
     });
 
-    it("their number", () => {
+    it("accepts 3 etcd members, and reports that 2 members tolerate no failure", () => {
       assert.equal(judgeSize(3).level, "ok");
       assert.match(judgeSize(2).what, /^2 members tolerate 0 failures/);
     });
   });
 
-  it("a passphrase if the backend needs one", () => {
+  it("requires a passphrase only for a file backend without another secrets provider", () => {
     const folder = "file:///state";
     const judge = (backend: string, env: NodeJS.ProcessEnv, provider?: string) =>
       bad(passphrase(backend, provider, env)).length;
@@ -595,9 +609,9 @@ describe("lab doctor judges", () => {
   });
 });
 
-describe("lab doctor judges the requirements of Pulumi:", () => {
-  it("the right passphrase, including an empty one", async () => {
-    // Written by Pulumi 3.259 for an empty passphrase.
+describe("lab doctor on the requirements of Pulumi", () => {
+  it("accepts the correct passphrase, even an empty one, and reports a wrong one", async () => {
+    // Pulumi 3.259 wrote this salt for an empty passphrase.
     const salt = "v1:2fmEnGk7llA=:v1:+rRKEdZ6p0uWs5gq:bJdjKacc7q1dELdY5vQam08dOSMOlw==";
     assert.deepEqual(await judgePassphrase(salt, { PULUMI_CONFIG_PASSPHRASE: "" }), []);
     assert.deepEqual(bad(await judgePassphrase(salt, { PULUMI_CONFIG_PASSPHRASE: "wrong" })), [
@@ -619,7 +633,7 @@ describe("lab doctor judges the requirements of Pulumi:", () => {
     assert.deepEqual(await judgePassphrase(salt, {}), []);
   }).timeout(60_000);
 
-  it("folders that can be written, existing or not", () => {
+  it("accepts folders that are writable or can be created, and reports /proc", () => {
     assert.deepEqual(bad(judgeWritable([tmpdir(), join(tmpdir(), "not", "yet")])), []);
     assert.deepEqual(bad(judgeWritable(["/proc"])), ["problem writable"]);
   });
@@ -628,7 +642,7 @@ describe("lab doctor judges the requirements of Pulumi:", () => {
 describe("lab doctor", () => {
   const folder = scratchFolder();
 
-  it("reads settings as Pulumi prints them, and reports problems in a preview's words", () => {
+  it("parses pulumi config output, and reports a bad setting as a preview would", () => {
     const raw = parseStackConfig(
       JSON.parse(
         '{"dockernet:labs":{"value":"[\\"ports\\"]","objectValue":["ports"],"secret":false},"aws:region":{"value":"x"}}',
@@ -650,7 +664,7 @@ describe("lab doctor", () => {
     );
   });
 
-  it("knows which labs are on which host", () => {
+  it("works out which labs run on the workstation and which on each host", () => {
     const practice = configOf({ namespaces: { host: "docker-node1" } });
     assert.deepEqual(labsHere(practice), TOGETHER);
     assert.deepEqual(
@@ -670,7 +684,7 @@ describe("lab doctor", () => {
     assert.deepEqual(labsOn(own, "a"), ["namespaces", "overlay"]);
   });
 
-  it("reports the worst findings first, fine ones only on request, and how to fix the rest", () => {
+  it("prints the worst findings first with their fixes, and ok findings only on request", () => {
     const findings = [
       { on: "here", id: "a", level: "ok", what: "fine" },
       { on: "here", id: "b", level: "warning", what: "odd" },

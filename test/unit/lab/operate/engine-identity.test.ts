@@ -4,15 +4,16 @@ import { type Resource, recordedResources } from "../../../../lab/operate/state/
 import { engineSettingProblem } from "../../../../stacks/settings/engineSetting.ts";
 import { fakeProgramsHere } from "../../fakes.ts";
 
-const [DATA, OTHER] = ["ab".repeat(32), "cd".repeat(32)];
+const DATA = "ab".repeat(32);
+const OTHER = "cd".repeat(32);
 const ENGINE = { DOCKER_HOST: "unix:///engine" };
 
-describe("an environment is changed only where its objects are, and under their name:", () => {
+describe("the guard against a different engine, a renamed stack or a second state", () => {
   const { program } = fakeProgramsHere();
 
   /**
-   * A state whose engine had this data, made by a stack of this name; version 1 did not print the
-   * owner.
+   * Returns a Pulumi state that records `data` as the engine's identity and `stack` as the owner.
+   * Version 1 of the identity script did not print the owner.
    */
   const made = (data: string, stack: string, version = 2): Resource[] => [
     {
@@ -42,7 +43,7 @@ describe("an environment is changed only where its objects are, and under their 
     IdentityCheck,
     string?,
   ][] = [
-    ["the same engine and name", made(DATA, "now"), { ps: "echo a" }, "check"],
+    ["the same engine and stack name", made(DATA, "now"), { ps: "echo a" }, "check"],
     ["a state of an older version", made(DATA, "now", 1), { ps: "echo a" }, "check"],
     ["an up after a rename", made(DATA, "before"), {}, "check", "renamed"],
     [
@@ -54,7 +55,7 @@ describe("an environment is changed only where its objects are, and under their 
     ],
     ["an up after a rename, without a local engine", [onHost], {}, "check", "renamed"],
     ["a destroy after a rename", made(DATA, "before"), {}, "same_engine"],
-    ["another engine", made(OTHER, "now"), {}, "same_engine", "other-engine"],
+    ["a different engine", made(OTHER, "now"), {}, "same_engine", "other-engine"],
     [
       "an engine that fails requests",
       made(DATA, "now"),
@@ -63,7 +64,7 @@ describe("an environment is changed only where its objects are, and under their 
       "failing-engine",
     ],
     [
-      "no engine",
+      "an unreachable engine",
       made(DATA, "now"),
       { network: "echo dial unix; exit 1" },
       "same_engine",
@@ -71,11 +72,23 @@ describe("an environment is changed only where its objects are, and under their 
     ],
     ["a new state", [], {}, "check"],
     ["a state without a record of the engine", [container], { ps: "echo a" }, "check"],
-    ["a new state beside containers of another one", [], { ps: "echo a" }, "check", "other-state"],
-    ["a new state beside networks of another one", [], { ls: "echo a" }, "check", "other-state"],
+    [
+      "a new state while another state's containers exist",
+      [],
+      { ps: "echo a" },
+      "check",
+      "other-state",
+    ],
+    [
+      "a new state while another state's networks exist",
+      [],
+      { ls: "echo a" },
+      "check",
+      "other-state",
+    ],
   ];
   for (const [what, state, answers, question, expected] of cases) {
-    it(`${what}: ${expected ?? "accepted"}`, async () => {
+    it(`reports ${expected ?? "no problem"} for ${what}`, async () => {
       const { ps = ":", ls = ":", network = `echo ${DATA}` } = answers;
       const failure = "Error response from daemon: no store";
       const script = `case "$1 $2" in
@@ -89,7 +102,7 @@ describe("an environment is changed only where its objects are, and under their 
     });
   }
 
-  it("a state that cannot be read is not an empty one", async () => {
+  it("treats a missing stack as empty, but throws if the state cannot be read", async () => {
     const { PULUMI_BACKEND_URL } = process.env;
     const pulumi = (said: string) => {
       program("pulumi", `echo "error: ${said}" >&2; exit 255`);
@@ -111,7 +124,7 @@ describe("an environment is changed only where its objects are, and under their 
     [{ "docker:host": "tcp://192.0.2.1:2375" }, true],
     [{ "docker:context": "far" }, true],
   ] as const) {
-    it(`${JSON.stringify(settings)}: ${isRefused ? "refused" : "accepted"}`, () =>
+    it(`${isRefused ? "refuses" : "accepts"} the provider settings ${JSON.stringify(settings)}`, () =>
       assert.equal(engineSettingProblem(settings, ENGINE.DOCKER_HOST) !== undefined, isRefused));
   }
 });

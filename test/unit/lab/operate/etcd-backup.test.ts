@@ -55,8 +55,8 @@ const taken = () => ({
   snapshot: gzipSync("a snapshot"),
 });
 
-describe("the archive of a backup", () => {
-  it("is read by tar, and unpacked again", async () => {
+describe("the tar archive of an etcd backup", () => {
+  it("unpacks to the same files, and can be listed by tar", async () => {
     const files = [
       { name: "one", content: Buffer.from("1") },
       { name: "none", content: Buffer.alloc(0) },
@@ -70,7 +70,7 @@ describe("the archive of a backup", () => {
   });
 });
 
-describe("the data of a backup", () => {
+describe("the compressed member data in an etcd backup", () => {
   const tar = (length: number, count: number) => {
     const file = packArchive(
       [{ name: "data/member/snap/db", content: Buffer.alloc(length) }],
@@ -78,28 +78,29 @@ describe("the data of a backup", () => {
     );
     return gzipSync(Buffer.concat(Array(count).fill(file.subarray(0, -1024))));
   };
-  it("is measured, and what is too long is recognised by the head of a file or by its bytes", async () => {
+  it("is measured, and refused if its bytes or a tar header exceed the size limit", async () => {
     const small = tar(1000, 3);
     assert.equal(await unpackedBytes({ data: small }), 3 * 1536);
     assert.equal(await unpackedLength(small, 3 * 1536), 3 * 1536);
     assert.equal(await unpackedLength(small, 3 * 1536 - 1), undefined);
     const head = gunzipSync(tar(0, 1));
-    head.write("37777777777", 124); // 8 GiB - 1, of which nothing follows
+    // The size field of the tar header now claims 8 GiB - 1 bytes, but no content follows.
+    head.write("37777777777", 124);
     await assert.rejects(unpackedBytes({ data: gzipSync(head) }), /3 GiB/);
   });
-  it("is refused if it is not compressed, or ends too early", async () => {
+  it("is refused if it is not gzip data or is truncated", async () => {
     for (const data of [Buffer.from("x"), tar(1000, 3).subarray(0, -9)]) {
       await assert.rejects(unpackedBytes({ data }), /damaged/);
     }
   });
 });
 
-describe("the file of a backup", () => {
+describe("an etcd backup file", () => {
   const good = packBackup(taken());
   const refused = (content: Buffer, why: RegExp) =>
     assert.throws(() => unpackBackup(content, "the.tar"), why);
 
-  it("has a manifest with checksums, and what was taken", () => {
+  it("contains the keys, the member data and a manifest with checksums", () => {
     const { manifest, keys, data } = unpackBackup(good, "the.tar");
     assert.deepEqual(
       [manifest.etcd, manifest.members, manifest.keys],
@@ -107,21 +108,21 @@ describe("the file of a backup", () => {
     );
     assert.deepEqual([keys, data.equals(taken().data)], [KEYS, true]);
   });
-  it("is refused if it is empty, something else, or ends too early at any point", () => {
+  it("is refused if it is empty, not a tar archive, or truncated", () => {
     refused(Buffer.alloc(0), /the\.tar .* empty/);
     refused(Buffer.from("x".repeat(2000)), /tar archive/);
     for (const part of [1, 511, 512, 1000, good.length - 1024])
       refused(good.subarray(0, part), /not a usable backup/);
   });
-  it("is refused if any byte of a file is another one", () => {
+  it("is either refused or still yields the same data after one bit is flipped", () => {
     for (let at = 0; at < good.length - 1024; at += 97) {
       const changed = Buffer.from(good);
       changed[at] = (changed[at] ?? 0) ^ 1;
       let same = false;
       try {
         const { manifest, keys, data } = unpackBackup(changed, "the.tar");
-        // Padding, owners and times of the archive mean nothing, and the manifest's own text is
-        // compared with the cluster.
+        // A flipped bit may go unnoticed in the archive's padding, owners and times, which do not
+        // matter, or in the manifest's text, which a restore compares with the cluster.
         same = keys.length === KEYS.length && data.equals(taken().data) && manifest.format === 1;
       } catch {
         same = true;
@@ -129,7 +130,7 @@ describe("the file of a backup", () => {
       assert.ok(same, `byte ${at}`);
     }
   });
-  it("is written readable by its owner only, and never over a file", () => {
+  it("is written with mode 600 and never overwritten, and unusable paths are refused", () => {
     const folder = scratchFolder();
     const file = join(folder, "deep", "etcd.tar");
     writeBackup(file, good);
@@ -146,7 +147,7 @@ describe("the file of a backup", () => {
     truncateSync(file, 2 ** 30);
     assert.throws(() => readBackup(file), /0\.5 GiB/);
   });
-  it("stays if it is among the newest, and other files stay always", () => {
+  it("is pruned unless it is among the newest, while unrelated files are kept", () => {
     const folder = scratchFolder();
     const names = [1, 2, 3].map((day) => backupName(new Date(`2026-11-0${day}T01:02:03.456Z`)));
     for (const name of [...names, "mine.tar"]) writeFileSync(join(folder, name), "");
@@ -156,8 +157,8 @@ describe("the file of a backup", () => {
   });
 });
 
-describe("the keys of a cluster", () => {
-  it("are those of both APIs that do not expire", () => {
+describe("the keys of an etcd cluster", () => {
+  it("are read from the v2 and v3 APIs, without keys that have a TTL or a lease", () => {
     const v2 = {
       node: {
         dir: true,
@@ -180,8 +181,9 @@ describe("the keys of a cluster", () => {
         { key: "bA==", mod_revision: 3, lease: 7 },
       ],
     };
-    // JavaScript rounds these two numbers to the same one.
-    const [long, longer] = ["7587867094399482884", "7587867094399482885"];
+    // JavaScript rounds these two integers to the same floating-point number.
+    const long = "7587867094399482884";
+    const longer = "7587867094399482885";
     const exact = readKeys(
       '{"node": {}}',
       `{"kvs":[{"key":"YQ==","mod_revision":${long},"value":"\\":${longer}"}]}`,
@@ -210,13 +212,14 @@ describe("the keys of a cluster", () => {
     assert.equal(readKeys(JSON.stringify(v2), undefined), undefined);
     assert.equal(readKeys("{}", JSON.stringify(v3)), undefined);
   });
-  it("are the same from protobuf as from JSON, and unknown if the answer is cut short", () => {
+  it("are the same from protobuf as from JSON, and undefined for a truncated response", () => {
     const client = new URL("../../../../lab/hosts/etcd/client.sh", import.meta.url);
     const read = (input: Buffer, call = "digested_range") => {
       const { stdout } = spawnSync("sh", ["-c", etcdText(client, call, { NAME: "a" })], { input });
       return readKeys('{"node":{"dir":true}}', String(stdout));
     };
-    // A header; a=b at revision 300; e without a value; l with a lease; and their count.
+    // This protobuf range response has five fields: a header, the key a=b at revision 300, the key
+    // e without a value, the key l with a lease, and the number of keys.
     const answer = Buffer.from(
       "0a021802 12090a016118ac022a0162 12050a01651803 12070a016c18043007 2003".replaceAll(" ", ""),
       "hex",
@@ -237,7 +240,7 @@ describe("the keys of a cluster", () => {
     };
     assert.deepEqual([headerThen(0), headerThen(1)], [[], undefined]);
   }).timeout(30_000);
-  it("are in a good copy: each one that did not change meanwhile, and no other", () => {
+  it("must all be in a copy unless they changed during the backup, with no extra keys", () => {
     assert.equal(copyProblem(KEYS, KEYS, KEYS), undefined);
     const changed = [key("/docker/network/v1.0/network/a", 9, "new"), ...KEYS.slice(1)];
     assert.equal(copyProblem(KEYS, KEYS, changed), undefined);
@@ -255,7 +258,7 @@ describe("the keys of a cluster", () => {
   });
 });
 
-describe("a restore", () => {
+describe("the safety checks before an etcd restore", () => {
   const backup = unpackBackup(packBackup(taken()), "the.tar");
   const member = (
     name: "docker-node1" | "docker-node2",
@@ -281,7 +284,7 @@ describe("a restore", () => {
     refusals(environment, backup, members, 1e8).join("; ");
   const other = { token: "etcd-cluster-x" };
 
-  it("takes the backup of its own cluster, and of one of before on other members", () => {
+  it("accept a backup of this cluster, or of an earlier one with another token or members", () => {
     for (const members of [both(), both(other), [member("docker-node1")]])
       assert.equal(why("practice", members), "");
     assert.deepEqual(
@@ -290,20 +293,25 @@ describe("a restore", () => {
     );
   });
   for (const [what, environment, members, says] of [
-    ["another environment", "other", both(), /environment practice/],
+    ["the backup is from another environment", "other", both(), /environment practice/],
     [
-      "another version",
+      "the members run another minor version of etcd",
       "practice",
       both({ version: "3.5.21" }),
       /taken from etcd 3\.4\.23, and docker-node1 has etcd 3\.5/,
     ],
-    ["a disk without room", "practice", both({ free: 1e8 }), /docker-node1 .*100 MB .* 200 MB/],
+    [
+      "a member lacks disk space",
+      "practice",
+      both({ free: 1e8 }),
+      /docker-node1 .*100 MB .* 200 MB/,
+    ],
   ] as const) {
-    it(`refuses that of, or for, ${what}`, () => assert.match(why(environment, members), says));
+    it(`refuse the restore if ${what}`, () => assert.match(why(environment, members), says));
   }
 
   const risks = (...members: MemberLook[]) => cautions(backup, members).join("; ");
-  it("has no risk where the data is lost, or the cluster is a new, empty one", () => {
+  it("do not warn if the cluster's data is lost, or the cluster is new and empty", () => {
     assert.equal(risks(...both()), "");
     assert.equal(risks(...both({ running: true, healthy: true, keys: [] })), "");
     assert.equal(
@@ -311,7 +319,7 @@ describe("a restore", () => {
       "",
     );
   });
-  it("has no risk where another cluster has the networks of its engines only, and one where it has other keys", () => {
+  it("warn about a newer cluster's user keys, but not Docker's keys if it is healthy", () => {
     const network = key("/docker/network/v1.0/network/b", 7);
     const token = key(Buffer.from("dockernet/token").toString("base64"), 2, "x", "v3");
     const living = { ...other, running: true, healthy: true };
@@ -320,12 +328,12 @@ describe("a restore", () => {
     assert.match(risks(...both({ ...living, keys: [network, key("/own", 8)] })), /\/own/);
     assert.match(risks(...both({ running: true, keys: [...KEYS, network] })), /docker\/network/);
   });
-  it("has a risk where a member runs whose keys cannot be read, unless its data is of no use", () => {
+  it("warn if a running member's keys cannot be read, unless its data is corrupt", () => {
     assert.notEqual(risks(...both({ running: true, healthy: true })), "");
     assert.notEqual(risks(...both({ running: true })), "");
     assert.equal(risks(...both({ running: true, complaint: "crc mismatch" })), "");
   });
-  it("names what would be lost: a healthy cluster, newer keys, newer data that does not run", () => {
+  it("warn about a healthy cluster, newer keys, or newer data on a stopped member", () => {
     assert.match(
       risks(...both({ running: true, healthy: true, keys: KEYS })),
       /^the cluster is healthy/,
@@ -340,7 +348,7 @@ describe("a restore", () => {
     assert.equal(risks(...both({ ...late, complaint: "crc mismatch" })), "");
     assert.equal(risks(...both({ written: new Date("2026-11-24T16:00:00Z") })), "");
   });
-  it("says what is there, and what it does", () => {
+  it("describe the state of each member and list the four restore steps", () => {
     assert.equal(stateOf(member("docker-node1")), "docker-node1: not running, no data");
     assert.match(
       stateOf(member("docker-node2", { running: true, keys: KEYS })),
@@ -350,7 +358,7 @@ describe("a restore", () => {
   });
 });
 
-describe("the room of an etcd member", () => {
+describe("the disk space, quota and integrity checks of an etcd member", () => {
   const room = (...lines: string[]) =>
     roomProblems(readRoom(readFacts(["folder /data", ...lines].join("\n"))));
   const WELL = ["free 5000000000", "database 24576", "alarms ", "quota 2.147483648e+09"];
@@ -368,7 +376,7 @@ describe("the room of an etcd member", () => {
     [["free 5000000000", "complaint crc mismatch"], "etcd-replace", "crc mismatch"],
     [["free 5000000000", "gone yes", "complaint cluster ID mismatch"], "etcd-replace", "mounted"],
   ] as const) {
-    it(`${facts.join(", ")}: ${id ?? "enough"}`, () =>
+    it(`report ${id ?? "no problem"} for the facts [${facts.join(", ")}]`, () =>
       assert.deepEqual(
         room(...facts).map((each) => [each.id, each.what.includes(value)]),
         id ? [[id, true]] : [],
@@ -376,8 +384,11 @@ describe("the room of an etcd member", () => {
   }
 });
 
-describe("a restore whose connection breaks", () => {
-  /** The verbs that two hosts got, of which the first fails at these, and the error. */
+describe("an etcd restore whose connection to a host breaks", () => {
+  /**
+   * Restores two fake hosts, of which the first fails on the script verbs in `failing`. Returns the
+   * verbs that the hosts received and the error message.
+   */
   async function restored(...failing: string[]) {
     const verbs: string[] = [];
     const targets = ["one", "two"].map((name) => {
@@ -398,11 +409,11 @@ describe("a restore whose connection breaks", () => {
     return { verbs, said: String(said) };
   }
 
-  it("puts back data that was set aside without an answer, and leaves the members that it has not reached", async () => {
+  it("rolls back the host that failed, and leaves the remaining host untouched", async () => {
     assert.deepEqual((await restored("halt")).verbs, ["part one", "halt one", "put_back one"]);
   });
 
-  it("says where the data is that it could not put back", async () => {
+  it("reports the folder with the old data only if the rollback fails too", async () => {
     assert.doesNotMatch((await restored("halt")).said, /data\.before-/);
     assert.match((await restored("halt", "put_back")).said, / one .*data\.before-\d{4}/);
   });

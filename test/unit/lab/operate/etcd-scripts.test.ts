@@ -8,9 +8,13 @@ import { fakePrograms } from "../../fakes.ts";
 const MEMBER = new URL("../../../../components/etcd-cluster/member.sh", import.meta.url);
 const RESTORE = new URL("../../../../lab/operate/backup/restore.sh", import.meta.url);
 
-/** A member with data in a folder, on a host whose programs are these. */
+/**
+ * Creates a fake etcd member with data in a scratch folder. `programs` maps the name of each fake
+ * host program to its shell code.
+ */
 function member(script: URL, programs: Readonly<Record<string, string>>) {
-  const [{ program, sh }, state] = [fakePrograms(), scratchFolder()];
+  const { program, sh } = fakePrograms();
+  const state = scratchFolder();
   for (const [name, text] of Object.entries({ systemctl: "exit 3", ...programs }))
     program(name, text);
   mkdirSync(join(state, "data"));
@@ -25,7 +29,7 @@ function member(script: URL, programs: Readonly<Record<string, string>>) {
 }
 
 describe("the data of an etcd member", () => {
-  it("is not set aside for a restore while it is unknown whether etcd runs", () => {
+  it("is not moved aside for a restore if pidof cannot tell whether etcd is running", () => {
     const { state, program, run } = member(RESTORE, { pidof: "exit 127" });
     assert.notEqual(run("halt"), 0);
     assert.deepEqual(readdirSync(state), ["data"]);
@@ -36,7 +40,7 @@ describe("the data of an etcd member", () => {
 
   const copy = (state: string) => readFileSync(join(state, "data.before-lost/wal"), "utf8");
 
-  it("is copied whole before it goes on alone, also after a copy that broke off", () => {
+  it("is fully copied before a forced new cluster, even after an interrupted copy", () => {
     const { state, program, run } = member(MEMBER, {
       env: "exit 1",
       cp: 'mkdir "$3"; echo all >"$3/wal"; exit 1',
@@ -47,13 +51,13 @@ describe("the data of an etcd member", () => {
     assert.equal(copy(state), "all writes");
   });
 
-  it("is copied before it joins the one that goes on alone, which may lack its last writes", () => {
+  it("is copied and then wiped before the member joins a recovered cluster", () => {
     const { state, run } = member(MEMBER, {});
     assert.equal(run("find_cluster() { :; }; enter() { :; }; after_the_loss"), 0);
     assert.deepEqual([existsSync(join(state, "data")), copy(state)], [false, "all writes"]);
   });
 
-  it("starts no cluster of its own in a repair, for a loss that is over", () => {
+  it("is not put through an earlier quorum-loss recovery again during a repair", () => {
     const silent =
       "own_urls; healthy() { :; }; find_cluster() { false; }; SUPERVISOR=nohup; unchanged_nohup() { :; }";
     const exitCodes = [true, false].map((isRepair) =>
@@ -64,23 +68,23 @@ describe("the data of an etcd member", () => {
     assert.deepEqual(exitCodes, [0, 7]);
   });
 
-  it("is neither copied nor deleted if its member does not stop", () => {
+  it("is neither copied nor deleted if the member cannot be stopped", () => {
     const { state, run } = member(MEMBER, { systemctl: '[ "$1" != stop ] && echo activating' });
     for (const verb of ["wipe", "stop_and_copy"]) assert.notEqual(run(verb), 0);
     assert.deepEqual(readdirSync(state), ["data"]);
   });
 });
 
-describe("an etcd member that asks for its turn", () => {
+describe("an etcd member that acquires the cluster-wide lock", () => {
   const FREE_TURN = "since=1 alarm= CLUSTER=any; claim() { :; }; revision() { :; }";
 
-  it("waits for a cluster that has no quorum while another member restarts", () => {
+  it("retries if the cluster briefly has no quorum while another member restarts", () => {
     const { state, run } = member(MEMBER, {});
     const failsOnce = `ctl() { if mkdir ${state}/asked; then return 1; fi; echo "lease 7a granted with TTL(60s)"; }`;
     assert.equal(run(`${FREE_TURN}; ${failsOnce}; take_turn; [ "$lease" = 7a ]`), 0);
   });
 
-  it("goes on only if it could read whether another member's change failed", () => {
+  it("fails if it cannot read whether another member's change failed", () => {
     const hasTurn = "since=1 alarm= CLUSTER=any TURN_SEC=1; grant_lease() { :; }; claim() { :; }";
     const exitCodes = [0, 1].map((code) =>
       member(MEMBER, {}).run(`${hasTurn}; ctl() { return ${code}; }; take_turn`),

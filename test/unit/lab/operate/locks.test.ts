@@ -11,10 +11,10 @@ import { PROJECT } from "../../../../toolchain/environment.ts";
 import { backendFolder, locksFolder } from "../../../../toolchain/fileBackend.ts";
 import { scratchFolder } from "../../../support/workshop.ts";
 
-describe("locks of a file backend", () => {
+describe("the stack locks of a Pulumi file backend", () => {
   const backend = scratchFolder();
 
-  it("are read with their owners, and unreadable ones as such", () => {
+  it("are listed with their owner, or without an owner if the lock file is unreadable", () => {
     const folder = locksFolder(backend, "mine");
     mkdirSync(folder, { recursive: true });
     const timestamp = "2026-01-01T01:00:00.5+01:00";
@@ -34,11 +34,11 @@ describe("locks of a file backend", () => {
     assert.deepEqual(readLocks(backend, "other"), []);
   });
 
-  it("are found where Pulumi keeps them, even with a relative URL", () => {
+  it("are looked up under the project folder if the backend URL is relative", () => {
     assert.equal(backendFolder("file://./states"), join(PROJECT, "states"));
   });
 
-  it("are found in a checkout of any name, with Pulumi's URL", () => {
+  it("are looked up in the right folder if the checkout's path has special characters", () => {
     for (const name of [
       "plain",
       "a b",
@@ -69,7 +69,7 @@ describe("locks of a file backend", () => {
   });
 });
 
-describe("lab doctor reports a lock", () => {
+describe("lab doctor on a locked stack", () => {
   const since = new Date("2026-01-01T00:00:00.500Z");
   const run: Process = {
     pid: 7,
@@ -84,22 +84,32 @@ describe("lab doctor reports a lock", () => {
   const owner = { pid: 7, user: "ann", host: hostname() };
   const lock: Lock = { file: "/lock.json", since, owner };
   const cases: readonly [what: string, Lock, Process[], expected: RegExp][] = [
-    ["of a live run, to wait", lock, [run], /process 7 .*ann .* 2026-01-01T00:00:00Z .* wait/],
-    ["of a dead run, to recover", lock, [], /that process exited.* npx lab recover mine$/],
     [
-      "of a process that started later",
+      "suggests waiting if the lock's process is running",
+      lock,
+      [run],
+      /process 7 .*ann .* 2026-01-01T00:00:00Z .* wait/,
+    ],
+    [
+      "suggests lab recover if the lock's process has exited",
+      lock,
+      [],
+      /that process exited.* npx lab recover mine$/,
+    ],
+    [
+      "reports the lock's process as exited if a newer process has reused its pid",
       lock,
       [{ ...run, started: since.getTime() + 9_000 }],
       /that process exited/,
     ],
     [
-      "of another machine, to wait",
+      "suggests waiting if another machine holds the lock",
       { ...lock, owner: { ...owner, host: "there" } },
       [],
       /on there, .* wait for it/,
     ],
     [
-      "that cannot be read",
+      "names the lock file and suggests lab recover if the file is unreadable",
       { file: "/lock.json", since },
       [run],
       / \/lock\.json npx lab recover mine$/,

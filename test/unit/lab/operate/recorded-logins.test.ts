@@ -38,8 +38,8 @@ const script = (name: string, host: string) =>
 const engine = (name: string, host: string) =>
   resource("pulumi:providers:docker", name, { host: `ssh://root@${host}:2222`, sshOpts: "[]" });
 
-describe("the logins in a state", () => {
-  it("of an engine become those of the settings", () => {
+describe("the SSH logins recorded in the Pulumi state", () => {
+  it("are updated from the settings for a Docker provider", () => {
     const { inputs = {}, outputs } =
       withLoginsOf([HOST], [engine("h1", "127.0.0.1")], "refresh")[0] ?? {};
     assert.equal(inputs.host, "ssh://ann@127.0.0.1:2200");
@@ -47,7 +47,7 @@ describe("the logins in a state", () => {
     assert.deepEqual(outputs, inputs);
   });
 
-  it("of a script change for a destroy, and stay secret", () => {
+  it("are updated for a remote script only before a destroy, and stay secret", () => {
     const recorded = [script("etcd-h1@h1", "127.0.0.1")];
     assert.deepEqual(withLoginsOf([HOST], recorded, "refresh"), recorded);
     const changed = withLoginsOf([HOST], recorded, "destroy");
@@ -65,7 +65,7 @@ describe("the logins in a state", () => {
     assert.deepEqual(withLoginsOf([HOST], changed, "destroy"), changed);
   });
 
-  it("stay for other hosts, and for another address, where another machine may be", () => {
+  it("stay unchanged for another host name or address, which may be another machine", () => {
     const others = [
       engine("h2", "127.0.0.1"),
       script("etcd-h2@h2", "127.0.0.1"),

@@ -30,7 +30,7 @@ import { fakeProgramsHere } from "../../fakes.ts";
 const checkpoint = (...ids: string[]) =>
   JSON.stringify({ version: 3, checkpoint: { latest: { resources: ids.map((id) => ({ id })) } } });
 
-describe("orphaned processes of a dead run are", () => {
+describe("the processes and locks that a killed Pulumi run leaves behind", () => {
   const owner = { checkout: "/checkout", backendUrl: "file:///backend" };
   const some = (
     pid: number,
@@ -51,7 +51,7 @@ describe("orphaned processes of a dead run are", () => {
   const init = some(1, 0, "init", { session: 0 });
   const found = (...all: Process[]) => orphans([init, ...all], owner).map(({ pid }) => pid);
 
-  it("helpers without a parent, and their children", () => {
+  it("finds Pulumi plugins that init has adopted, and their descendants", () => {
     const host = some(10, 1, "pulumi-language-nodejs");
     const children = [some(11, 10, "node", { cwd: "/" }), some(12, 11, "sh", { environment: {} })];
     assert.deepEqual(
@@ -59,11 +59,11 @@ describe("orphaned processes of a dead run are", () => {
       [10, 11, 12, 20],
     );
   });
-  it("helpers that were adopted by a session manager", () => {
+  it("finds Pulumi plugins that a systemd session manager has adopted", () => {
     const manager = some(2, 1, "systemd", { session: 2 });
     assert.deepEqual(found(manager, some(20, 2, "pulumi-resource-docker")), [20]);
   });
-  it("not those of a live run, another checkout, backend or user, and no other program", () => {
+  it("ignores other programs, and plugins of a live run or another checkout or user", () => {
     assert.deepEqual(found(some(5, 1, "pulumi"), some(20, 5, "pulumi-resource-docker")), []);
     assert.deepEqual(found(some(20, 1, "node")), []);
     for (const other of [
@@ -75,7 +75,7 @@ describe("orphaned processes of a dead run are", () => {
     }
   });
 
-  it("a lock's owner is a Pulumi process that started before it", () => {
+  it("treats a lock as live only if its pid is a Pulumi process older than the lock", () => {
     const since = new Date(100_000);
     const lock = { file: "/lock", since, owner: { pid: 7, user: "me", host: hostname() } };
     const live = (more: Partial<Process>) => () =>
@@ -89,7 +89,7 @@ describe("orphaned processes of a dead run are", () => {
     assert.doesNotThrow(live({ started: 200_000 }));
     assert.doesNotThrow(live({ program: "vim" }));
   });
-  it("an unreadable lock is refused while a run uses the backend", () => {
+  it("refuses to remove an unreadable lock while a Pulumi process uses the backend", () => {
     const broken = [{ file: "/lock", since: new Date() }];
     assert.throws(
       () => refuseLive("mine", broken, [some(7, 1, "pulumi")], "file:///backend"),
@@ -98,7 +98,7 @@ describe("orphaned processes of a dead run are", () => {
     assert.doesNotThrow(() => refuseLive("mine", broken, [some(7, 1, "pulumi")], "file:///other"));
   });
 
-  it("stays on a system whose processes cannot be listed", () => {
+  it("refuses to remove a lock if the system's processes cannot be listed", () => {
     const locks = [{ file: "/locks/one.json", since: new Date(0) }];
     assert.throws(
       () => refuseLive("mine", locks, undefined, "file:///backend"),
@@ -106,13 +106,13 @@ describe("orphaned processes of a dead run are", () => {
     );
     assert.doesNotThrow(() => refuseLive("mine", [], undefined, "file:///backend"));
   });
-  it("ages are human-readable", () => {
+  it("formats a lock's age in seconds, minutes or hours", () => {
     const words = [5, 119, 600, 86_400].map((seconds) => age(new Date(0), seconds * 1000));
     assert.deepEqual(words, ["5 s", "119 s", "10 min", "24 h"]);
   });
 });
 
-describe("copies of states", () => {
+describe("backup copies of the Pulumi state", () => {
   const { program } = fakeProgramsHere();
   let root: string;
   let backend: string;
@@ -132,7 +132,7 @@ describe("copies of states", () => {
     state = join(stacksFolder(backend), "mine.json");
   });
 
-  it("keep each good content once, the newest 20, readable only for the owner", () => {
+  it("keeps the newest 20 distinct valid states, readable only by the owner", () => {
     for (let index = 1; index <= 25; index += 1) write(checkpoint("a", String(index)), index);
     write(checkpoint("a", "25"), 26);
     write("{", 27);
@@ -142,7 +142,7 @@ describe("copies of states", () => {
     assert.equal(statSync(copies()).mode & 0o777, 0o700);
     assert.equal(statSync(join(copies(), kept[0] ?? "")).mode & 0o777, 0o600);
   });
-  it("the newest good one with resources replaces a damaged state, which is kept", () => {
+  it("restores the newest copy that has resources, and keeps the damaged state file", () => {
     write(checkpoint("old"), 1);
     write(checkpoint("new", "newer"), 2);
     write(checkpoint(), 3);
@@ -160,7 +160,7 @@ describe("copies of states", () => {
       1,
     );
   });
-  it("an empty one from before the first run with resources is used if that run has damaged the state", () => {
+  it("chooses the empty copy if the first update after a destroy damaged the state", () => {
     const damaged = { kind: "damaged", reason: "it is empty" } as const;
     write(checkpoint("before the destroy"), 1);
     write(checkpoint(), 2);
@@ -172,7 +172,7 @@ describe("copies of states", () => {
     );
     assert.equal(copyFor({ kind: "missing" }, copies, ["somebody else's"])?.resources, 1);
   });
-  it("none is chosen while a host cannot say what it has", async () => {
+  it("chooses no copy while a host is unreachable or the hosts setting is invalid", async () => {
     const name = uniqueName("silent");
     state = join(stacksFolder(backend), `${name}.json`);
     write(checkpoint("on the host"), 1);
@@ -193,7 +193,7 @@ describe("copies of states", () => {
       naming("hosts", "gone"),
     );
   });
-  it("the state itself is used if only its file of attributes is empty", () => {
+  it("keeps the current state's content if only its .attrs file is empty", () => {
     write(checkpoint("older"), 1);
     write(checkpoint("now"), 2);
     writeFileSync(`${state}.attrs`, "");
@@ -207,7 +207,7 @@ describe("copies of states", () => {
     assert.equal(readFileSync(state, "utf8"), checkpoint("now"));
     assert.deepEqual(lookAtState(backend, "mine"), { kind: "good" });
   });
-  it("are not kept in another backend, and a folder that is not writable is no error", () => {
+  it("does not throw for an S3 backend, or if the copies folder cannot be created", () => {
     keepCopies("s3://bucket");
     writeFileSync(state, checkpoint("a"));
     writeFileSync(join(root, ".dockernet", "copies"), "in the way");
@@ -220,20 +220,20 @@ describe("copies of states", () => {
     ["[]", "version", "checkpoint"],
     ['{"version":3,"checkpoint":{"latest":{"resources":1}}}', "list"],
   ] as const) {
-    it(`are not made of ${text || "nothing"}`, () =>
+    it(`rejects ${text || "an empty file"} as a state, and gives the reason`, () =>
       assert.throws(() => countResources(text), naming(...named)));
   }
-  it("a stack without an up is good", () => {
+  it("accepts the state of a never deployed stack as valid, with 0 resources", () => {
     assert.equal(countResources('{"version":3,"checkpoint":{"stack":"mine"}}'), 0);
   });
-  it("use the folder of a file backend", () => {
+  it("finds the state folder in a file:// backend URL, and none in an https:// URL", () => {
     assert.equal(backendFolder("file:///var/states?no_tmp_dir=true"), "/var/states");
     assert.equal(backendFolder("https://api.pulumi.com"), undefined);
   });
 });
 
-describe("objects of other owners", () => {
-  it("a container with the environment's name but without its labels; with labels it is its own", () => {
+describe("foreign objects that use a name which the environment needs", () => {
+  it("suggests removing a container only if it lacks the environment's labels", () => {
     const nodes = [
       { id: "container:web", kind: "container" as const, name: "web", lab: "ports", facts: {} },
     ];
@@ -247,7 +247,7 @@ describe("objects of other owners", () => {
     assert.deepEqual(fixes({}), ["docker rm --force web"]);
     assert.deepEqual(fixes({ "dockernet.project": "dockernet", "dockernet.stack": "mine" }), []);
   });
-  it("an interface of the host, and the first of a veth pair with both ends there", () => {
+  it("suggests deleting each interface, but only one end of a veth pair on the host", () => {
     const interfaces = [
       { ifindex: 3, ifname: "veth-test1", link: "veth-test2" },
       { ifindex: 4, ifname: "veth-test2", link: "veth-test1" },
@@ -263,14 +263,14 @@ describe("objects of other owners", () => {
   });
 });
 
-describe("the script of an etcd member", () => {
+describe("the Pulumi resource that runs an etcd member's script", () => {
   const types =
     "dockernet:index:Lab$dockernet:index:EtcdCluster$dockernet:index:EtcdMember$command:remote:Command";
   const named = (name: string): Resource => ({
     urn: `urn:pulumi:s::dockernet::${types}::${name}`,
     type: "",
   });
-  it("is found by its member's name, here and on another host", () => {
+  it("is found by the exact member name, for a local or a remote member", () => {
     const state = ["etcd-a-node1@a-node1", "etcd-node1@node1", "etcd-node2"].map(named);
     assert.equal(memberScript("node1", state), state[1]?.urn);
     assert.equal(memberScript("node2", state), state[2]?.urn);
@@ -278,7 +278,7 @@ describe("the script of an etcd member", () => {
   });
 });
 
-describe("resources that are replaced with a lab", () => {
+describe("the resources that are replaced when a lab is recreated", () => {
   const kinds = {
     "Container$docker:index/container:Container": true,
     Container: false,
@@ -291,7 +291,7 @@ describe("resources that are replaced with a lab", () => {
     "ServiceImage$docker:index/remoteImage:RemoteImage": false,
   };
   for (const [types, isMade] of Object.entries(kinds)) {
-    it(`${types}: ${isMade ? "yes" : "no"}`, () => {
+    it(`${isMade ? "include" : "exclude"} ${types}`, () => {
       const all = `dockernet:index:${types}`;
       const type = all.split("$").at(-1) ?? "";
       const custom = !type.startsWith("dockernet:");
@@ -325,7 +325,7 @@ describe("resources that are replaced with a lab", () => {
   const owned = (labs: string[], resources = state) =>
     ownedBy(labs, resources).map((each) => each.urn.split("::").at(-1));
 
-  it("all below its component, and shared ones that no other lab needs", () => {
+  it("include the lab's descendants, and shared resources that no other lab needs", () => {
     assert.deepEqual(owned(["ports"]), ["ports", "web"]);
     assert.deepEqual(owned(["overlay"]), [
       "nodes",
@@ -338,7 +338,7 @@ describe("resources that are replaced with a lab", () => {
     ]);
     assert.deepEqual(owned(["none"]), []);
   });
-  it("none that another lab needs, unless that one is replaced, too", () => {
+  it("exclude resources that another lab needs, unless that lab is recreated too", () => {
     const shared = [...state, some("test1", "namespaces", "node")];
     assert.deepEqual(owned(["overlay"], shared), ["overlay", "etcd", "member", "test12"]);
     assert.ok(owned(["overlay", "namespaces"], shared).includes("volume"));

@@ -6,26 +6,26 @@ const parse = (text: string | Buffer) =>
 
 describe("a settings file", () => {
   const broken: readonly [what: string, text: string | Buffer, line: number][] = [
-    ["a tab", "config:\n\tdockernet:labs: [ports]\n", 2],
-    ["a key twice", "config:\n  dockernet:labs: [ports]\n  dockernet:labs: [links]\n", 3],
+    ["a tab as indentation", "config:\n\tdockernet:labs: [ports]\n", 2],
+    ["a duplicate key", "config:\n  dockernet:labs: [ports]\n  dockernet:labs: [links]\n", 3],
     [
       "a key with and without its namespace",
       "config:\n  dockernet:labs: [ports]\n  labs: [links]\n",
       3,
     ],
-    ["a key twice in a map", "config:\n  dockernet:ports:\n    port: 80\n    port: 81\n", 4],
-    ["a list for settings", "config:\n  - dockernet:labs: [ports]\n", 2],
-    ["a word for settings", "config: none\n", 1],
-    ["a list", "- config\n", 1],
-    ["a word", "# mine\nhello\n", 2],
-    ["two documents", "config: {}\n---\nconfig: {}\n", 2],
+    ["a duplicate nested key", "config:\n  dockernet:ports:\n    port: 80\n    port: 81\n", 4],
+    ["a list as the value of config", "config:\n  - dockernet:labs: [ports]\n", 2],
+    ["a string as the value of config", "config: none\n", 1],
+    ["a list at the top level", "- config\n", 1],
+    ["a string at the top level", "# mine\nhello\n", 2],
+    ["two YAML documents", "config: {}\n---\nconfig: {}\n", 2],
     [
       "a setting outside of config",
       "config:\n  dockernet:labs: [ports]\ndockernet:publishAddress: 0.0.0.0\n",
       3,
     ],
     [
-      "a setting after the salt",
+      "an indented setting below encryptionsalt",
       "config: {}\nencryptionsalt: v1:x\n  dockernet:labs: [ports]\n",
       2,
     ],
@@ -33,22 +33,22 @@ describe("a settings file", () => {
     ["an undefined alias", "config:\n  dockernet:labs: *mine\n", 2],
     ["a misspelled namespace", "config:\n  dockernt:labs: [ports]\n", 2],
     ["a list as a key", "config:\n  dockernet:ports:\n    [a]: 80\n", 3],
-    ["a date, which Pulumi writes in another way", environment("2026-12-18"), 4],
+    ["an unquoted date, which Pulumi would reformat", environment("2026-12-18"), 4],
     ["a date with a time", environment("2026-12-18 10:20:30"), 4],
     ["an octal number", environment("010"), 4],
-    ["a number that JSON does not have", environment(".inf"), 4],
+    ["a number that JSON cannot represent", environment(".inf"), 4],
     [
-      "a secret that would be in the outputs",
+      "a secret that would be exposed in the stack's outputs",
       "config:\n  dockernet:ports:\n    subnet:\n      secure: v1:x:y\n",
       4,
     ],
-    ["letters in Latin-1", Buffer.from("config:\n  # für\n", "latin1"), 2],
-    ["UTF-16 without a mark", Buffer.from("config:\n", "utf16le"), 1],
+    ["Latin-1 encoding", Buffer.from("config:\n  # für\n", "latin1"), 2],
+    ["UTF-16 encoding and no byte order mark", Buffer.from("config:\n", "utf16le"), 1],
     ["a control character", "config:\n  dockernet:labs: [ports]\u0007\n", 2],
-    ["aliases of aliases", bomb(), 2],
+    ["exponentially nested aliases", bomb(), 2],
   ];
   for (const [what, text, line] of broken) {
-    it(`with ${what} is refused with file and line`, () => {
+    it(`is refused, with file name and line number, if it has ${what}`, () => {
       const { problems } = parse(text);
       assert.deepEqual(
         problems.map((each) => each.split(": ")[0]),
@@ -58,16 +58,16 @@ describe("a settings file", () => {
   }
 
   for (const [what, text] of [
-    ["nothing", ""],
-    ["a comment", "# mine\n"],
+    ["no content", ""],
+    ["only a comment", "# mine\n"],
     ["an empty config", "config:\n"],
     ["a config without settings", "config: {}\n"],
   ]) {
-    it(`with ${what} means all defaults, as for Pulumi`, () =>
+    it(`yields no settings and no problems if it has ${what}, as in Pulumi`, () =>
       assert.deepEqual(parse(text ?? ""), { values: {}, problems: [] }));
   }
 
-  it("returns values in Pulumi's form, and treats a key without a namespace as this project's", () => {
+  it("yields values as Pulumi formats them, and dockernet is the default namespace", () => {
     const text = [
       "config:",
       "  labs: [ports]",
@@ -93,12 +93,14 @@ describe("a settings file", () => {
   });
 });
 
-/** Settings with a variable of a service. */
+/** Returns a settings file that sets an environment variable of the swarm lab to `value`. */
 function environment(value: string): string {
   return `config:\n  dockernet:swarm:\n    environment:\n      RELEASED: ${value}\n`;
 }
 
-/** Lists of lists that have a billion words when written out. */
+/**
+ * Returns a "billion laughs" settings file, whose nested YAML aliases expand to a billion strings.
+ */
 function bomb(): string {
   const lists = Array.from(
     { length: 9 },

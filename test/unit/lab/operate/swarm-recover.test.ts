@@ -7,9 +7,9 @@ import {
   type NodeState,
 } from "../../../../lab/operate/repair/swarmNodes.ts";
 
-describe("lab recover of a swarm that has lost nodes", () => {
-  // The states of the managers a, b and c and of the worker d, whether they have a quorum, and the
-  // findings.
+describe("lab recover on a swarm that has lost nodes", () => {
+  // Each case has the `NodeState` of the managers a, b and c and of the optional worker d, whether
+  // the swarm has a quorum, and the expected findings.
   const CASES: [states: string, hasQuorum: boolean, ...found: string[]][] = [
     ["there there there", true],
     ["there there silent", true],
@@ -56,10 +56,10 @@ describe("lab recover of a swarm that has lost nodes", () => {
     steps(...of).map(({ id, on }) => `${id} ${on}`);
 
   for (const [states, hasQuorum, ...expected] of CASES) {
-    it(`${states}, ${hasQuorum ? "with" : "without"} a quorum`, () =>
+    it(`reports ${expected.join(" and ") || "nothing"} for the node states "${states}" ${hasQuorum ? "with" : "without"} a quorum`, () =>
       assert.deepEqual(found(states, hasQuorum), expected));
   }
-  it("takes a swarm for one without a quorum while its leader, which has not noticed, still lists the managers", () => {
+  it("detects a lost quorum while the leader still lists the lost managers", () => {
     const listed = ["a", "b", "c", "d"].map((name) => ({
       id: `id-${name}`,
       name,
@@ -76,7 +76,7 @@ describe("lab recover of a swarm that has lost nodes", () => {
     );
     assert.equal(loses({ a: there("a"), b: { state: "silent" }, c: { state: "silent" } }), false);
   });
-  it("brings back no host that is gone, and gives a swarm up only if all other nodes are workers", () => {
+  it("ignores hosts marked gone, and abandons the swarm only if just workers remain", () => {
     const gone = ["a"];
     assert.deepEqual(found("removed there there", true, [..."abc"], { gone }), []);
     assert.deepEqual(found("removed there", false, [..."ab"], { gone }), ["majority-lost b"]);
@@ -88,7 +88,7 @@ describe("lab recover of a swarm that has lost nodes", () => {
         "swarm-held c",
       ]);
   });
-  it("goes on with one manager if half of an even number are lost", () => {
+  it("recovers from a single manager if two of four managers are lost", () => {
     assert.deepEqual(found("there there left left", false, [..."abcd"]), ["majority-lost a"]);
     assert.match(steps("there there left removed", false, [..."abcd"])[0]?.what ?? "", /: c, d /);
   });

@@ -21,7 +21,7 @@ const stack = fc.oneof(
   fc.stringMatching(/^[A-Za-z0-9_.-]{1,20}$/),
 );
 
-/** Strings that a careless comparison would confuse with this one. */
+/** Generates strings that a careless comparison would confuse with `text`. */
 const near = (text: string) =>
   fc
     .oneof(
@@ -121,7 +121,10 @@ const ours = (environment: string) =>
     scripted(fc.constant(`${PROJECT}/${environment}`), (kind) => nameOf(kind, environment)),
   );
 
-/** Any of these names may be a member's, so a look-alike has a name that no member can have. */
+/**
+ * Generates object names that the environment would never use. Any valid name can belong to an etcd
+ * member, so etcd members get invalid names.
+ */
 const notDerived = (kind: SweptKind, environment: string) =>
   kind.startsWith("etcd")
     ? fc.constantFrom("a b", "a.b", "-a", "", "a/b", "ä", "a\n")
@@ -160,8 +163,8 @@ const foreign = (environment: string) => {
 };
 
 /**
- * An environment, and objects in any order: whether each belongs to it, and whether its state knows
- * it.
+ * Generates an environment name and a list of objects. `mine` is true if the object belongs to the
+ * environment, and `known` is true if the object is recorded in the Pulumi state.
  */
 const mixed = stack.chain((environment) => {
   const object = (mine: boolean) =>
@@ -177,8 +180,8 @@ const mixed = stack.chain((environment) => {
 });
 const ids = (found: readonly SweptObject[]) => found.map(({ id }) => id).sort();
 
-describe("orphans of lab sweep", () => {
-  it("are all objects that belong to an environment and its state does not know, and no look-alikes", function () {
+describe("the orphans that lab sweep finds", () => {
+  it("are exactly the environment's objects that the state lacks, never look-alikes", function () {
     this.timeout(60_000);
     fc.assert(
       fc.property(mixed, ({ environment, objects }) => {
@@ -198,7 +201,7 @@ describe("orphans of lab sweep", () => {
     );
   });
 
-  it("are sorted so that nothing is removed before its users", () => {
+  it("are ordered so that an object is removed after the objects that use it", () => {
     const all = [...SWEPT_KINDS].reverse().flatMap((kind): SweptObject[] => {
       const [name = ""] = fc.sample(nameOf(kind, "sw1"), 1);
       const whose = DOCKER.includes(kind)
@@ -213,7 +216,7 @@ describe("orphans of lab sweep", () => {
   });
 });
 
-describe("lab sweep reads from a state", () => {
+describe("lab sweep's inventory of the Pulumi state", () => {
   const urn = (types: string, name: string) => `urn:pulumi:sw1::dockernet::${types}::${name}`;
   const script = (component: string, where: "local" | "remote", name: string, outputs: object) => ({
     urn: urn(`dockernet:index:${component}$command:${where}:Command`, name),
@@ -234,7 +237,7 @@ describe("lab sweep reads from a state", () => {
     strays(found, "sw1", state).map(({ name, host: on }) => `${name}@${on}`);
   const namespace = objectName({ project: PROJECT, stack: "sw1" }, "test1");
 
-  it("the ids of Docker objects, including those that a script has created", () => {
+  it("includes the ids of Docker objects, whether a provider or a script created them", () => {
     const state = known(
       {
         urn: urn("docker:index/volume:Volume", "hits"),
@@ -246,7 +249,7 @@ describe("lab sweep reads from a state", () => {
     assert.deepEqual([...state.ids], ["hits", id]);
   });
 
-  it("the id of a swarm's network, which has another format", () => {
+  it("includes the id of a swarm network, which is not hexadecimal", () => {
     const swarmId = "uentkoniolgt0123456789xyz";
     assert.deepEqual(
       [...known(script("SwarmNetwork", "remote", "demo@node1", { stdout: swarmId })).ids],
@@ -254,7 +257,7 @@ describe("lab sweep reads from a state", () => {
     );
   });
 
-  it("nothing that a component still outputs when its script is gone", () => {
+  it("ignores an id in a component's outputs if the component's script is gone", () => {
     const type = "dockernet:index:LinkedContainer";
     assert.deepEqual(
       [...known({ urn: urn(type, "test8"), type, outputs: { stdout: id } }).ids],
@@ -262,7 +265,7 @@ describe("lab sweep reads from a state", () => {
     );
   });
 
-  it("a namespace on its own host, and on no other", () => {
+  it("protects a recorded namespace only on the host where it was created", () => {
     const found = [thing("namespace", namespace), thing("namespace", namespace, "vm")];
     const triggers = [namespace, "dockernet/sw1"];
     assert.deepEqual(
@@ -279,14 +282,14 @@ describe("lab sweep reads from a state", () => {
     );
   });
 
-  it("everything that a script may have created if its identity is secret", () => {
+  it("protects every object that a script may have created if its triggers are secret", () => {
     const state = known(
       script("NetworkNamespace", "local", "test1", { triggers: { ciphertext: "v1:x" } }),
     );
     assert.deepEqual(left(state, thing("namespace", namespace)), []);
   });
 
-  it("members, stores and nodes of a swarm by host and name", () => {
+  it("matches etcd members, cluster stores and swarm nodes by host and name", () => {
     const found = [
       thing("swarm node", "docker.service", "vm"),
       thing("swarm node", "docker.service", "other"),
@@ -304,7 +307,7 @@ describe("lab sweep reads from a state", () => {
     assert.deepEqual(left(state, ...found), ["docker.service@other", "docker.service@vm", "b@vm"]);
   });
 
-  it("nothing in a new stack, and an error if it is not a state", () => {
+  it("is empty for a new stack, and throws for a damaged state", () => {
     assert.equal(parseInventory("sw1", { version: 3, deployment: null }).ids.size, 0);
     assert.throws(
       () => parseInventory("sw1", { deployment: { resources: 1 } }),
@@ -313,7 +316,7 @@ describe("lab sweep reads from a state", () => {
   });
 });
 
-describe("a network that cannot be removed", () => {
+describe("an orphaned network that containers still use", () => {
   const user = (name: string, of: Record<string, string> = {}) => ({ id: name, name, labels: of });
   const network = (...users: ReturnType<typeof user>[]): SweptObject => ({
     kind: "network",
@@ -331,7 +334,7 @@ describe("a network that cannot be removed", () => {
     labels: {},
   };
 
-  it("has a container that is not removed before it, and its owner is named", () => {
+  it("is kept for a container that is not swept, whose name and owner are reported", () => {
     assert.equal(keeper(network(user("a")), [leaving]), undefined);
     assert.match(keeper(network(user("a"), user("b")), [leaving]) ?? "", /container b\b.* on it/);
     assert.match(
@@ -340,7 +343,7 @@ describe("a network that cannot be removed", () => {
     );
   });
 
-  it("has one of the same id on another host, which is removed there", () => {
+  it("is kept if the swept container with the same id is on another host", () => {
     assert.match(keeper(network(user("a")), [{ ...leaving, host: "vm" }]) ?? "", /the container a/);
   });
 });

@@ -26,7 +26,7 @@ const HOSTILE = `"><script>alert('x')</script>]}\\N\\" | --> end & %% ; \`#quot;
 let everything: Topology;
 let checks: readonly Check[];
 
-/** An environment with hostile texts only. */
+/** Returns a graph model whose names and facts are the `HOSTILE` string, to test escaping. */
 const hostile = (): Model => {
   const topology: Topology = {
     nodes: [
@@ -64,7 +64,7 @@ const hostile = (): Model => {
   return offlineModel(HOSTILE, topology);
 };
 
-/** Text of every element of a kind, and ids of all elements. */
+/** Asserts that an SVG is well-formed XML, and returns the ids and the texts of its elements. */
 function readXml(svg: string) {
   assert.equal(XMLValidator.validate(svg), true);
   const ids: string[] = [];
@@ -93,7 +93,7 @@ describe("lab graph", () => {
     ({ topology: everything, checks } = await built("basics", EVERYTHING));
   });
 
-  it("draws the same bytes for the same topology, in every format", async () => {
+  it("produces identical output for the same topology, in every format", async () => {
     const model = () => offlineModel("basics", everything);
     assert.deepEqual(Model.parse(JSON.parse(JSON.stringify(model()))), model());
     assert.equal(drawDot(model()), drawDot(model()));
@@ -120,14 +120,14 @@ describe("lab graph", () => {
     assert.equal(mermaid.filter((line) => line.trim() === "end").length, 3);
   });
 
-  it("draws the environment practice as shown in docs/internals/design.md", async () => {
+  it("draws the practice environment exactly as in docs/practice.svg", async () => {
     const { topology } = await built("practice", withPreset("practice", {}));
     const shown = readFileSync(join(PROJECT, "docs/practice.svg"), "utf8");
     const again = "npx lab graph practice --output docs/practice.svg draws it anew";
     assert.ok((await drawSvgWithLegend(offlineModel("practice", topology))) === shown, again);
   });
 
-  it("draws the README's two-machine example as shown there", async () => {
+  it("draws the README's two-machine example exactly as in docs/two-machines.svg", async () => {
     const keyFile = join(scratchFolder(), "key");
     execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", keyFile]);
     const hostKey = `ssh-ed25519 ${"AAAAC3NzaC1lZDI1NTE5AAAAI".padEnd(68, "B")}`;
@@ -145,7 +145,7 @@ describe("lab graph", () => {
     assert.ok(isSame, `copy ${drawn} to docs/`);
   });
 
-  it("names the picture and its elements for screen readers", async () => {
+  it("gives the SVG and its elements titles for screen readers", async () => {
     const svg = await drawSvg(offlineModel("basics", everything));
     assert.match(
       svg,
@@ -159,7 +159,7 @@ describe("lab graph", () => {
     );
   });
 
-  it("is a page with all its code in one script that its content security policy allows", async () => {
+  it("writes an HTML page whose inline script the content security policy allows", async () => {
     const page = await drawPage(hostile());
     const [, script = ""] = /<script>(.*?)<\/script>/s.exec(page) ?? [];
     assert.doesNotThrow(() => new Script(script));
@@ -167,7 +167,7 @@ describe("lab graph", () => {
     assert.ok(page.includes(`script-src 'sha256-${digest}'`));
   });
 
-  it("shows hostile names as text", async () => {
+  it("escapes names that contain HTML, DOT or Mermaid syntax", async () => {
     const model = hostile();
     const svg = await drawSvg(model);
     assert.doesNotMatch(svg, /<script/);
@@ -180,7 +180,7 @@ describe("lab graph", () => {
     assert.equal(JSON.stringify(JSON.parse(JSON.stringify(model))), JSON.stringify(model));
   });
 
-  it("writes control characters as escapes that every format can contain, and JSON keeps them", async () => {
+  it("escapes control characters in every format, without losing them in JSON", async () => {
     const name = "a\u0000\u001b[31m\u009b\n\ufffe\ud800b";
     const model = JSON.parse(JSON.stringify(hostile()), (_, value) =>
       value === HOSTILE ? name : value,
@@ -197,7 +197,7 @@ describe("lab graph", () => {
     assert.deepEqual(JSON.parse(json ?? ""), model);
   });
 
-  it("marks failed, stopped and missing objects, in every format", async () => {
+  it("marks failed, down, missing and unexpected objects in SVG and Mermaid", async () => {
     const model = offlineModel("basics", everything);
     const nodes = model.nodes.map((node, index) => ({
       ...node,
@@ -218,7 +218,7 @@ describe("lab graph", () => {
     assert.match(drawMermaid(marked), /class n\d+(,n\d+)* missing/);
   });
 
-  it("draws for a lab its objects and what they are on", () => {
+  it("draws only a selected lab's objects, with their hosts and networks", () => {
     const { nodes, links } = ofLabs(offlineModel("basics", everything), ["links"]);
     assert.deepEqual(nodes.map(({ id }) => id.replace("dockernet-basics-", "")).sort(), [
       "container:peer7",
@@ -240,7 +240,7 @@ describe("lab graph", () => {
     ]);
   });
 
-  it("knows the objects of every check, and the route of a ping", () => {
+  it("maps every check to its nodes, and to the links that its packets cross", () => {
     const results = checks.map((check) => ({ check, passed: false, actual: "", ms: 0 }));
     const marked = withMarks("basics", everything, results);
     assert.deepEqual(
@@ -270,7 +270,7 @@ describe("lab graph", () => {
     );
   });
 
-  it("writes the format of the file's extension, and requires a known one", () => {
+  it("picks the format from the file extension, and refuses an unknown extension", () => {
     const chosen = (options: Parameters<typeof destination>[1], terminal = false) => {
       const { file, name } = destination("basics", options, terminal);
       return [name, file];

@@ -7,13 +7,13 @@ import { KINDS } from "../../../../lab/verify/checks/kinds.ts";
 import { PROJECT } from "../../../../toolchain/environment.ts";
 
 describe("the kinds of checks", () => {
-  it("are all in the list, and named like their files", () => {
+  it("are all registered in KINDS under the name of their source file", () => {
     const files = globSync("*.ts", { cwd: join(PROJECT, "lab/verify/checks/kinds") });
     assert.deepEqual(Object.keys(KINDS).sort(), files.map((file) => basename(file, ".ts")).sort());
     for (const [name, { kind }] of Object.entries(KINDS)) assert.equal(kind, name);
   });
 
-  it("take a port for closed if it refuses, but not if the probe could not run", async () => {
+  it("tcp: counts a refused connection as closed, but throws if the probe fails", async () => {
     const check = {
       from: { host: "node" },
       to: { address: "192.0.2.1" },
@@ -31,7 +31,7 @@ describe("the kinds of checks", () => {
       await assert.rejects(printing(text), ProbeError);
   });
 
-  it("say how they prove a check, and what a failure may come from", () => {
+  it("each have `how` and `mayBe` texts that do not end with a full stop", () => {
     for (const { how, mayBe } of Object.values(KINDS)) {
       for (const text of [how, mayBe]) assert.match(text, /^\S.*[^.]$/);
     }

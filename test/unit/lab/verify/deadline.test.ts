@@ -15,7 +15,7 @@ const common = { id: "1.1-x", row: "1.1", lab: "bridge", title: "it does", from:
 const to = { address: "127.0.0.1" };
 const PING: Check = { ...common, kind: "ping", to, expect: "silence" };
 
-describe("a check without an answer", function () {
+describe("a check whose probe hangs or fails", function () {
   this.timeout(20_000);
   const { folder, program } = fakeProgramsHere();
   let server: Server | undefined;
@@ -23,7 +23,7 @@ describe("a check without an answer", function () {
     server?.close();
   });
 
-  it("fails after its time limit, and its processes are killed, even if they ignore signals", async () => {
+  it("fails at its time limit, and kills a probe process that ignores SIGTERM", async () => {
     const file = join(folder, "pid");
     program("ping", `trap '' TERM; echo "$$" >'${file}'; while :; do sleep 1; done`);
     assert.deepEqual(await probe(PING, hostSessions(), 2), {
@@ -47,7 +47,7 @@ describe("a check without an answer", function () {
     for (const socket of sockets) socket.destroy();
   });
 
-  it("is no proof of silence if no ping was sent", async () => {
+  it("fails a check that expects silence if ping could not send a packet", async () => {
     program("ping", "echo 'ping: socket: Operation not permitted' >&2; exit 2");
     const finding = {
       passed: false,
@@ -56,7 +56,7 @@ describe("a check without an answer", function () {
     assert.deepEqual(await probe(PING, hostSessions()), finding);
   });
 
-  it("is no proof that a program does not run if pidof fails", async () => {
+  it("throws instead of reporting that a program is not running if pidof fails", async () => {
     const check = { ...common, kind: "process" as const, on: "a", program: "etcd", expect: [] };
     const probed = (pidof: string) => {
       program("pidof", pidof);
@@ -67,7 +67,7 @@ describe("a check without an answer", function () {
     await assert.rejects(probed("exit 127"), ProbeError);
   });
 
-  it("passes for silence if there is no route for a ping", async () => {
+  it("passes a check that expects silence if ping finds no route", async () => {
     program("ping", "echo 'ping: connect: Network is unreachable' >&2; exit 2");
     assert.deepEqual(await probe(PING, hostSessions()), {
       passed: true,

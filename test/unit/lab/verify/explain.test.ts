@@ -20,7 +20,7 @@ import { listenerFaults } from "../../../../lab/verify/findings/packet.ts";
 import { inspectCode } from "../../../../lab/verify/inspect/inspect.ts";
 import type { Topology } from "../../../../stacks/topology/topology.ts";
 
-describe("the state's description of an object", () => {
+describe("the expected configuration of an object, according to the topology", () => {
   const node = (id: string, kind: Topology["nodes"][number]["kind"], name: string) => ({
     id,
     kind,
@@ -65,7 +65,7 @@ describe("the state's description of an object", () => {
     ],
   };
 
-  it("of a container: networks, interfaces, ports and links", () => {
+  it("lists a container's networks, interfaces, published ports and links", () => {
     assert.deepEqual(expectedOf(topology, "a", undefined), {
       lab: "one",
       networks: ["n"],
@@ -81,7 +81,7 @@ describe("the state's description of an object", () => {
     assert.equal(expectedOf(topology, "a", "docker-node1"), undefined);
   });
 
-  it("of a namespace: its veth ends, from either side", () => {
+  it("lists a namespace's veth ends, also if the namespace is the link's target", () => {
     assert.deepEqual(endsOf(topology, "y", undefined), [
       { interface: "v2", address: "10.0.0.2/24", other: { namespace: "x", interface: "v1" } },
     ]);
@@ -89,11 +89,14 @@ describe("the state's description of an object", () => {
   });
 });
 
-describe("an object that cannot be inspected", () => {
+describe("explaining an object on a host whose commands fail", () => {
   const nodes: Topology["nodes"] = [];
   const outputs = { urls: {}, hosts: {}, checks: [], topology: { nodes, links: [] } };
   const looks = [containerFaults, networkFaults, namespaceFaults];
-  /** Explanations of objects on a host on which only these programs work. */
+  /**
+   * Returns the explanations of a container, a network and a namespace on a host where every
+   * program fails except `programs`.
+   */
   const said = async (...programs: string[]) => {
     const session = openSession("node", async ([program = "", verb]) => {
       if (programs.includes(program) && verb !== "container") return "";
@@ -113,7 +116,7 @@ describe("an object that cannot be inspected", () => {
     );
   };
 
-  it("is not reported as missing: exit code 2", async () => {
+  it("gives exit code 2 (cannot inspect) instead of 1 (object is missing)", async () => {
     assert.deepEqual(
       (await said()).map(({ code }) => code),
       [2, 2, 2],
@@ -122,7 +125,7 @@ describe("an object that cannot be inspected", () => {
       (await said("true")).map(({ code }) => code),
       [2, 2, 2],
     );
-    // A namespace can be looked up without an engine.
+    // Looking up a namespace needs only `ip` and no Docker engine, so its exit code is 1.
     assert.deepEqual(
       (await said("true", "ip")).map(({ code }) => code),
       [2, 2, 1],
@@ -132,7 +135,7 @@ describe("an object that cannot be inspected", () => {
       [1, 1, 1],
     );
   });
-  it("throws for each part, and so is never empty", async () => {
+  it("throws a ProbeError from every query instead of returning an empty result", async () => {
     const seen = observe(openSession("node", () => Promise.reject(new Error("no answer"))));
     const { containers, networks, interfaces, namespaces, firewall } = seen;
     const inside = [() => seen.inside("x"), () => seen.inside({ name: "x", pid: 1 } as never)];
@@ -146,20 +149,20 @@ describe("an object that cannot be inspected", () => {
     ];
     for (const part of [...parts, ...inside]) await assert.rejects(part(), ProbeError);
   });
-  it("throws for routes, peers and listeners too", async () => {
+  it("throws a ProbeError when reading routes, peer namespaces or listeners", async () => {
     const session = openSession("node", () => Promise.reject(new Error("no answer")));
     await assert.rejects(routesOf(session), ProbeError);
     await assert.rejects(routeTo(session, "10.1.0.2"), ProbeError);
     await assert.rejects(farNamespaces(session, []), ProbeError);
     await assert.rejects(listeners(session, 80), ProbeError);
   });
-  it("differs from a kernel that knows no route", async () => {
+  it("returns no route instead of throwing if the network is unreachable", async () => {
     const session = openSession("node", () =>
       Promise.reject({ stderr: "RTNETLINK answers: Network is unreachable\n" }),
     );
     assert.equal(await routeTo(session, "10.1.0.2"), undefined);
   });
-  it("names a container's listener if any of its processes can be seen, and else throws", async () => {
+  it("reports a container's listener, and throws if its processes cannot be read", async () => {
     const faults = (pid: number, answered: RegExp) => {
       const runner: Runner = async (command) => {
         assert.match(command.join(" "), answered);
@@ -181,9 +184,9 @@ describe("an object that cannot be inspected", () => {
     await assert.rejects(faults(71, /71/), ProbeError);
     assert.deepEqual(await faults(0, /^$/), []);
   });
-  it("is reported in one sentence by every command", () =>
+  it("makes ProbeError a LabError, so that commands print it without a stack trace", () =>
     assert.ok(new ProbeError("") instanceof LabError));
-  it("has its faults with their fixes in the JSON, in addition to the text", () => {
+  it("includes the faults, their fixes, the exit code and the text in the JSON output", () => {
     const told = explanation(
       [problem("interface-down", "lo is down", "ip link set lo up")],
       "test1 is a namespace",
@@ -195,12 +198,12 @@ describe("an object that cannot be inspected", () => {
     });
   });
 
-  it("determines the worst result of many explanations", () => {
+  it("uses the highest exit code when several explanations are combined", () => {
     const of = (code: 0 | 1 | 2) => ({ text: "", faults: [], code });
     assert.equal(together([of(0), of(2), of(1)]).code, 2);
     assert.equal(together([]).code, 0);
   });
-  it("makes lab inspect exit with 2; missing objects, or objects unknown to the state, with 1", () => {
+  it("makes lab inspect exit 2 for an unreadable host, 1 for missing or extra objects", () => {
     const found = (more: object) => ({
       seen: true,
       missing: [],
@@ -218,7 +221,7 @@ describe("an object that cannot be inspected", () => {
   });
 });
 
-describe("an etcd member that does not run", () => {
+describe("an etcd member that is not running", () => {
   const names = ["a", "b", "c"];
   const client = (name: string) => `http://${name}:2379`;
   const nodes = names.map((name) => ({
@@ -230,7 +233,11 @@ describe("an etcd member that does not run", () => {
     facts: { client: client(name) },
   }));
   const outputs = { urls: {}, hosts: {}, checks: [], topology: { nodes, links: [] } };
-  /** The fix for member a, if the others answer and its host shows this of its data. */
+  /**
+   * Returns the suggested fixes for the stopped member a. `answering` names the members that
+   * respond, `data` is the output of the `room` script on a's host, and `works` names the programs
+   * that succeed on that host.
+   */
   const fix = async (
     answering: readonly string[],
     data: string,
@@ -261,7 +268,7 @@ describe("an etcd member that does not run", () => {
     return (await memberFaults(context, host)).map((fault) => fault.fix);
   };
 
-  it("loses its data to recover only if etcd complains of it, and the others have a quorum", async () => {
+  it("is wiped by lab recover only if its data is corrupt and a quorum remains", async () => {
     const healthy = '{"action":"get"}';
     const planned = async (...answers: (string | undefined)[]) => {
       const members = answers.map((said, index) => {
@@ -281,17 +288,17 @@ describe("an etcd member that does not run", () => {
     }
     assert.deepEqual(await planned(undefined, undefined, "complaint crc mismatch"), []);
   });
-  it("is to be started if it has its data", async () => {
+  it("gets a fix that starts it again if its data is intact", async () => {
     assert.deepEqual(await fix(["b", "c"], ""), ["on a: systemctl start dockernet-etcd-a"]);
     assert.deepEqual(await fix(["b", "c"], "", ["pidof"]), ["npx pulumi up -s mine --refresh"]);
   });
-  it("is not to be started if its host could not list its processes", async () => {
+  it("gets no systemctl fix if its host could not list the running processes", async () => {
     assert.deepEqual(
       (await fix(["b", "c"], "", ["systemctl"])).filter((each) => each?.includes("systemctl")),
       [],
     );
   });
-  it("is to be replaced if its data is gone, or the cluster restored if the others have no quorum", async () => {
+  it("gets lab recover as the fix for lost data, or lab restore without a quorum", async () => {
     assert.deepEqual(await fix(["b", "c"], "gone yes"), ["npx lab recover mine"]);
     assert.deepEqual(await fix(["c"], "gone yes"), [
       "npx lab recover mine --from c, or from a backup: npx lab restore mine",
@@ -300,7 +307,7 @@ describe("an etcd member that does not run", () => {
   });
 });
 
-describe("a user who is not root", () => {
+describe("probing as a user who is not root", () => {
   const { getuid } = process;
   before(() => {
     process.getuid = () => 1000;
@@ -318,7 +325,7 @@ describe("a user who is not root", () => {
     return { here, hosts: [here] };
   };
 
-  it("is told what was not probed, but nothing about a host over SSH, where scripts run as root", async () => {
+  it("lists the local probes that need root, but none for SSH hosts, which use root", async () => {
     assert.deepEqual(await unseenRows(namespaces("")), [
       ["not probed", "the firewall's rules: needs root"],
     ]);
@@ -330,7 +337,7 @@ describe("a user who is not root", () => {
     );
   });
 
-  it("is told that no echo request was sent, which is not silence", async () => {
+  it("throws instead of reporting silence if nsenter is denied and no ping is sent", async () => {
     const ping = async (stderr: string) => {
       const host = hostOf(() => Promise.reject({ stderr }));
       return (await pingProbe("10.1.0.2").send({ host, enter: [], containers: [] } as never, 1))

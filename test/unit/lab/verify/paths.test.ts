@@ -20,8 +20,8 @@ const link = (kind: TopologyLink["kind"], from: string, to: string): TopologyLin
 const bridge = { driver: "bridge" };
 
 /**
- * Two of the user's hosts besides this one, each with an engine, and an overlay network across
- * both.
+ * A topology with the workstation and two remote hosts, a and b. Each host has a Docker engine, and
+ * an overlay network spans a and b.
  */
 const HOSTS: Topology = {
   nodes: [
@@ -55,7 +55,10 @@ const HOSTS: Topology = {
   ],
 };
 
-/** Asserts the nodes on a way, and of a blocked one what its reason names. */
+/**
+ * Asserts that the path between two nodes is `way`. For a blocked path, also asserts that the
+ * explanation contains each string in `reason`.
+ */
 function leads(
   topology: Topology,
   [from, to]: readonly [string, string],
@@ -68,7 +71,7 @@ function leads(
   naming(...reason)({ message: path.blocked ?? "" });
 }
 
-describe("the path between two nodes", () => {
+describe("the path between two topology nodes", () => {
   const paths: readonly (readonly [from: string, to: string, way: string, ...reason: string[]])[] =
     [
       ["container:here", "container:here", "container:here"],
@@ -112,20 +115,21 @@ describe("the path between two nodes", () => {
       ["port:0.0.0.0:80", "container:here", "port:0.0.0.0:80 > container:here"],
       ["port:0.0.0.0:80", "host:", "port:0.0.0.0:80 | dropped", "0.0.0.0:80", " here"],
     ];
-  // A port's name contains a colon, which ends all other names.
+  // Name each port node ADDRESS:PORT, because the reason for a blocked path quotes that name.
   const named = { ...HOSTS, nodes: HOSTS.nodes.map((each) => ({ ...each, name: nameOf(each) })) };
   for (const [from, to, way, ...reason] of paths) {
-    it(`${from} to ${to}`, () => leads(named, [from, to], way, ...reason));
+    it(`${reason.length > 0 ? "is blocked" : "is open"} from ${from} to ${to}`, () =>
+      leads(named, [from, to], way, ...reason));
   }
 
-  it("is refused for unknown nodes", () => {
+  it("is refused if a node is not in the topology", () => {
     assert.throws(
       () => pathBetween(HOSTS, "container:here", "container:no"),
       /no node container:no/,
     );
   });
 
-  it("names what carries the packet, and where NAT applies", () => {
+  it("describes each hop, including the veth pair and where NAT applies", () => {
     const { hops } = pathBetween(HOSTS, "container:one@a", "host:b");
     assert.match(
       hops.map(({ by }) => by).join("\n"),
@@ -138,14 +142,14 @@ function nameOf({ kind, id, name }: TopologyNode): string {
   return kind === "port" ? id.replace("port:", "") : name;
 }
 
-describe("the paths of all labs", () => {
+describe("the paths in an environment with all labs", () => {
   let topology: Topology;
   let checks: readonly Check[];
   before(async () => {
     ({ topology, checks } = await built("practice", EVERYTHING));
   });
 
-  it("use existing links, each from the end of the previous one", () => {
+  it("are continuous: each hop starts where the previous hop ended", () => {
     let count = 0;
     for (const { id: from } of topology.nodes) {
       for (const { id: to } of topology.nodes) {
@@ -165,7 +169,7 @@ describe("the paths of all labs", () => {
     assert.ok(count > 1_000);
   });
 
-  it("are open if a check of a lab expects a reply, and blocked if it expects silence", () => {
+  it("are open where a ping check expects a reply, and blocked where it expects none", () => {
     const pings = checks.filter((check) => check.kind === "ping");
     for (const { id, from, to, expect } of pings) {
       const path = pathBetween(topology, source(from), target(topology, from, to));
@@ -178,7 +182,7 @@ describe("the paths of all labs", () => {
     assert.equal(new Set(pings.map(({ expect }) => expect)).size, 2);
   });
 
-  it("follow a packet through a practice node, which is a container and a host", () => {
+  it("pass through a practice node, which is both a container and a host", () => {
     leads(
       topology,
       ["container:outsider@docker-node1", "host:docker-node2"],

@@ -9,7 +9,7 @@ import swarmNetwork from "../../../../lab/verify/checks/kinds/swarmNetwork.ts";
 import swarmNodes from "../../../../lab/verify/checks/kinds/swarmNodes.ts";
 import swarmService from "../../../../lab/verify/checks/kinds/swarmService.ts";
 
-describe("containers of services", () => {
+describe("the containers of a swarm service", () => {
   const container = (name: string, running: boolean, service?: string) =>
     ({
       name,
@@ -17,7 +17,7 @@ describe("containers of services", () => {
       labels: service ? { "com.docker.swarm.service.name": service } : {},
     }) as unknown as Container;
 
-  it("go by the name of their service, one that runs before one that has ended", () => {
+  it("are found by the service's name, preferring a running container", () => {
     const found = containersByName([
       container("web.1.a", false, "web"),
       container("web.1.b", true, "web"),
@@ -51,7 +51,10 @@ describe("the checks of Swarm mode", () => {
   });
   const SSD = { disk: "ssd" };
   const BOTH = [inspected("a", "manager"), inspected("b", "worker", { labels: SSD })];
-  /** A manager that prints this; a service is there if it has tasks. */
+  /**
+   * Returns a fake session on a swarm manager that lists `nodes`, or fails with `nodes` as the
+   * error if that is a string. The service exists only if `tasks` is given.
+   */
   const session = (nodes: readonly object[] | string, tasks?: readonly object[]) => {
     const text = typeof nodes === "string" ? nodes : JSON.stringify(nodes);
     return (): HostSession =>
@@ -66,8 +69,8 @@ describe("the checks of Swarm mode", () => {
       }) as unknown as HostSession;
   };
   /**
-   * Asserts a result: `passed` or `FAILED`, then the values that it names; `|` stands for any
-   * words.
+   * Asserts a probe's result. `expected` is `passed` or `FAILED` followed by the result's text, in
+   * which `|` is a wildcard for any text.
    */
   const ends = async (probe: Promise<ProbeResult>, expected: string): Promise<void> => {
     const { passed, actual } = await probe.catch((error): ProbeResult => {
@@ -86,38 +89,50 @@ describe("the checks of Swarm mode", () => {
     labels: { b: { disk: "ssd" } },
   };
   for (const [what, nodes, expected] of [
-    ["all as it should be", BOTH, "passed 2|managers: a"],
+    ["passes if all nodes match the settings", BOTH, "passed 2|managers: a"],
     [
-      "a node that is off",
+      "fails if a node is down",
       [BOTH[0] ?? {}, inspected("b", "worker", { state: "down", labels: SSD })],
       "FAILED b|down",
     ],
     [
-      "one that was drained",
+      "fails if a node was drained",
       [BOTH[0] ?? {}, inspected("b", "worker", { availability: "drain", labels: SSD })],
       "FAILED b|drain",
     ],
     [
-      "one that was promoted",
+      "fails if a worker was promoted to manager",
       [BOTH[0] ?? {}, inspected("b", "manager", { labels: SSD })],
       "FAILED b|manager",
     ],
-    ["one whose label was removed", [BOTH[0] ?? {}, inspected("b", "worker")], "FAILED b|disk=ssd"],
-    ["one that has left", [BOTH[0] ?? {}], "FAILED b|not a node"],
     [
-      "one that joined a second time",
+      "fails if a node's label was removed",
+      [BOTH[0] ?? {}, inspected("b", "worker")],
+      "FAILED b|disk=ssd",
+    ],
+    ["fails if a node has left the swarm", [BOTH[0] ?? {}], "FAILED b|not a node"],
+    [
+      "fails if a node is listed twice after it rejoined",
       [...BOTH, inspected("b", "worker", { state: "down" })],
       "FAILED b|ready|down",
     ],
-    ["a stranger", [...BOTH, inspected("c", "worker")], "FAILED c|node|"],
     [
-      "no swarm",
+      "fails if the swarm has an unexpected node",
+      [...BOTH, inspected("c", "worker")],
+      "FAILED c|node|",
+    ],
+    [
+      "fails if the engine is not a swarm manager",
       "Error: This node is not a swarm manager.",
       "FAILED |the engine is not a swarm manager|",
     ],
-    ["no quorum", "The swarm does not have a leader.", "FAILED |quorum|1 of 1|(a)|"],
+    [
+      "fails if the swarm has no quorum",
+      "The swarm does not have a leader.",
+      "FAILED |quorum|1 of 1|(a)|",
+    ],
   ] as const) {
-    it(`of the nodes: ${what}`, async () => {
+    it(`swarmNodes ${what}`, async () => {
       await ends(swarmNodes.probe(nodesCheck, session(nodes)), expected);
     });
   }
@@ -134,24 +149,28 @@ describe("the checks of Swarm mode", () => {
     service: "web",
     expect: ["a", "b"],
   };
-  /** Tasks, and what the check says of them. */
+  // Each case has a title, the service's tasks and the expected result of the check.
   for (const [what, tasks, expected] of [
-    ["one task on each host", [task("b"), task("a")], "passed 2 of 2 run, on a, b"],
-    ["a task that is missing", [task("a")], "FAILED 1 of 2 run, on a"],
-    ["two on one host", [task("a"), task("a")], "FAILED 2 of 2 run, on a, a"],
-    ["one too many", [task("a"), task("b"), task("b")], "FAILED 3 of 2 run, on a, b, b"],
+    ["passes with one task on each host", [task("b"), task("a")], "passed 2 of 2 run, on a, b"],
+    ["fails if a task is missing", [task("a")], "FAILED 1 of 2 run, on a"],
+    ["fails if both tasks run on one host", [task("a"), task("a")], "FAILED 2 of 2 run, on a, a"],
     [
-      "a task that waits",
+      "fails if there is an extra task",
+      [task("a"), task("b"), task("b")],
+      "FAILED 3 of 2 run, on a, b, b",
+    ],
+    [
+      "fails with the reason if a task is pending",
       [task("a"), task("", "pending", "no suitable node")],
       "FAILED 1 of 2 run, on a; pending|no suitable node|",
     ],
     [
-      "a task that starts",
+      "fails if a task is still starting",
       [task("a"), task("b", "starting")],
       "FAILED 1 of 2 run, on a; starting on b (starting)",
     ],
     [
-      "a task that replaces one that failed, and another one",
+      "fails with the previous task's error while its replacement is starting",
       [
         task("a"),
         { ...task("b", "ready"), DesiredState: "ready", CreatedAt: "3" },
@@ -161,7 +180,7 @@ describe("the checks of Swarm mode", () => {
       "FAILED 1 of 2 run, on a; ready on b |No such image|",
     ],
     [
-      "a task that failed a moment ago, and one of before",
+      "fails with the newest error of the slot that has no running task",
       [
         { ...task("a"), Slot: 1 },
         { ...task("b", "failed", "disk full"), Slot: 2, DesiredState: "shutdown", CreatedAt: "2" },
@@ -170,13 +189,13 @@ describe("the checks of Swarm mode", () => {
       ],
       "FAILED 1 of 2 run, on a; failed on b (disk full)",
     ],
-    ["no service", undefined, "FAILED |no service web"],
+    ["fails if the service does not exist", undefined, "FAILED |no service web"],
   ] as const) {
-    it(`of a service: ${what}`, () =>
+    it(`swarmService ${what}`, () =>
       ends(swarmService.probe(serviceCheck, session(BOTH, tasks)), expected));
   }
 
-  it("of a service: a task that is forgotten meanwhile is gone, and a failed look says nothing", async () => {
+  it("swarmService ignores a task that was just deleted, but throws on other errors", async () => {
     const probe = (failing: string, stderr: string) => {
       const stdout = JSON.stringify([task("a"), task("b")]);
       const manager = session(BOTH, [])();
@@ -192,7 +211,7 @@ describe("the checks of Swarm mode", () => {
       await assert.rejects(probe(verb, "Error: deadline exceeded"), ProbeError);
   });
 
-  it("of a service: unread replicas are an error", async () => {
+  it("swarmReplicas returns undefined for a missing service, and throws on an error", async () => {
     const run = async () => JSON.stringify([{ Spec: { Mode: { Replicated: { Replicas: 0 } } } }]);
     assert.equal(await swarmReplicas({ ...session(BOTH)(), run }, "web"), 0);
     assert.equal(await swarmReplicas(session(BOTH, undefined)(), "web"), undefined);
@@ -207,26 +226,30 @@ describe("the checks of Swarm mode", () => {
     expect: { subnet: "10.10.0.0/24", attachable: true },
   };
   for (const [what, found, expected] of [
-    ["the network of the lab", {}, "passed scope swarm, attachable, subnet 10.10.0.0/24"],
+    ["passes for the expected network", {}, "passed scope swarm, attachable, subnet 10.10.0.0/24"],
     [
-      "one of a single host",
+      "fails if the network's scope is local",
       { Scope: "local" },
       "FAILED scope local, attachable, subnet 10.10.0.0/24",
     ],
     [
-      "one for tasks only",
+      "fails if the network is not attachable",
       { Attachable: false },
       "FAILED scope swarm, for tasks only, subnet 10.10.0.0/24",
     ],
-    ["another block", { IPAM: { Config: null } }, "FAILED scope swarm, attachable, subnet none"],
-    ["none", undefined, "FAILED |no network demo"],
     [
-      "none, of an engine that is cut off from its swarm",
+      "fails if the network lacks the expected subnet",
+      { IPAM: { Config: null } },
+      "FAILED scope swarm, attachable, subnet none",
+    ],
+    ["fails if the network does not exist", undefined, "FAILED |no network demo"],
+    [
+      "blames the engine for a missing network if the engine is not a manager",
       null,
       "FAILED |the engine is not a swarm manager|",
     ],
   ] as const) {
-    it(`of a network: ${what}`, async () => {
+    it(`swarmNetwork ${what}`, async () => {
       const network = {
         Scope: "swarm",
         Attachable: true,
@@ -261,19 +284,23 @@ describe("the checks of Swarm mode", () => {
   };
   for (const [what, said, expected] of [
     [
-      "both addresses",
+      "passes if the name resolves to both addresses",
       "let in 10.10.0.2 10.10.0.9",
       "passed let in: test12 is 10.10.0.2 and 10.10.0.9",
     ],
-    ["one address", "let in 10.10.0.9", "FAILED let in: test12 is 10.10.0.9"],
     [
-      "a refusal",
+      "fails if the name resolves to only one address",
+      "let in 10.10.0.9",
+      "FAILED let in: test12 is 10.10.0.9",
+    ],
+    [
+      "fails if Docker refuses the second container",
       "docker: endpoint with name test12 already exists",
       "FAILED not let in: docker: endpoint with name test12 already exists",
     ],
-    ["no answer", undefined, "FAILED not let in: no answer"],
+    ["fails if the probe prints nothing", undefined, "FAILED not let in: no answer"],
   ] as const) {
-    it(`of a second container of one name: ${what}`, async () => {
+    it(`namesake (two containers with one name) ${what}`, async () => {
       const there = (name: string) =>
         ({
           containers: async () =>
@@ -286,7 +313,7 @@ describe("the checks of Swarm mode", () => {
   }
 });
 
-describe("the managers of a swarm", () => {
+describe("listing a swarm's nodes through any of its managers", () => {
   const managers = ["a", "b", "c"];
   const says =
     (text: string) =>
@@ -296,7 +323,7 @@ describe("the managers of a swarm", () => {
           name === "b" ? { ok: false, text } : { ok: false, text: "ssh: No route to host" },
       }) as unknown as HostSession;
 
-  it("say that they have no quorum, with the managers that are missing", async () => {
+  it("throws a no-quorum error that names the managers that still respond", async () => {
     await assert.rejects(
       nodesOfAny(says("The swarm does not have a leader"), managers),
       (error: Error) => {

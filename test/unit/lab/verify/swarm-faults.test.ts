@@ -4,7 +4,7 @@ import type { EnvironmentContext } from "../../../../lab/verify/findings/context
 import { serviceFaults, swarmNodeFaults } from "../../../../lab/verify/findings/swarm.ts";
 import type { Check } from "../../../../stacks/checks/kinds.ts";
 
-describe("what is wrong with a swarm", () => {
+describe("the diagnosis of a swarm", () => {
   const check: Check = {
     id: "11.1-nodes",
     row: "11.1",
@@ -28,8 +28,8 @@ describe("what is wrong with a swarm", () => {
   });
   const manager = node("a", { Role: "manager" });
   /**
-   * An environment whose manager knows these nodes and tasks, and whose other engine says this of
-   * itself.
+   * Returns a fake environment whose swarm manager lists `nodes` and `tasks`. `self` is the swarm
+   * status that `docker info` reports on a node.
    */
   const contextOf = (
     nodes: readonly object[],
@@ -57,11 +57,11 @@ describe("what is wrong with a swarm", () => {
   const faults = async (...of: Parameters<typeof contextOf>) =>
     (await swarmNodeFaults(contextOf(...of), ["a", "b"])).map(({ id }) => id);
 
-  it("is nothing if all nodes are as they should be", async () => {
+  it("reports nothing if all nodes match the settings", async () => {
     assert.deepEqual(await faults([manager, node("b")]), []);
   });
 
-  it("is told by the engine of a node that the managers do not hear", async () => {
+  it("asks the engine of a down node whether it left, failed or is only unreachable", async () => {
     const down = [manager, node("b", {}, "down")];
     assert.deepEqual(await faults(down, { LocalNodeState: "inactive" }), ["swarm-left"]);
     assert.deepEqual(
@@ -71,7 +71,7 @@ describe("what is wrong with a swarm", () => {
     assert.deepEqual(await faults(down, { LocalNodeState: "active" }), ["swarm-silent"]);
   });
 
-  it("is what was changed of a node by hand", async () => {
+  it("reports manual changes to a node's availability, role and labels", async () => {
     const change = { Role: "manager", Availability: "drain", Labels: { "dockernet.host": "b" } };
     assert.deepEqual(await faults([manager, node("b", change)]), [
       "swarm-availability",
@@ -80,7 +80,7 @@ describe("what is wrong with a swarm", () => {
     ]);
   });
 
-  it("is an image that a node does not have, and not that its task waits", async () => {
+  it("reports a missing image separately from other reasons for a rejected task", async () => {
     const task = (Err: string) => ({
       NodeID: "id-b",
       DesiredState: "running",

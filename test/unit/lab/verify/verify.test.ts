@@ -15,7 +15,7 @@ const HERE = { address: "127.0.0.1" };
 const ids = { id: "8.4-x", title: "it does" };
 const common = { ...ids, row: "8.4", lab: "counter" };
 
-describe("probes", () => {
+describe("the probes of lab verify", () => {
   const servers: Server[] = [];
   const serve = (listener: RequestListener): Promise<number> =>
     new Promise((resolve) => {
@@ -56,7 +56,7 @@ describe("probes", () => {
     assert.ok((await probeOn(counting(port), hostSessions(), 3 * TIMEOUT_SEC)).passed);
   });
 
-  it("counts: makes each visit over a new connection, which no server has closed in the meantime", async () => {
+  it("counts: opens a new connection for each visit, so that none can be stale", async () => {
     let hits = 0;
     const ports = new Set<number | undefined>();
     const port = await serve((request, response) => {
@@ -74,13 +74,13 @@ describe("probes", () => {
     passed: boolean,
     visits: number,
   ][] = [
-    ["two visits get one number", (visit) => (visit === 7 ? 6 : visit), false, 51],
+    ["two visits get the same number", (visit) => (visit === 7 ? 6 : visit), false, 51],
     ["some visits are counted twice", (visit) => visit + Math.floor(visit / 20), false, 157],
     ["all visits are counted twice", (visit) => 2 * visit, false, 151],
-    ["one visit is not answered", (visit) => (visit === 7 ? undefined : visit), false, 51],
-    ["no visit is answered", () => undefined, false, 1],
+    ["one visit gets HTTP 500", (visit) => (visit === 7 ? undefined : visit), false, 51],
+    ["every visit gets HTTP 500", () => undefined, false, 1],
     [
-      "other visits come in between, and then no more",
+      "other clients cause a single jump in the count",
       (visit) => (visit < 20 ? visit : visit + 7),
       true,
       103,
@@ -97,14 +97,14 @@ describe("probes", () => {
     });
   }
 
-  it("counts: passes while others visit, too, whose visits are counted in between", async () => {
+  it("counts: passes while other clients keep increasing the counter", async () => {
     let hits = 0;
     const port = await serve((_, response) => {
       hits += hits === 6 ? 2 : 1;
       response.end(`seen ${hits} times`);
     });
-    // With one foreign hit between any two visits, the numbers would look like those of a counter
-    // that counts twice.
+    // Add two hits at a time. Exactly one extra hit between all of the probe's visits would look
+    // like a counter that counts each visit twice.
     const others = setInterval(() => {
       hits += 2;
     }, 1);
@@ -113,17 +113,18 @@ describe("probes", () => {
     assert.equal(found.passed, true);
   });
 
-  describe("of many checks", () => {
+  describe("for many checks", () => {
     const { program } = fakeProgramsHere();
 
-    it("run in parallel up to a limit, with results in the order of the checks", async () => {
+    it("run at most 8 at a time, and return results in the order of the checks", async () => {
       let visits = 0;
       const port = await serve((_, response) => {
         visits += 1;
         setTimeout(() => response.end("page"), (visits % 4) * 5);
       });
       program("docker", "");
-      let [now, most] = [0, 0];
+      let now = 0;
+      let most = 0;
       const begins = () => {
         now += 1;
         most = Math.max(most, now);
@@ -147,7 +148,7 @@ describe("probes", () => {
     });
   });
 
-  it("http, tcp, ping, interface: say what was found on this host, and whether the check expects it", async () => {
+  it("http, tcp, ping, interface: report the actual value and whether it is expected", async () => {
     const port = await serve((request, response) =>
       response.end(`first\n<h1>Welcome to ${request.headers.host}!</h1>`),
     );
@@ -186,7 +187,7 @@ describe("probes", () => {
     }
   });
 
-  it("a missing container or namespace fails a check, with that reason", async () => {
+  it("fail a check whose container or namespace does not exist, and say so", async () => {
     const at = { namespace: "dockernet-no-such-namespace" };
     const checks: readonly LabCheck[] = [
       { ...ids, kind: "interface", at, interface: "eth0", expect: { state: "absent" } },
@@ -201,7 +202,7 @@ describe("probes", () => {
   });
 });
 
-describe("reports", () => {
+describe("the results of lab verify", () => {
   const check: Check = { ...common, kind: "published", container: "redis", expect: [] };
   const results = [
     { check, passed: true, actual: "nothing published", ms: 12 },
@@ -213,7 +214,7 @@ describe("reports", () => {
     },
   ];
 
-  it("show each check in a line", () => {
+  it("are printed as a table with one line per check", () => {
     const [, ...lines] = resultTable(results).split("\n");
     assert.deepEqual(
       lines.map((line) => line.split(/ {2,}/)),
@@ -226,7 +227,7 @@ describe("reports", () => {
     );
   });
 
-  it("are JSON for other programs", () => {
+  it("are printed as JSON with each check's id, title, result and duration", () => {
     assert.deepEqual(JSON.parse(resultJson(results))[0], {
       ...common,
       passed: true,

@@ -6,8 +6,8 @@ import type { Firewall } from "../../../../../lab/hosts/firewall/rules.ts";
 import type { Network } from "../../../../../lab/hosts/networks.ts";
 
 /**
- * Engines whose rules were recorded: docker0, br-1 with 10.1.0.2 published at 127.0.0.1:8080, and
- * br-2.
+ * The Docker versions whose firewall rules were recorded. Each engine had the bridges docker0, br-1
+ * and br-2, and a container at 10.1.0.2 on br-1 that was published at 127.0.0.1:8080.
  */
 export const ENGINES = ["20.10", "29", "29-nftables"] as const;
 
@@ -16,16 +16,16 @@ const linesOf = (name: string): string[] =>
     .trim()
     .split("\n");
 
-/** Output of read.sh on a host with an engine. */
+/** Returns the recorded output of read.sh on a host that runs the given Docker version. */
 export const recorded = (engine: (typeof ENGINES)[number]): string[] => linesOf(`engine-${engine}`);
 
 /**
- * Output of read.sh on a host whose manager allows SSH, and tcp/2379 for 10.0.0.12 by the command
- * that `opening` gives.
+ * Returns the recorded output of read.sh on a host with ufw or firewalld. The firewall allows SSH
+ * from anywhere, and tcp/2379 from 10.0.0.12 through the command that `opening` returns.
  */
 export const managed = (manager: FirewallManager): string[] => linesOf(manager);
 
-/** The rules in lines of read.sh. */
+/** Parses the firewall rules from lines of read.sh output. */
 export const firewallIn = (...lines: readonly string[]): Firewall => {
   const facts: Facts = readFacts(lines.join("\n"));
   const found = readFirewall(facts);
@@ -33,11 +33,11 @@ export const firewallIn = (...lines: readonly string[]): Firewall => {
   return found;
 };
 
-/** The rules in lines of iptables-save. */
+/** Parses the firewall rules from lines of iptables-save output. */
 export const firewall = (...lines: readonly string[]): Firewall =>
   firewallIn("iptables iptables v1.8.9 (nf_tables)", ...lines.map((line) => `rules.nft ${line}`));
 
-/** A network with driver `bridge`. */
+/** Returns a Docker network that uses the `bridge` driver. */
 export const bridgeNetwork = (
   name: string,
   bridge: string,
@@ -57,14 +57,14 @@ export const bridgeNetwork = (
   ...more,
 });
 
-/** The networks of the recorded engines. */
+/** The Docker networks that existed on each engine when its firewall rules were recorded. */
 export const NETWORKS: readonly Network[] = [
   bridgeNetwork("bridge", "docker0", "172.17.0.0/16"),
   bridgeNetwork("n1", "br-1", "10.1.0.0/24"),
   bridgeNetwork("n2", "br-2", "10.2.0.0/24"),
 ];
 
-/** A network as printed by `docker network inspect`. */
+/** Converts a network to the JSON format of `docker network inspect`. */
 export const inspectedNetwork = ({
   id,
   name,
