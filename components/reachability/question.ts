@@ -41,7 +41,7 @@ export async function askEngine(
   const senderEnd = endOf(sender);
   const isOnHost = sender.owner.HostConfig.NetworkMode === "host";
   const targetNetworks = Object.keys(targetEnd.addresses);
-  const hiddenNetworks = (await engine.networks(targetNetworks))
+  const hiddenNetworks = (await engine.inspectNetworks(targetNetworks))
     .filter(({ Driver, Options }) => isHiddenFromHost(Driver, Options ?? {}))
     .map(({ Name }) => Name);
   return {

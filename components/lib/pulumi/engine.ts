@@ -109,7 +109,7 @@ export class Engine {
   }
 
   /** Inspects the named networks, and leaves out a network that does not exist. */
-  networks(names: readonly string[]): Promise<readonly InspectedNetwork[]> {
+  inspectNetworks(names: readonly string[]): Promise<readonly InspectedNetwork[]> {
     return this.existing("network", names);
   }
 
@@ -118,9 +118,9 @@ export class Engine {
    * the host's address on docker_gwbridge, the bridge for outbound traffic.
    */
   async bridgeGateways(names: readonly string[]): Promise<string[]> {
-    const networks = await this.networks(names);
+    const networks = await this.inspectNetworks(names);
     const leadsOutside = networks.some(({ Driver, Internal }) => Driver === "overlay" && !Internal);
-    const outward = leadsOutside ? await this.networks([GWBRIDGE]) : [];
+    const outward = leadsOutside ? await this.inspectNetworks([GWBRIDGE]) : [];
     return [...networks, ...outward]
       .filter(({ Driver }) => Driver === "bridge")
       .flatMap(({ IPAM }) => IPAM.Config ?? [])
