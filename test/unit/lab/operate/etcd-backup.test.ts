@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { copyProblem, digestOf, type EtcdKey, readKeys } from "../../../../lab/hosts/etcd/keys.ts";
 import { readRoom, roomProblems } from "../../../../lab/hosts/etcd/room.ts";
@@ -123,7 +124,7 @@ describe("an etcd backup file", () => {
         const { manifest, keys, data } = unpackBackup(changed, "the.tar");
         // A flipped bit may go unnoticed in the archive's padding, owners and times, which do not
         // matter, or in the manifest's text, which a restore compares with the cluster.
-        same = keys.length === KEYS.length && data.equals(taken().data) && manifest.format === 1;
+        same = isDeepStrictEqual(keys, KEYS) && data.equals(taken().data) && manifest.format === 1;
       } catch {
         same = true;
       }
