@@ -17,7 +17,7 @@ import {
 } from "../../support/hosts/application.ts";
 import { type BareHosts, makeBareHosts } from "../../support/hosts/bareHosts.ts";
 import { type Colleague, makeTeam } from "../../support/hosts/colleague.ts";
-import { keepOverlayProbesInside } from "../../support/hosts/overlayPool.ts";
+import { expectNoStrayOverlayPackets } from "../../support/hosts/overlayPool.ts";
 import { uniqueName } from "../../support/workshop.ts";
 
 const SHOP = join(PROJECT, "examples", "shop");
@@ -27,7 +27,7 @@ const EXPECT = [
   { from: "proxy", blocked: "db:6379" },
 ];
 
-/** The program behind this machine's Compose, which may be a plugin of the docker command. */
+/** Returns the path of this machine's Compose binary, which may be a Docker CLI plugin. */
 async function composeProgram(): Promise<string> {
   const [program = ""] = composeCommand();
   if (program !== "docker") return which(program) ?? program;
@@ -38,9 +38,9 @@ async function composeProgram(): Promise<string> {
   ]);
 }
 
-describe("the lab app on two bare hosts, by two users without Docker", function () {
+describe("the app lab on two bare hosts, run by two users who have no local Docker", function () {
   this.timeout(1_800_000);
-  keepOverlayProbesInside();
+  expectNoStrayOverlayPackets();
   const name = uniqueName("app");
   const previewsNothing = `npx pulumi preview -s ${name} --expect-no-changes --config dockernet:probes=strict`;
   let hosts: BareHosts;
@@ -68,7 +68,7 @@ describe("the lab app on two bare hosts, by two users without Docker", function 
     );
   const ids = async () => [...(await idsOn("h1")), ...(await idsOn("h2"))];
 
-  /** Runs an `up`, and returns the containers that it has made. */
+  /** Runs `pulumi up` as the user, and returns the names of the new or recreated containers. */
   async function replacedBy(user: Colleague): Promise<string[]> {
     const before = await ids();
     await user.runs(`npx pulumi up -s ${name} --yes --skip-preview`);
@@ -77,7 +77,10 @@ describe("the lab app on two bare hosts, by two users without Docker", function 
       .map((each) => each.replace(/=.*/, ""));
   }
 
-  /** examples/shop beside the user's clone, with a build of its own and a writable folder. */
+  /**
+   * Writes a copy of examples/shop next to the user's clone. The copy also builds the web image
+   * from a Dockerfile and mounts a writable folder.
+   */
   function giveShop(user: Colleague): void {
     const model = parse(readFileSync(join(SHOP, "compose.yaml"), "utf8"));
     const { nginx, redis, web } = hosts.registry.hostImages;
@@ -115,7 +118,7 @@ describe("the lab app on two bare hosts, by two users without Docker", function 
     await hosts?.remove();
   });
 
-  it("comes up with one command, and counts visits at the printed URL", async () => {
+  it("deploys the shop with `npm start`, and the printed URL counts visits", async () => {
     first.settle(name, settings());
     const printed = await first.runs(`npm start -- ${name}`);
     assert.equal(/^app-proxy +(\S+)$/m.exec(printed)?.[1], url);
@@ -123,7 +126,7 @@ describe("the lab app on two bare hosts, by two users without Docker", function 
     assert.equal(await hosts.on("h2", "docker volume ls --quiet"), "shop_hits");
   });
 
-  it("has an internal overlay for the back network, which the proxy does not reach", async () => {
+  it("creates the back network as an internal overlay, so the proxy can neither route to nor resolve the database", async () => {
     const format = "{{.Driver}} {{.Internal}}";
     assert.equal(
       await hosts.on(
@@ -152,10 +155,12 @@ describe("the lab app on two bare hosts, by two users without Docker", function 
     await assert.rejects(hosts.on("h1", "docker exec shop-proxy-1 getent hosts db"));
   });
 
-  it("fails verify and names the link if the proxy is joined to the back network by hand", async () => {
+  it("fails `lab verify` and draws an undeclared link when the proxy is connected to the back network by hand", async () => {
     await hosts.on("h1", "docker network connect shop_back-overlay shop-proxy-1");
     const { code, printed } = await first.tries(`npx lab verify ${name} --only 12.3 12.4 --json`);
-    const drawn = await first.tries(`npx lab graph ${name} --live --lab app --format json`);
+    const drawn = await first.tries(
+      `npx lab graph ${name} --live --lab app --format json 2>/dev/null`,
+    );
     await hosts.on("h1", "docker network disconnect shop_back-overlay shop-proxy-1");
     assert.equal(code, 1);
     naming("shop-proxy-1 reaches shop-db-1", "shop_back-overlay")({ message: printed });
@@ -174,24 +179,24 @@ describe("the lab app on two bare hosts, by two users without Docker", function 
     await first.runs(`npx lab verify ${name} --only app`);
   });
 
-  it("replaces only the web service for a changed variable, and keeps the count", async () => {
+  it("replaces only the web container when its env file changes, and keeps the visit count", async () => {
     writeFiles(shopOf(first), { "web.env": "GREETING=two\n" });
     assert.deepEqual(await replacedBy(first), ["shop-web-1"]);
     assert.equal(await visit(url), 3);
   });
 
-  it("keeps the count when both hosts reboot", async () => {
+  it("keeps the visit count when both hosts reboot", async () => {
     await rebootAndVerify(hosts, first, name);
     assert.equal(await visit(url), 4);
   });
 
-  it("shows a colleague with the same files no change", async () => {
+  it("previews no changes for a second user who has the same files", async () => {
     second.pull(first, name);
     writeFiles(shopOf(second), { "web.env": "GREETING=two\n" });
     await second.runs(`npm run setup -- ${name}\n${previewsNothing}`);
   });
 
-  it("takes a colleague's changes of a mounted file and of the build, and keeps a file that the host has changed", async () => {
+  it("applies the second user's edits to a mounted file and the build context, and keeps a file that was modified on the host", async () => {
     await hosts.on("h1", "docker exec shop-proxy-1 sh -c 'echo row >>/uploads/notes'");
     const config = readFileSync(join(SHOP, "nginx.conf"), "utf8").replace(
       "listen 80;",
@@ -210,7 +215,7 @@ describe("the lab app on two bare hosts, by two users without Docker", function 
     assert.equal(await visit(url), 5);
   });
 
-  it("is inspected, drawn, explained and swept by the names of its services", async () => {
+  it("reports nothing unexpected in `lab inspect`, `sweep` and `graph`, and accepts service names in `lab explain`", async () => {
     const printed = await second.runs(
       ["inspect", "sweep", "graph --live --format mermaid"]
         .map((verb) => `npx lab ${verb} ${name}`)
@@ -223,14 +228,14 @@ describe("the lab app on two bare hosts, by two users without Docker", function 
     );
   });
 
-  it("refuses to move the database", async () => {
+  it("refuses to move the database to another host, and names its volume and both hosts", async () => {
     second.settle(name, settings({ placement: {} }));
     const { code, printed } = await second.tries(`npx pulumi up -s ${name} --yes --skip-preview`);
     assert.notEqual(code, 0);
     naming("services.db", "node2", "node1", "shop_hits")({ message: printed });
   });
 
-  it("moves the web service, whose front network becomes an overlay", async () => {
+  it("turns the front network into an overlay when the web service moves to the other host", async () => {
     second.settle(name, settings({ placement: { db: "node2", web: "node2" } }));
     await second.runs(`npm start -- ${name}`);
     assert.equal(await visit(url), 6);
@@ -241,7 +246,7 @@ describe("the lab app on two bare hosts, by two users without Docker", function 
     await second.runs(previewsNothing);
   });
 
-  it("keeps the volume and the changed file in a destroy", async () => {
+  it("keeps the database's volume and the file that was modified on the host after a destroy", async () => {
     await second.runs(`npx pulumi destroy -s ${name} --yes --skip-preview`);
     assert.equal(await hosts.on("h1", `cd ${COPIES}; find . -type f`), "./uploads/notes");
     assert.notEqual(await hosts.on("h2", "find /var/lib/docker/volumes/shop_hits -type f"), "");

@@ -12,15 +12,15 @@ import { unchanged } from "../../support/stacks/previews.ts";
 
 const HOUR_SEC = 3_600;
 
-/** The address 10.0.0.111 for 10.0.0.11. */
+/** Derives a second address for a host, for example 10.0.0.111 from 10.0.0.11. */
 const otherAddress = (address: string): string => address.replace(/\d+$/, (last) => `1${last}`);
 const placesAndIds = (findings: readonly Finding[]): string[] =>
   findings.map(({ on, id }) => `${on} ${id}`);
-/** The error of an `up`, without the progress lines that Pulumi prints before. */
+/** Returns the error of a failed `pulumi up`, without the progress lines that precede the error. */
 const diagnostics = async (up: Promise<unknown>): Promise<string> =>
   (await messageOf(up)).split("Diagnostics:").at(-1) ?? "";
 
-describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
+describe("the etcd lab on two Debian 12 hosts without Docker", function () {
   this.timeout(1_200_000);
   const pair = freshPair("bookworm");
   const { hosts, lab } = pair;
@@ -29,7 +29,7 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
   const keptKey = () => hosts().on("h2", etcdctl("h2", "get --print-value-only kept"));
   const certificateOfH1 = () => hosts().on("h1", "cat /etc/dockernet-etcd-h1/now/cert.pem");
 
-  it("reports a workstation's clock that is two hours ahead, and up issues no certificate", async () => {
+  it("reports the clock skew and issues no certificates when the workstation's clock is two hours ahead", async () => {
     pair.settle(["etcd"]);
     await withWrongClock(lab(), 2 * HOUR_SEC, async (ahead) => {
       const findings: Finding[] = JSON.parse((await labCommand(ahead, "doctor", "--json")).stdout);
@@ -43,7 +43,7 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
     assert.doesNotMatch(JSON.stringify(deployment), /Command::etcd-(certificates|h1|h2)/);
   });
 
-  it("names only the host whose clock is two hours behind", async () => {
+  it("reports only h2 in the doctor and the preview when h2's clock is two hours behind", async () => {
     const date = "/usr/local/bin/date";
     await hosts().on(
       "h2",
@@ -59,7 +59,7 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
     }
   });
 
-  it("names the source address of hosts whose address is their second one, and passes the doctor with that address", async () => {
+  it("advises the primary address when a host is configured with its secondary address, and finds no problem after that fix", async () => {
     const { settings } = hosts();
     for (const { name, address } of settings)
       await hosts().setAddresses(name, [address, otherAddress(address)]);
@@ -76,7 +76,7 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
     assert.deepEqual(await pair.problems(), []);
   });
 
-  it("passes its checks, and installs no engine", async () => {
+  it("deploys etcd and passes the lab's checks without installing Docker", async () => {
     pair.settle(["etcd"]);
     await pair.comesUp(7);
     assert.equal(await hosts().on("h1", "command -v docker dockerd || :"), "");
@@ -84,15 +84,15 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
       assert.equal((await labCommand(lab(), command)).code, 0, command);
   });
 
-  it("restores a backup", () => pair.restoresBackup());
+  it("restores etcd from a backup", () => pair.restoresBackup());
 
-  it("keeps its certificates when the workstation's clock is so far behind that they seem not to be valid yet", () =>
+  it("keeps the certificates when they only seem not yet valid because the workstation's clock is two hours behind", () =>
     withWrongClock(lab(), -2 * HOUR_SEC, async (behind) => {
       await unchanged(behind);
       assert.equal((await labCommand(behind, "doctor")).code, 0);
     }));
 
-  it("refuses a rotation with a clock that is two hours ahead, and rotates 30 minutes ahead or two hours behind", async () => {
+  it("refuses to rotate certificates if the workstation's clock is two hours ahead, but accepts 30 minutes ahead or two hours behind", async () => {
     const first = await certificateOfH1();
     lab().settle({
       labs: ["etcd"],
@@ -111,8 +111,8 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
     assert.equal(await keptKey(), "yes");
   });
 
-  it("shows etcd's log line for a CA that is not valid yet, and replaces the CA with the right clock, keeping the keys", async () => {
-    // Without probes nothing compares the clocks.
+  it("shows etcd's log line when the CA is not yet valid, and replaces the CA without losing data once the clock is correct", async () => {
+    // With drift probes disabled, `up` does not compare the clocks and so issues the invalid CA.
     await lab().stack.setConfig("dockernet:probes", { value: "false" });
     const said = await withWrongClock(lab(), 2 * HOUR_SEC, ({ stack }) =>
       diagnostics(stack.up({ replace: ["**Command::etcd-certificates"] })),
@@ -130,7 +130,7 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
     assert.equal(await keptKey(), "yes");
   });
 
-  it("shows etcd's log line for a wrong source address, and has a quorum with the routes that up and the doctor advise", async () => {
+  it("shows etcd's log line when peers connect from the wrong source address, and regains quorum with the routes that `up` and the doctor advise", async () => {
     for (const { name, address } of hosts().settings) {
       await hosts().setAddresses(name, [otherAddress(address), address]);
       await hosts().on(name, `systemctl restart --no-block dockernet-etcd-${name}`);
@@ -152,7 +152,7 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
     for (const { name, address } of hosts().settings) await hosts().setAddresses(name, [address]);
   });
 
-  it("keeps Debian's own unit off in an update of its package, and takes the port back if that unit was not masked", async () => {
+  it("keeps Debian's etcd.service masked when the package is reinstalled, and reclaims port 2379 if that unit was unmasked and started", async () => {
     await install("--reinstall etcd-server");
     assert.equal(await hosts().on("h2", "systemctl is-enabled etcd || :"), "masked");
     await hosts().on(
@@ -167,7 +167,7 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
     assert.equal(await hosts().on("h1", etcdctl("h1", "get --print-value-only kept")), "yes");
   });
 
-  it("names its environment to a second one on its hosts, which changes nothing", async () => {
+  it("refuses a second environment on the same hosts, names the owning environment, and leaves the hosts unchanged", async () => {
     const [first, other] = hosts().settings;
     const second = await makeEnvironment({
       labs: ["etcd"],
@@ -196,7 +196,7 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
     assert.deepEqual(await state(), before);
   });
 
-  it("starts no new cluster with a member that is replaced while the other one is off", async () => {
+  it("refuses to start a new cluster when one member is replaced while the other is stopped, and `lab recover --from` keeps the data", async () => {
     await hosts().on(
       "h1",
       "systemctl mask --runtime --now dockernet-etcd-h1; systemctl stop dockernet-etcd-h1",
@@ -212,16 +212,16 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
     assert.equal(await keptKey(), "yes");
   });
 
-  it("names ufw, and its commands open the ports for the other host alone", async () => {
+  it("advises ufw rules that admit only the peer when ufw blocks etcd's ports, and recovers with those rules", async () => {
     await install("ufw");
     await hosts().on(
       "h2",
       "sed -i s/^IPV6=yes/IPV6=no/ /etc/default/ufw; ufw logging off; ufw allow 22/tcp; ufw --force enable",
     );
     await hosts().on("h2", "systemctl restart --no-block dockernet-etcd-h2");
-    const fixes = (await pair.problems()).flatMap(({ id, fix = "" }) =>
-      id === "peer-port" ? fix : [],
-    );
+    const fixes = (await pair.problems())
+      .filter(({ id }) => id === "peer-port")
+      .map(({ fix = "" }) => fix);
     const peer = hosts().settings[0]?.address;
     const commands = [2379, 2380].map(
       (port) => `on h2: ufw prepend allow from ${peer} to any port ${port} proto tcp`,
@@ -237,7 +237,7 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
     await recovers(lab(), 60_000);
   });
 
-  it("fails a preview that expects no changes while the peers' port is blocked", async () => {
+  it("fails `preview --expect-no-changes` with a quorum drift while the peer port 2380 is blocked", async () => {
     const rule = (verb: string) =>
       hosts().on(
         "h2",
@@ -250,7 +250,7 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
     await recovers(lab(), 60_000);
   });
 
-  it("keeps its keys when the lab becomes overlay, also if the power fails during the installation", async () => {
+  it("keeps etcd's data when switching to the overlay lab, even if a host loses power while installing Docker", async () => {
     await hosts().on("h2", "ufw disable");
     pair.settle(["overlay"]);
     const interrupted = lab()

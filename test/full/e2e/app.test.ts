@@ -18,15 +18,15 @@ import {
   recovers,
 } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
-import { keepOverlayProbesInside } from "../../support/hosts/overlayPool.ts";
+import { expectNoStrayOverlayPackets } from "../../support/hosts/overlayPool.ts";
 import { shownAsPrinted } from "../../support/lessons/shown.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
-describe("the lab app on practice nodes", function () {
+describe("the app lab on practice nodes", function () {
   this.timeout(1_800_000);
-  keepOverlayProbesInside();
+  expectNoStrayOverlayPackets();
   let lab: Environment;
   const onSecondNode = (...command: string[]) =>
     run("docker", ["exec", `dockernet-${lab.name}-docker-node2`, ...command]);
@@ -34,7 +34,7 @@ describe("the lab app on practice nodes", function () {
   before(async () => {
     Object.assign(process.env, await shopImagesHere());
     lab = await makeEnvironment();
-    // Commands of the page edit the file, so it has to be the page's.
+    // The lesson's commands edit the settings file, so the file must have the lesson's exact text.
     const page = readFileSync(join(PROJECT, "docs/course/app.md"), "utf8");
     const [, settings] =
       /^```yaml\n# stacks\/Pulumi\.mine\.yaml\n([\s\S]*?)^```$/m.exec(page) ?? [];
@@ -46,11 +46,12 @@ describe("the lab app on practice nodes", function () {
   });
   after(() => lab.remove());
 
-  it("docs/course/app.md shows what its commands print", () => shownAsPrinted("app", lab));
+  it("prints the output that docs/course/app.md shows for each command", () =>
+    shownAsPrinted("app", lab));
 
-  it("shows no change in a preview afterwards", () => unchanged(lab));
+  it("previews no changes after the lesson", () => unchanged(lab));
 
-  it("captures a packet between two services, by their names", async () => {
+  it("captures a ping between two services when `lab capture` gets their service names", async () => {
     const { stdout, stderr } = await labCommand(
       lab,
       "capture",
@@ -65,7 +66,7 @@ describe("the lab app on practice nodes", function () {
     assert.match(stdout, /shop-web-1.*\n(.*\n)*.*shop-db-1/, stderr);
   });
 
-  describe("with expectations", () => {
+  describe("with `reaches` and `blocked` expectations", () => {
     const REACHES = "12.3-reaches-shop-web-1-shop-db-1-6379";
     const BLOCKED = "12.4-blocked-shop-proxy-1-shop-db-1-6379";
     const overlay = (verb: string, container: string, ...options: string[]) =>
@@ -75,7 +76,7 @@ describe("the lab app on practice nodes", function () {
         .filter((pair) => !isAsExpected(pair))
         .map(({ from, to }) => [from, to].map((id) => parseNodeId(id).name));
 
-    it("has a matrix without a wrong pair, in which a link made by hand shows", async () => {
+    it("has no unexpected pair in the reachability matrix until the proxy is connected to the back network by hand", async () => {
       assert.deepEqual(await wrongPairs(), []);
       await overlay("connect", "shop-proxy-1");
       assert.deepEqual((await wrongPairs()).sort(), [
@@ -85,7 +86,7 @@ describe("the lab app on practice nodes", function () {
       await overlay("disconnect", "shop-proxy-1");
     });
 
-    it("fails `reaches` if the sender has lost its network", async () => {
+    it("fails the `reaches` check when the sender is disconnected from the network", async () => {
       await overlay("disconnect", "shop-web-1");
       assert.ok(failures(await lab.verify()).includes(REACHES));
       await explains(lab, REACHES, "container-network shop-web-1 shop_back-overlay");
@@ -93,7 +94,28 @@ describe("the lab app on practice nodes", function () {
       await recovers(lab, 60_000);
     });
 
-    it("fails `blocked` if the target does not listen", async () => {
+    it("fails `blocked` if the sender has a route through a container that forwards packets", async () => {
+      const helpers = `
+        inside() { pid=$(docker inspect -f '{{.State.Pid}}' $1); shift; nsenter -n -t $pid "$@"; }
+        web=$(docker inspect -f '{{.NetworkSettings.Networks.shop_front.IPAddress}}' shop-web-1)
+        back=$(docker network inspect -f '{{(index .IPAM.Config 0).Subnet}}' shop_back-overlay)
+        inside shop-web-1 sysctl net.ipv4.ip_forward=1`;
+      const changeRoute = (ipVerb: string, iptablesVerb: string) =>
+        onSecondNode(
+          "sh",
+          "-ec",
+          `${helpers}
+          inside shop-web-1 iptables -t nat ${iptablesVerb} POSTROUTING -d $back -j MASQUERADE
+          inside shop-proxy-1 ip route ${ipVerb} $back via $web`,
+        );
+      await changeRoute("add", "-A");
+      assert.deepEqual(failures(await lab.verify()), [BLOCKED]);
+      await explains(lab, BLOCKED, "leak-route shop-proxy-1 shop-db-1");
+      await changeRoute("delete", "-D");
+      await recovers(lab, 60_000);
+    });
+
+    it("fails the `blocked` check when the target does not listen on the port", async () => {
       const redis = (...words: string[]) =>
         run("docker", [
           "exec",
@@ -111,7 +133,7 @@ describe("the lab app on practice nodes", function () {
       await recovers(lab, 60_000);
     });
 
-    it("probes an address that the user names, and fails if the probe has no image", async () => {
+    it("probes a target that is given as an IP address, and fails a check that has no probe image", async () => {
       const outputs = await lab.outputs();
       const { name: _, ...check } = outputs.checks.find(
         ({ id }) => id === BLOCKED,
@@ -140,7 +162,7 @@ describe("the lab app on practice nodes", function () {
     });
   });
 
-  it("fails all checks of a service that is stopped", async () => {
+  it("fails all three checks of the proxy when its container is stopped", async () => {
     await onSecondNode("docker", "stop", "shop-proxy-1");
     assert.deepEqual(failures(await lab.verify()), [
       "12.1-ready-shop-proxy-1",
@@ -152,7 +174,7 @@ describe("the lab app on practice nodes", function () {
     await recovers(lab, 60_000);
   });
 
-  it("fails the check of a port if its service listens elsewhere, although the engine's proxy accepts the connection", async () => {
+  it("fails the port check when the service listens only on loopback, although Docker's proxy accepts the connection", async () => {
     const config = "/var/lib/dockernet/compose/shop/files/nginx.conf";
     await onSecondNode("sed", "-i", "s/listen 80/listen 127.0.0.1:80/", config);
     await onSecondNode("docker", "restart", "shop-proxy-1");
@@ -160,14 +182,14 @@ describe("the lab app on practice nodes", function () {
     await explains(lab, "12.2-port-shop-proxy-1-80", "listener-address 127.0.0.1");
   });
 
-  it("keeps the application's containers in a recovery that cannot repair them", async () => {
+  it("keeps the application's containers when `lab recover` cannot repair them", async () => {
     const ids = () => onSecondNode("docker", "ps", "--quiet", "--filter", "name=shop-");
     const before = await ids();
     assert.equal((await labCommand(lab, "recover", "--yes")).code, 1);
     assert.equal(await ids(), before);
   });
 
-  it("runs a ComposeProject with a build and a mounted file, and a Reachability, on a RemoteEngine of another stack", async () => {
+  it("deploys a ComposeProject (with a build and a mounted file) and a Reachability from another stack through a RemoteEngine", async () => {
     const {
       address,
       hostKey,
@@ -205,7 +227,7 @@ describe("the lab app on practice nodes", function () {
     assert.equal(await onSecondNode("ls", "/var/lib/dockernet/compose"), "shop");
   });
 
-  it("copies a mounted file again that was removed from the node, and replaces its service", async () => {
+  it("restores a mounted file that was deleted from the node, and recreates the service that mounts the file", async () => {
     await onSecondNode("rm", "/var/lib/dockernet/compose/shop/files/nginx.conf");
     await lab.stack.up();
     await recovers(lab, 60_000);

@@ -31,7 +31,7 @@ interface Options {
   readonly rotation?: string;
 }
 
-describe("the members of a living etcd cluster", function () {
+describe("changing the members of a running etcd cluster", function () {
   this.timeout(300_000);
   const { name, subnet, work } = workshop("dockernet-members");
   const address = (node: Node) => hostAddress(subnet, 10 + node);
@@ -76,7 +76,7 @@ describe("the members of a living etcd cluster", function () {
   const up = async (options: Options) => {
     const { stdout } = await stack.up({ program: program(options) });
     const { token: now, ca, cert, key } = await stack.outputs();
-    // A client of before a rotation is served during it and afterwards.
+    // Keep the first client, to prove that its certificate still works after a rotation.
     client ??= tlsClient({ ca: ca?.value, cert: cert?.value, key: key?.value }, "v2");
     const known = await Promise.all(options.members.map((node) => memberNames(client, url(node))));
     const names = options.members.map((node) => `node${node}`);
@@ -99,26 +99,24 @@ describe("the members of a living etcd cluster", function () {
     await stack.destroy();
   });
 
-  it("one becomes three, and the preview says what that does to the quorum", async () => {
+  it("grows from one member to three, and the preview shows the old and the new quorum", async () => {
     const { stdout } = await stack.preview({ program: program({ members: NODES }) });
-    const [one, three] = [
-      "1 member (node1): quorum 1, tolerates 0 failures",
-      "3 members (node1, node2, node3): quorum 2, tolerates 1 failure",
-    ];
+    const one = "1 member (node1): quorum 1, tolerates 0 failures";
+    const three = "3 members (node1, node2, node3): quorum 2, tolerates 1 failure";
     assert.ok(stdout.includes(`"${one}" => "${three}"`), stdout);
     assert.doesNotMatch(stdout, /replace/);
     await up({ members: NODES });
     await unchanged({ stack }, { program: program({ members: NODES }) });
   });
 
-  it("the first member's host is replaced with its disk, and joins again without its data", async () => {
+  it("rejoins the first member after its host and its disk are deleted", async () => {
     await run("docker", ["rm", "--force", container(1)]);
     await run("docker", ["volume", "rm", container(1)]);
     await stack.refresh();
     await up({ members: NODES });
   });
 
-  it("another flag reaches all members, and a wrong one stops at the first of them", async () => {
+  it("applies a valid flag to all members, and stops the rollout of an invalid flag at the first member", async () => {
     const ids = () => Promise.all(NODES.map((node) => on(node, "pidof", "etcd")));
     await up({ members: NODES, flags: { "snapshot-count": "5000" } });
     const before = await ids();
@@ -133,13 +131,13 @@ describe("the members of a living etcd cluster", function () {
     assert.equal(now.filter((id, index) => id === before[index]).length, 2);
   });
 
-  it("all certificates are renewed, and clients with an old one are served", async () => {
+  it("renews all certificates in a rotation, and still serves a client that has an old certificate", async () => {
     const flags = { "snapshot-count": "5000" };
     await up({ members: NODES, flags, rotation: "2" });
     await unchanged({ stack }, { program: program({ members: NODES, flags, rotation: "2" }) });
   });
 
-  it("three become one, without the first, and no acknowledged write is lost", async () => {
+  it("shrinks from three members to only the third without losing an acknowledged write", async () => {
     await up({ members: [3], flags: { "snapshot-count": "5000" }, rotation: "2" });
     const { acknowledged } = await writer.stop();
     const there = await written(client, url(3));

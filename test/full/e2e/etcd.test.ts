@@ -26,30 +26,32 @@ import { workshop } from "../../support/workshop.ts";
 const IMAGE = new URL("../../support/hosts/image.sh", import.meta.url);
 const NAMES = ["docker-node1", "docker-node2"] as const;
 const DROP_IN = "/etc/systemd/system/docker.service.d/zz-dockernet-cluster-store.conf";
-/** Everything that an etcd cluster and a cluster store could leave on a node. */
+/**
+ * Shell code that lists everything that EtcdCluster or ClusterStoreEngine could leave on a node.
+ */
 const TRACES = `ls -d /etc/systemd/system/*etcd* /etc/systemd/system/docker.service.d /etc/systemd/system/*.wants/*etcd* \
   /var/lib/dockernet* /etc/dockernet* /var/lib/private/*etcd* /usr/local/etcd* /usr/local/bin/* /var/log/dockernet* /run/dockernet* \
   /var/tmp/dockernet* /etc/docker/daemon.json* 2>/dev/null; cat /etc/docker/daemon.json; pgrep -a etcd;
   systemctl cat docker.service;
   tr '\\0' ' ' </proc/$(pidof dockerd)/cmdline; docker network ls --format '{{.Name}}'; docker info --format '{{.ClusterStore}} {{.LiveRestoreEnabled}}' 2>/dev/null`;
 
-/** Traffic between members, in both directions. */
+/** The iptables rule that drops traffic between etcd members in both directions. */
 const PEERS = ["--protocol", "tcp", "--match", "multiport", "--ports", "2380", "--jump", "DROP"];
 
 interface Options extends EtcdSettings {
   /**
-   * Extent of the program: only nodes, plus an etcd cluster, plus engines that use it, plus a
-   * network.
+   * The last layer that the test program declares. The layers, in order, are the practice nodes,
+   * the etcd cluster, the engines that use the cluster, and the overlay network.
    */
   readonly until: "nodes" | "cluster" | "engines" | "network";
   readonly listen?: string[];
   readonly tokenPrefix?: string;
   readonly protect?: boolean;
   readonly quorumTimeoutSec?: number;
-  /** Without TLS unless told, as in the tutorial. */
+  /** True if the etcd cluster uses TLS. The default is false, as in the tutorial. */
   readonly tls?: boolean;
   readonly rotation?: string;
-  /** What takes the place of the certificates that the engines get. */
+  /** Credentials that the engines receive instead of those that the etcd cluster issued. */
   readonly forged?: Partial<Credentials>;
 }
 
@@ -59,7 +61,7 @@ interface Credentials {
   readonly clientKey: string;
 }
 
-describe("an etcd cluster, engines that keep their networks in it, and an overlay network", function () {
+describe("an overlay network on Docker engines that use an etcd cluster as their cluster store", function () {
   this.timeout(300_000);
   const { name, subnet, work } = workshop("dockernet-etcd");
   const addresses = [hostAddress(subnet, 11), hostAddress(subnet, 12)] as const;
@@ -75,11 +77,9 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
       const userKey = new SshKey("user-key", { file: join(work, "keys", "id_ed25519") });
       const common = { image, network: lan.networkName, userKey, labels };
       const node = (index: 0 | 1) => {
-        const [containerName, hostname, address] = [
-          containers[index],
-          NAMES[index],
-          addresses[index],
-        ];
+        const containerName = containers[index];
+        const hostname = NAMES[index];
+        const address = addresses[index];
         return new PracticeNode(`node${index + 1}`, {
           ...common,
           containerName,
@@ -88,7 +88,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
         });
       };
       const first = node(0);
-      // The second host has a user with sudo, as on most cloud hosts.
+      // The SSH login on the second host is a non-root user with sudo, as on most cloud hosts.
       const hosts = [first.host, node(1).userHost] as const;
       const tiny = new HostScript("tiny", {
         host: first.host,
@@ -147,14 +147,14 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     };
   };
   const failure = (options: Options) => messageOf(stack.up({ program: program(options) }));
-  /** A key that exists in the cluster since the first test. */
+  /** Reads, on both nodes, the etcd key that the first test wrote. */
   const kept = () => both("env", "ETCDCTL_API=2", "etcdctl", "get", "/kept");
   const memberProcess = (node: number) => on(node, "pgrep", "-a", "etcd");
 
   before(async () => {
     stack = await inlineStack("etcd", "test", work);
     await up({ until: "nodes" });
-    // One engine with custom settings, one without.
+    // Give only the first engine a daemon.json, to cover engines with and without custom settings.
     await on(1, "sh", "-c", `echo '{ "log-level": "info" }' >/etc/docker/daemon.json`);
     clean = await both("sh", "-c", TRACES);
   });
@@ -163,7 +163,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
   let token: string;
   let networkId: string;
 
-  it("comes up: both members healthy, one network on both engines, its key in etcd", async () => {
+  it("deploys two healthy members and one network that both engines see and etcd stores", async () => {
     const { values, stdout } = await up({ until: "network" });
     assert.match(stdout, /warning: etcd cluster etcd: 2 members tolerate 0 failures/);
     ({ token, networkId } = values);
@@ -186,11 +186,11 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     await on(1, "env", "ETCDCTL_API=2", "etcdctl", "set", "/kept", "yes");
   });
 
-  it("shows no change in a second preview", async () => {
+  it("previews no changes after the first update", async () => {
     await unchanged({ stack }, { program: program({ until: "network" }) });
   });
 
-  it("runs the members with the tutorial's flags, as a new user", async () => {
+  it("runs etcd with the tutorial's flags, as a systemd dynamic user", async () => {
     const [a, b] = addresses;
     assert.equal(
       (await memberProcess(1)).replace(/^\d+ /, ""),
@@ -203,7 +203,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
       assert.ok(Number(user) >= 61_184, user);
   });
 
-  it("restarts an engine for another socket, and its containers keep running, on the bridge and on the overlay", async () => {
+  it("keeps bridge and overlay containers running when a new listen address restarts the engine, and rolls back an unusable address", async () => {
     await on(1, "docker", "run", "--detach", "--name", "on-bridge", "tiny");
     await on(1, "docker", "run", "--detach", "--name", "on-overlay", "--network", "demo", "tiny");
     const processes = () =>
@@ -223,7 +223,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     await on(1, "docker", "rm", "--force", "on-overlay");
   });
 
-  it("applies another flag and keeps the data; a flag that etcd does not know changes nothing", async () => {
+  it("keeps the data when an etcd flag is added, and when an unknown flag fails the update", async () => {
     await up({ until: "network", flags: { "snapshot-count": "5000" } });
     assert.match(await memberProcess(2), / --snapshot-count=5000$/);
     assert.deepEqual(await kept(), ["yes", "yes"]);
@@ -233,7 +233,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     assert.deepEqual(await kept(), ["yes", "yes"]);
   });
 
-  it("runs the members without systemd, like the tutorial, with the same data", async () => {
+  it("keeps the data when the supervisor changes from systemd to nohup, as in the tutorial", async () => {
     const { values } = await up({ until: "network", supervisor: "nohup" });
     assert.deepEqual([values.token, values.networkId], [token, networkId]);
     assert.deepEqual(await kept(), ["yes", "yes"]);
@@ -244,7 +244,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     assert.equal(await on(1, "sh", "-c", "ps -o uid= -p $(pidof etcd) | tr -d ' '"), "0");
   });
 
-  it("accepts an archive only with the right checksum, and resumes an interrupted download", async () => {
+  it("refuses an etcd archive with the wrong checksum, and resumes an interrupted download of the right archive", async () => {
     const archive = await packArchive(containers[0], work);
     const { server, url, requests } = await serve(archive.file, hostAddress(subnet, 1));
     try {
@@ -275,7 +275,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     }
   });
 
-  it("replaces the cluster for another prefix of its token, and protect refuses that before any change", async () => {
+  it("replaces the cluster when tokenPrefix changes, but fails the preview if the cluster is protected", async () => {
     const tokenPrefix = "other";
     await up({ until: "network", protect: true });
     const preview = stack.preview({
@@ -293,13 +293,13 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     );
   });
 
-  it("restores the nodes to their previous state", async () => {
+  it("leaves no trace on the nodes when the cluster and the cluster store are removed", async () => {
     await on(1, "docker", "rm", "--force", "on-bridge");
     await up({ until: "nodes" });
     assert.deepEqual(await both("sh", "-c", TRACES), clean);
   });
 
-  it("is created again on the same nodes, with a new token, and refuses an unsuitable engine", async () => {
+  it("recreates the cluster with a new token, and refuses the cluster store for an engine in Swarm mode or of version 28", async () => {
     const { values } = await up({ until: "cluster" });
     assert.notEqual(values.token, token);
     await on(1, "docker", "swarm", "init", "--advertise-addr", addresses[0]);
@@ -317,7 +317,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     await up({ until: "nodes" });
   });
 
-  it("installs the distribution's package if missing, and removes it again", async () => {
+  it("installs the distribution's etcd package if it is missing, and uninstalls it with the cluster", async () => {
     await on(2, "apt-get", "purge", "--yes", "--quiet", "etcd-server", "etcd-client");
     await up({ until: "cluster" });
     assert.match(await memberProcess(2), /^\d+ \/usr\/bin\/etcd --name docker-node2 /);
@@ -327,7 +327,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     await assert.rejects(on(2, "id", "etcd"));
   });
 
-  it("removes the package without the data and the unit of another etcd", async () => {
+  it("keeps the data and the systemd unit of an unrelated etcd when it uninstalls the package", async () => {
     const unit = "/etc/systemd/system/etcd.service";
     const text = "[Service]\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target";
     await on(
@@ -347,7 +347,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     await on(2, "sh", "-ec", `systemctl disable etcd; rm ${unit}; apt-get purge --yes etcd-server`);
   });
 
-  it("names the members that do not answer if there is no quorum, and a second up succeeds after the fix", async () => {
+  it("names the unresponsive members when a blocked peer port prevents a quorum, and succeeds once the port is open", async () => {
     await on(2, "iptables", "--insert", "INPUT", ...PEERS);
     const said = await failure({ until: "cluster", quorumTimeoutSec: 5 });
     assert.match(said, /quorum .*5 s .*docker-node1 \(http:.*docker-node2 \(http:/);
@@ -374,7 +374,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     const ca = ["--cacert", `${certificates}/ca.pem`];
     let issued: Credentials;
 
-    it("a cluster without it is refused before anything changes", async () => {
+    it("refuses to enable TLS on an existing plain-text cluster, and leaves the members unchanged", async () => {
       await up({ until: "cluster" });
       const said = await failure({ until: "cluster", tls: true });
       assert.match(said, /member docker-node\d: .*without TLS/);
@@ -383,7 +383,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
       await up({ until: "nodes" });
     });
 
-    it("members and engines talk it, and refuse clients without a certificate of their CA", async () => {
+    it("connects members and engines over TLS, and rejects plain HTTP and clients without a certificate", async () => {
       const { values } = await up({ until: "network", tls: true });
       issued = values as Credentials;
       assert.match(issued.clientKey, /^-----BEGIN PRIVATE KEY-----/);
@@ -420,7 +420,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
       await unchanged({ stack }, { program: program({ until: "network", tls: true }) });
     });
 
-    it("keys are files of root's and etcd's alone, and in no process, log or state", async () => {
+    it("stores private keys in files with mode 600, and keeps them out of command lines, logs and the Pulumi state", async () => {
       const modes = await both(
         "sh",
         "-c",
@@ -441,7 +441,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
       }
     });
 
-    it("a client's certificate does not make a peer, and one of another CA makes nothing", async () => {
+    it("rejects a client certificate on the peer port, and refuses engine credentials from another CA", async () => {
       const peer = ["--cacert", "/var/lib/dockernet-cluster-store/certificates/now/ca.pem"];
       const client = "/var/lib/dockernet-cluster-store/certificates/now";
       const url = `https://${addresses[1]}:2380/version`;
@@ -471,7 +471,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
       assert.match(other, /refuses .*another CA/);
     });
 
-    it("another rotation renews all certificates, and nothing is lost", async () => {
+    it("renews the certificates and keeps the data when `rotation` changes", async () => {
       const { values } = await up({ until: "network", tls: true, rotation: "2" });
       assert.notEqual(values.clientCertificate, issued.clientCertificate);
       assert.equal(await curl(...ca, ...own), "yes");
@@ -485,7 +485,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
       );
     });
 
-    it("goes on with the data of the other member if a node was lost with its disk, and starts an empty cluster only if told to", async () => {
+    it("continues with the surviving member's data when a node and its disk are lost, and starts an empty cluster only for a new tokenPrefix", async () => {
       const settings = { until: "network", tls: true } as const;
       const before = await up({ ...settings, rotation: "2" });
       await run("docker", ["rm", "--force", containers[1]]);
@@ -508,7 +508,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
   });
 });
 
-/** The certificate and the key of a client, of another CA. */
+/** Creates a self-signed client certificate and its key, which the cluster's CA has not issued. */
 function forge(work: string): Credentials {
   const [key, certificate] = [join(work, "forged.key"), join(work, "forged.pem")];
   const options = [
@@ -531,7 +531,7 @@ function forge(work: string): Credentials {
   return { caCertificate: text, clientCertificate: text, clientKey: secret };
 }
 
-/** An archive like etcd's releases, with the etcd that is on a node. */
+/** Packs a node's etcd binaries into an archive with the layout of an official etcd release. */
 async function packArchive(container: string, work: string) {
   const text = await run("docker", ["exec", container, "/usr/bin/etcd", "--version"]);
   const version = /^etcd Version: (.+)$/m.exec(text)?.[1] ?? "";
@@ -551,8 +551,8 @@ async function packArchive(container: string, work: string) {
 }
 
 /**
- * Serves one file, with range requests; it closes the connection halfway through each request from
- * the beginning.
+ * Serves one file over HTTP, with support for range requests. A download that starts at byte 0 is
+ * cut off halfway, so the client has to resume the download.
  */
 async function serve(
   file: string,

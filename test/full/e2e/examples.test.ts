@@ -13,13 +13,16 @@ import { leftOf, workshop } from "../../support/workshop.ts";
 
 const COMPONENTS = new URL("../../../components/", import.meta.url);
 
-/** The example in the comment of a component, which orders nothing by hand. */
+/**
+ * Returns the example code in a component's doc comment. The examples use no explicit ordering of
+ * resources.
+ */
 const exampleOf = (file: string): string =>
   (
     /```ts\n(.*?) \* ```/s.exec(readFileSync(new URL(file, COMPONENTS), "utf8"))?.[1] ?? ""
   ).replaceAll(/^ \* ?/gm, "");
 
-/** A text with others in it: each `from` is there. */
+/** Replaces each `from` in the text with its `to`, and fails if the text lacks a `from`. */
 const changed = (
   text: string,
   ...texts: readonly (readonly [from: string, to: string])[]
@@ -29,7 +32,10 @@ const changed = (
     return before.replaceAll(from, to);
   }, text);
 
-/** Names, a folder and a stack for a program. */
+/**
+ * Returns unique names and a folder for a test program, and functions that write the program and
+ * create its stack.
+ */
 function project() {
   const { name, subnet, work } = workshop("dockernet-example");
   const block = subnet.replace("0/24", "");
@@ -44,7 +50,7 @@ function project() {
   return { name, work, block, begin, write };
 }
 
-describe("the example of OverlayNetwork, as an ES module from git: practice nodes, etcd, engines, a network and containers", function () {
+describe("the OverlayNetwork doc example (practice nodes, etcd, engines, a network and containers), as an ES module installed from git", function () {
   this.timeout(900_000);
   const { name, work, block, begin, write } = project();
   const nodes = [`${name}-1`, `${name}-2`] as const;
@@ -70,23 +76,23 @@ describe("the example of OverlayNetwork, as an ES module from git: practice node
   });
   after(() => stack.destroy());
 
-  it("is up at once, and then unchanged", async () => {
+  it("deploys in a single update, and then previews no changes", async () => {
     await stack.up();
     await unchanged({ stack });
   });
 
-  it("previews another flag of etcd as a change of the members only", async () => {
+  it("previews a new etcd flag as an update of the members, without any replacement", async () => {
     const flags = changed(text, [
       "{ members }",
       '{ members, flags: { "snapshot-count": "5000" } }',
     ]);
     write(flags);
     const { changeSummary } = await stack.preview();
-    assert.equal(changeSummary.update, 3); // the members, and what waits for their quorum
+    assert.equal(changeSummary.update, 3); // Two members, and the resource that waits for quorum.
     assert.equal(changeSummary.replace, undefined);
   });
 
-  it("has containers of another image, and is then unchanged", async () => {
+  it("recreates the containers when their image changes, and then previews no changes", async () => {
     const context = join(work, "other");
     mkdirSync(context);
     writeFileSync(join(context, "Dockerfile"), "ARG BASE\nFROM $BASE\nLABEL other=yes\n");
@@ -101,13 +107,13 @@ describe("the example of OverlayNetwork, as an ES module from git: practice node
     await unchanged({ stack });
   });
 
-  it("leaves nothing when it is destroyed", async () => {
+  it("leaves no container, network or volume after a destroy", async () => {
     await stack.destroy();
     assert.deepEqual(await leftOf(name), []);
   });
 });
 
-describe("the example of SwarmService, as CommonJS from the tarball, on a practice node", function () {
+describe("the SwarmService doc example on a practice node, as CommonJS installed from the tarball", function () {
   this.timeout(900_000);
   const { name, work, block, begin } = project();
   let stack: TestStack;
@@ -135,7 +141,7 @@ describe("the example of SwarmService, as CommonJS from the tarball, on a practi
   });
   after(() => stack.destroy());
 
-  it("answers after the first up, and is then unchanged", async () => {
+  it("serves the nginx page after the first update, and then previews no changes", async () => {
     await stack.up();
     assert.match(
       await run("curl", ["-fsS", "--noproxy", "*", `http://${block}11:8080/`]),
@@ -144,7 +150,7 @@ describe("the example of SwarmService, as CommonJS from the tarball, on a practi
     await unchanged({ stack });
   });
 
-  it("leaves nothing when it is destroyed", async () => {
+  it("leaves no container, network or volume after a destroy", async () => {
     await stack.destroy();
     assert.deepEqual(await leftOf(name), []);
   });

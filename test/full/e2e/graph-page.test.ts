@@ -11,12 +11,15 @@ import { scratchFolder } from "../../support/workshop.ts";
 import { ALL_LABS, built } from "../../unit/built.ts";
 
 const require = createRequire(import.meta.url);
-/** WCAG 2.2 at level AA, and best practices. */
+/** The source of axe-core, which checks a page against WCAG 2.2 level AA and best practices. */
 const AXE = readFileSync(require.resolve("axe-core/axe.min.js"), "utf8");
 
 const PEER6 = "container:peer6";
 
-/** A snapshot of all labs: peer6 is stopped, and one of its checks fails. */
+/**
+ * Returns a live graph model of all labs, in which the container peer6 is stopped and one of its
+ * checks fails.
+ */
 async function everything(): Promise<Model> {
   const { topology } = await built("practice", ALL_LABS);
   const model = offlineModel("practice", topology);
@@ -51,7 +54,10 @@ async function everything(): Promise<Model> {
   };
 }
 
-/** Hostile names; Docker's own rules are stricter, and the page does not rely on them. */
+/**
+ * Names that would inject markup or code if left unescaped. Docker rejects such names, but the page
+ * must not rely on Docker's validation.
+ */
 const HOSTILE = [
   "<img src=x onerror=alert(1)>",
   "</script><script>alert(2)</script>",
@@ -91,7 +97,7 @@ const hostile = (): Model => {
   return { ...model, live: true, generatedAt: first, checks };
 };
 
-describe("the page of an environment", function () {
+describe("the HTML page that `lab graph` draws for an environment", function () {
   this.timeout(120_000);
   const folder = scratchFolder();
   let browser: Browser;
@@ -102,7 +108,10 @@ describe("the page of an environment", function () {
     writeFileSync(join(folder, name), await drawPage(drawn));
   const url = (name = "all.html", fragment = "") =>
     `${pathToFileURL(join(folder, name))}${fragment}`;
-  /** Opens the page with a fresh load: a changed fragment alone would not reload it. */
+  /**
+   * Opens the page through about:blank, because changing only the URL fragment would not reload the
+   * page.
+   */
   const open = async (fragment = "", name = "all.html"): Promise<void> => {
     await page.goto("about:blank");
     await page.goto(url(name, fragment));
@@ -127,13 +136,13 @@ describe("the page of an environment", function () {
   afterEach(() => assert.deepEqual(browser.complaints(), []));
   after(() => browser.close());
 
-  it("requests no resource but itself", async () => {
+  it("loads without requesting any other file or URL", async () => {
     browser.requests();
     await open();
     assert.deepEqual(browser.requests(), ["about:blank", url()].slice(1));
   });
 
-  it("lists every object and shows it in the picture, and selects it in either", async () => {
+  it("shows every object in both the list and the diagram, and a click in either selects the object in both", async () => {
     await open();
     const listed = await page
       .locator("[role=treeitem][data-id]")
@@ -152,14 +161,12 @@ describe("the page of an environment", function () {
     assert.equal(await inPicture("network:ports-net").getAttribute("aria-pressed"), "true");
   });
 
-  it("opens readable at the failed check, and zooms to a selection", async () => {
+  it("opens zoomed in on the object of the failed check, and zooms to an object that is selected", async () => {
     await page.setViewportSize({ width: 1440, height: 900 });
     await page.emulateMedia({ reducedMotion: "reduce" });
     const isReadableInView = async (id: string) => {
-      const [frame, box] = [
-        await page.locator("#picture").boundingBox(),
-        await inPicture(id).boundingBox(),
-      ];
+      const frame = await page.locator("#picture").boundingBox();
+      const box = await inPicture(id).boundingBox();
       assert.ok(frame && box);
       const isInside =
         box.x >= frame.x &&
@@ -181,7 +188,7 @@ describe("the page of an environment", function () {
     await page.emulateMedia({ reducedMotion: null });
   });
 
-  it("shows facts, connections and checks of an object, and the command that shows more", async () => {
+  it("shows the selected object's facts, connections, checks and `lab explain` command", async () => {
     await open("#select=container:web");
     const text = await panel();
     for (const part of [
@@ -196,7 +203,7 @@ describe("the page of an environment", function () {
     assert.equal(await fragment(), "#select=network:ports-net");
   });
 
-  it("lists a path hop by hop in both directions, and shows it in the picture", async () => {
+  it("lists the hops of a selected path in both directions, and highlights the path in the diagram", async () => {
     await open("#select=container:test5");
     await page.getByRole("button", { name: "Path to…" }).click();
     await showAll();
@@ -216,14 +223,14 @@ describe("the page of an environment", function () {
     assert.equal(await fragment(), "#select=namespace:outside&to=container:test5");
   });
 
-  it("explains why there is no path, and where packets end", async () => {
+  it("shows the blocking rule and where packets stop when two containers have no path", async () => {
     await open("#select=container:test5&to=container:peer5");
     assert.match(await panel(), /✕ No path: .*DOCKER-ISOLATION/);
     assert.match(await panel(), /this host ✕ stops here/);
     assert.equal(await page.locator(".ring.blocked").count(), 1);
   });
 
-  it("marks faults with a symbol and with words", async () => {
+  it("marks a stopped container with both a symbol and text", async () => {
     await open("#select=container:peer5&to=container:peer6");
     assert.match(await panel(), /✕ Broken: peer6 is down\./);
     assert.match(
@@ -234,7 +241,7 @@ describe("the page of an environment", function () {
     assert.match(await inList(PEER6).innerText(), /✕/);
   });
 
-  it("links from the summary to the failed checks, and from those to their objects", async () => {
+  it("links from the summary to the failed checks, and from a failed check to its objects", async () => {
     await open("#select=container:web");
     await page.getByRole("button", { name: "✕ 1 passed, 1 failed" }).click();
     assert.equal(await fragment(), "");
@@ -243,7 +250,7 @@ describe("the page of an environment", function () {
     assert.equal(await fragment(), "#select=container:peer6");
   });
 
-  it("is usable with the keyboard alone", async () => {
+  it("lets the user search, select and deselect objects with the keyboard alone", async () => {
     await open();
     await page.keyboard.press("Tab");
     for (let stops = 0; (await focused()) !== "search"; stops += 1) {
@@ -270,7 +277,7 @@ describe("the page of an environment", function () {
 
   const focused = () => page.evaluate(() => document.activeElement?.id);
 
-  it("has a tree with arrow-key navigation and folding", async () => {
+  it("moves through the object tree and collapses its branches with the arrow keys", async () => {
     await open();
     const active = () =>
       page.evaluate(() => document.activeElement?.firstElementChild?.textContent);
@@ -288,7 +295,7 @@ describe("the page of an environment", function () {
     assert.match((await active()) ?? "", /^outside/);
   });
 
-  it("has a picture with arrow-key navigation, zoom and panning", async () => {
+  it("moves between the diagram's objects with the arrow keys, and zooms and pans with keyboard and mouse", async () => {
     await open();
     await page.emulateMedia({ reducedMotion: "reduce" });
     await showAll();
@@ -308,7 +315,8 @@ describe("the page of an environment", function () {
     await page.keyboard.press("0");
     assert.equal((await viewBox())[2], whole);
     const box = await page.locator("#picture").boundingBox();
-    const [left, top] = [(box?.x ?? 0) + 40, (box?.y ?? 0) + 40];
+    const left = (box?.x ?? 0) + 40;
+    const top = (box?.y ?? 0) + 40;
     await page.mouse.move(left, top);
     await page.mouse.wheel(0, -400);
     await page.waitForFunction(
@@ -324,7 +332,7 @@ describe("the page of an environment", function () {
     await page.emulateMedia({ reducedMotion: null });
   });
 
-  it("shows one lab, and keeps every selection in its address, for links, Back and Forward", async () => {
+  it("filters by lab, and keeps the filter and the selection in the URL so that links, Back and Forward work", async () => {
     await open("#select=container:test5&lab=bridge");
     const all = model.nodes.length;
     assert.equal(
@@ -352,7 +360,7 @@ describe("the page of an environment", function () {
     );
   });
 
-  it("plays a capture hop by hop, and stops at its end", async () => {
+  it("plays a packet capture hop by hop, and stops at the last hop", async () => {
     const way = ["container:test5", "network:bridge", "container:test6"];
     const played = way.map((node) => ({ packet: "1. ICMP", node, at: node, text: HOSTILE.join() }));
     writeFileSync(join(folder, "played.html"), await drawPage(model, played));
@@ -362,10 +370,8 @@ describe("the page of an environment", function () {
         .locator("#player")
         .getByText(way[index] ?? "")
         .waitFor();
-      const [ring, node] = [
-        await page.locator(".ring.packet").boundingBox(),
-        await inPicture(way[index] ?? "").boundingBox(),
-      ];
+      const ring = await page.locator(".ring.packet").boundingBox();
+      const node = await inPicture(way[index] ?? "").boundingBox();
       assert.ok(
         ring && node && ring.y < node.y && ring.y + ring.height > node.y + node.height,
         way[index],
@@ -379,7 +385,7 @@ describe("the page of an environment", function () {
     await isAt(1);
   });
 
-  it("says that it was drawn without looking at the environment", async () => {
+  it('shows "Not checked" and no check results when the page was drawn from the settings alone', async () => {
     await open("", "offline.html");
     assert.match(await panel(), /Not checked .*settings/);
     await open("#select=container:web&to=container:web-unpublished", "offline.html");
@@ -387,7 +393,7 @@ describe("the page of an environment", function () {
     assert.doesNotMatch(await panel(), /✕|✓/);
   });
 
-  it("shows hostile names as text", async () => {
+  it("shows names that contain HTML or script code as plain text", async () => {
     browser.requests();
     await open("", "hostile.html");
     assert.equal(await page.title(), "<b>hostile: topology");
@@ -404,7 +410,7 @@ describe("the page of an environment", function () {
     );
   });
 
-  it("runs no script but its own", async () => {
+  it("blocks an injected script with its Content Security Policy", async () => {
     await open();
     await page.evaluate(() => {
       const script = document.createElement("script");
@@ -416,7 +422,7 @@ describe("the page of an environment", function () {
   });
 
   for (const colorScheme of ["light", "dark"] as const) {
-    it(`is accessible (${colorScheme})`, async () => {
+    it(`has no axe accessibility violations in the ${colorScheme} color scheme`, async () => {
       await page.emulateMedia({ colorScheme });
       for (const choice of [
         "",
@@ -439,7 +445,7 @@ describe("the page of an environment", function () {
     });
   }
 
-  it("switches between light and dark, and remembers the choice", async () => {
+  it("switches between the light and dark themes, and remembers the theme after a reload", async () => {
     await page.emulateMedia({ colorScheme: "light" });
     const dark = () =>
       page.evaluate(
@@ -476,7 +482,7 @@ describe("the page of an environment", function () {
     [1024, 768],
     [3840, 2160],
   ] as const) {
-    it(`fits ${width} by ${height}`, async () => {
+    it(`fits a ${width} by ${height} viewport without horizontal scrolling`, async () => {
       await page.setViewportSize({ width, height });
       await open("#select=container:test5&to=container:peer5");
       assert.ok((await page.evaluate(() => document.documentElement.scrollWidth)) <= width);
@@ -485,7 +491,7 @@ describe("the page of an environment", function () {
     });
   }
 
-  it("prints in light colors, with the picture and the selection, and without controls", async () => {
+  it("prints the diagram and the selection in light colors, without the controls", async () => {
     await page.emulateMedia({ media: "print", colorScheme: "dark" });
     await open("#select=container:web");
     assert.equal(

@@ -1,10 +1,10 @@
 import { DRIFTS, itRepairs } from "../../support/environment/drift.ts";
 import { packageFixture } from "../../support/package/driftFixture.ts";
 
-describe("drift in a program that has only the package", function () {
+describe("drift repair in a Pulumi program that uses only the npm package", function () {
   this.timeout(900_000);
 
-  // The first has scripts here and over SSH, and containers. Twice, because a repair must not hide
-  // the same drift later.
+  // The first drift covers local scripts, scripts over SSH and containers. The test causes the
+  // drift twice, because a repair must not hide a later occurrence of the same drift.
   itRepairs(packageFixture(), DRIFTS.slice(0, 1), 2);
 });

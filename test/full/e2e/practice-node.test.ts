@@ -38,7 +38,10 @@ describe("a practice node", function () {
   });
   after(() => stack.destroy());
 
-  /** One node; its image is the project's own unless another image id is given. */
+  /**
+   * Declares one practice node. The node uses the project's node image unless `other` gives an
+   * image id.
+   */
   const oneNode = (other?: string, readyTimeoutSec?: number) => {
     const network = new BridgeNetwork("lan", { networkName: name, subnet, labels });
     const image =
@@ -57,7 +60,10 @@ describe("a practice node", function () {
     });
     return { node, image, keyFile: userKey.file, otherKey: userKey.publicKey };
   };
-  /** A node, a script on it by a user other than root, and a container on its own engine. */
+  /**
+   * Returns a program with a practice node, a script that a non-root user runs on the node, and a
+   * container on the node's engine.
+   */
   const withText =
     (TEXT: string): PulumiFn =>
     async () => {
@@ -79,7 +85,9 @@ describe("a practice node", function () {
     };
   const program = withText("by lab");
   const onNode = (...command: string[]) => run("docker", ["exec", name, ...command]);
-  /** The node's objects on this engine. */
+  /**
+   * Returns the ids of this test's containers, volumes and networks on the workstation's engine.
+   */
   const left = async () => {
     const filter = ["--filter", `label=dockernet.test=${name}`];
     const kinds = [
@@ -93,7 +101,7 @@ describe("a practice node", function () {
     readFileSync(join(work, ".pulumi", "stacks", "practice-node", "test.json"), "utf8");
   const failure = (program: PulumiFn) => messageOf(stack.up({ program }));
 
-  it("comes up with systemd, sshd and its own engine, for root and for a user with sudo", async () => {
+  it("starts with systemd, sshd and a Docker engine, and runs scripts as root and through sudo", async () => {
     await stack.up({ program });
     const outputs = await stack.outputs();
     nodeImage = outputs.image?.value;
@@ -110,7 +118,7 @@ describe("a practice node", function () {
     );
   });
 
-  it("accepts the key, and as many connections at once as a lab needs", async () => {
+  it("configures sshd for key-only logins and 100 concurrent sessions", async () => {
     const settings = (await onNode("/usr/sbin/sshd", "-T")).split("\n");
     const expected = [
       "passwordauthentication no",
@@ -125,7 +133,7 @@ describe("a practice node", function () {
     assert.ok(settings.includes("maxstartups 100:30:200"));
   });
 
-  it("keeps its keys out of the state and the engine's records, and the key file readable only for its owner", async () => {
+  it("keeps private keys out of the Pulumi state and `docker inspect`, and lets only the owner read the key file", async () => {
     assert.equal(statSync(keyFile).mode & 0o777, 0o600);
     assert.equal(statSync(join(work, "keys")).mode & 0o777, 0o700);
     const state = readStateFile();
@@ -136,11 +144,11 @@ describe("a practice node", function () {
     );
   });
 
-  it("shows no change in a second preview", async () => {
+  it("previews no changes after the first update", async () => {
     await unchanged({ stack }, { program });
   });
 
-  it("is unchanged after its container is restarted", async () => {
+  it("keeps its files and inner containers, and previews no changes, after its container is restarted", async () => {
     await run("docker", ["restart", name]);
     await eventually(async () =>
       assert.notEqual(await runOrUndefined("docker", ["exec", name, "docker", "ps"]), undefined),
@@ -150,7 +158,7 @@ describe("a practice node", function () {
     await unchanged({ stack }, { program });
   });
 
-  it("keeps its SSH connection for a while, then closes it and removes its socket", async () => {
+  it("keeps the shared SSH connection open after a preview, and removes the control socket within 30 seconds", async () => {
     const socket = join(
       homedir(),
       /ControlPath=~\/(\.dockernet-\w+)-%r/.exec(readStateFile())?.[1] ?? assert.fail("none"),
@@ -160,22 +168,22 @@ describe("a practice node", function () {
     await eventually(() => assert.equal(existsSync(`${socket}-root`), false), 30_000);
   });
 
-  it("needs its key file for its engine, and writes a lost one again", async () => {
+  it("fails a refresh when the SSH key file is missing, and rewrites the file when its resource is replaced", async () => {
     const lost = join(work, "lost");
     renameSync(keyFile, lost);
     await assert.rejects(
       stack.preview({ program, refresh: true }),
       /Warning: Identity file \S+id_ed25519 not accessible: No such file/,
     );
-    // Checks nothing else: a provider that is asked before the file exists remembers the failed
-    // login.
+    // Target only the key file. If the Docker provider connects before the file exists, the
+    // provider remembers the failed SSH login.
     const file = ["**:Command::user-key-file"];
     await stack.up({ program, replace: file, target: file });
     assert.equal(readFileSync(keyFile, "utf8"), readFileSync(lost, "utf8"));
     await unchanged({ stack }, { program, refresh: true });
   });
 
-  it("has an engine on which a Container keeps its anonymous volume, and says why it does not start", async () => {
+  it("runs a Container that shows its output when it fails to start, keeps its anonymous volume, and refuses a relative bind mount", async () => {
     const remote = (args: Partial<ContainerArgs>) => async () => {
       const { node, keyFile } = oneNode();
       const tiny = new HostScript("tiny", {
@@ -209,7 +217,7 @@ describe("a practice node", function () {
     await stack.up({ program });
   });
 
-  it("has an engine that is not trusted with another host key than its own", async () => {
+  it("refuses to connect to the node's engine when the SSH host key does not match", async () => {
     const impostor: PulumiFn = async () => {
       const { node, keyFile, otherKey } = oneNode();
       const connection = { ...node.host.connection, hostKey: otherKey };
@@ -229,7 +237,7 @@ describe("a practice node", function () {
     await onNode("mv", "/root/lab", "/etc/sudoers.d/lab");
   });
 
-  it("is recreated when it is lost, with its disk and its scripts, without waiting for the old one", async () => {
+  it("is recreated with its volume and its scripts' files after its container is deleted, without waiting for the old node", async () => {
     await run("docker", ["rm", "--force", name]);
     await stack.up({ program, replace: ["**:Container::node"] });
     assert.equal(await onNode("cat", "/root/made"), "by lab");
@@ -237,14 +245,14 @@ describe("a practice node", function () {
     await unchanged({ stack }, { program });
   });
 
-  it("leaves nothing behind, even if it was lost: no container, no volume, no key", async () => {
+  it("leaves no container, volume or key after a destroy, even if its container was already deleted", async () => {
     await run("docker", ["rm", "--force", name]);
     await stack.destroy();
     assert.equal(await left(), "");
     assert.equal(existsSync(join(work, "keys")), false);
   });
 
-  it("shows its last output when it is not ready in time, or exits", async () => {
+  it("shows its last output when it exits or does not become ready in time", async () => {
     const broken = (fault: string) =>
       run("docker", [
         "build",
@@ -255,14 +263,15 @@ describe("a practice node", function () {
         `FAULT=${fault}`,
         BROKEN,
       ]);
-    const [mute, ended] = [await broken("sshd"), await broken("exit")];
+    const mute = await broken("sshd");
+    const ended = await broken("exit");
     try {
       const late = await failure(async () => void oneNode(mute, 8));
       assert.match(
         late,
         /node dockernet-node-\w+ .* 8 s \(.*refused\).*\n.*Started docker.service/s,
       );
-      await stack.destroy(); // the node would keep its image
+      await stack.destroy(); // An existing node would keep its old image.
       assert.match(
         await failure(async () => void oneNode(ended)),
         /node dockernet-node-\w+ ended .*\s+no systemd today/,

@@ -6,12 +6,13 @@ import { type Environment, makeEnvironment } from "../../support/environment/env
 import { shownAsPrinted } from "../../support/lessons/shown.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 
-describe("the lesson on the quorum of etcd, with every command in order", function () {
+describe("the etcd quorum lesson, with all of its commands run in order", function () {
   this.timeout(1_200_000);
   let lab: Environment;
   before(async () => {
     lab = await makeEnvironment();
-    // A command of the page changes a number in the file, so it has to be the page's.
+    // A command of the lesson edits a number in the settings file, so the file must have the
+    // lesson's exact text.
     const page = readFileSync(join(PROJECT, "docs/course/quorum.md"), "utf8");
     const [, settings] =
       /^```yaml\n# stacks\/Pulumi\.mine\.yaml\n([\s\S]*?)^```$/m.exec(page) ?? [];
@@ -21,8 +22,8 @@ describe("the lesson on the quorum of etcd, with every command in order", functi
   });
   after(() => lab.remove());
 
-  it("docs/course/quorum.md shows what its commands print", () =>
+  it("prints the output that docs/course/quorum.md shows for each command", () =>
     shownAsPrinted("quorum", lab, ["docker-node3"]));
 
-  it("a second preview shows no change afterwards", () => unchanged(lab));
+  it("previews no changes after the lesson", () => unchanged(lab));
 });

@@ -18,8 +18,8 @@ import { type PulumiCloud, servePulumiCloud } from "../../support/pulumiCloud.ts
 import { leftOf, scratchFolder, uniqueName } from "../../support/workshop.ts";
 
 /**
- * Replaces the labs: one network with the environment's labels, and a secret that needs the
- * passphrase.
+ * A small Pulumi program that stands in for the labs. The program declares one network with the
+ * environment's labels, and a secret output that needs the passphrase.
  */
 const PROGRAM = `import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
@@ -35,9 +35,9 @@ interface Outcome {
   readonly stderr: string;
 }
 
-describe("the backend of an environment, for users of Pulumi Cloud", function () {
+describe("choosing an environment's state backend for a Pulumi Cloud user", function () {
   this.timeout(180_000);
-  /** An environment that is up in the checkout's backend. */
+  /** The name of a deployed environment whose state is in the checkout's file backend. */
   const local = uniqueName("test-local");
   const team = uniqueName("test-team");
   let clone: Awaited<ReturnType<typeof makeClone>>;
@@ -45,7 +45,10 @@ describe("the backend of an environment, for users of Pulumi Cloud", function ()
   let cloud: PulumiCloud;
   let ann: NodeJS.ProcessEnv;
 
-  /** The variables of a user with a home of their own, and with a token if there is a name. */
+  /**
+   * Returns the environment variables of a user with a separate Pulumi credentials folder. If a
+   * name is given, the name is also the user's access token.
+   */
   const user = (name?: string): NodeJS.ProcessEnv => ({
     PULUMI_API: cloud.url,
     PULUMI_ACCESS_TOKEN: name,
@@ -55,8 +58,8 @@ describe("the backend of an environment, for users of Pulumi Cloud", function ()
     PULUMI_CONFIG_PASSPHRASE_FILE: undefined,
   });
   /**
-   * Runs shell code in the clone. Its linked node_modules would give npx the commands of the
-   * original checkout.
+   * Runs shell code in the clone. The script redefines `npx`, because the clone's node_modules is a
+   * symlink and the real npx would run the original checkout's commands.
    */
   const tries = async (env: NodeJS.ProcessEnv, code: string): Promise<Outcome> => {
     const stderrFile = join(scratchFolder(), "stderr");
@@ -75,7 +78,10 @@ describe("the backend of an environment, for users of Pulumi Cloud", function ()
     assert.equal(outcome.code, 0, outcome.stdout + outcome.stderr);
     return outcome;
   };
-  /** Returns the error message. */
+  /**
+   * Asserts that the shell code fails with an error that contains all `values`, and returns the
+   * error message.
+   */
   const fails = async (
     env: NodeJS.ProcessEnv,
     code: string,
@@ -89,7 +95,7 @@ describe("the backend of an environment, for users of Pulumi Cloud", function ()
   const exportIn = (message: string): string =>
     /export PULUMI_BACKEND_URL=\S+/.exec(message)?.[0] ?? assert.fail(message);
   /**
-   * Returns the owner of the stack that a command finds; in a file backend that is always
+   * Returns the owner of the stack that Pulumi selects. In a file backend, the owner is always
    * `organization`.
    */
   const ownerOf = async (env: NodeJS.ProcessEnv, options = ""): Promise<string | undefined> =>
@@ -125,13 +131,13 @@ describe("the backend of an environment, for users of Pulumi Cloud", function ()
     clone?.remove();
   });
 
-  it("is the login for a new environment, with a token alone", async () => {
+  it("creates a new environment in Pulumi Cloud when only an access token is set", async () => {
     await runs(ann, "npx pulumi config set -s practice dockernet:probes strict");
     assert.deepEqual([...cloud.stacks], ["ann/dockernet/practice"]);
     assert.ok(!existsSync(stateFile(checkoutBackend, "practice")));
   });
 
-  it("stays the checkout for an environment that is there, however the stack is named", async () => {
+  it("keeps using the checkout's backend for an environment stored there, whether -s, PULUMI_STACK or a full name selects it", async () => {
     const { stdout, stderr } = await runs(
       ann,
       `npx pulumi stack output secret --show-secrets -s ${local}`,
@@ -145,7 +151,7 @@ describe("the backend of an environment, for users of Pulumi Cloud", function ()
     assert.deepEqual([...cloud.stacks], []);
   });
 
-  it("is that of the stack that was selected last", async () => {
+  it("uses the backend of the most recently selected stack when no stack is given", async () => {
     assert.equal(await ownerOf(ann), "organization");
     await runs(ann, "npx pulumi stack init fresh");
     assert.equal(await ownerOf(ann), "ann");
@@ -153,7 +159,7 @@ describe("the backend of an environment, for users of Pulumi Cloud", function ()
     assert.equal(await ownerOf(ann), "organization");
   });
 
-  it("is the checkout for lab, too, and a sweep of the login's backend finds no orphans in it", async () => {
+  it("uses the checkout's backend in `lab doctor`, and `lab sweep --all` does not report that environment's objects as leftovers", async () => {
     const findings = await doctor(ann, local);
     naming(checkoutBackend)({ message: findings.find(({ id }) => id === "state")?.what ?? "" });
     assert.deepEqual(
@@ -171,7 +177,7 @@ describe("the backend of an environment, for users of Pulumi Cloud", function ()
     );
   });
 
-  it("is the login if both have the stack, with a warning, and no second copy is created", async () => {
+  it("uses Pulumi Cloud with a warning when both backends have the stack, and refuses an `up` that would deploy a second copy", async () => {
     cloud.stacks.add(`ann/dockernet/${local}`);
     const { stdout, stderr } = await runs(ann, `npx pulumi stack --show-name -Q -s ${local}`);
     assert.equal(stdout, `ann/dockernet/${local}`);
@@ -183,7 +189,7 @@ describe("the backend of an environment, for users of Pulumi Cloud", function ()
     );
   });
 
-  it("is not guessed if the token has expired, or the credentials cannot be decrypted", async () => {
+  it("fails instead of guessing the backend when the token has expired or the credentials cannot be decrypted", async () => {
     cloud.users.delete("ann");
     const message = await fails(
       ann,
@@ -219,7 +225,7 @@ describe("the backend of an environment, for users of Pulumi Cloud", function ()
     assert.ok(!existsSync(stateFile(checkoutBackend, "other")));
   });
 
-  it("is PULUMI_BACKEND_URL if that is set, and commands that miss the stack there name the checkout", async () => {
+  it("uses PULUMI_BACKEND_URL when it is set, and points to the checkout's backend if the stack is missing at that URL", async () => {
     const elsewhere = { ...user(), PULUMI_BACKEND_URL: `file://${scratchFolder()}` };
     for (const command of [
       "pulumi destroy --yes -s",
@@ -232,7 +238,7 @@ describe("the backend of an environment, for users of Pulumi Cloud", function ()
     }
   });
 
-  it("is an organization's stack for a colleague, who is told how to reach it", async () => {
+  it("advises `pulumi org set-default` to a colleague when the stack belongs to another user or an organization", async () => {
     const bob = user("bob");
     writeSettings(team, { "dockernet:labs": ["bridge"] });
     await run("docker", [
@@ -252,15 +258,17 @@ describe("the backend of an environment, for users of Pulumi Cloud", function ()
     naming(fix)({ message: findings.find(({ id }) => id === "other-state")?.fix ?? "" });
     assert.ok(!findings.some(({ id }) => id === "passphrase"));
     await fails(bob, `npx pulumi destroy --yes -s ${team}`, fix);
-    // Has the effect of that command, which the CLI of offline/ lacks.
+    // PULUMI_DEFAULT_ORGANIZATION has the same effect as `pulumi org set-default`, a command that
+    // the stand-in CLI in offline/ lacks.
     assert.equal(
       await ownerOf({ ...bob, PULUMI_DEFAULT_ORGANIZATION: "acme" }, `-s ${team}`),
       "acme",
     );
   });
 
-  it("is not a personal stack beside the organization's if the environment has hosts", async () => {
-    // No host has to answer. The port is that of the imitation, so that nothing else is contacted.
+  it("refuses to create a personal copy of an organization's stack only if the environment has hosts", async () => {
+    // The host does not need to respond. The host uses the port of the fake Pulumi Cloud server, so
+    // that the test contacts nothing else.
     const hosts = [
       { name: "one", address: "127.0.0.1", port: Number(new URL(cloud.url).port), user: "lab" },
     ];
@@ -282,7 +290,7 @@ describe("the backend of an environment, for users of Pulumi Cloud", function ()
     );
   });
 
-  it("names the checkout's copy of a lost state", async () => {
+  it("points `lab recover` to the checkout's copy of the state when the state file is missing", async () => {
     const file = stateFile(checkoutBackend, local);
     renameSync(file, `${file}.away`);
     try {
@@ -292,7 +300,7 @@ describe("the backend of an environment, for users of Pulumi Cloud", function ()
     }
   });
 
-  it("is the checkout for a destroy after a login, and the login once the stack is removed", async () => {
+  it("destroys in the checkout's backend after `pulumi login`, and uses Pulumi Cloud once the local stack is removed", async () => {
     await runs(ann, `npx pulumi login; npx pulumi destroy -s ${local} --yes --skip-preview`);
     assert.deepEqual(await leftOf(local), []);
     await runs(

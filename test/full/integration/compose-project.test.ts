@@ -21,7 +21,7 @@ const programOf = (args: ComposeProjectArgs) => async () => {
   return { services, containers, projectName };
 };
 
-/** The ids of a project's containers, by name. */
+/** Returns the ids of a Compose project's containers, keyed by container name. */
 async function idsOf(project: string): Promise<Record<string, string>> {
   const listed = await docker(
     "ps",
@@ -39,7 +39,7 @@ async function removeVolumes(project: string): Promise<void> {
   if (volumes !== "") await docker("volume", "rm", ...volumes.split("\n"));
 }
 
-describe("ComposeProject on an engine", function () {
+describe("ComposeProject on a real Docker engine", function () {
   this.timeout(600_000);
   const image = `${uniqueName("busybox")}:1`;
   before(async () => {
@@ -48,7 +48,7 @@ describe("ComposeProject on an engine", function () {
   });
   after(() => runOrUndefined("docker", ["image", "rm", image]));
 
-  describe("with a file that has every supported key, and that Compose has run before", () => {
+  describe("with a Compose file that uses every supported key and that `docker compose up` has already started", () => {
     const { name, subnet, work } = workshop();
     const port = randomInt(12_000, 19_000);
     const networks = [`${name}_back`, `${name}_default`];
@@ -82,7 +82,7 @@ describe("ComposeProject on an engine", function () {
       assert.deepEqual(await leftOf(name), []);
     });
 
-    it("refuses while Compose's containers exist, and names their anonymous volume", async () => {
+    it("refuses to deploy while Compose's containers exist, and names their anonymous volume", async () => {
       const format = '{{range .Mounts}}{{if eq .Destination "/anonymous"}}{{.Name}}{{end}}{{end}}';
       const volume = await docker("inspect", "--format", format, `${name}-storage-1`);
       const before = await idsOf(name);
@@ -93,7 +93,7 @@ describe("ComposeProject on an engine", function () {
       assert.deepEqual(await idsOf(name), before);
     });
 
-    it("makes the same containers and networks as Compose, and finds Compose's data", async () => {
+    it("creates the same containers and networks as Compose after `compose down`, and keeps the data in the volumes", async () => {
       await compose(file, "down");
       await stack.up({ program });
       assert.deepEqual(await comparableContainers(name), ofCompose.containers);
@@ -102,7 +102,7 @@ describe("ComposeProject on an engine", function () {
       assert.equal(await inStorage("cat /data/rows"), "row");
     });
 
-    it("gives each service's container, address and host ports", async () => {
+    it("outputs each service's container, address and host ports", async () => {
       const { services, containers, projectName } = await stack.outputs();
       const { containerId, containerName, address, hostPorts } = services?.value.names ?? {};
       assert.deepEqual(
@@ -127,18 +127,18 @@ describe("ComposeProject on an engine", function () {
       assert.doesNotMatch(state, /a-value-of-|the-token-of|password-of-dotenv/);
     });
 
-    it("shows no change in a second preview, also with a refresh", async () => {
+    it("previews no changes after the update, with or without a refresh", async () => {
       await unchanged({ stack }, { program });
       await unchanged({ stack }, { program, refresh: true });
     });
 
-    it("keeps its resources in an inline program that uses none of its outputs", () =>
+    it("previews no changes when the inline program uses none of the component's outputs", () =>
       unchanged(
         { stack },
         { program: async () => void new ComposeProject("shop", { files: [file] }) },
       ));
 
-    it("is not removed by docker compose down", async () => {
+    it("keeps its containers when `docker compose down` runs", async () => {
       const before = await idsOf(name);
       await compose(file, "down");
       assert.deepEqual(await idsOf(name), before);
@@ -159,11 +159,12 @@ describe("ComposeProject on an engine", function () {
       assert.match(await inStorage("cat /run/secrets/other"), /new-password/);
     });
 
-    it("refuses a clone in a folder of another name, and accepts that clone with the project's name", async () => {
+    it("refuses a copy of the project in a differently named folder, unless projectName gives the old name", async () => {
       const clone = join(scratchFolder(), `${name}-clone`);
       cpSync(dirname(file), clone, { recursive: true });
       const files = [join(clone, "compose.yaml")];
-      // The engine would mount other paths.
+      // Point the mounts at the original folder, because relative paths would resolve to the copy
+      // and change the containers.
       const text = readFileSync(file, "utf8").replaceAll("./site", join(dirname(file), "site"));
       writeFiles(clone, {
         "compose.yaml": text.replace(
@@ -178,7 +179,7 @@ describe("ComposeProject on an engine", function () {
       await unchanged({ stack }, { program: programOf({ files, projectName: name }) });
     });
 
-    it("keeps the named volumes in a destroy", async () => {
+    it("keeps the named volumes and their data after a destroy", async () => {
       await stack.destroy();
       assert.equal(
         await docker("run", "--rm", "--volume", `${name}_data:/data`, image, "cat", "/data/rows"),
@@ -191,7 +192,7 @@ describe("ComposeProject on an engine", function () {
     });
   });
 
-  describe("with small files", () => {
+  describe("with minimal Compose files", () => {
     let name: string;
     let stack: TestStack;
     const sleeper = { image, init: true };
@@ -208,7 +209,7 @@ describe("ComposeProject on an engine", function () {
       assert.deepEqual(await leftOf(name), []);
     });
 
-    it("refuses a missing external volume, a missing external network and another platform before any change", async () => {
+    it("refuses a missing external volume, a missing external network and a foreign platform before creating anything", async () => {
       const model = {
         services: { db: { ...sleeper, platform: "linux/s390x", volumes: ["data:/data"] } },
         volumes: { data: { external: true, name: `${name}-data` } },
@@ -221,14 +222,14 @@ describe("ComposeProject on an engine", function () {
       assert.deepEqual(await leftOf(name), []);
     });
 
-    it("refuses a network of its name that belongs to someone else", async () => {
+    it("refuses to deploy when an unrelated network already has the name of the project's network", async () => {
       await docker("network", "create", `${name}_default`);
       const message = await messageOf(upWith({ services: { db: sleeper } }));
       await docker("network", "rm", `${name}_default`);
       naming(`docker network rm ${name}_default`)({ message });
     });
 
-    it("keeps an anonymous volume of Compose if the file is changed as the refusal says", async () => {
+    it("keeps the data in Compose's anonymous volume when the file is edited as the error advises", async () => {
       const service = { ...sleeper, volumes: ["/data"] };
       const file = writeProject({ services: { db: service } }, {}, name);
       await compose(file, "up", "--wait");
@@ -246,7 +247,7 @@ describe("ComposeProject on an engine", function () {
       await docker("volume", "rm", volume);
     });
 
-    it("refuses to start a service whose volume has vanished, until the volume is created", async () => {
+    it("refuses to start a service whose volume was deleted, until the user recreates the volume", async () => {
       const model = {
         services: { db: { ...sleeper, volumes: ["data:/data"] } },
         volumes: { data: null },
@@ -283,7 +284,7 @@ describe("ComposeProject on an engine", function () {
       );
     });
 
-    it("does not start a service whose job has failed", async () => {
+    it("does not start a service when the job that it depends on fails", async () => {
       const migration = { image, command: ["sh", "-c", "echo no-such-table; exit 3"] };
       const web = {
         ...sleeper,
@@ -296,7 +297,7 @@ describe("ComposeProject on an engine", function () {
       assert.deepEqual(Object.keys(await idsOf(name)), [`${name}-migration-1`]);
     });
 
-    it("fails with the output of a service that crashes, and accepts a service that completes", async () => {
+    it("fails with the service's output when a service exits with code 2, and accepts exit code 0", async () => {
       const exiting = (code: number) => ({
         services: { task: { image, command: ["sh", "-c", `echo bad-setting; exit ${code}`] } },
       });
@@ -304,7 +305,7 @@ describe("ComposeProject on an engine", function () {
       await upWith(exiting(0));
     });
 
-    it("fails if a service waits for the health of a service without a health check", async () => {
+    it("fails when `service_healthy` refers to a service that has no health check", async () => {
       const web = { ...sleeper, depends_on: { db: { condition: "service_healthy" } } };
       await assert.rejects(
         upWith({ services: { db: sleeper, web } }),
@@ -313,7 +314,7 @@ describe("ComposeProject on an engine", function () {
       assert.deepEqual(Object.keys(await idsOf(name)), [`${name}-db-1`]);
     });
 
-    it("refuses a renamed service that needs its former port, and renames it as the refusal says", async () => {
+    it("refuses to rename a service that keeps its host port, and accepts the rename through `scale: 0` as the error advises", async () => {
       const service = { ...sleeper, ports: [`${randomInt(12_000, 19_000)}:80`] };
       await upWith({ services: { web: service } });
       await assert.rejects(

@@ -15,7 +15,7 @@ import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
 import { leftOf, scratchFolder, uniqueName } from "../../support/workshop.ts";
 
-describe("containers with what a Compose service takes", function () {
+describe("Containers that use the options of a Compose service", function () {
   this.timeout(300_000);
   const name = uniqueName("test");
   const identity = { project: "compose", stack: name };
@@ -33,8 +33,8 @@ describe("containers with what a Compose service takes", function () {
   let reference: string;
 
   /**
-   * Each service by our arguments, and by the options of `docker run`, which Compose's keys are
-   * named after.
+   * Returns each service twice: as Container arguments, and as the equivalent `docker run` options.
+   * Compose's keys are named after those options.
    */
   const services = (): Record<
     string,
@@ -164,7 +164,8 @@ describe("containers with what a Compose service takes", function () {
     new Container(
       "sidecar",
       { containerName: `${name}-sidecar`, image: imageId, network: beside, command: sleep },
-      // The escape of docs/internals/container.md.
+      // docs/internals/container.md describes this transformation as the way to set a provider
+      // option that Container lacks.
       { transformations: [({ props, opts }) => ({ props: { ...props, shmSize: 256 }, opts })] },
     );
     return { subnet: free.subnet };
@@ -190,7 +191,10 @@ describe("containers with what a Compose service takes", function () {
     assert.deepEqual(await leftOf(name), []);
   });
 
-  /** What an engine says of a container, without what differs between any two. */
+  /**
+   * Returns the `docker inspect` fields to compare, without ids and other fields that differ
+   * between any two containers.
+   */
   const inspected = async (container: string) => {
     const [found] = JSON.parse(await run("docker", ["inspect", container]));
     const { HostConfig: host, Config: config, Mounts: mounts } = found;
@@ -233,7 +237,7 @@ describe("containers with what a Compose service takes", function () {
     };
   };
 
-  it("are what docker run makes of the same options", async () => {
+  it("have the same configuration as containers that the Docker CLI creates with the equivalent options", async () => {
     await stack.up({ program });
     const image = await run("docker", ["inspect", "--format", "{{.Image}}", `${name}-store`]);
     for (const [service, [{ command = sleep }, options]] of Object.entries(services())) {
@@ -257,7 +261,7 @@ describe("containers with what a Compose service takes", function () {
     }
   });
 
-  it("have an address and names on each network", async () => {
+  it("get the requested address on each network, and the requested alias", async () => {
     const format = "{{json .NetworkSettings.Networks}}";
     const networks = JSON.parse(
       await run("docker", ["inspect", "--format", format, `${name}-web`]),
@@ -267,7 +271,7 @@ describe("containers with what a Compose service takes", function () {
     assert.ok(other.Aliases.includes("site"));
   });
 
-  it("have the times of their health check", async () => {
+  it("get the requested health check interval, timeout, retries and start period", async () => {
     const format =
       "{{with .Config.Healthcheck}}{{.Test}} {{.Interval}} {{.Timeout}} {{.Retries}} {{.StartPeriod}}{{end}}";
     assert.equal(
@@ -276,7 +280,7 @@ describe("containers with what a Compose service takes", function () {
     );
   });
 
-  it("can share the network of another one, and take any option of the provider", async () => {
+  it("can share another container's network namespace, and set a provider option through a transformation", async () => {
     const namespace = (service: string) =>
       run("docker", ["exec", `${name}-${service}`, "readlink", "/proc/self/ns/net"]);
     assert.equal(await namespace("sidecar"), await namespace("web"));
@@ -286,7 +290,7 @@ describe("containers with what a Compose service takes", function () {
     );
   });
 
-  it("have their secrets as files, which the state keeps encrypted", async () => {
+  it("receive secrets as files, and the Pulumi state does not hold the secrets in plain text", async () => {
     assert.equal(
       await run("docker", ["exec", `${name}-reader`, "cat", "/run/secrets/token"]),
       secret,
@@ -299,7 +303,7 @@ describe("containers with what a Compose service takes", function () {
     assert.ok(!state.includes(secret));
   });
 
-  it("can join a network whose block the engine has chosen", async () => {
+  it("can have a BridgeNetwork without a subnet, which outputs the subnet that the engine chose", async () => {
     const format = "{{(index .IPAM.Config 0).Subnet}}";
     const { subnet } = await stack.outputs();
     assert.equal(
@@ -308,7 +312,7 @@ describe("containers with what a Compose service takes", function () {
     );
   });
 
-  it("show no change, also after a refresh", async () => {
+  it("cause no changes in a second update, or in a preview after a refresh", async () => {
     assert.doesNotMatch((await stack.up({ program, expectNoChanges: true })).stdout, /warning/);
     await unchanged({ stack }, { program, refresh: true });
     await stack.refresh();

@@ -4,10 +4,11 @@ import { describeModel, onlyAsListed } from "../../support/container/model.ts";
 import { makeRig, type Program, type Rig } from "../../support/container/rig.ts";
 import { workshop } from "../../support/workshop.ts";
 
-// Together these seeds draw every way of the model.
+// Together, these random seeds generate every kind of user action in the model (`WAYS` in
+// support/container/model.ts).
 describeModel([3, 101, 141], 6);
 
-describe("the arguments that the model does not draw", function () {
+describe("changing Container arguments that the randomized model test does not cover", function () {
   this.timeout(300_000);
   const { subnet } = workshop();
   const program = (args: Program["args"]): Program => ({ args, network: { subnet } });
@@ -25,7 +26,7 @@ describe("the arguments that the model does not draw", function () {
   }
   const undo = () => change({}).then(rig.hasData);
 
-  it("set, change and remove an address", async () => {
+  it("sets, changes and removes a fixed IP address", async () => {
     const fixed = () =>
       rig.inspect("{{range .NetworkSettings.Networks}}{{json .IPAMConfig}}{{end}}");
     for (const address of [hostAddress(subnet, 20), hostAddress(subnet, 21)]) {
@@ -36,7 +37,7 @@ describe("the arguments that the model does not draw", function () {
     assert.equal(JSON.parse(await fixed())?.IPv4Address, undefined);
   });
 
-  it("move it between networks", async () => {
+  it("moves the container between the default bridge, a user-defined network and no network", async () => {
     const networks = async () =>
       Object.keys(JSON.parse(await rig.inspect("{{json .NetworkSettings.Networks}}")));
     for (const network of ["bridge", rig.name, "none"]) {
@@ -46,27 +47,27 @@ describe("the arguments that the model does not draw", function () {
     await undo();
   });
 
-  it("rename it", async () => {
+  it("keeps the data when containerName changes", async () => {
     const containerName = `${rig.name}-renamed`;
     await change({ containerName });
     assert.equal(await rig.docker("exec", containerName, "cat", "/data/file"), rig.name);
     await undo();
   });
 
-  it("make a job of it", async () => {
+  it("runs the container to completion, with its data, when `job` is set", async () => {
     await change({ job: true, command: ["test", "-s", "/data/file"] });
     assert.equal(await rig.inspect("{{.State.Status}} {{.State.ExitCode}}"), "exited 0");
     await undo();
   });
 
-  it("keep the data if removeVolumes is withdrawn before a replacement", async () => {
+  it("keeps the data when removeVolumes is set and then unset before the container is replaced", async () => {
     await change({ removeVolumes: true });
     await undo();
     await change({ hostname: "other" });
     await rig.hasData();
   });
 
-  it("fail a new container whose image lacks the health check", async () => {
+  it("fails when imageHealthcheck is set for a new container whose image has no health check", async () => {
     await assert.rejects(
       rig.up(program({ imageHealthcheck: true, hostname: "checked" })),
       /imageHealthcheck/,

@@ -13,8 +13,9 @@ describe("a container with an explicit Docker provider", function () {
   after(() => rig.remove());
 
   /**
-   * The SDK would fill `host` from this process's DOCKER_HOST. The provider's own process still
-   * gets that variable.
+   * Creates a Docker provider without a `host` input. DOCKER_HOST is hidden during the call,
+   * because the SDK would copy the variable into `host`. The provider's process still gets the
+   * variable.
    */
   function providerWithoutHost(args: docker.ProviderArgs): docker.Provider {
     const { DOCKER_HOST } = process.env;
@@ -33,7 +34,7 @@ describe("a container with an explicit Docker provider", function () {
     },
   });
 
-  it("shows its reconnection in the preview if the provider has only registryAuth", async () => {
+  it("previews a reconnect after a manual disconnect when the provider sets only registryAuth", async () => {
     const registryAuth = [{ address: "127.0.0.1:1", username: "user", password: "password" }];
     const program = withProvider(() => providerWithoutHost({ registryAuth }));
     await rig.begin(program);
@@ -44,7 +45,7 @@ describe("a container with an explicit Docker provider", function () {
     await rig.unchanged(program);
   });
 
-  it("is not looked for on the default engine while the provider's host is not known", async () => {
+  it("is not inspected on the default engine during a preview in which the provider's host is not known", async () => {
     const hostFrom = (run: string) => () => {
       const create = `printf %s "\${DOCKER_HOST:-unix:///var/run/docker.sock}"`;
       return providerWithoutHost({
@@ -59,7 +60,7 @@ describe("a container with an explicit Docker provider", function () {
   });
 
   for (const disabled of ["*", "command"]) {
-    it(`of 42bc41b upgrades unchanged, and is reconnected, with the default providers "${disabled}" disabled`, async () => {
+    it(`upgrades from commit 42bc41b without changes, and is reconnected after a disconnect, when the default providers "${disabled}" are disabled`, async () => {
       const declare = () => new docker.Provider("own");
       await rig.stack.destroy();
       await rig.stack.setConfig("pulumi:disable-default-providers", {
@@ -74,7 +75,7 @@ describe("a container with an explicit Docker provider", function () {
     });
   }
 
-  it("works as part of a HitCounter with all default providers disabled", async () => {
+  it("can be previewed as part of a HitCounter when all default providers are disabled", async () => {
     await rig.stack.destroy();
     await rig.stack.setConfig("pulumi:disable-default-providers", { value: '["*"]' });
     const names = { redis: `${rig.name}-redis`, web: `${rig.name}-web`, volume: rig.name };

@@ -12,7 +12,7 @@ describe("a container on a user-defined network keeps running", function () {
   });
   after(() => rig.remove());
 
-  it("when a rename fails for lack of an alias, and when the alias is then added", async () => {
+  it("when renaming its Pulumi resource fails without an alias and then succeeds with an alias", async () => {
     await rig.begin({ network });
     const renamed = { network, resource: "store", opts: { aliases: [{ name: "it" }] } };
     await rig.untouched(async () => {
@@ -32,14 +32,14 @@ describe("a container on a user-defined network keeps running", function () {
     });
   });
 
-  it("when its component is removed, and a transform has set retainOnDelete", async () => {
+  it("when its component is removed from the program after a transform has set retainOnDelete", async () => {
     await rig.begin({ network, opts: { transforms: [retained] } });
     await rig.untouched(() => rig.up({ network, instead: () => undefined }));
     await rig.docker("rm", "--force", "--volumes", rig.name);
   });
 
   for (const madeBy of ["this code", "c1602aba"]) {
-    it(`when its dependency fails in an up with --continue-on-error, after ${madeBy} has made both and a plain up has followed`, async () => {
+    it(`when its dependency fails in \`up --continue-on-error\`, after ${madeBy} created both containers and a normal update followed`, async () => {
       const withDatabase = (image: string, VERSION: string, Kind = Container): Program => ({
         network,
         instead: (defaults) => {

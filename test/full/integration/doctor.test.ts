@@ -19,8 +19,8 @@ import { type SshServer, startSshServer } from "../../support/hosts/sshServer.ts
 import { scratchFolder, uniqueName } from "../../support/workshop.ts";
 
 /**
- * Findings other than `ok`, as lines `level id: what`. Direct routing and stored keys have their
- * own tests.
+ * Formats the findings whose level is not `ok` as `level id: what` lines. Skips the findings about
+ * direct routing and stored keys, which have separate tests.
  */
 const bad = (findings: readonly Finding[]) =>
   findings
@@ -33,12 +33,12 @@ const listener = async (greeting = ""): Promise<{ port: number; server: Server }
     "127.0.0.1",
   );
   await new Promise((resolve) => server.once("listening", resolve));
-  // Otherwise a failed assertion keeps the process alive.
+  // Unreference the server, so that a failed assertion does not leave the process running.
   server.unref();
   return { port: (server.address() as { port: number }).port, server };
 };
 
-describe("lab doctor on this host", function () {
+describe("lab doctor on the workstation", function () {
   this.timeout(180_000);
   const subnet = `10.${randomInt(64, 128)}.${randomInt(256)}.0/24`;
   const work = scratchFolder();
@@ -55,20 +55,20 @@ describe("lab doctor on this host", function () {
   });
 
   const look = async () => bad(await runDoctor(lab.name, lab.env));
-  /** Puts a program on PATH before the real one of its name. */
+  /** Installs a shell script on PATH that shadows the real program of the same name. */
   const stand = (program: string, script: string) => {
     writeFileSync(join(work, program), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
     process.env.PATH = `${work}${delimiter}${path}`;
   };
 
-  it("reports no problem for an environment that can come up, nor for one that is up", async () => {
+  it("reports no problem for a valid environment, before or after it is deployed", async () => {
     assert.deepEqual(await look(), []);
     lab.settle({ labs: ["ports"] });
     await lab.stack.up();
     assert.deepEqual(await look(), []);
   });
 
-  it("warns about direct routing exactly if a neighbour reaches the port that is published on 127.0.0.1", async () => {
+  it("warns about direct routing if and only if a LAN neighbour can reach a container that publishes its port on 127.0.0.1", async () => {
     lab.settle({ labs: ["ports"] });
     await lab.stack.up();
     const format = "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}";
@@ -105,14 +105,14 @@ describe("lab doctor on this host", function () {
     }
   });
 
-  it("calls nothing that changes the host, and leaves no file", async () => {
+  it("runs only read-only commands, and creates or modifies no file", async () => {
     const log = join(work, "calls");
     const rules = ["iptables", "iptables-nft-save", "iptables-legacy-save", "nft"];
     for (const program of ["docker", "ip", "modprobe", "ssh", "apt-get", ...rules]) {
       const noted = `printf "%s\\n" "$(echo "${program} $*" | tr "\\n" " ")" >>${log}`;
       stand(program, `${noted}\nexec ${which(program) ?? "false"} "$@"`);
     }
-    // Other tests write settings files of theirs meanwhile.
+    // Ignore the settings files of other tests, which may be written while this test runs.
     const files = () =>
       run("sh", [
         "-c",
@@ -140,9 +140,10 @@ describe("lab doctor on this host", function () {
     assert.ok(calls.length > 5, calls.join());
   });
 
-  it("names the holder of a port, a subnet or a route, and the setting that chooses another", async () => {
+  it("names the process, network or route that holds a configured port or subnet, and the setting that changes the port", async () => {
     const { port, server } = await listener();
-    const [network, routed] = [subnet, subnet.replace(/^10\.\d+/, "10.63")];
+    const network = subnet;
+    const routed = subnet.replace(/^10\.\d+/, "10.63");
     const name = uniqueName("dockernet-doctor");
     await run("docker", ["network", "create", "--subnet", network, name]);
     await run("ip", ["route", "add", routed, "dev", "lo"]);
@@ -180,13 +181,13 @@ describe("lab doctor on this host", function () {
     }
   });
 
-  it("waits for no engine that hangs", async () => {
-    // Longer than mocha's timeout for this test.
+  it("reports a timeout when `docker info` hangs", async () => {
+    // The fake `docker info` sleeps for longer than this test's Mocha timeout.
     stand("docker", `case $1 in info) exec sleep 600 ;; *) exec ${which("docker")} "$@" ;; esac`);
     assert.match((await look()).join("\n"), /^problem engine: no engine answers: timeout$/m);
   });
 
-  it("reports a file that is not YAML in the same words as npm start and npx pulumi, with the line", async () => {
+  it("reports invalid YAML with its line number, in the same words as `npm start` and `npx pulumi`", async () => {
     const said = `stacks/Pulumi.${lab.name}.yaml:2: a tab; YAML is indented by spaces`;
     writeFileSync(
       join(PROJECT, "stacks", `Pulumi.${lab.name}.yaml`),
@@ -210,7 +211,7 @@ describe("lab doctor on this host", function () {
     }
   });
 
-  it("is a command with exit codes, and works for an environment that Pulumi does not know yet", async () => {
+  it("works for an environment that has no stack yet, and exits with 1 for a problem and 2 for an unknown environment", async () => {
     const command = (...args: string[]) => run("npx", ["lab", "doctor", ...args], { cwd: PROJECT });
     const known = JSON.parse(await command("basics", "--json").catch((error) => error.stdout));
     assert.ok(
@@ -227,7 +228,7 @@ describe("lab doctor on this host", function () {
     });
   });
 
-  it("reports the lock of an exited pulumi, and a missing passphrase", async () => {
+  it("reports a stale lock of an exited Pulumi process, and a missing passphrase file", async () => {
     const folder = join(
       lab.env.PULUMI_BACKEND_URL?.slice(7) ?? "",
       ".pulumi/locks/organization/dockernet",
@@ -277,7 +278,7 @@ describe("lab doctor on a user's hosts", function () {
       hosts.push({ server, address, pid });
     }
     writeFileSync(keyFile, hosts[0]?.server.connection.privateKey ?? "", { mode: 0o600 });
-    // The same key for both.
+    // Authorize the first host's key on the second host, so that one key file opens both hosts.
     await atIndex(
       1,
       "sh",
@@ -292,10 +293,10 @@ describe("lab doctor on a user's hosts", function () {
 
   const host = (index: number) => hosts[index] ?? assert.fail();
   const atIndex = (index: number, ...command: string[]) => host(index).server.exec(...command);
-  /** Changes the network of one host only. */
+  /** Runs a command in a host's network namespace, so that the command affects only that host. */
   const net = (index: number, ...command: string[]) =>
     run("nsenter", ["-t", host(index).pid, "-n", ...command]);
-  /** Gives a host a docker command that reports an engine of that version. */
+  /** Installs a fake docker command on a host. The command reports the given engine version. */
   const engine = async (index: number, version: string) => {
     const info = `{"ServerVersion":"${version}","OSType":"linux","DockerRootDir":"/"}`;
     const script = `#!/bin/sh\ncase "$*" in *json*) echo 'engine ${info}';; version*) echo ${version};; *Swarm*) echo inactive;; esac\n`;
@@ -334,8 +335,8 @@ describe("lab doctor on a user's hosts", function () {
     return path;
   };
 
-  it("changes nothing on a host", async () => {
-    // A login itself writes the message of the day.
+  it("changes no file, address, route or firewall rule on a host", async () => {
+    // Skip /run/motd.dynamic, because every SSH login rewrites the message of the day.
     const files =
       "find / -xdev -path /run/motd.dynamic -prune -o -type f -newer /keys/user -printf '%p %T@ %m\\n' | sort; ls /root/.ssh";
     const network =
@@ -347,7 +348,7 @@ describe("lab doctor on a user's hosts", function () {
     assert.deepEqual(await state(), before);
   });
 
-  it("distinguishes the causes of a failed login", async () => {
+  it("reports a distinct cause for each kind of failed SSH login, with at most one connection attempt", async () => {
     const { server, address } = host(0);
     const mute = await listener();
     const web = await listener("HTTP/1.1 400 Bad Request\r\n");
@@ -373,13 +374,14 @@ describe("lab doctor on a user's hosts", function () {
     for (const [change, expected] of cases) {
       const dialled = await dials();
       assert.match(await refused(change), expected);
-      // OpenSSH 9.8 and newer shut out an address that fails a few times in a row.
+      // Allow only one connection, because OpenSSH 9.8 and newer block a client address after a few
+      // consecutive failed logins.
       assert.ok((await dials()) <= dialled + 1, JSON.stringify(change));
     }
     for (const { server: each } of [mute, web, shut]) each.close();
   });
 
-  it("distinguishes a login that hangs from one that ends, and blames sudo for neither", async () => {
+  it("distinguishes a login shell that exits from a login that hangs, and blames sudo for neither", async () => {
     const forced = async (command: string) => {
       const own = join(work, uniqueName("key"));
       await run("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", own]);
@@ -391,7 +393,7 @@ describe("lab doctor on a user's hosts", function () {
     assert.match(await forced("sleep 30"), /^problem ssh: .* 20 s$/);
   });
 
-  it("shows both fingerprints if a host key differs", async () => {
+  it("shows the actual and the configured fingerprint when the host key does not match", async () => {
     const { server } = host(0);
     const [theirs, ours] = [server.connection.hostKey, server.otherKey].map(fingerprint);
     const { address } = host(0);
@@ -405,7 +407,7 @@ describe("lab doctor on a user's hosts", function () {
     );
   });
 
-  it("distinguishes a silent host from a blocked port", async () => {
+  it('reports "timed out" when SSH packets are dropped, and "no route to host" when they are rejected', async () => {
     const rule = (verb: string, target: string[]) =>
       net(0, "iptables", verb, "INPUT", "-p", "tcp", "--dport", "22", "-j", ...target);
     for (const [target, expected] of [
@@ -424,7 +426,7 @@ describe("lab doctor on a user's hosts", function () {
     }
   });
 
-  it("distinguishes a sudo that asks for a password, one that refuses, and a missing one", async () => {
+  it("distinguishes a sudo that asks for a password, a non-root user without the sudo setting, and a missing sudo", async () => {
     const home =
       "useradd -m -s /bin/sh ann && cp -r /root/.ssh /home/ann/ && chown -R ann /home/ann";
     await atIndex(0, "sh", "-c", `${home} && echo 'ann ALL=(ALL) ALL' >/etc/sudoers.d/ann`);
@@ -440,7 +442,7 @@ describe("lab doctor on a user's hosts", function () {
     await atIndex(0, "mv", "/usr/bin/sudo.gone", "/usr/bin/sudo");
   });
 
-  it("reports on a host what an up would refuse there, in the components' words", async () => {
+  it("reports missing systemd, an unsupported engine and another cluster's data with the messages that `up` would print", async () => {
     await engine(0, "28.2.2");
     await atIndex(
       0,
@@ -461,7 +463,7 @@ describe("lab doctor on a user's hosts", function () {
     assert.doesNotMatch(said, /overlay-package/);
   });
 
-  it("checks hosts against each other: ports, full-size packets, names, clocks", async () => {
+  it("reports blocked peer ports, a small MTU, a duplicate hostname and clock skew between two hosts", async () => {
     const both = async () => Promise.all([look(0), look(1)]);
     const whole = bad(await lookBetween(await both(), config));
     assert.deepEqual(whole, [], whole.join("\n"));

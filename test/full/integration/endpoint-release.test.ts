@@ -61,7 +61,7 @@ describe("EndpointRelease", function () {
     await stack.destroy();
   });
 
-  it("disconnects its containers from the network before any is removed, and leaves other containers on it", async () => {
+  it("disconnects all of its containers before a destroy removes any, and leaves an unrelated container connected", async () => {
     const image = await run("docker", ["inspect", "--format", "{{.Image}}", `${name}-0`]);
     await run("docker", [
       "run",
@@ -98,7 +98,7 @@ describe("EndpointRelease", function () {
     };
     const left = await events("type=network", `network=${name}`, "event=disconnect");
     const removed = await events("type=container", `label=${label}`, "event=destroy");
-    // The engine reports a forced disconnect twice.
+    // Count distinct containers, because the engine emits two events for a forced disconnect.
     const leavers = new Set(left.map(({ Actor }) => Actor.Attributes.container));
     assert.deepEqual([leavers.size, removed.length], [SIZE, SIZE]);
     const [last, first] = [left, removed].map((each) => each.map(({ timeNano }) => timeNano));

@@ -6,8 +6,9 @@ import { bringImages } from "../../support/images/bring.ts";
 import { makeWorld, type World } from "../../support/world.ts";
 
 /**
- * What breaks, the finding, and an object, a pair and a check that must all name it. `$P` is the
- * prefix of the lab's names.
+ * Each row has a command that causes a fault, the id of the expected finding, and three
+ * `lab explain` queries (an object, a pair and a check) that must all report the finding. `$P` is
+ * the environment's name prefix.
  */
 const FAULTS = [
   ["sysctl -w net.ipv4.ip_forward=0", "ip-forward", "peer5", "peer5 outside", "4.3-ping-peer5"],
@@ -43,8 +44,9 @@ const FAULTS = [
   ],
 ] as const;
 
-// In a world of its own, because forwarding and nftables concern the whole host.
-describe("lab explain, capture and graph on labs that were changed by hand", function () {
+// These tests use a separate engine in isolated namespaces (a `World`), because IP forwarding and
+// nftables rules affect the whole host.
+describe("lab explain, capture and graph on an environment that was changed by hand", function () {
   this.timeout(400_000);
   let world: World;
   let lab: Environment;
@@ -71,7 +73,7 @@ describe("lab explain, capture and graph on labs that were changed by hand", fun
     JSON.parse(await fixture.sh(`lab capture $E ${words} --count 1 --json`)).hops;
 
   for (const [breaks, finding, ...questions] of FAULTS) {
-    it(`${finding} for ${questions.join(", ")}: one fix, which works`, async () => {
+    it(`reports ${finding} with the same working fix for each of: ${questions.join(", ")}`, async () => {
       await fixture.sh(breaks);
       const fixes = new Set<string>();
       for (const question of questions) fixes.add(await fixture.names(`$E ${question}`, finding));
@@ -81,23 +83,20 @@ describe("lab explain, capture and graph on labs that were changed by hand", fun
     });
   }
 
-  it("turns forwarding on again in lab recover, and keeps the containers", async () => {
+  it("re-enables IP forwarding in `lab recover` without recreating containers", async () => {
     const before = await fixture.sh("docker ps --quiet; sysctl -qw net.ipv4.ip_forward=0");
     await fixture.sh("lab recover $E --yes");
     assert.equal(await fixture.sh("docker ps --quiet"), before);
   });
 
-  it("follows a network that was connected by hand, in all three commands", async () => {
+  it("shows the path through a manually connected network in explain, capture and graph", async () => {
     const id = (kind: string, base: string) => `${kind}:dockernet-${lab.name}-${base}`;
     await fixture.sh(await fixture.names("$E peer5 peer7", "network-unshared"));
     const { faults, lost } = await fixture.explain("$E peer5 peer7");
-    // It arrives, and differs from the state.
+    // The packet arrives. The only finding is that the new connection is not in the Pulumi state.
     assert.deepEqual([faults.map((each) => each.id), lost], [["container-network"], undefined]);
-    const [start, ...rest] = [
-      id("container", "peer5"),
-      id("network", "links-net"),
-      id("container", "peer7"),
-    ];
+    const start = id("container", "peer5");
+    const rest = [id("network", "links-net"), id("container", "peer7")];
     assert.deepEqual(
       (await captured("peer5 peer7 --ping --filter icmp")).map(({ node }) => node),
       [start, ...rest],
@@ -110,7 +109,7 @@ describe("lab explain, capture and graph on labs that were changed by hand", fun
     await fixture.sh(faults[0]?.fix ?? "false");
   });
 
-  it("follows a router between two namespaces", async () => {
+  it("captures a ping at each hop through a router between two namespaces", async () => {
     await fixture.isHealthy("$E left right");
     const hops = await captured("left right --ping --filter icmp");
     assert.deepEqual(
@@ -119,7 +118,7 @@ describe("lab explain, capture and graph on labs that were changed by hand", fun
     );
   });
 
-  it("shows DNAT for a request from the outside host, and fails if nothing was captured", async () => {
+  it("shows DNAT in a capture of a request from the outside host, and exits with 1 if no packet is captured", async () => {
     const { links } = (await lab.outputs()).topology;
     const host = links.find(({ to }) => to.endsWith("-outside"))?.facts.fromAddress?.split("/")[0];
     const curl = `nsenter --net --target $(pgrep -of '^socat TCP4-LISTEN:8080') curl --noproxy '*' -so /dev/null ${host}:8080`;
@@ -140,7 +139,7 @@ describe("lab explain, capture and graph on labs that were changed by hand", fun
     });
   });
 
-  it("takes a container that was connected again as the solution of a drill", async () => {
+  it("accepts reconnecting the container as a solution of the `deaf` drill, in both --check and --stop", async () => {
     const again =
       "docker network disconnect bridge $P-test6; docker network connect bridge $P-test6";
     for (const end of ["--check", "--stop"]) {
@@ -153,7 +152,7 @@ describe("lab explain, capture and graph on labs that were changed by hand", fun
     }
   });
 
-  it("leaves no hint in the rule of a drill", async () => {
+  it("adds a drill's firewall rule without a comment that would give the drill away", async () => {
     assert.match(
       await fixture.sh("lab drill $E --start invisible; iptables -S OUTPUT"),
       /^-A OUTPUT -d \S+ -p icmp -j DROP$/m,

@@ -19,7 +19,7 @@ import { makeWorld, type World } from "../../support/world.ts";
 const AS_MEMBER =
   "setpriv --reuid 65534 --regid 65534 --groups $(stat -L -c %g /var/run/docker.sock) env HOME=/nonexistent";
 
-describe("the command dockernet, copied to a server as one file", function () {
+describe("the dockernet command, bundled into one file for copying to a server", function () {
   this.timeout(300_000);
   let world: World;
   let fixture: Fixture;
@@ -47,14 +47,14 @@ describe("the command dockernet, copied to a server as one file", function () {
   itMendsForAClient(ON_REAL_HOSTS);
   itMendsForAClient(WITH_CHECKED_ADVICE);
 
-  it("advises no route past a VPN for a public address, or for an address that the host does not reach either", async () => {
+  it("advises no route that bypasses a container's VPN if the target is public or unreachable from the host too", async () => {
     await fixture.sh(`start one front -; ${VPN}`);
     for (const target of ["203.0.113.9:80", "192.0.2.77:80"]) {
       assert.equal((await fixture.finds(`one ${target}`, "packet-lost")).fix, undefined);
     }
   });
 
-  it("says that forwarded traffic is not tested, if a container forwards", async () => {
+  it("reports forwarded traffic as untested when a container acts as a NAT router", async () => {
     await fixture.sh("start one front -; start two front 80 --sysctl net.ipv4.ip_forward=1");
     assert.doesNotMatch(await fixture.isHealthy("one two:80"), /forwards/);
     await fixture.sh(
@@ -64,7 +64,7 @@ describe("the command dockernet, copied to a server as one file", function () {
     assert.match(await fixture.isHealthy("two db:5432"), /two forwards/);
   });
 
-  it("has a fix for the doctor that lets containers out through a policy, and nobody in", async () => {
+  it("has a doctor fix for a forward chain with a drop policy that allows outbound container traffic but no inbound traffic", async () => {
     const policies = async () =>
       dropping(
         readFirewall(readFacts(await fixture.sh(". lab/hosts/firewall/read.sh; firewall"))) ??
@@ -82,7 +82,7 @@ describe("the command dockernet, copied to a server as one file", function () {
     }
   });
 
-  it("gives a container without a network no way out by joining it to another", async () => {
+  it("advises a fix that connects a container on network `none` to its target without giving it Internet access", async () => {
     await fixture.sh("start one none -; start two front 80");
     try {
       const { fix = "false" } = await fixture.finds("one two:80", "network-unshared");
@@ -93,7 +93,7 @@ describe("the command dockernet, copied to a server as one file", function () {
     }
   });
 
-  it("bypasses neither a container's own resolver nor an egress proxy", async () => {
+  it("gives a caution, not a fix that bypasses them, for a container's own resolver and for an egress proxy", async () => {
     await fixture.sh(`start one front -; docker exec one sh -c 'echo nameserver 127.0.0.1 >/etc/resolv.conf'
       start three front -; docker network connect sealed three; serve three download 3128
       start two sealed - -e http_proxy=http://user:secret@three:3128; docker exec two wget -qO /dev/null http://example.test/`);
@@ -109,8 +109,8 @@ describe("the command dockernet, copied to a server as one file", function () {
     assert.match(await fixture.isHealthy("two http://example.test/"), /proxy/);
   });
 
-  describe("raises no alarm", () => {
-    it("for a dead first name server", async () => {
+  describe("reports no fault", () => {
+    it("when the first name server is down and the second responds", async () => {
       for (const network of ["front", "bridge"]) {
         await fixture.sh(
           `start one ${network} - --dns 192.0.2.77 --dns 192.0.2.2; WAIT_SEC=20 connects one example.test:80`,
@@ -119,7 +119,7 @@ describe("the command dockernet, copied to a server as one file", function () {
       }
     });
 
-    it("for a server with only IPv6, unless the client has none", async () => {
+    it("for an IPv6-only server, unless the client has no IPv6 route", async () => {
       await fixture.sh(
         'start one six -; start two six -; serve two ipv6-only 80; docker run --rm --network container:one "$BOX" bash -c "</dev/tcp/two/80"',
       );
@@ -127,7 +127,7 @@ describe("the command dockernet, copied to a server as one file", function () {
       await fixture.finds("app six.test:80", "ipv6-route");
     });
 
-    it("for a small MTU if a rule clamps TCP to it", async () => {
+    it("for a small MTU when a firewall rule clamps the TCP MSS", async () => {
       const clamps = [
         [
           "iptables -t mangle -A FORWARD -p tcp --syn -j TCPMSS --clamp-mss-to-pmtu",
@@ -144,7 +144,7 @@ describe("the command dockernet, copied to a server as one file", function () {
     });
   });
 
-  it("sends nothing to an outside client", async () => {
+  it("sends no packet to an external client whose address is given as the source", async () => {
     const received = () => fixture.sh("ip netns exec wan nft list chain inet mine c");
     await fixture.sh(`ip netns exec wan ${nft("prerouting", "ip daddr 203.0.113.77 counter")}`);
     const before = await received();
@@ -153,19 +153,19 @@ describe("the command dockernet, copied to a server as one file", function () {
     assert.equal(await received(), before);
   });
 
-  it("says what a healthy answer does not prove", async () => {
+  it("lists what it did not test when it finds no fault, such as cached addresses and remote clients", async () => {
     await fixture.sh("start one front -; start two front 80");
     assert.match(await fixture.isHealthy("one two:80"), /resolver.*cached/);
     assert.doesNotMatch(await fixture.isHealthy("one db:5432"), /cached/);
     assert.match(await fixture.isHealthy("host localhost:15432"), /FROM/);
   });
 
-  it("names a UDP server that is published as TCP, also if it is asked for TCP", async () => {
+  it("advises publishing with /udp when a UDP server's port is published as TCP, even if the query is for TCP", async () => {
     await fixture.sh("start one front - -p 5140:514; serve one udp 514");
     assert.match(await fixture.names("host 127.0.0.1:5140", "port-protocol"), /5140:514\/udp/);
   });
 
-  it("judges a sender that has ended, or restarts in a loop, by its settings", async () => {
+  it("diagnoses a source container that has exited or is in a crash loop from the container's configuration", async () => {
     await fixture.sh("service shop cache two front 6379");
     for (const policy of ["no", "always"]) {
       const crash = (network: string, target: string) =>
@@ -183,7 +183,7 @@ describe("the command dockernet, copied to a server as one file", function () {
     await fixture.finds("one cache:6379", "container-stopped");
   });
 
-  it("names simple causes without root, and else prints the command for sudo", async () => {
+  it("diagnoses simple causes without root, and otherwise prints a sudo command that omits the URL's password", async () => {
     await fixture.sh("start one bridge -; start two bridge 8081; start three front 127.0.0.1:80");
     const causes = {
       "app localhost:5432": "localhost",
@@ -204,7 +204,7 @@ describe("the command dockernet, copied to a server as one file", function () {
     await fixture.sh(/^sudo (.*)/.exec(faults[0]?.fix ?? "")?.[1] ?? assert.fail(text));
   });
 
-  it("captures at a container, and between two", async () => {
+  it("captures packets between two containers, and at a single container", async () => {
     assert.match(await fixture.sh("lab capture api db --ping"), /echo reply/);
     assert.match(
       await fixture.sh("node lab/main.js capture db --run 'docker exec app nc db 5432'"),
@@ -212,25 +212,25 @@ describe("the command dockernet, copied to a server as one file", function () {
     );
   });
 
-  // Last, because these tests restart the engine and replace its firewall.
+  // This suite must run last, because its tests restart the engine and replace the firewall.
   describe("on a server", () => {
     before(() => fixture.sh(SERVER));
     itMendsForAClient(ON_A_SERVER);
 
-    it("advises no restart if the host's name server does not know the name either", async () => {
+    it("reports an unknown name, not a need to restart, when the host's name server cannot resolve the name either", async () => {
       await fixture.sh(
         "use_name_server 192.0.2.3; start_with_hosts_servers one bridge; use_name_server 192.0.2.2",
       );
       await fixture.finds("one nowhere.test:5432", "name-unknown");
     });
 
-    describe("under ufw", () => {
+    describe("with ufw enabled", () => {
       before(() => fixture.sh("ufw --force enable"));
       after(() => fixture.sh("ufw disable"));
       itMendsForAClient(UNDER_UFW);
     });
 
-    describe("under firewalld", () => {
+    describe("with firewalld running", () => {
       before(() => fixture.sh("start_firewalld"));
       itMendsForAClient(UNDER_FIREWALLD);
     });

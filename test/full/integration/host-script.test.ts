@@ -19,22 +19,21 @@ import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
 import { uniqueName } from "../../support/workshop.ts";
 
-/** Resets the connections to the server. */
+/** Shell code that cuts root's SSH connections by killing their sshd processes on the server. */
 const CUT = "kill -9 $(grep -l '^sshd: root' /proc/[0-9]*/cmdline | cut -d / -f 3)";
-/** Time after which the script with the lost connection ends by itself, in seconds. */
+/** The time limit, in seconds, of the script that keeps running after its SSH connection is cut. */
 const LOST_SEC = 12;
 const SCRIPT = new URL("../../support/hosts/file.sh", import.meta.url);
 
-describe("HostScript, on this host and over SSH", function () {
+describe("HostScript, run locally and over SSH", function () {
   this.timeout(120_000);
   const container = uniqueName("dockernet-host-script");
-  // The same paths on both sides; the server is a container, so they do not collide.
+  // The local and the remote script use the same paths. The SSH server is a container, so the files
+  // do not collide.
   const work = join(tmpdir(), container);
-  const [one, two, journal] = ["one", "two", "journal"].map((file) => join(work, file)) as [
-    string,
-    string,
-    string,
-  ];
+  const one = join(work, "one");
+  const two = join(work, "two");
+  const journal = join(work, "journal");
   let server: SshServer;
   let stack: TestStack;
 
@@ -61,7 +60,10 @@ describe("HostScript, on this host and over SSH", function () {
         new HostScript(name, { host, script: SCRIPT, variables, identity: ["FILE"], timeoutSec });
       }
     };
-  /** Content of both sides: one value, because they must not differ. */
+  /**
+   * Runs a command locally and on the SSH server, asserts that both print the same, and returns the
+   * output.
+   */
   const both = async (...command: [string, ...string[]]) => {
     const [program, ...args] = command;
     const answers = [
@@ -71,7 +73,10 @@ describe("HostScript, on this host and over SSH", function () {
     assert.equal(answers[0], answers[1]);
     return answers[0];
   };
-  /** Verbs that ran since the last call. */
+  /**
+   * Returns the script's `up` and `down` calls since the journal was last read, and clears the
+   * journal.
+   */
   const journalled = async () => {
     const lines = (await both("cat", journal)) ?? "";
     await Promise.all([run("rm", ["-f", journal]), server.exec("rm", "-f", journal)]);
@@ -79,7 +84,7 @@ describe("HostScript, on this host and over SSH", function () {
   };
   const failure = (program: PulumiFn) => messageOf(stack.up({ program, continueOnError: true }));
 
-  it("up creates it, for any value of a variable, without standard input", async () => {
+  it("runs `up` with a variable that contains shell syntax passed literally, and with empty standard input", async () => {
     const text = `it's "$(touch ${work}/no)" \\\n; exit 1`;
     await stack.up({ program: file(one, text) });
     assert.equal(await both("cat", one), text);
@@ -88,13 +93,13 @@ describe("HostScript, on this host and over SSH", function () {
     await unchanged({ stack }, { program: file(one, text) });
   });
 
-  it("a changed variable runs up again, without down", async () => {
+  it("reruns `up` without `down` when a variable changes", async () => {
     await stack.up({ program: file(one, "changed") });
     assert.equal(await both("cat", one), "changed");
     assert.deepEqual(await journalled(), ["up one"]);
   });
 
-  it("a drift runs up again, each time, without down; a probe that fails changes nothing", async () => {
+  it("reruns `up` without `down` after each drift, and previews no change when the drift probe fails", async () => {
     const program = file(one, "changed");
     for (const _ of [1, 2]) {
       await both("sh", "-c", `rm ${one}; touch ${one}.unreadable`);
@@ -114,13 +119,13 @@ describe("HostScript, on this host and over SSH", function () {
     }
   });
 
-  it("a changed identity takes the old thing down, then creates the new one", async () => {
+  it("runs `down` with the old value and then `up` with the new value when an identity variable changes", async () => {
     await stack.up({ program: file(two, "changed") });
     assert.deepEqual([await both("ls", one), await both("cat", two)], [undefined, "changed"]);
     assert.deepEqual(await journalled(), ["down one", "up two"]);
   });
 
-  it("a change that check refuses runs nothing, and one that fails halfway leaves what existed", async () => {
+  it("runs nothing when `check` refuses an update, and does not run `down` when an update fails halfway", async () => {
     assert.match(
       await failure(file(two, "refused")),
       /sh -s -- update":\s+the text must not be refused\n/,
@@ -137,13 +142,13 @@ describe("HostScript, on this host and over SSH", function () {
     await journalled();
   });
 
-  it("down succeeds if the thing is already gone", async () => {
+  it("runs `down` successfully when the script's file is already deleted", async () => {
     await both("rm", two);
     await stack.destroy();
     assert.deepEqual(await journalled(), ["down two"]);
   });
 
-  it("an up that fails halfway, or times out, is undone, and reports the reason", async () => {
+  it("undoes a first `up` that fails halfway or times out, and reports the reason", async () => {
     assert.match(
       await failure(file(one, "broken")),
       /status 1: running "timeout .* up":\s+the text must not be broken\n/,
@@ -163,7 +168,7 @@ describe("HostScript, on this host and over SSH", function () {
     await stack.destroy();
   });
 
-  it("an up waits for an earlier run that lost its connection, and for its undoing", async () => {
+  it("waits for an earlier run that lost its SSH connection to end and roll back before running `up`", async () => {
     const there =
       (TEXT: string): PulumiFn =>
       async () => {
@@ -188,7 +193,10 @@ describe("HostScript, on this host and over SSH", function () {
     assert.equal(await server.exec("sh", "-c", "ls /run | grep host-script || echo none"), "none");
   });
 
-  /** A login shell of root, and the startup files that it reads for a command over SSH. */
+  /**
+   * The login shells to test for root, each with its path and the startup file that the test
+   * writes.
+   */
   const SHELLS = {
     bash: ["/bin/bash", "/root/.bashrc"],
     dash: ["/bin/dash", "/root/.profile"],
@@ -217,8 +225,8 @@ describe("HostScript, on this host and over SSH", function () {
   ];
 
   for (const shell of Object.keys(SHELLS) as (keyof typeof SHELLS)[]) {
-    it(`output of the login shell ${shell} does not become part of a command's or script's output`, async () => {
-      // The server also has a banner, and sets another language for its users.
+    it(`keeps text that the login shell ${shell} prints at startup out of the output of commands and scripts`, async () => {
+      // The SSH server also sends a banner and sets a non-English locale for its users.
       await login(shell, ...NOISE);
       const words = ["it's", "a\\b", "\\", "$HOME `id`", "{a,b} {{.Id}}", "*", "!x", 'quo"te', ""];
       const shown = words.map((word) => `<${word}>`).join("");
@@ -244,7 +252,7 @@ describe("HostScript, on this host and over SSH", function () {
     });
   }
 
-  it("an up heals a value that an older version recorded with a greeting in it", async () => {
+  it("corrects a recorded output that an older version stored with a login greeting in it", async () => {
     const program: PulumiFn = async () => {
       const variables = { FILE: one, TEXT: "text", JOURNAL: journal };
       const host = { kind: "ssh", connection: server.connection } as const;
@@ -265,7 +273,7 @@ describe("HostScript, on this host and over SSH", function () {
     await stack.destroy();
   });
 
-  it("a login shell that exits is reported, and its script runs when it no longer does", async () => {
+  it("reports the message of a login shell that exits early, and runs the script once the shell is fixed", async () => {
     const program: PulumiFn = async () => {
       const variables = { FILE: one, TEXT: "text", JOURNAL: journal };
       new HostScript("there", {
@@ -275,7 +283,7 @@ describe("HostScript, on this host and over SSH", function () {
       });
     };
     await login("bash", "echo Please log in as the user debian", "exit 3");
-    // The banner is sent only on the first connection.
+    // The SSH server sends its banner only on the first connection.
     await assert.rejects(
       runOverSsh(access(), "true"),
       /root@127\.0\.0\.1 .*code 3 .*"Please log in as the user debian/,
@@ -287,7 +295,8 @@ describe("HostScript, on this host and over SSH", function () {
     await login("bash", "echo Please log in as the user debian", "exit 0");
     const said = await failure(program);
     const urn = /there: .* "Please log in as the user debian".* --replace '(\S+)'/.exec(said)?.[1];
-    // A shell that exits before the provider has sent the whole script makes the command fail.
+    // If the shell exits before the provider has sent the whole script, the command fails with EOF
+    // and the error has no URN to replace.
     if (urn === undefined)
       assert.match(said, /EOF: running .*:\s+Please log in as the user debian\n/);
     await login("bash");
@@ -297,7 +306,7 @@ describe("HostScript, on this host and over SSH", function () {
     await server.exec("rm", journal);
   });
 
-  it("an RSA host key is refused before a connection is opened", async () => {
+  it("refuses an RSA host key before connecting", async () => {
     const connection = { ...server.connection, hostKey: server.rsaHostKey };
     const program: PulumiFn = async () => {
       const variables = { FILE: one, TEXT: "text", JOURNAL: journal };

@@ -21,7 +21,7 @@ import { scratchFolder, uniqueName } from "../../support/workshop.ts";
 const FILE = new URL("../../support/hosts/file.sh", import.meta.url);
 const GENERATE = new URL("../../../components/ssh-key/generate.sh", import.meta.url);
 
-describe("hosts of HostScript", function () {
+describe("HostScript's connection to its host", function () {
   this.timeout(120_000);
   const container = uniqueName("dockernet-hosts");
   const work = scratchFolder();
@@ -38,7 +38,10 @@ describe("hosts of HostScript", function () {
   });
   after(() => runOrUndefined("docker", ["rm", "--force", container]));
 
-  /** A program that creates a file on the server, or on a host that differs from it. */
+  /**
+   * Returns a program that creates a file on the SSH server. The arguments override the server's
+   * connection and host settings.
+   */
   const onHost =
     (connection: Partial<SshServer["connection"]>, host: Partial<SshHost> = {}): PulumiFn =>
     async () => {
@@ -51,7 +54,10 @@ describe("hosts of HostScript", function () {
       };
       new HostScript("file", { host: target, script: FILE, variables });
     };
-  /** Runs an `up` that must fail; returns the only error in the diagnostics, and its resource. */
+  /**
+   * Runs a `pulumi up` that must fail, and returns the error from the diagnostics with the name of
+   * the failed resource.
+   */
   const failure = async (program: PulumiFn) => {
     const said = await messageOf(stack.up({ program }));
     const diagnostic = /\n {2}command:remote:Command \((.*)\):\n {4}error: (.*)\n/.exec(said);
@@ -60,7 +66,7 @@ describe("hosts of HostScript", function () {
   const journal = async () =>
     (await server.exec("sh", "-c", "cat /tmp/journal; : >/tmp/journal")).split("\n");
 
-  it("one is probed with a password, a key with a passphrase, or an agent's socket", async () => {
+  it("detects drift when the SSH login uses a password, a key with a passphrase, or an agent socket", async () => {
     const { lockedKey, agentSocket } = server;
     for (const login of [
       { privateKey: undefined, password },
@@ -76,7 +82,7 @@ describe("hosts of HostScript", function () {
     await journal();
   });
 
-  it("one that refuses connections fails after four attempts", async () => {
+  it("fails after four attempts when the host refuses connections", async () => {
     const { resource, error } = await failure(onHost({ port: 1 }));
     assert.equal(resource, "file@docker-node9");
     assert.equal(
@@ -85,7 +91,7 @@ describe("hosts of HostScript", function () {
     );
   });
 
-  it("one that is silent fails after four attempts", async () => {
+  it("fails after four attempts when connections to the host time out", async () => {
     const { port, stop } = await silence();
     try {
       const { error } = await failure(onHost({ port }));
@@ -95,7 +101,7 @@ describe("hosts of HostScript", function () {
     }
   });
 
-  it("one that is starting is waited for up to its time limit", async () => {
+  it("waits for a host that is still booting only if bootSec is set", async () => {
     const relay = closedRelay(server.connection.port);
     try {
       const { error } = await failure(onHost(relay.at));
@@ -109,7 +115,7 @@ describe("hosts of HostScript", function () {
     }
   });
 
-  it("one that rejects the user's key, or has another host key, causes an error with its name", async () => {
+  it("fails with the host's name when the host rejects the user's key or presents the wrong host key", async () => {
     const stranger = await failure(onHost({ privateKey: server.strangerKey }));
     assert.equal(stranger.resource, "file@docker-node9");
     assert.match(
@@ -122,7 +128,7 @@ describe("hosts of HostScript", function () {
     assert.deepEqual(await journal(), [""]);
   });
 
-  it("no connection is opened to one that is gone, with or without recorded scripts", async () => {
+  it("does not connect to a host that is marked as gone, whether or not the Pulumi state has its scripts", async () => {
     await stack.up({ program: onHost({}) });
     const gone = onHost({ port: 1 }, { gone: true });
     await stack.up({ program: gone });
@@ -134,7 +140,7 @@ describe("hosts of HostScript", function () {
     assert.deepEqual(await journal(), ["up /tmp/file"]);
   });
 
-  it("one that is no longer marked as gone is unchanged", async () => {
+  it("previews no changes when a host's `gone` mark is removed again", async () => {
     await stack.up({ program: onHost({}) });
     await stack.up({ program: onHost({}, { gone: true }) });
     await unchanged({ stack }, { program: onHost({}) });
@@ -143,7 +149,7 @@ describe("hosts of HostScript", function () {
     assert.deepEqual(await journal(), ["up /tmp/file", "down /tmp/file"]);
   });
 
-  it("one with another address is another machine, unless it has the same identity", async () => {
+  it("replaces the script when the host's address changes, but only updates it if the host keeps its `identity`", async () => {
     for (const [host, change, expected] of [
       [{}, "replace", ["up", "down", "up", "down"]],
       [{ identity: "a" }, "update", ["up", "up", "down"]],
@@ -161,7 +167,7 @@ describe("hosts of HostScript", function () {
     }
   });
 
-  it("scripts on one that a resource creates run again when it is replaced, and are deleted with it", async () => {
+  it("reruns the script when the resource that creates the host is replaced, and skips `down` when that resource is deleted", async () => {
     const program =
       (generation: string): PulumiFn =>
       async () => {
@@ -179,7 +185,7 @@ describe("hosts of HostScript", function () {
     assert.deepEqual(await journal(), [""]);
   });
 
-  it("a secret output is only in the state, encrypted, and does not change when the script does", async () => {
+  it("keeps a secret output out of the log and encrypted in the state, and preserves it when the script reruns", async () => {
     const program =
       (CHANGE: string): PulumiFn =>
       async () => {
@@ -206,8 +212,8 @@ describe("hosts of HostScript", function () {
 });
 
 /**
- * A port that neither accepts nor refuses connections: its queue is full, and its process is
- * stopped.
+ * Opens a local port on which connections time out. The listening process is stopped and its accept
+ * queue is full, so the port neither accepts nor refuses a connection.
  */
 async function silence(): Promise<{ port: number; stop: () => void }> {
   const program = `const s = require("net").createServer().listen(0, "127.0.0.1", 1, () => console.log(s.address().port))`;
@@ -237,9 +243,9 @@ interface Address {
 }
 
 /**
- * An address that forwards to a port after it was opened, and refuses connections until then. No
- * system assigns it to a server that asks for any free port, such as those of Pulumi and its
- * plugins.
+ * Returns a relay that refuses connections until `openIn` opens the relay, and then forwards
+ * connections to the port `to`. The relay's address is fixed. The operating system never assigns
+ * that address to a server that asks for any free port, as Pulumi and its plugins do.
  */
 function closedRelay(to: number): { at: Address; openIn: (ms: number) => void; stop: () => void } {
   const at: Address = { host: "127.0.0.9", port: 22_022 };

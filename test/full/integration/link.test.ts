@@ -10,7 +10,7 @@ import {
 import { unchanged } from "../../support/stacks/previews.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
-describe("a link", function () {
+describe("a container with a legacy Docker link (--link)", function () {
   this.timeout(180_000);
   const shim = scratchFolder();
   let lab: Environment;
@@ -21,7 +21,10 @@ describe("a link", function () {
   const name = (base: string) => `dockernet-${lab.name}-${base}`;
   const id = (base: string) => run("docker", ["inspect", "--format", "{{.Id}}", name(base)]);
 
-  /** Runs an `up` whose docker command first runs `script`; returns its error. */
+  /**
+   * Runs `pulumi up` with a docker wrapper that first runs `script`. Returns the error message, or
+   * "" if the update succeeds.
+   */
   const refusal = async (script: string): Promise<string> => {
     const path = process.env.PATH;
     writeFileSync(join(shim, "docker"), `#!/bin/sh\n${script}\nexec /usr/bin/docker "$@"\n`, {
@@ -38,13 +41,13 @@ describe("a link", function () {
     }
   };
 
-  it("is refused with the reason on an engine without links", async () => {
+  it("is refused, with the reason, when the engine's version no longer supports links", async () => {
     const said = await refusal('[ "$1" = version ] && echo 30.0.1 && exit');
     assert.match(said, new RegExp(`container ${name("test8")}: .* 30.0.1 .*no links`));
     await assert.rejects(id("test8"));
   });
 
-  it("does not touch a container with another owner and the same name", async () => {
+  it("is refused when an unrelated container has its name, and leaves that container unchanged", async () => {
     const image = await run("docker", ["inspect", "--format", "{{.Image}}", name("test7")]);
     await run("docker", ["create", "--name", name("test8"), image]);
     const foreign = await id("test8");
@@ -53,7 +56,7 @@ describe("a link", function () {
     await run("docker", ["rm", name("test8")]);
   });
 
-  it("is refused if an engine with an unreadable version omits it, and created if it does not", async () => {
+  it("is refused if an engine with an unparsable version drops the link, and is created if the engine keeps the link", async () => {
     const version = '[ "$1" = version ] && echo library-import && exit';
     const without =
       'if [ "$1" = run ]; then shift 8; exec /usr/bin/docker run --detach --name "$NAME" "$@"; fi';
@@ -64,13 +67,13 @@ describe("a link", function () {
     await id("test8");
   });
 
-  it("is created, stays in a second up, and is recreated when the other container is", async () => {
+  it("survives later updates and a rerun of its script, and is recreated when the link's target is recreated", async () => {
     await lab.stack.up();
     const first = await id("test8");
     for (const options of [{}, { refresh: true }]) await unchanged(lab, options);
     await lab.stack.up();
     assert.equal(await id("test8"), first);
-    // A new release changes the script's text, which runs it again.
+    // Simulate a new release: a change in the script's text makes Pulumi run the script again.
     const state = await lab.stack.exportStack();
     for (const { urn, inputs, outputs } of state.deployment.resources) {
       if (urn.endsWith(":Command::test8")) for (const each of [inputs, outputs]) each.stdin += "\n";

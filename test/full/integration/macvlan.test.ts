@@ -40,25 +40,26 @@ describe("an environment with the macvlan lab", function () {
   before(async () => {
     lab = await makeEnvironment({ labs: ["macvlan"] });
     const identity = { project: "dockernet", stack: lab.name };
-    [parent, owner] = [interfaceName(identity, "veth-lan"), ownerOf(identity)];
+    parent = interfaceName(identity, "veth-lan");
+    owner = ownerOf(identity);
     await lab.stack.up();
     outputs = await lab.outputs();
   });
   after(async () => {
     await lab.remove();
-    // The kernel deletes a namespace, with its end of the veth pair, some time after its last
-    // process has exited.
+    // Wait for the veth pair to disappear. The kernel deletes a network namespace and its veth end
+    // some time after the namespace's last process has exited.
     await eventually(async () => assert.deepEqual(await links(), []), 10_000);
   });
 
-  it("passes its checks, and a second preview shows no change", async () => {
+  it("passes its checks, and previews no changes with or without a refresh", async () => {
     const results = await lab.verify();
     assert.deepEqual(failures(results), []);
     assert.equal(results.length, 20);
     for (const options of [{}, { refresh: true }]) await unchanged(lab, options);
   });
 
-  it("creates one interface on the host, with the owner as its alias, and each container's MAC address is another one", async () => {
+  it("creates one parent interface with the owner mark as its alias, and gives each container its own MAC address", async () => {
     assert.deepEqual(
       (await links()).map(({ ifalias }) => ifalias),
       [owner],
@@ -72,7 +73,7 @@ describe("an environment with the macvlan lab", function () {
     assert.equal(new Set(macs).size, 3);
   });
 
-  it("lab explain describes its network, container and ways, and reports no fault for any object", async () => {
+  it("describes the network, a container and their paths in `lab explain`, and reports no fault for any object", async () => {
     assert.deepEqual(await accusations(lab.name, outputs), []);
     assert.match(
       await tell("macvlan-net"),
@@ -92,9 +93,10 @@ describe("an environment with the macvlan lab", function () {
     assert.match(await way("host", "mac1"), new RegExp(`not reach .* parent ${parent}`));
   });
 
-  it("has a check that fails for each container that is cut off", () => noticesEachCutOff(lab));
+  it("fails a check whenever any one container's incoming packets are dropped", () =>
+    noticesEachCutOff(lab));
 
-  it("reports an interface in another mode, by its cause, and no other check", async () => {
+  it("fails only the affected checks, and names the mode, when a macvlan interface is switched to private mode", async () => {
     await inside("mac1", "ip", "link", "set", "dev", "eth0", "type", "macvlan", "mode", "private");
     assert.deepEqual(failures(await lab.verify()).sort(), [
       "10.1-mac-mac1",
@@ -106,12 +108,13 @@ describe("an environment with the macvlan lab", function () {
     await recovers(lab, 60_000);
   });
 
-  it("reports that the source address of a container is translated, and no other check", async () => {
+  it("fails only the address and source checks when a container sends from a second address", async () => {
     const address = await inspect(
       "mac1",
       "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}",
     );
-    // The address stays on eth0; packets to the LAN get another source address.
+    // The original address stays on eth0, but the new route gives packets to the LAN a different
+    // source address.
     const other = address.replace(/\d+$/, "140");
     const block = address.replace(/\d+$/, "0/24");
     await inside("mac1", "ip", "address", "add", `${other}/32`, "dev", "eth0");
@@ -149,7 +152,7 @@ describe("an environment with the macvlan lab", function () {
     await recovers(lab, 60_000);
   });
 
-  it("reports interfaces that went with their parent, and is repaired by a restart of their containers", async () => {
+  it("reports macvlan interfaces that vanished with their parent, and recovers when their containers restart", async () => {
     await run("docker", ["restart", named("lan")]);
     const lost = ["mac1", "mac2"].flatMap((base) => [
       ...["10.1-address", "10.1-mac", "10.2-ping", "10.3-ping", "10.3-source"].map(
@@ -167,11 +170,12 @@ describe("an environment with the macvlan lab", function () {
     await unchanged(lab);
   });
 
-  it("reports a host that reaches a container by a macvlan interface of its own, and which interface that is", async () => {
-    const [shim, address] = [
-      `shim-${lab.name.slice(-6)}`,
-      await inspect("mac1", "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}"),
-    ];
+  it("fails the isolation checks, and names the interface, when the host reaches a container through its own macvlan interface", async () => {
+    const shim = `shim-${lab.name.slice(-6)}`;
+    const address = await inspect(
+      "mac1",
+      "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}",
+    );
     await run("ip", ["link", "add", shim, "link", parent, "type", "macvlan", "mode", "bridge"]);
     try {
       await run("ip", ["link", "set", "dev", shim, "up"]);
@@ -195,10 +199,10 @@ describe("an environment with the macvlan lab", function () {
     await recovers(lab, 60_000);
   });
 
-  it("docs/course/macvlan.md shows what its commands print", () =>
+  it("prints the output that docs/course/macvlan.md shows for each command", () =>
     shownAsPrinted("macvlan", lab)).timeout(400_000);
 
-  it("is replaced as a whole if the machine that keeps the parent is", async () => {
+  it("recreates the macvlan containers when the `lan` container, which holds the parent's veth peer, is replaced", async () => {
     const before = await inspect("mac1", "{{.Id}}");
     await lab.stack.up({ replace: ["**/container:Container::lan"] });
     await recovers(lab, 60_000);

@@ -38,8 +38,8 @@ describe("an environment with the namespaces lab", function () {
   const index = async () =>
     JSON.parse(await ip("-n", test1, "-j", "link", "show", "dev", "veth-test1"))[0].ifindex;
   /**
-   * Interfaces and routes of the host that have the lab's names or addresses; others come and go
-   * with containers.
+   * Returns the host's interfaces and routes that have the lab's names or addresses. Other
+   * interfaces and routes are ignored, because they come and go with containers.
    */
   const hostSide = async () => {
     const [links, routes] = await Promise.all([
@@ -55,7 +55,8 @@ describe("an environment with the namespaces lab", function () {
   before(async () => {
     outside = await hostSide();
     lab = await makeEnvironment({ labs: ["namespaces"] });
-    [test1, test2] = [`dockernet-${lab.name}-test1`, `dockernet-${lab.name}-test2`];
+    test1 = `dockernet-${lab.name}-test1`;
+    test2 = `dockernet-${lab.name}-test2`;
     await lab.stack.up();
   });
   after(async () => {
@@ -65,19 +66,19 @@ describe("an environment with the namespaces lab", function () {
     await assert.rejects(run("ls", ["/run/dockernet"]));
   });
 
-  it("passes its checks, and a second preview shows no change", async () => {
+  it("passes its checks, and previews no changes with or without a refresh", async () => {
     const results = await lab.verify();
     assert.deepEqual(failures(results), []);
     assert.equal(results.length, 8);
     for (const options of [{}, { refresh: true }]) await unchanged(lab, options);
   });
 
-  it("creates no veth end on the host", async () => {
+  it("creates both namespaces, and no veth end or route in the host's namespace", async () => {
     assert.deepEqual(await namespaces(lab), [test1, test2]);
     assert.equal(await hostSide(), outside);
   });
 
-  it("changes an address and keeps the veth pair", async () => {
+  it("keeps the veth pair when its addresses change", async () => {
     const before = await index();
     settle(["10.201.7.9/28", "10.201.7.10/28"]);
     await lab.stack.up();
@@ -89,7 +90,7 @@ describe("an environment with the namespaces lab", function () {
     assert.equal(await index(), before);
   });
 
-  it("refuses a block that overlaps a route of the host, and does not change the veth pair", async () => {
+  it("refuses a subnet that overlaps a host route, and leaves the veth pair unchanged", async () => {
     const before = await index();
     const [route] = JSON.parse(await ip("-j", "-4", "route", "show", "scope", "link"));
     const [network] = route.dst.split("/");
@@ -120,7 +121,7 @@ describe("an environment with the namespaces lab", function () {
     assert.deepEqual(failures(await lab.verify()), []);
   });
 
-  it("destroys what was already removed by hand, and comes up again", async () => {
+  it("can be destroyed and redeployed after a namespace was deleted by hand", async () => {
     await ip("netns", "delete", test2);
     await lab.stack.destroy();
     assert.deepEqual(await namespaces(lab), []);
@@ -137,14 +138,15 @@ describe("an environment with the namespaces lab that conflicts with existing ob
 
   before(async () => {
     lab = await makeEnvironment({ labs: ["namespaces"] });
-    [test1, test2] = [`dockernet-${lab.name}-test1`, `dockernet-${lab.name}-test2`];
+    test1 = `dockernet-${lab.name}-test1`;
+    test2 = `dockernet-${lab.name}-test2`;
   });
   after(async () => {
     await runOrUndefined("ip", ["netns", "delete", test2]);
     await lab.remove();
   });
 
-  it("refuses a namespace of another owner, and does not change it", async () => {
+  it("refuses an existing namespace that it does not own, and neither changes nor destroys the namespace", async () => {
     await ip("netns", "add", test2);
     const before = await ip("-n", test2, "address", "show");
     await assert.rejects(lab.stack.up(), new RegExp(`namespace ${test2} exists `));
@@ -155,11 +157,11 @@ describe("an environment with the namespaces lab that conflicts with existing ob
     await ip("netns", "delete", test2);
   });
 
-  it("refuses an existing interface, does not change it, and creates no incomplete veth pair", async () => {
+  it("refuses a veth name that an existing interface has, keeps that interface, and leaves no partial veth pair", async () => {
     await lab.stack.up();
     await ip("-n", test1, "link", "delete", "dev", "veth-test1");
     await ip("-n", test2, "link", "add", "veth-test2", "type", "veth", "peer", "name", "other");
-    // Without its old state, the veth pair is created again.
+    // Remove the veth pair from the Pulumi state, so that the next update creates the pair again.
     const { deployment, ...rest } = await lab.stack.exportStack();
     const resources = deployment.resources.filter(
       ({ urn }: { urn: string }) => !urn.endsWith("Command::veth-test"),
@@ -179,10 +181,11 @@ describe("an environment with the namespaces lab that conflicts with existing ob
   });
 });
 
-describe("NetworkNamespace and VethPair in another program", function () {
+describe("NetworkNamespace and VethPair in a user's own program", function () {
   this.timeout(120_000);
   const work = scratchFolder();
-  const [left, right] = [uniqueName("left"), uniqueName("right")];
+  const left = uniqueName("left");
+  const right = uniqueName("right");
   const host = { kind: "local" } as const;
   const program =
     (second: string, name: string): PulumiFn =>
@@ -213,7 +216,7 @@ describe("NetworkNamespace and VethPair in another program", function () {
     assert.doesNotMatch(await ip("netns", "list"), new RegExp(left));
   });
 
-  it("replace the veth pair for a new name of an interface, and of a namespace", async () => {
+  it("replace the veth pair when an interface or a namespace is renamed", async () => {
     await stack.up({ program: program(right, "near") });
     assert.deepEqual(await interfaces(left), ["lo", "near"]);
     await stack.up({ program: program(right, "nearer") });
@@ -235,7 +238,7 @@ describe("NetworkNamespace and VethPair in another program", function () {
     assert.doesNotMatch(await ip("netns", "list"), new RegExp(`${right}( |$)`, "m"));
   });
 
-  it("are not removed by a user who cannot see them", async () => {
+  it("refuse to run `down` as a non-root user, and keep the namespace", async () => {
     const script = readScript(
       new URL("../../../components/network-namespace/namespace.sh", import.meta.url),
     );

@@ -16,7 +16,7 @@ import { scratchFolder, uniqueName } from "../../support/workshop.ts";
 const NETWORK = "docker:index/network:Network";
 const COMMAND = "command:local:Command";
 
-/** What a state says about a resource. */
+/** The fields of a resource in the Pulumi state that these tests read. */
 interface Recorded {
   readonly type: string;
   readonly urn: string;
@@ -28,21 +28,21 @@ interface Recorded {
 interface Settings {
   /** @default "net" */
   readonly name?: string;
-  /** Whether the components are in another one. */
+  /** True if the components are children of a parent component. */
   readonly nested?: boolean;
-  /** Value of the network's label `team`. */
+  /** The value of the network's `team` label. */
   readonly team: string;
   readonly options?: pulumi.ComponentResourceOptions;
 }
 
-/** A component of the user. */
+/** A user-defined component that serves as a parent. */
 class Home extends pulumi.ComponentResource {
   constructor(name: string) {
     super("test:index:Home", name);
   }
 }
 
-/** Adds `ignoreChanges` to the children. */
+/** Adds `ignoreChanges` to the components' child resources. */
 const ignoring: pulumi.ResourceTransform = ({ type, props, opts }) =>
   type === NETWORK || type === COMMAND
     ? { props, opts: pulumi.mergeOptions(opts, { ignoreChanges: ["labels", "environment"] }) }
@@ -56,10 +56,10 @@ describe("Pulumi's resource options on components", function () {
   const env = { PULUMI_BACKEND_URL: `file://${work}`, PULUMI_CONFIG_PASSPHRASE: "test" };
   let stack: TestStack;
   let made: string;
-  /** The children after the first update. */
+  /** The components' child resources, as recorded in the Pulumi state after the first update. */
   let first: Recorded[];
 
-  /** A network and a namespace, with providers of the program's own. */
+  /** Returns a program that declares a network and a namespace with explicit providers. */
   const program =
     ({ name: resource = "net", nested = false, team, options = {} }: Settings): PulumiFn =>
     async () => {
@@ -97,7 +97,7 @@ describe("Pulumi's resource options on components", function () {
     assert.equal(await runOrUndefined("stat", [`/run/netns/${name}`]), undefined);
   });
 
-  it("transforms and transformations change the children", async () => {
+  it("applies `transforms` and `transformations` to the child resources", async () => {
     const labels = [{ label: "team", value: "changed" }];
     const transforms: pulumi.ResourceTransform[] = [
       ({ type, props, opts }) =>
@@ -119,12 +119,12 @@ describe("Pulumi's resource options on components", function () {
     made = await identity();
   });
 
-  it("providers reach the children, each that of its package", () => {
+  it("gives each child resource the entry of `providers` that matches its package", () => {
     const used = first.map(({ type, provider = "" }) => [type, provider.split("::").at(-2)]);
     assert.deepEqual(Object.fromEntries(used), { [NETWORK]: "engine", [COMMAND]: "commands" });
   });
 
-  it("protect refuses a destroy, and nothing is deleted", async () => {
+  it("fails a destroy and deletes nothing when `protect` is set", async () => {
     assert.deepEqual(
       first.map(({ protect }) => protect),
       [true, true],
@@ -133,7 +133,7 @@ describe("Pulumi's resource options on components", function () {
     assert.equal(await identity(), made);
   });
 
-  it("ignoreChanges, added by a transform, keeps what was changed, and a preview without it shows the change", async () => {
+  it("previews no changes when a transform adds `ignoreChanges`, and an update without that transform", async () => {
     assert.deepEqual(
       Object.keys(await preview({ team: "a", options: { transforms: [ignoring], protect: true } })),
       ["same"],
@@ -142,7 +142,7 @@ describe("Pulumi's resource options on components", function () {
     assert.equal(changed.update, 1, JSON.stringify(changed));
   });
 
-  it("aliases keep network and namespace when components are renamed and get another parent", async () => {
+  it("keeps the network and the namespace when `aliases` covers a new name and a new parent", async () => {
     const aliases = [{ name: "net", parent: pulumi.rootStackResource }];
     const settings = {
       name: "lan",

@@ -7,7 +7,7 @@ import { scratchFolder } from "../../support/workshop.ts";
 const stackOutputs = async (lab: Environment): Promise<Record<string, unknown>> =>
   JSON.parse(await plainPulumi(lab, ["stack", "output", "--json"]));
 
-describe("the outputs that a preview does not know", function () {
+describe("stack outputs that are unknown during a preview", function () {
   this.timeout(300_000);
   let lab: Environment;
   let outputs: Record<string, unknown>;
@@ -24,7 +24,7 @@ describe("the outputs that a preview does not know", function () {
   });
   after(() => lab.remove());
 
-  it("are set by a first up and a second up that follow a plan", async () => {
+  it("are set by the first update and kept by the second when both follow a saved plan", async () => {
     await upWithPlan();
     outputs = await stackOutputs(lab);
     assert.deepEqual(outputs, await lab.outputs());
@@ -37,7 +37,7 @@ describe("the outputs that a preview does not know", function () {
     "refresh --yes --run-program",
     "up --yes --target **::addresses",
   ]) {
-    it(`are the same after pulumi ${command}`, async () => {
+    it(`are unchanged after \`pulumi ${command}\``, async () => {
       await plainPulumi(lab, command.split(" "));
       assert.deepEqual(await stackOutputs(lab), outputs);
       assert.deepEqual(await lab.outputs(), outputs);
@@ -45,9 +45,9 @@ describe("the outputs that a preview does not know", function () {
   }
 });
 
-describe("a first up that fails after its practice node is ready", function () {
+describe("a first update that fails after its practice node is ready", function () {
   this.timeout(400_000);
-  // Nothing serves this URL on the node.
+  // Nothing serves this URL on the node, so the download of etcd fails.
   const archive = { version: "3.5.21", url: "http://127.0.0.1:1/etcd.tar.gz" };
   const settings = { labs: ["etcd"], etcd: { archive } };
   let lab: Environment;
@@ -57,7 +57,7 @@ describe("a first up that fails after its practice node is ready", function () {
   });
   after(() => lab.remove());
 
-  it("sets no outputs, and still protects the node's data", async () => {
+  it("sets no stack outputs, but a later change that would replace the node is still refused", async () => {
     await assert.rejects(lab.stack.up(), /etcd\.tar\.gz/);
     assert.deepEqual(await stackOutputs(lab), {});
     assert.deepEqual(Object.keys((await lab.outputs()).hosts), ["docker-node1"]);

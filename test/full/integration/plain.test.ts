@@ -13,14 +13,14 @@ const STACK = "plain";
 const SETTINGS = { config: { "dockernet:labs": ["bridge", "counter"] } };
 const SYSTEM = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 
-describe("a clean checkout with the user's own Node.js 20, CLI, plugins, backend and engine, and without a set-up", function () {
+describe("a clean checkout that skips the set-up and uses the user's own Node.js 20, Pulumi CLI, plugins, backend and engine", function () {
   this.timeout(180_000);
   let folder: string;
   let removeClone: () => void;
   let state: string;
   let environment: string[];
 
-  /** Runs a command with only the environment of a user's shell. */
+  /** Runs a command with only the environment variables that a user's shell would have. */
   const command = (...words: string[]) =>
     run("env", ["--ignore-environment", ...environment, ...words], { cwd: folder });
   const pulumi = (...words: string[]) =>
@@ -59,13 +59,13 @@ describe("a clean checkout with the user's own Node.js 20, CLI, plugins, backend
     assert.equal(left, "");
   });
 
-  it("comes up with pulumi up, passes its checks with lab verify, and a second preview shows no change", async () => {
+  it("deploys with `pulumi up`, passes `lab verify`, and then previews no changes", async () => {
     await pulumi("up", "--yes", "--skip-preview");
     assert.match(await lab("verify", STACK), /^\d+ passed, 0 failed$/m);
     await conclusive(() => pulumi("preview", "--expect-no-changes"));
   });
 
-  it("leaves a stack of the same name in another project to Pulumi", async () => {
+  it("passes commands straight to Pulumi for another project's stack that has the same name", async () => {
     const other = join(folder, "other");
     mkdirSync(other);
     writeFileSync(
@@ -80,7 +80,7 @@ describe("a clean checkout with the user's own Node.js 20, CLI, plugins, backend
     assert.equal(await inOther("stack", "output", "answer"), "42");
   });
 
-  it("works with the other lab commands, and no set-up ran", async () => {
+  it("runs `lab doctor` and `lab explain` without triggering the set-up", async () => {
     assert.match(await lab("doctor", STACK), /^0 problems, /m);
     assert.match(await lab("explain", STACK, "flask-redis"), /^Fault: +none found$/m);
     assert.equal(existsSync(join(folder, ".dockernet", "machine")), false);

@@ -13,7 +13,10 @@ import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import { workshop } from "../../support/workshop.ts";
 
-/** Podman's default limits need a capability that a test machine may lack. */
+/**
+ * Podman's containers.conf. The file sets lower ulimits, because Podman's defaults need a
+ * capability that a test machine may lack.
+ */
 const SETTINGS = `[containers]
 default_ulimits = ["nofile=1024:1024", "nproc=1024:1024"]
 [engine]
@@ -24,7 +27,8 @@ events_logger = "file"
 describe("Podman as DOCKER_HOST", function () {
   this.timeout(300_000);
   const { name, work } = workshop();
-  // Podman keeps 10.88.0.0/16 for itself. Its namespace has no other network.
+  // Podman reserves 10.88.0.0/16. Any other fixed subnet is free, because Podman runs in a separate
+  // network namespace.
   const subnet = "172.30.5.0/24";
   const DOCKER_HOST = `unix://${join(work, "podman.sock")}`;
   const podman = (...words: string[]) => run("docker", words, { env: { DOCKER_HOST } });
@@ -45,7 +49,8 @@ describe("Podman as DOCKER_HOST", function () {
       "--time=0",
       DOCKER_HOST,
     ];
-    // In its own namespaces, Podman's bridges, firewall rules and mounts end with its process.
+    // Run Podman in separate namespaces, so that its bridges, firewall rules and mounts disappear
+    // when the process exits.
     const env = { ...process.env, CONTAINERS_CONF };
     const withLoopback = ["sh", "-euc", 'ip link set lo up; exec "$@"', "sh"];
     service = spawn("unshare", ["--net", "--mount", ...withLoopback, ...command], {
@@ -74,7 +79,7 @@ describe("Podman as DOCKER_HOST", function () {
     await once(service, "exit");
   });
 
-  it("keeps a network and its container in a second up, also with a refresh, and has nothing left after a destroy", async () => {
+  it("deploys a network and a container, previews no changes with or without a refresh, and removes both in a destroy", async () => {
     const stack = await inlineStack("podman", name, work);
     stack.workspace.envVars.DOCKER_HOST = DOCKER_HOST;
     const program = async () => {

@@ -21,7 +21,7 @@ const docker = (...words: string[]) => run("docker", words);
 
 type Ids = Record<"proxy" | "web" | "db", pulumi.Output<string>>;
 
-describe("Reachability on an engine", function () {
+describe("Reachability on a real Docker engine", function () {
   this.timeout(300_000);
   const { name, subnet, work } = workshop();
   const back = `${name}-back`;
@@ -29,7 +29,10 @@ describe("Reachability on an engine", function () {
   let image: string;
   let stack: TestStack;
 
-  /** Three tiers on two networks. The database listens on 5432, and on 6000 of its loopback. */
+  /**
+   * Returns a program with proxy, web and database containers on two networks. The database listens
+   * on port 5432, and also on 127.0.0.1:6000.
+   */
   const programOf =
     ({ db = {}, more = (_ids: Ids): unknown => undefined } = {}) =>
     async () => {
@@ -38,7 +41,8 @@ describe("Reachability on an engine", function () {
           networkName: `${name}-${tier}`,
           subnet: subnet.replace("0/24", half),
         }).networkName;
-      const [inFront, inBack] = [network("front", "0/25"), network("back", "128/25")];
+      const inFront = network("front", "0/25");
+      const inBack = network("back", "128/25");
       const container = (tier: string, args: Omit<ContainerArgs, "containerName" | "image">) =>
         new Container(tier, {
           containerName: `${name}-${tier}`,
@@ -70,7 +74,8 @@ describe("Reachability on an engine", function () {
   const program = programOf();
 
   /**
-   * The names of the resources that a preview would change, and the containers that it has started.
+   * Runs a preview. Returns the names of the resources that would change, and the ids of any
+   * containers that the preview created.
    */
   async function previewed(options = { program }) {
     const since = String(Date.now() / 1000);
@@ -104,12 +109,12 @@ describe("Reachability on an engine", function () {
     assert.deepEqual(await leftOf(name), []);
   });
 
-  it("passes when both expectations hold, and a second preview shows no change", async () => {
+  it("succeeds when an `open` and a `blocked` expectation both hold, and then previews no changes", async () => {
     await stack.up({ program });
     await unchanged({ stack }, { program });
   });
 
-  it("previews an update for a link made by hand, and fails each up until that link is gone", async () => {
+  it("previews an update when the proxy is connected to the back network by hand, and fails every update until it is disconnected", async () => {
     await docker("network", "connect", back, proxy);
     assert.deepEqual(await previewed(), { changed: ["proxy-db-probe"], started: "" });
     await assert.rejects(stack.up({ program }), naming(proxy, `${name}-db`, back));
@@ -119,7 +124,7 @@ describe("Reachability on an engine", function () {
     await unchanged({ stack }, { program });
   });
 
-  it("fails if the target is unreachable or does not listen, and if the probe cannot run", async () => {
+  it("fails when the target is unreachable, does not listen or listens only on loopback, or when the probe image is missing", async () => {
     const BROKEN = {
       apart: [{ port: 5432, expect: "open" }, `${name}-front`],
       closed: [{ port: 5433, expect: "blocked" }, "nothing listens on port 5433"],
@@ -136,7 +141,7 @@ describe("Reachability on an engine", function () {
     }
   });
 
-  it("builds its own image by default", async () => {
+  it("builds a probe image when no image is given", async () => {
     const base = debianImage(await imageOrigin());
     const withLocalBase: pulumi.ResourceTransformation = ({ type, props, opts }) =>
       type === "docker:index/remoteImage:RemoteImage"
@@ -161,7 +166,7 @@ describe("Reachability on an engine", function () {
     await stack.up({ program });
   });
 
-  it("probes again when the target is replaced, and finds its published port", async () => {
+  it("probes again when the target is replaced, and fails `blocked` because the new target publishes the port", async () => {
     const publish = { address: "0.0.0.0", port: 0, containerPort: 5432 };
     const published = { program: programOf({ db: { publish } }) };
     assert.ok((await previewed(published)).changed.includes("proxy-db-probe"));

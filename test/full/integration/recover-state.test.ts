@@ -34,7 +34,7 @@ import { labCommand, type Outcome } from "../../support/environment/labCommand.t
 import { unchanged } from "../../support/stacks/previews.ts";
 import { scratchFolder, uniqueName } from "../../support/workshop.ts";
 
-describe("lab recover: a dead run, and a lost state", function () {
+describe("lab recover after an interrupted update or a damaged Pulumi state", function () {
   this.timeout(400_000);
   let lab: Environment;
   let backend: string;
@@ -64,7 +64,10 @@ describe("lab recover: a dead run, and a lost state", function () {
     readdirSync(locksFolder(backend, lab.name)).filter((name) => name.endsWith(".json"));
   const until = (what: string, met: () => boolean) =>
     eventually(() => assert.ok(met(), what), 60_000, 50);
-  /** A program that only waits, with another program's name. */
+  /**
+   * Copies /bin/sleep under the given program name, so that its process looks like that program.
+   * Returns the path of the copy.
+   */
   const waiting = (program: string) => {
     const file = join(scratch, program);
     copyFileSync("/bin/sleep", file);
@@ -83,7 +86,7 @@ describe("lab recover: a dead run, and a lost state", function () {
     await lab.remove();
   });
 
-  it("refuses a lock of a running process, and one of another host", async () => {
+  it("refuses to remove a lock that a running process or another machine holds", async () => {
     const live = spawn(waiting("pulumi"), ["600"]);
     stand.push(live);
     lockOf(live.pid ?? 0);
@@ -100,9 +103,10 @@ describe("lab recover: a dead run, and a lost state", function () {
     rmSync(join(locksFolder(backend, lab.name), "test.json"));
   });
 
-  it("SIGKILL during an up: kills only the processes that it left running, and creates no duplicates", async () => {
+  it("after a SIGKILL during `up`, kills only that update's orphaned processes and creates no duplicate objects", async () => {
     const objects = await lab.objects();
-    // Stand-ins: a helper of a live run, which is this test, and an orphan of another backend.
+    // Start three decoy plugin processes that must survive: one has a live parent (this test), one
+    // uses another backend, and one runs in another folder.
     const helper = waiting("pulumi-resource-stand");
     const env = { ...process.env, ...lab.env };
     const beside = spawn(helper, ["600"], { cwd: PROJECT, env });
@@ -129,7 +133,8 @@ describe("lab recover: a dead run, and a lost state", function () {
     const { pid } = JSON.parse(
       readFileSync(join(locksFolder(backend, lab.name), locks()[0] ?? ""), "utf8"),
     );
-    // A kill in the middle of a write damages the state, which other tests cover.
+    // Kill Pulumi between two writes of the state. A kill during a write damages the state, and
+    // other tests cover that case.
     await eventually(
       async () => {
         process.kill(pid, "SIGSTOP");
@@ -162,7 +167,7 @@ describe("lab recover: a dead run, and a lost state", function () {
     ["web-ready", ["checks", "unseen-changes"]],
     ["web", ["unrecorded", "checks", "unseen-changes"]],
   ] as const) {
-    it(`a provider that died before ${lacking} was recorded: completes the state, although all checks pass`, async () => {
+    it(`completes the Pulumi state when a provider died before ${lacking} was recorded, although all checks pass`, async () => {
       const { resources = [] } = parseExport(await lab.stack.exportStack()) ?? {};
       const { urn } =
         resources.find((each) => each.custom && nameOf(each) === lacking) ?? assert.fail();
@@ -178,7 +183,7 @@ describe("lab recover: a dead run, and a lost state", function () {
     });
   }
 
-  it("outputs in an unknown format: plans to remove no network that the state lacks", async () => {
+  it("does not plan to remove an unrecorded network when the recorded outputs have an unknown format", async () => {
     const whole = await lab.stack.exportStack();
     const altered = structuredClone(whole);
     const record = altered.deployment.resources.find(
@@ -206,7 +211,7 @@ describe("lab recover: a dead run, and a lost state", function () {
     }
   });
 
-  it("a truncated state and an empty lock: both are reported, then repaired", async () => {
+  it("reports and then repairs a truncated state file and an empty lock file", async () => {
     const before = await ids();
     writeFileSync(state, readFileSync(state, "utf8").slice(0, 700));
     const verified = await labCommand(lab, "verify");
@@ -234,7 +239,7 @@ describe("lab recover: a dead run, and a lost state", function () {
     assert.equal(kept.length, 1);
   });
 
-  it("an empty file of attributes, as a killed run leaves it: the state is whole, and used again", async () => {
+  it("keeps the state and the containers when a killed update left an empty .attrs file", async () => {
     const before = await ids();
     writeFileSync(`${state}.attrs`, "");
     await assert.rejects(lab.stack.preview(), /EOF|which is empty/);
@@ -242,7 +247,7 @@ describe("lab recover: a dead run, and a lost state", function () {
     assert.deepEqual(await ids(), before);
   });
 
-  it("a missing state: restores the copy that knows the running objects, and creates no duplicates", async () => {
+  it("restores a missing state file from the copy that records the running objects, and creates no duplicates", async () => {
     const before = await ids();
     renameSync(state, join(scratch, "state.json"));
     const { code, stderr } = await labCommand(lab, "verify");
@@ -252,11 +257,14 @@ describe("lab recover: a dead run, and a lost state", function () {
     assert.deepEqual(await ids(), before);
   });
 
-  describe("on another engine", () => {
+  describe("when the engine is not the one that the environment was deployed on", () => {
     const refusal = /engine .* unix:.* engine .* unix:/;
     const own = { PATH: process.env.PATH, DOCKER_HOST: process.env.DOCKER_HOST ?? DEFAULT_ENGINE };
     const leave = () => Object.assign(process.env, own);
-    /** Makes the engine report the data of another one. */
+    /**
+     * Puts a docker wrapper on PATH that reports a different id for the network `none`, so that the
+     * engine looks like another engine.
+     */
     const enter = () => {
       const bin = join(scratch, "bin");
       mkdirSync(bin, { recursive: true });
@@ -274,7 +282,7 @@ describe("lab recover: a dead run, and a lost state", function () {
     beforeEach(leave);
     afterEach(leave);
 
-    it("the project's commands refresh, change and judge nothing", async () => {
+    it("refuses `npx pulumi up`, `refresh` and `destroy` and the `lab` commands, and leaves the state unchanged", async () => {
       const before = readFileSync(state);
       enter();
       for (const args of [["up", "--refresh"], ["refresh"], ["destroy"]]) {
@@ -291,7 +299,7 @@ describe("lab recover: a dead run, and a lost state", function () {
       assert.deepEqual(readFileSync(state), before);
     });
 
-    it("a plain up changes nothing, at another address; the same engine is accepted there", async () => {
+    it("refuses a plain `pulumi up` for a different engine at a new DOCKER_HOST, but accepts the original engine at that address", async () => {
       const before = await ids();
       process.env.DOCKER_HOST = own.DOCKER_HOST.replace("unix:///", "unix:///./");
       enter();
@@ -301,7 +309,7 @@ describe("lab recover: a dead run, and a lost state", function () {
       assert.deepEqual(await ids(), before);
     });
 
-    it("--move takes it there, and back", async () => {
+    it("moves the environment to the other engine and back with --move", async () => {
       enter();
       await green(await recover("--yes", "--move"));
       leave();
@@ -310,9 +318,10 @@ describe("lab recover: a dead run, and a lost state", function () {
     });
   });
 
-  it("an empty state without any copy is refused, with instructions", async () => {
+  it("refuses an empty state file that has no good copy, and advises `lab sweep`", async () => {
     const good = readFileSync(state);
-    const [copies, pulumi] = [join(backend, "..", "copies"), join(backend, ".pulumi")];
+    const copies = join(backend, "..", "copies");
+    const pulumi = join(backend, ".pulumi");
     const hidden = [copies, join(pulumi, "history"), join(pulumi, "backups"), `${state}.bak`];
     hidden.forEach((path, index) => {
       renameSync(path, join(scratch, String(index)));

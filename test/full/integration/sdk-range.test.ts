@@ -10,14 +10,19 @@ import { scratchFolder } from "../../support/workshop.ts";
 const manifest = JSON.parse(readFileSync(join(PROJECT, "package.json"), "utf8"));
 const range: string = manifest.peerDependencies["@pulumi/pulumi"];
 /**
- * The components of a release, which one test loads from the Git history, look for their packages
- * only beside the SDK.
+ * The package's runtime dependencies, to be installed next to the Pulumi SDK. One test loads a
+ * released version of the components from the Git history, and those components look for their
+ * dependencies only there.
  */
 const LIBRARIES = Object.keys(manifest.dependencies).map(
   (name) => `${name}@${manifest.devDependencies[name]}`,
 );
 
-/** Together they use everything in components/lib/pulumi/sdk.ts. */
+/**
+ * Test files, each with a Mocha --grep pattern for the test titles to run. Together, the selected
+ * tests use everything in components/lib/pulumi/sdk.ts. Update a pattern when you reword a title
+ * that the pattern matches.
+ */
 const TESTS = {
   "test/unit/components/sdk.test.ts": ".",
   "test/gate/container-data.test.ts":
@@ -32,8 +37,9 @@ describe("the adapter for Pulumi's SDK", function () {
     oldest: range.replace("^", ""),
     newest: range,
   })) {
-    it(`works with the ${which} version of the peer range`, async () => {
-      // Packages that are not Pulumi's are found one folder up.
+    it(`works with the ${which} @pulumi/pulumi version in the peer dependency range`, async () => {
+      // Packages that are not installed in the copy resolve to the project's node_modules, which is
+      // symlinked one folder up.
       const above = scratchFolder();
       const cwd = join(above, "dockernet");
       mkdirSync(cwd);

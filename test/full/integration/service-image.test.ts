@@ -13,7 +13,7 @@ import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
 import { scratchFolder, uniqueName } from "../../support/workshop.ts";
 
-describe("an image from an ordinary Dockerfile", function () {
+describe("a ServiceImage that is built from a user's Dockerfile", function () {
   this.timeout(180_000);
   const name = uniqueName("test");
   const context = scratchFolder();
@@ -60,7 +60,7 @@ describe("an image from an ordinary Dockerfile", function () {
   };
   const inside = (script: string) => run("docker", ["exec", name, "sh", "-c", script]);
 
-  it("is built to its last stage, or to a target with arguments", async () => {
+  it("builds the last stage by default, or the given target with the given build arguments", async () => {
     const cases = [
       [{}, "production"],
       [{ target: "dev", buildArgs: { GREETING: "hello" } }, "hello"],
@@ -74,13 +74,13 @@ describe("an image from an ordinary Dockerfile", function () {
 
   const program = building({ target: "dev", buildArgs: { GREETING: "good day" } });
 
-  it("is unchanged by an ignored file, also after a refresh", async () => {
+  it("previews no changes when a file listed in .dockerignore changes, with or without a refresh", async () => {
     writeFileSync(join(context, "a.log"), "more");
     for (const refresh of [false, true]) await unchanged({ stack }, { program, refresh });
     assert.equal(await inside("ls /app | xargs"), "docker tool");
   });
 
-  it("is built again when a file becomes executable", async () => {
+  it("is rebuilt when a file in the build context becomes executable", async () => {
     chmodSync(join(context, "tool"), 0o755);
     await stack.up({ program });
     assert.equal(await inside("stat -c %a /app/tool"), "755");

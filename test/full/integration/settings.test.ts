@@ -8,7 +8,10 @@ import { configOf, parseStackConfig } from "../../../lab/operate/state/stackConf
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { scratchFolder, uniqueName } from "../../support/workshop.ts";
 
-/** Unquoted values, some of which YAML 1.1, YAML 1.2 and Pulumi read in different ways. */
+/**
+ * YAML values as a user would type them. YAML 1.1, YAML 1.2 and Pulumi parse some of these values
+ * differently.
+ */
 const WRITTEN = [
   "yes",
   "off",
@@ -56,7 +59,9 @@ const WRITTEN = [
   "02:42:ac:11:00:02",
   "192.168.1.1/24",
 ];
-/** How files are saved. */
+/**
+ * A settings file that `SAVED` stores with different line endings, byte order marks and encodings.
+ */
 const TEXT = "config:\r\n  # für\r\n  dockernet:labs: [ports]\r\n";
 const UTF16 = Buffer.from(`\ufeff${TEXT}`, "utf16le");
 const SAVED = [
@@ -67,7 +72,7 @@ const SAVED = [
   Buffer.from(UTF16).swap16(),
 ];
 
-describe("a settings file and the real Pulumi", function () {
+describe("the settings file parser, compared with the real Pulumi CLI", function () {
   this.timeout(120_000);
   const cwd = scratchFolder();
   const env = { PULUMI_BACKEND_URL: `file://${cwd}`, PULUMI_CONFIG_PASSPHRASE: "" };
@@ -83,20 +88,21 @@ describe("a settings file and the real Pulumi", function () {
     await pulumi("stack", "init", "mine");
   });
 
-  it("have the same values, or the file is refused", async () => {
+  it("either reads each ambiguous YAML value as Pulumi does, or refuses the file", async () => {
     const lines = WRITTEN.map(
       (value, at) => `  dockernet:a${at}: ${value}\n  dockernet:b${at}: { k: ${value} }\n`,
     );
     const passed = await read(`config:\n${lines.join("")}`);
     for (const [at, line] of lines.entries()) {
       const { values, problems } = parseSettingsFile("", Buffer.from(`config:\n${line}`));
-      const [a, b] = [`a${at}`, `b${at}`];
+      const a = `a${at}`;
+      const b = `b${at}`;
       if (problems.length === 0)
         assert.deepEqual(values, { [a]: passed[a], [b]: passed[b] }, WRITTEN[at]);
     }
   });
 
-  it("agree on how a file may be saved", async () => {
+  it("reads CRLF and CR line endings, a byte order mark and UTF-16 as Pulumi does", async () => {
     for (const content of SAVED) {
       const { values } = parseSettingsFile("", Buffer.from(content as string));
       assert.deepEqual(
@@ -106,7 +112,7 @@ describe("a settings file and the real Pulumi", function () {
     }
   });
 
-  it("take a setting before the first start, and a file that is too large is refused", async () => {
+  it("reads a value that `npx pulumi config set` wrote before the first update, and refuses a file over 128 KiB", async () => {
     const environment = uniqueName("test");
     const own = settingsOf(environment);
     writeFileSync(own, "config: {}\n");

@@ -6,15 +6,18 @@ import { PROJECT } from "../../../toolchain/environment.ts";
 
 const SETUP = join(PROJECT, "lab", "setup.ts");
 
-/** An engine that requires a newer API than the docker command's. */
+/**
+ * A Node.js program that imitates an engine whose minimum API version is too new for the docker
+ * command.
+ */
 const NEWER = `require("node:http").createServer(({ url }, response) => {
   response.writeHead(url.endsWith("/_ping") ? 200 : 400, { "Api-Version": "1.99" });
   response.end(JSON.stringify({ message: "client version 1.41 is too old. Minimum supported API version is 1.99" }));
 }).listen("/run/docker.sock")`;
 
 /**
- * What a machine lacks, a script that runs the set-up (`$0`) in mounts of its own, its variables,
- * and the error.
+ * Machines that the set-up must refuse. Each row has a description, a script that runs the set-up
+ * (`$0`) in a private mount namespace, the script's environment variables, and the expected error.
  */
 const REFUSALS: readonly (readonly [string, string, NodeJS.ProcessEnv, RegExp])[] = [
   [
@@ -30,7 +33,7 @@ const REFUSALS: readonly (readonly [string, string, NodeJS.ProcessEnv, RegExp])[
     /^error: .* refuses DOCKER_API_VERSION=9\.99: .*; unset DOCKER_API_VERSION/,
   ],
   [
-    "an engine that the docker command is too old for, beside which it starts no second one",
+    "an engine that is too new for the docker command, without starting a second engine",
     `mount -t tmpfs none /run; node -e '${NEWER}' & until [ -S /run/docker.sock ]; do sleep 0.1; done
      node "$0" || code=$?; kill $!; exit $code`,
     { DOCKER_HOST: "" },
@@ -62,7 +65,7 @@ function execute(command: string, args: readonly string[], env: NodeJS.ProcessEn
 describe("the set-up on this machine", function () {
   this.timeout(60_000);
 
-  it("installs nothing when it is run again", () => {
+  it("installs nothing when it runs a second time", () => {
     const { status, stdout } = execute("node", [SETUP]);
     assert.equal(status, 0);
     const lines = stdout.trim().split("\n");
@@ -71,14 +74,14 @@ describe("the set-up on this machine", function () {
     for (const line of lines) assert.match(line, /^set-up: [^:]+: .+, already present$/);
   });
 
-  it("keeps the state and its passphrase from other users", () => {
+  it("makes the Pulumi state and its passphrase accessible only to their owner", () => {
     const mode = (path: string) =>
       (statSync(join(PROJECT, ".dockernet", path)).mode & 0o777).toString(8);
     assert.deepEqual([mode("."), mode("state"), mode("passphrase")], ["700", "700", "600"]);
   });
 
   for (const [what, script, env, said] of REFUSALS) {
-    it(`refuses in one sentence: ${what}`, () => {
+    it(`exits with a one-line error for ${what}`, () => {
       const { status, stderr } = execute("unshare", ["--mount", "sh", "-euc", script, SETUP], env);
       assert.equal(status, 1);
       assert.match(stderr, said);
@@ -87,10 +90,10 @@ describe("the set-up on this machine", function () {
   }
 });
 
-describe("lab", function () {
+describe("the `lab` command", function () {
   this.timeout(60_000);
 
-  it("prints its usage, and exits with 2 when it cannot do what was asked", () => {
+  it("exits with 2 and prints its usage or an error for invalid arguments or an unknown environment", () => {
     const lab = (...args: string[]) => execute("node", [join(PROJECT, "lab", "lab.ts"), ...args]);
     const misused: readonly (readonly [readonly string[], RegExp])[] = [
       [[], /^Usage: lab \[options\] \[command\]/],

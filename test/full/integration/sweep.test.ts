@@ -27,7 +27,7 @@ describe("lab sweep", function () {
   let namespaces: string[];
   let cable: string;
   let untouched: string;
-  /** A backend that does not know the environment. */
+  /** The folder of a Pulumi backend that has no state for the environment. */
   const empty = scratchFolder();
   const elsewhere = { PULUMI_BACKEND_URL: `file://${empty}`, PULUMI_CONFIG_PASSPHRASE: "test" };
 
@@ -41,7 +41,10 @@ describe("lab sweep", function () {
       .map(({ kind, name }) => `${kind} ${name.replace(prefix, "")}`)
       .sort();
   const own = async () => (await findLeftovers(lab.name, elsewhere)).map(({ id }) => id).sort();
-  /** Everything that the engine and the kernel report about look-alikes. */
+  /**
+   * Returns what the engine and the kernel report about the look-alikes: objects that resemble the
+   * environment's objects, and that a sweep must not touch.
+   */
   const lookAlikes = async () => {
     const docker = await Promise.all([
       run("docker", ["container", "inspect", ...containers]),
@@ -56,7 +59,8 @@ describe("lab sweep", function () {
   };
 
   before(async () => {
-    const [a, b] = [randomInt(64, 128), randomInt(256)];
+    const a = randomInt(64, 128);
+    const b = randomInt(256);
     const addresses = [`10.${a}.${b}.129/28`, `10.${a}.${b}.130/28`];
     lab = await makeEnvironment({ labs: ["namespaces", "counter"], namespaces: { addresses } });
     prefix = `dockernet-${lab.name}-`;
@@ -75,7 +79,9 @@ describe("lab sweep", function () {
       [`sw-${lab.name}-project`]: labels("dockernets", lab.name),
       [`sw-${lab.name}-stack`]: ["--label", `dockernet.stack=${lab.name}`],
     };
-    [containers, networks, volumes] = [Object.keys(whose), Object.keys(whose), Object.keys(whose)];
+    containers = Object.keys(whose);
+    networks = Object.keys(whose);
+    volumes = Object.keys(whose);
     namespaces = [`${prefix}test3`, `${prefix}test1x`, `dockernet-${lab.name}x-test1`];
     cable = interfaceName({ project: "dockernet", stack: `${lab.name}x` }, "veth-outside");
     const image = await run("docker", [
@@ -104,7 +110,8 @@ describe("lab sweep", function () {
         : `dockernet/${lab.name}`;
       await run("ip", ["-n", name, "link", "set", "dev", "lo", "alias", owner]);
     }
-    // Only its alias is the environment's, not its name.
+    // This veth has the environment's owner mark as its alias, but has another environment's
+    // interface name.
     await run("ip", [
       "link",
       "add",
@@ -129,7 +136,7 @@ describe("lab sweep", function () {
   });
   afterEach(async () => assert.equal(await lookAlikes(), untouched));
 
-  it("finds nothing in an environment whose state knows everything", async () => {
+  it("finds no orphans when the Pulumi state records every object", async () => {
     assert.deepEqual(await sweep([lab.name], lab.env), {
       code: 0,
       stdout: "No orphans found",
@@ -137,7 +144,7 @@ describe("lab sweep", function () {
     });
   });
 
-  it("ignores environments that are not named and have no state here", async () => {
+  it("reports no leftovers for environments that are not named and have no state in this backend, but counts their objects", async () => {
     const { leftovers, alone } = await survey({}, elsewhere);
     assert.deepEqual(leftovers, []);
     const found = new Map(alone.map(({ environment, objects }) => [environment, objects]));
@@ -149,7 +156,7 @@ describe("lab sweep", function () {
     );
   });
 
-  it("refuses while the state is locked, and when it is damaged, and removes nothing", async () => {
+  it("exits with 2 and removes nothing when the Pulumi state is locked or damaged", async () => {
     const objects = await own();
     const backend = join((lab.env.PULUMI_BACKEND_URL ?? "").replace("file://", ""), ".pulumi");
     const lock = join(backend, "locks", "organization", "dockernet", lab.name);
@@ -173,7 +180,7 @@ describe("lab sweep", function () {
     assert.deepEqual(await own(), objects);
   });
 
-  it("lists what the state has lost, and changes nothing without --yes", async () => {
+  it("lists objects that are missing from the Pulumi state, and removes them only with --yes", async () => {
     const { deployment, ...rest } = await lab.stack.exportStack();
     const lost =
       /Command::(test2|veth-test|hit-counter-ready)$|\/container:Container::hit-counter$/;
@@ -208,7 +215,7 @@ describe("lab sweep", function () {
     assert.equal((await own()).length, objects.length - 2);
   });
 
-  it("does not remove a network with a container of another owner, names the owner, and removes the rest", async () => {
+  it("keeps a network that an unrelated container uses, names that container, and removes the other objects", async () => {
     const image = await run("docker", ["inspect", "--format", "{{.Image}}", `${prefix}sw`]);
     const guest = [
       "--name",
@@ -244,7 +251,7 @@ describe("lab sweep", function () {
     await run("docker", ["rm", "--force", `${prefix}guest`]);
   });
 
-  it("treats objects that were removed in the meantime as removed, and continues after a failure", async () => {
+  it("continues after a failed removal, and reports an object that was deleted in the meantime as gone", async () => {
     const [network] = await findLeftovers(lab.name, elsewhere);
     assert.ok(network);
     const never = {
@@ -264,7 +271,7 @@ describe("lab sweep", function () {
     assert.equal((await sweep([lab.name], elsewhere)).code, 0);
   });
 
-  it("is followed by a destroy that finds nothing to do", async () => {
+  it("lets a later `destroy --refresh` succeed, with no objects left", async () => {
     await lab.stack.destroy({ refresh: true });
     assert.deepEqual(await lab.objects(), []);
   });

@@ -20,7 +20,7 @@ import { leftOf, workshop } from "../../support/workshop.ts";
 
 const GUIDE = "docs/guides/existing-containers.md";
 
-describe("the take-over", function () {
+describe("taking over an existing container or network", function () {
   this.timeout(300_000);
   let rig: Rig;
   before(async () => {
@@ -36,7 +36,8 @@ describe("the take-over", function () {
   const toRoot = adding(CONTAINER_TYPE, { aliases: [{ parent: pulumi.rootStackResource }] });
 
   /**
-   * Runs the two updates. The file /data/saved proves that the old container was stopped, not
+   * Runs the two updates of a take-over: the first adopts the container, and the second replaces
+   * the container. The file /data/saved proves that the old container was stopped gracefully, not
    * killed.
    */
   async function takesOver(first: Program, second = first): Promise<void> {
@@ -52,13 +53,13 @@ describe("the take-over", function () {
     await rig.unchanged({ ...second, opts: undefined });
   }
 
-  describe("of a plain docker.Container keeps its anonymous volume", () => {
-    it("with an alias of the component", async () => {
+  describe("from a plain docker.Container resource", () => {
+    it("keeps the anonymous volume when the component has an alias for the old type", async () => {
       await rig.begin(plain());
       await takesOver({ opts: byType });
     });
 
-    it("with an alias that a transformation adds, although both names change", async () => {
+    it("keeps the anonymous volume when a transformation adds the alias and both the resource and the container are renamed", async () => {
       await rig.begin(plain({}, "old"));
       await rig.docker("rename", rig.name, `${rig.name}-old`);
       await rig.refresh();
@@ -69,7 +70,7 @@ describe("the take-over", function () {
       await rig.hasData();
     });
 
-    it("below a component of the user's own, whose type is the alias", async () => {
+    it("keeps the anonymous volume when the alias is the type of the user's own parent component", async () => {
       await rig.begin({
         instead: ({ containerName, image }) => {
           const parent = new pulumi.ComponentResource("test:index:Database", "it");
@@ -79,7 +80,7 @@ describe("the take-over", function () {
       await takesOver({ opts: { aliases: [{ type: "test:index:Database" }] } });
     });
 
-    it("with the alias that the refusal shows, if there was none or only a transform had it", async () => {
+    it("is refused without an alias or with an alias from a transform, and succeeds with the alias that the error shows", async () => {
       await rig.begin(plain());
       let refusal = "";
       await rig.untouched(async () => {
@@ -96,7 +97,7 @@ describe("the take-over", function () {
       await takesOver({ opts: { aliases: JSON.parse(aliases) } });
     });
 
-    it("by refusing to replace its network in the same update", async () => {
+    it("is refused if the same update would replace the container's network, and succeeds otherwise", async () => {
       await rig.begin({
         network: {},
         instead: ({ containerName, image, network }) =>
@@ -115,7 +116,7 @@ describe("the take-over", function () {
     });
   });
 
-  describe("of a container of docker run", () => {
+  describe("from a container that `docker run` created", () => {
     async function runByHand(...options: string[]): Promise<string> {
       await rig.stack.destroy();
       const id = await rig.docker("run", "--detach", "--name", rig.name, ...options, rig.image);
@@ -123,12 +124,12 @@ describe("the take-over", function () {
       return id;
     }
 
-    it("keeps its anonymous volume with the option import", async () => {
+    it("keeps the anonymous volume when the container is adopted with the `import` option", async () => {
       const id = await runByHand();
       await takesOver({ opts: { transformations: [adding(CONTAINER_TYPE, { import: id })] } }, {});
     });
 
-    it("is not completed until the program has its named volume, as the refusal shows it", async () => {
+    it("refuses the second update until the program mounts the named volume as the error shows", async () => {
       const id = await runByHand("--volume", `${rig.name}:/data`);
       await rig.up({ opts: { transformations: [adding(CONTAINER_TYPE, { import: id })] } });
       let refusal = "";
@@ -143,7 +144,7 @@ describe("the take-over", function () {
     });
   });
 
-  describe("of a network", () => {
+  describe("with BridgeNetwork", () => {
     const { subnet } = workshop();
     const networkId = () => rig.docker("network", "inspect", "--format", "{{.Id}}", rig.name);
     const component = (
@@ -153,7 +154,7 @@ describe("the take-over", function () {
       instead: () => new BridgeNetwork("net", { networkName: rig.name, subnet, ...args }, opts),
     });
 
-    it("that was made with --subnet alone works with the option import, and a later gateway replaces it", async () => {
+    it("imports a network that was created with only --subnet, and replaces the network only for a non-default gateway", async () => {
       await rig.stack.destroy();
       const id = await rig.docker("network", "create", "--subnet", subnet, rig.name);
       await rig.up(component({}, { transformations: [adding(NETWORK_TYPE, { import: id })] }));
@@ -165,7 +166,7 @@ describe("the take-over", function () {
       ]);
     });
 
-    it("leaves a new network to be replaced together with the resource that supplies its subnet", async () => {
+    it("still replaces a newly created network together with the resource that supplies its subnet", async () => {
       const supplied = (block: string): Program => ({
         instead: ({ containerName, image }) => {
           const supplier = new local.Command(
@@ -194,7 +195,7 @@ describe("the take-over", function () {
       await rig.hasData();
     });
 
-    it("of the plain provider works with its options, and is refused with other settings", async () => {
+    it("adopts a plain docker.Network that has the same settings, and refuses one whose settings differ", async () => {
       await rig.stack.destroy();
       const options = { "com.docker.network.driver.mtu": "1400" };
       await rig.up({
@@ -214,7 +215,7 @@ describe("the take-over", function () {
     });
   });
 
-  it("works with the commands and the program of the guide", async () => {
+  it("keeps the network and the data when the commands and the program of the guide are followed", async () => {
     const { name, subnet, work } = workshop("guide");
     const page = readFileSync(join(PROJECT, GUIDE), "utf8")
       .replaceAll("shop", name)

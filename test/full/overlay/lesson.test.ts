@@ -1,10 +1,10 @@
 import { sharedEnvironment } from "../../support/environment/overlay.ts";
 import { shownAsPrinted } from "../../support/lessons/shown.ts";
 
-describe("the pages that need the overlay, with every command in order", function () {
+describe("the course pages that need the overlay lab, with all of their commands run in order", function () {
   this.timeout(900_000);
   for (const page of ["overlay", "README"] as const) {
-    it(`docs/course/${page}.md shows what its commands print`, async () =>
+    it(`prints the output that docs/course/${page}.md shows for each command`, async () =>
       shownAsPrinted(page, await sharedEnvironment()));
   }
 });

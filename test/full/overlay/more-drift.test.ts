@@ -18,7 +18,7 @@ describe("drift in an environment", function () {
   itRepairs(fixture, DRIFTS.slice(1));
   itLeavesSilentHost(fixture);
 
-  it("never starts a new cluster with a member that has lost its data", async () => {
+  it("refuses to start a new etcd cluster when a member has lost its data and the other member is stopped", async () => {
     const lab = fixture();
     const data = "/var/lib/dockernet-etcd-docker-node2/data";
     await on(lab, 1, "systemctl stop dockernet-etcd-docker-node1");
@@ -32,7 +32,7 @@ describe("drift in an environment", function () {
     await repairedByUp(lab, ["etcd-docker-node2"]);
   });
 
-  it("looks for none if the setting probes is false", async () => {
+  it("is not detected when the `probes` setting is false", async () => {
     const lab = fixture();
     await run("ip", ["netns", "delete", `${lab.prefix}test1`]);
     await lab.stack.setConfig("dockernet:probes", { value: "false" });
@@ -40,7 +40,7 @@ describe("drift in an environment", function () {
     await repairedByUp(lab, ["test1"]);
   });
 
-  it("prints at most 25 lines for an unchanged npx pulumi up, and still has the outputs", async () => {
+  it("prints at most 25 lines, including the URLs, for an `npx pulumi up` without changes, and keeps the stack outputs", async () => {
     const { name, env } = fixture();
     const pulumi = (...args: string[]) =>
       run(`${PROJECT}/node_modules/.bin/pulumi`, [...args, "--stack", name], { cwd: PROJECT, env });

@@ -22,7 +22,7 @@ import { labCommand } from "../../support/environment/labCommand.ts";
 import { sharedEnvironment } from "../../support/environment/overlay.ts";
 
 describeDrills(
-  "lab drill, all others",
+  "lab drill, for the drills that the gate tier does not run",
   DRILLS.filter((drill) => !isInGate(drill)),
   inProcess,
 );
@@ -37,12 +37,12 @@ describe("a running drill", function () {
   });
   afterEach(() => stopDrill(lab));
 
-  it("is kept by a preview, and undone by up and by recover", async () => {
+  it("survives a preview, and is undone by `pulumi up` and by `lab recover`", async () => {
     await undoesDrill(lab, "pulumi up --yes --skip-preview -s", "pulumi preview --refresh -s");
     await undoesDrill(lab, "lab recover --yes");
   });
 
-  it("is undone by --stop wherever --start is killed", async () => {
+  it("is fully undone by --stop after --start is killed at a random moment", async () => {
     const property = fc.asyncProperty(
       fc.constantFrom(...DRILLS),
       fc.nat(60),
@@ -69,7 +69,7 @@ describe("a running drill", function () {
     await fc.assert(property, { seed: 7, numRuns: 6, endOnFailure: true });
   });
 
-  it("gives hints one by one, shows in the picture, starts no second drill, and accepts a rule that lets the packet pass", async () => {
+  it("gives one more hint per --hint, appears in `lab graph`, blocks a second drill, and counts an ACCEPT rule as a solution", async () => {
     const { hints, symptom } = named("invisible");
     await says(lab, 0, "drill", "--start", "invisible");
     await says(lab, 2, "drill", "--start", "self");
@@ -92,7 +92,7 @@ describe("a running drill", function () {
     assert.ok(!(await run("iptables", ["-S", "OUTPUT"])).includes(lab.name));
   });
 
-  it("touches no object of another owner, and no host of the user without leave", async () => {
+  it("refuses to change another environment's objects, or a user's own host without --yes-on-my-hosts", async () => {
     const now = await contextIn(lab);
     await assert.rejects(
       changeOf({ ...now, environment: "other" }, named("cut-off")),

@@ -8,22 +8,24 @@ import { labCommand } from "../../support/environment/labCommand.ts";
 import { runOn } from "../../support/environment/onNode.ts";
 import { sharedEnvironment } from "../../support/environment/overlay.ts";
 
-describe("the packets of the labs", function () {
+describe("packet faults in the labs", function () {
   this.timeout(900_000);
   let lab: Environment;
   beforeEach(async () => {
     lab = await sharedEnvironment();
   });
 
-  it("reach every container in some check", () => noticesEachCutOff(lab));
+  it("fail a check whenever any one container's incoming packets are dropped", () =>
+    noticesEachCutOff(lab));
 
-  it("show an MTU of 1300 on a node, by object, pair and check", async () => {
+  it("are diagnosed by `lab explain` for an object, a pair and a check when a node's MTU is 1300", async () => {
     const questions = [["test12"], ["test12", "test13"], ["9.8-full-test12"]];
     const fix = "ip link set dev eth0 mtu 1500";
     await says(lab, 0, "explain", "test12");
     await runOn(lab, 2, "ip", "link", "set", "eth0", "mtu", "1300");
     try {
-      // The SSH connection of the last command is still open, and hangs at its first large segment.
+      // The previous command's SSH connection is still open. With the smaller MTU, that connection
+      // hangs at its first large TCP segment.
       const early = await labCommand(lab, "explain", "test12", "--json");
       assert.notEqual(early.code, 0, early.stdout);
       await sleep((KEPT_SEC + 2) * 1_000);

@@ -33,7 +33,10 @@ describe("single-host labs on practice nodes", function () {
 
   const named = (base: string) => objectName(identityOf(lab.name), base);
   const count = async () => visit((await lab.outputs()).urls.counter);
-  /** As docs/guides/own-hosts.md moves the counter: it is left out of one update. */
+  /**
+   * Applies the settings in two updates, and leaves the counter lab out of the first update.
+   * docs/guides/own-hosts.md moves the counter in the same way.
+   */
   async function moveTo(settings: { labs: readonly string[] }) {
     for (const labs of [settings.labs.filter((each) => each !== "counter"), settings.labs]) {
       lab.settle({ ...settings, labs });
@@ -42,8 +45,9 @@ describe("single-host labs on practice nodes", function () {
     assert.deepEqual(failures(await lab.verify()), []);
   }
 
-  it("move there and back, but redis only by hand, and are checked, explained and captured there", async () => {
-    const [here, before] = [await lab.objects(), await count()];
+  it("move to the nodes and back (redis only in two updates), and work with verify, explain and capture on the nodes", async () => {
+    const here = await lab.objects();
+    const before = await count();
     lab.settle(PLACED);
     await assert.rejects(lab.stack.up(), naming("local", "docker-node2"));
     const hits = await run("docker", ["exec", named("redis"), "redis-cli", "get", "hits"]);

@@ -22,7 +22,7 @@ import { scratchFolder, uniqueName } from "../../support/workshop.ts";
 const FILE = new URL("../../support/hosts/file.sh", import.meta.url);
 const SOCKET = "/var/run/docker.sock";
 
-describe("the doctor's advice on the login and the engine of an existing host", function () {
+describe("lab doctor's advice on SSH login and Docker access for an existing host", function () {
   this.timeout(600_000);
   const { keyFile } = shop;
   const [name] = NAMES;
@@ -46,7 +46,10 @@ describe("the doctor's advice on the login and the engine of an existing host", 
   }
   const follow = ({ fix }: { fix: string }) => asUser(fix.replace(`on ${name}: `, ""));
 
-  /** Uses the host through both of Pulumi's providers, with the key in the SSH agent. */
+  /**
+   * Deploys to the host through both the command and the Docker provider, with the key in the SSH
+   * agent, and then destroys the stack.
+   */
   async function useProviders(): Promise<void> {
     const connection = { host: access.address, user: "lab", hostKey: access.hostKey };
     const host: SshHost = { kind: "ssh", connection, sudo: true, slowness };
@@ -79,7 +82,7 @@ describe("the doctor's advice on the login and the engine of an existing host", 
   afterEach(() => asRoot(`usermod -aG docker lab; chgrp docker ${SOCKET}; chmod 660 ${SOCKET}`));
   after(() => lab.forget());
 
-  it("names the group docker for a user outside it, also in a plain up, and the fix works at once", async () => {
+  it("advises joining the docker group, in the doctor and in `npx pulumi up`, and the fix works immediately", async () => {
     await asRoot("gpasswd --delete lab docker");
     const found = await onlyProblem("engine-access");
     assert.equal(found.fix, `on ${name}: sudo usermod -aG docker lab`);
@@ -89,25 +92,26 @@ describe("the doctor's advice on the login and the engine of an existing host", 
     });
     await assert.rejects(up, naming(name, found.fix));
 
-    // This opens a shared connection, which keeps the old groups.
+    // Running the fix opens a shared SSH connection that keeps the user's old groups. The next
+    // commands must work regardless.
     await follow(found);
     assert.deepEqual(await problems(), []);
     await asUser("docker version");
   });
 
-  it("reports nothing about the group if no lab needs the engine", async () => {
+  it("does not report the missing docker group when no lab needs the engine", async () => {
     await asRoot("gpasswd --delete lab docker");
     settle({ user: "lab", keyFile, sudo: true }, "namespaces");
     assert.deepEqual(await problems(), []);
   });
 
-  it("gives a working fix for a socket that only root may use", async () => {
+  it("gives a working fix when only root may use the Docker socket", async () => {
     await asRoot(`chgrp root ${SOCKET}; chmod 600 ${SOCKET}`);
     await follow(await onlyProblem("engine-access"));
     assert.deepEqual(await problems(), []);
   });
 
-  it("names the setting user for a User in ~/.ssh/config, and logs in with that setting", async () => {
+  it("advises the `user` setting when only ~/.ssh/config names the user, and logs in with that setting", async () => {
     const home = scratchFolder();
     mkdirSync(join(home, ".ssh"));
     writeFileSync(join(home, ".ssh", "config"), `Host ${access.address}\n  User lab\n`);
@@ -128,7 +132,7 @@ describe("the doctor's advice on the login and the engine of an existing host", 
     }
   });
 
-  it("counts the agent's keys if the right key is the seventh, and both fixes work", async () => {
+  it("reports too many keys when the right key is the agent's seventh, and works with keyFile or a single-key agent", async () => {
     const folder = scratchFolder();
     const strangers = [1, 2, 3, 4, 5, 6].map((number) => join(folder, `key${number}`));
     for (const file of strangers)

@@ -30,7 +30,8 @@ describe("an environment with the overlay lab, on existing hosts", function () {
     nodes = await sharedHosts();
     clean = await traces();
     const { addresses, hostKeys } = nodes;
-    // The second host is described like Vagrant does: `vagrant ssh-config`.
+    // The second host is configured through an SSH config file, like the output of
+    // `vagrant ssh-config`.
     writeFileSync(
       configFile,
       `Host docker-node2\n  HostName ${addresses[1]}\n  User lab\n  IdentityFile ${keyFile}\n`,
@@ -57,7 +58,7 @@ describe("an environment with the overlay lab, on existing hosts", function () {
   });
   after(() => lab.remove());
 
-  it("passes its checks as a user with sudo, over SSH alone, and a second preview shows no change", async () => {
+  it("deploys over SSH alone as a user with sudo, passes its checks, and then previews no changes", async () => {
     await lab.stack.up();
     const results = await lab.verify();
     assert.deepEqual(failures(results), []);
@@ -65,7 +66,7 @@ describe("an environment with the overlay lab, on existing hosts", function () {
     await unchanged(lab);
   });
 
-  it("moves to another host when a host's address changes, and restores the old one", async () => {
+  it("moves to a spare host when a host's address and key change, and leaves no trace on the old host", async () => {
     const spare = { address: nodes.addresses[2], hostKey: nodes.hostKeys[2] };
     settle((host, index) => (index === 0 ? { ...host, ...spare } : host));
     await lab.stack.up();
@@ -77,7 +78,7 @@ describe("an environment with the overlay lab, on existing hosts", function () {
     assert.equal((await traces())[2], clean[2]);
   });
 
-  it("restores the hosts to their previous state, and keeps an image that has a name there", async () => {
+  it("leaves no trace on the hosts after a destroy, except for an image that the host's owner has tagged", async () => {
     const onFirst = (script: string) =>
       run("docker", ["exec", containerOf(shop.name, 1), "sh", "-euc", script]);
     await onFirst("docker tag $(docker inspect --format {{.Image}} test12) mine");

@@ -33,7 +33,7 @@ describe("images on an existing host", function () {
 
   itSharesImages(() => ({ host, on, registry }));
 
-  it("copies a pruned image again, and keeps a copy that the host's owner has named", async () => {
+  it("copies an image again after a prune, and keeps a copy that the host's owner has tagged after a destroy", async () => {
     const [image = ""] = await bringImages(["tiny"]);
     const stack = await inlineStack("images", "copies", scratchFolder());
     const program = async () => ({

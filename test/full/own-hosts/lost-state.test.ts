@@ -6,8 +6,8 @@ import { NAMES, sharedHosts, shop, TRACES } from "../../support/hosts/ownHosts.t
 import type { PracticeNodes } from "../../support/hosts/practiceNodes.ts";
 
 /**
- * Objects that look like a lab's: a member and a token without a mark, and a member of another
- * environment.
+ * Shell code that creates look-alikes that a sweep must keep: an etcd member and a token without an
+ * owner mark, and an etcd member of another environment.
  */
 const LOOK_ALIKES = `mkdir -p /var/lib/dockernet-etcd-other /var/lib/dockernet-etcd-unmarked
   echo dockernet/other >/var/lib/dockernet-etcd-other/owner; echo t >/var/lib/dockernet-etcd-x.token
@@ -29,7 +29,8 @@ describe("lab sweep on a user's host whose environment has lost its state", func
     nodes = await sharedHosts();
     await nodes.onEach(LOOK_ALIKES);
     clean = await traces();
-    const [address, hostKey] = [nodes.addresses[0], nodes.hostKeys[0]];
+    const address = nodes.addresses[0];
+    const hostKey = nodes.hostKeys[0];
     const host = { name: node, address, hostKey, user: "lab", keyFile, sudo: true };
     lab = await makeEnvironment({
       labs: ["overlay", "namespaces"],
@@ -41,18 +42,18 @@ describe("lab sweep on a user's host whose environment has lost its state", func
   });
   after(async () => {
     await lab.remove();
-    // The image stays in a sweep.
+    // A sweep does not remove images, so prune the copied image.
     await nodes.onEach("docker image prune --all --force");
     await nodes.onEach(
       "rm -r /var/lib/dockernet-etcd-* /etc/systemd/system/dockernet-etcd-unmarked.service",
     );
   });
 
-  it("finds nothing while the state knows everything", async () => {
+  it("finds no leftovers while the Pulumi state records every object", async () => {
     assert.deepEqual(await left(), []);
   });
 
-  it("finds units, data and drop-in by their marks, and restores the host to its previous state", async () => {
+  it("finds containers, a network, namespaces, the cluster store and the etcd member by their owner marks, and removes every trace", async () => {
     const { deployment, ...rest } = await lab.stack.exportStack();
     await lab.stack.importStack({ ...rest, deployment: { ...deployment, resources: [] } });
     const leftovers = await findLeftovers(lab.name, lab.env);

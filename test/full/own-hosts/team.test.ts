@@ -23,7 +23,7 @@ const JOB = /`ci\.sh`.*?```sh\n(.*?)```/s.exec(PAGE)?.[1] ?? assert.fail("the pa
 const UP = "npx pulumi up -s team --yes --skip-preview";
 const VOLUME = "dockernet-team-redis-hits";
 
-describe("an environment on a host, shared by two users without Docker and a CI job", function () {
+describe("an environment on one host, shared by a CI job and two users who have no local Docker", function () {
   this.timeout(900_000);
   const [name] = NAMES;
   let nodes: PracticeNodes;
@@ -90,7 +90,7 @@ describe("an environment on a host, shared by two users without Docker and a CI 
     await onHost("systemctl disable --now test-registry.socket; systemctl stop test-registry");
   });
 
-  it("is unchanged for a colleague who has its key file in another home, and says that it stores the key", async () => {
+  it("previews no changes for a colleague whose key file is in another home folder, and the doctor reports the stored key", async () => {
     await ann.runs("npm start -- team");
     await redis("set kept yes");
     bob.pull(ann, "team");
@@ -101,7 +101,7 @@ describe("an environment on a host, shared by two users without Docker and a CI 
     assert.ok((await exported()).includes("OPENSSH PRIVATE KEY"));
   });
 
-  it("goes to the agent without a restart, and then stores nothing of a user", async () => {
+  it("switches from a key file to the SSH agent without restarting anything, and then stores no user's key or path", async () => {
     const running = () =>
       onHost("pidof etcd; docker inspect --format '{{.Id}} {{.State.StartedAt}}' $(docker ps -q)");
     const before = await running();
@@ -116,7 +116,7 @@ describe("an environment on a host, shared by two users without Docker and a CI 
     await jobPasses("drift");
   });
 
-  it("fails the nightly job and a plain up after a prune, and is restored with its data by the job up", async () => {
+  it("fails the CI drift job and a plain `up` after `docker system prune`, and the CI `up` job restores it with its data", async () => {
     await onHost("docker stop $(docker ps -q) && docker system prune -af");
     await fails(job("drift"), "no changes were expected");
     await fails(ann.tries(UP), "--refresh");
@@ -125,7 +125,7 @@ describe("an environment on a host, shared by two users without Docker and a CI 
     assert.equal(await redis("get kept"), "yes");
   });
 
-  it("is verified below a limit on SSH connections, which the doctor names", async () => {
+  it("passes `lab verify` under ufw's SSH rate limit, and the doctor reports the limit with a fix", async () => {
     await onHost(`iptables-restore --noflush <<END\n${UFW_LIMIT.join("\n")}\nEND`);
     try {
       await ann.runs("npx lab verify team");
@@ -139,14 +139,14 @@ describe("an environment on a host, shared by two users without Docker and a CI 
     }
   });
 
-  it("is refused from a backend that does not have it", async () => {
+  it("refuses an `up` from a backend that lacks its state, and advises `lab recover`", async () => {
     await fails(
       bob.tries(UP, { PULUMI_BACKEND_URL: `file://${bob.home}` }),
       "npx lab recover team",
     );
   });
 
-  it("is swept and destroyed by the colleague, which leaves the host as it was", async () => {
+  it("leaves no trace on the host when the colleague sweeps and destroys it", async () => {
     await onHost(
       "docker volume create --label dockernet.project=dockernet --label dockernet.stack=team stray",
     );

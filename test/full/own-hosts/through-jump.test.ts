@@ -29,13 +29,16 @@ import { containerOf, type PracticeNodes } from "../../support/hosts/practiceNod
 import { type SshServer, startSshServer } from "../../support/hosts/sshServer.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 
-// Files run in the order of their names. This one cuts the hosts off from this one, and must stay
-// the last.
-describe("an environment on hosts behind a jump host, one key of which is in an SSH agent", function () {
+// Test files run in the order of their names. This file cuts the workstation off from the shared
+// hosts, so this file must sort last in its folder.
+describe("an environment on hosts behind a jump host, with one host's key only in an SSH agent", function () {
   this.timeout(300_000);
   const { name, subnet, work, keyFile } = shop;
   const bastion = `${name}-bastion`;
-  /** A path that ssh and every shell must quote correctly. */
+  /**
+   * The path of the jump host's key. The path has characters that ssh and every shell must quote
+   * correctly.
+   */
   const jumpKey = join(work, "the bastion's 100% %h", "key");
   const known = join(work, "known hosts");
   const socket = join(work, "agent");
@@ -70,7 +73,8 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
       }),
     ]);
     await run("docker", ["network", "connect", name, bastion]);
-    // Without an address on their LAN this host cannot reach them; the bastion has one and can.
+    // Remove the workstation's address from the hosts' LAN, so that only the jump host can reach
+    // the hosts.
     const bridge = `br-${(await run("docker", ["network", "inspect", "--format", "{{.Id}}", name])).slice(0, 12)}`;
     const tool = [
       "run",
@@ -91,19 +95,22 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
     await run("ssh-add", ["-q", jumpKey, keyFile]);
     const sshConfig = join(work, "ssh-config");
     const path = (file: string) => `"${file.replaceAll("%", "%%")}"`;
-    const [there, jump] = [
-      [`HostName ${addresses[0]}`, "User lab", `IdentityFile ${keyFile}`, "ProxyJump bastion"],
-      [
-        `HostName ${address}`,
-        `Port ${port}`,
-        "User root",
-        `IdentityFile ${path(jumpKey)}`,
-        `UserKnownHostsFile ${path(known)}`,
-      ],
+    const there = [
+      `HostName ${addresses[0]}`,
+      "User lab",
+      `IdentityFile ${keyFile}`,
+      "ProxyJump bastion",
+    ];
+    const jump = [
+      `HostName ${address}`,
+      `Port ${port}`,
+      "User root",
+      `IdentityFile ${path(jumpKey)}`,
+      `UserKnownHostsFile ${path(known)}`,
     ];
     writeFileSync(
       sshConfig,
-      `Host ${names[0]}\n  ${there?.join("\n  ")}\nHost bastion\n  ${jump?.join("\n  ")}\n`,
+      `Host ${names[0]}\n  ${there.join("\n  ")}\nHost bastion\n  ${jump.join("\n  ")}\n`,
     );
     hosts = [
       { name: names[0], address: addresses[0], hostKey: nodes.hostKeys[0], sshConfig, sudo: true },
@@ -129,14 +136,14 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
     }
   });
 
-  it("has hosts that are reached only through the jump host", async () => {
+  it("has hosts whose SSH port responds to the jump host but not to the workstation", async () => {
     for (const address of addresses) {
       assert.notEqual((await readSshBanner(address, 22, 3)).kind, "banner");
       assert.match(await server.exec("ssh-keyscan", "-t", "ed25519", address), /ssh-ed25519/);
     }
   });
 
-  it("refuses a jump host with another key than the pinned one, and changes nothing", async () => {
+  it("refuses a jump host whose host key differs from the pinned key, and leaves the hosts unchanged", async () => {
     const jump = { ...(hosts[1]?.jump as object), hostKey: server.otherKey.trim() };
     lab.settle({
       labs: ["namespaces"],
@@ -152,7 +159,7 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
     assert.deepEqual(await traces(), clean);
   });
 
-  it("passes its checks, and a second preview shows no change", async () => {
+  it("deploys, passes its checks, and then previews no changes", async () => {
     await lab.stack.up();
     const results = await lab.verify();
     assert.deepEqual(failures(results), []);
@@ -160,7 +167,7 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
     await unchanged(lab);
   });
 
-  it("has no private key in its outputs, and nothing of the agent in its state", async () => {
+  it("keeps private keys out of its outputs, and the agent's socket and keys out of the Pulumi state", async () => {
     const state = await run("pulumi", ["stack", "export", "--show-secrets", "--stack", lab.name], {
       env: lab.env,
     });
@@ -182,7 +189,7 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
     );
   });
 
-  it("has no problem for lab doctor, and works with inspect, explain and sweep", async () => {
+  it("passes `lab doctor`, and supports inspect, explain and sweep through the jump host", async () => {
     const findings = await runDoctor(lab.name, lab.env);
     assert.deepEqual(
       findings.filter(({ level }) => level === "problem"),
@@ -202,7 +209,7 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
       [names[0], ["outsider", "test12"]],
       [names[1], ["test13"]],
     ]);
-    // One connection per host: sshd rejects many simultaneous ones.
+    // Allow only one connection per host, because sshd rejects too many simultaneous connections.
     assert.ok((await logins()) - before <= 2);
     assert.match((await explain(lab.name, outputs, "test13")).text, /^Fault: +none found$/m);
     assert.deepEqual(await findLeftovers(lab.name, lab.env), []);
@@ -215,7 +222,7 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
     assert.ok(readBackup(file).keys.some(({ key }) => key === btoa("dockernet/token")));
   });
 
-  it("lab doctor reports which of the two hosts causes a problem, and why", async () => {
+  it("reports in `lab doctor` whether the jump host or the target host caused an SSH failure, and why", async () => {
     const access = (await lab.outputs()).hosts[names[1]] ?? assert.fail();
     const jump = access.jump ?? assert.fail();
     const config = parseConfig({ project: "dockernet", stack: "doctor" }, {});
@@ -232,10 +239,8 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
     const stranger = join(work, "stranger");
     writeFileSync(stranger, server.strangerKey, { mode: 0o600 });
     const hostKey = server.otherKey.trim();
-    const [there, other] = [
-      `through jump host 127\\.0\\.0\\.1, ${addresses[1]}`,
-      "shows the host key SHA256:\\S+, and the",
-    ];
+    const there = `through jump host 127\\.0\\.0\\.1, ${addresses[1]}`;
+    const other = "shows the host key SHA256:\\S+, and the";
     for (const [change, expected] of [
       [{ jump: { ...jump, port: 1 } }, "ssh: jump host 127\\.0\\.0\\.1:1: connection refused$"],
       [
@@ -285,13 +290,13 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
     assert.equal(await etcdctl(2, "get --print-value-only kept"), "yes");
   }
 
-  it("keeps its cluster and its keys when a host gets another address", () =>
+  it("keeps the etcd cluster and its data when a host's address changes", () =>
     moves(21, false)).timeout(600_000);
 
-  it("keeps its overlay when a host gets another address while it gossips at the old one", () =>
+  it("keeps the overlay working when a host gets a new address while its engine still gossips on the old address", () =>
     moves(22, true)).timeout(600_000);
 
-  it("restores the hosts to their previous state", async () => {
+  it("leaves no trace on the hosts after a destroy", async () => {
     await lab.stack.destroy();
     assert.deepEqual(await traces(), clean);
   });

@@ -24,14 +24,15 @@ describe("lab graph", function () {
     environment = await sharedEnvironment();
   });
 
-  it("shows addresses, veth pairs and bridges of the engine and the kernel", async () => {
+  it("shows the addresses, veth pairs and bridges that the engine and the kernel report", async () => {
     const model = await look();
     const broken = [...model.nodes, ...model.links].filter(({ state }) => state !== "up");
     assert.deepEqual(
       broken.map(({ id, state }) => [id, state]),
       [],
     );
-    const [containers, networks] = [await here().containers(), await here().networks()];
+    const containers = await here().containers();
+    const networks = await here().networks();
     const { live } = find(model, cable("peer5", name("bridge-net"))) ?? {
       live: {} as Record<string, string>,
     };
@@ -50,8 +51,9 @@ describe("lab graph", function () {
     assert.equal(model.checks.length, (await environment.outputs()).checks.length);
   });
 
-  it("shows stopped, missing and unexpected objects, and the route on which a ping fails", async () => {
-    const [network, stranger] = [name("ports-net"), name("stranger")];
+  it("marks stopped, missing and unexpected objects, and the link on which a check fails", async () => {
+    const network = name("ports-net");
+    const stranger = name("stranger");
     const labels = Object.entries({
       "dockernet.project": "dockernet",
       "dockernet.stack": environment.name,
@@ -87,12 +89,16 @@ describe("lab graph", function () {
       assert.equal(find(model, `container:${stranger}`)?.state, "unexpected");
       assert.equal(find(model, cable("stranger", network))?.state, "unexpected");
       assert.equal(find(model, `container:${name("peer5")}`)?.state, "up");
-      // The checks have sent packets before.
+      // The packet counter is above zero because the checks have already sent packets.
       assert.ok(Number(find(model, cable("peer5", name("bridge-net")))?.live.txPackets) > 0);
       const args = ["graph", environment.name, "--live", "--lab", "ports", "--format", "dot"];
       await assert.rejects(
         run("lab", args, { cwd: PROJECT, env: environment.env }),
-        (error: { stdout?: string }) => /failed: 6\.2-published/.test(String(error.stdout)),
+        ({ code, stdout, stderr }) => {
+          assert.equal(code, 1);
+          assert.match(stdout, /failed: 6\.2-published/);
+          return naming(name("web"), "6.2-published")({ message: stderr });
+        },
       );
     } finally {
       await run("docker", ["rm", "--force", stranger]);
@@ -100,8 +106,9 @@ describe("lab graph", function () {
     }
   });
 
-  it("marks somebody's container and a link made by hand as undeclared, and destroy names that container", async () => {
-    const [network, visitor] = [name("ports-net"), name("visitor")];
+  it("marks an unrelated container and a manual network connection as undeclared, and a destroy refuses and names that container", async () => {
+    const network = name("ports-net");
+    const visitor = name("visitor");
     const image = await run("docker", ["inspect", "--format", "{{.Image}}", name("test5")]);
     await run("docker", [
       "run",
@@ -144,7 +151,7 @@ describe("lab graph", function () {
     }
   });
 
-  it("draws from the state alone if no engine runs", async () => {
+  it("draws the graph from the Pulumi state alone when no engine is reachable", async () => {
     const env = { ...environment.env, DOCKER_HOST: "unix:///nowhere" };
     const drawn = await run("lab", ["graph", environment.name, "--format", "mermaid"], {
       cwd: PROJECT,

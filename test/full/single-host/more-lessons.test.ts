@@ -3,7 +3,7 @@ import type { Environment } from "../../support/environment/environment.ts";
 import { LABS, sharedEnvironment } from "../../support/environment/singleHost.ts";
 import { shownAsPrinted } from "../../support/lessons/shown.ts";
 
-describe("the single-host lessons that the gate leaves out, with every command in order", function () {
+describe("the single-host lessons that the gate tier does not run, with all of their commands run in order", function () {
   this.timeout(300_000);
   let lab: Environment;
   beforeEach(async () => {
@@ -11,6 +11,7 @@ describe("the single-host lessons that the gate leaves out, with every command i
   });
 
   for (const lesson of LESSONS.filter((each) => LABS.includes(each) && each !== "bridge")) {
-    it(`docs/course/${lesson}.md shows what its commands print`, () => shownAsPrinted(lesson, lab));
+    it(`prints the output that docs/course/${lesson}.md shows for each command`, () =>
+      shownAsPrinted(lesson, lab));
   }
 });

@@ -5,7 +5,10 @@ import { labCommand, type Outcome, planned } from "../../support/environment/lab
 import { mutationsOf } from "../../support/environment/mutations.ts";
 import { sharedEnvironment } from "../../support/environment/singleHost.ts";
 
-/** Mutations that are applied together, in an order in which none undoes another. */
+/**
+ * Faults in the environment's own objects. The test applies these faults together, in an order in
+ * which no fault undoes another.
+ */
 const OURS = [
   "redis is on its network without its name",
   "the loopback of a namespace and of a container is set down",
@@ -22,7 +25,10 @@ const RULES = [
   "packets to the outside keep their private source address",
   "one bridge lets the other's containers in",
 ];
-/** Faults caused by objects or rules of another owner, and two of the environment's own. */
+/**
+ * Faults caused by containers or firewall rules that the environment does not own, plus two faults
+ * in the environment's own objects.
+ */
 const FOREIGN = [
   ...RULES,
   "containers that should be isolated, or the host's, are on a bridge and published",
@@ -30,7 +36,8 @@ const FOREIGN = [
   "containers are moved from their network to another one",
 ];
 /**
- * Containers of another owner in place of the lab's, and all faults that are in neither list above.
+ * Faults that replace a lab's containers with unrelated containers, plus all faults that are in
+ * neither `OURS` nor `FOREIGN`.
  */
 const REPLACED = [
   "containers of the user-defined bridge are on a second network",
@@ -40,7 +47,7 @@ const REPLACED = [
   "a back end is published and a front end is not",
 ];
 
-describe("lab recover: an environment that was broken by hand", function () {
+describe("lab recover on an environment that was broken by hand", function () {
   this.timeout(600_000);
   let lab: Environment;
   const mutations = mutationsOf(() => lab);
@@ -57,8 +64,9 @@ describe("lab recover: an environment that was broken by hand", function () {
     return Number(hits);
   };
   /**
-   * A container that `up` connects again also keeps the connection that was made by hand. The
-   * restart gives it eth0 back.
+   * Disconnects and restarts the containers on the scratch network, then removes the network. A
+   * container that `up` reconnects also keeps its manual connection, and needs the restart to get
+   * eth0 back.
    */
   const removeScratch = async () => {
     const attached = await run("docker", [
@@ -83,7 +91,8 @@ describe("lab recover: an environment that was broken by hand", function () {
   beforeEach(async () => {
     lab = await sharedEnvironment();
   });
-  // What is not the environment's own would outlast it.
+  // After a failed test, remove the rules, containers and networks that the environment does not
+  // own, because a destroy would leave them behind.
   afterEach(async function () {
     if (this.currentTest?.state !== "failed") return;
     for (const { what, undo } of mutations)
@@ -96,13 +105,13 @@ describe("lab recover: an environment that was broken by hand", function () {
     await run("docker", ["network", "rm", named("public")]).catch(() => {});
   });
 
-  it("does nothing if there is no fault", async () => {
+  it("reports nothing to recover and exits with 0 when all checks pass", async () => {
     const { code, stdout } = await recover();
     assert.match(stdout, /\d+ checks pass, nothing to recover/);
     assert.equal(code, 0);
   });
 
-  it(`${OURS.length} faults at once: explains, changes nothing without --yes, then repairs them and keeps the hits`, async () => {
+  it(`reports ${OURS.length} simultaneous faults and asks for --yes, then repairs them and keeps the hit count`, async () => {
     const objects = await lab.objects();
     const hits = await visit();
     await breakBy(OURS);
@@ -117,11 +126,11 @@ describe("lab recover: an environment that was broken by hand", function () {
     assert.equal(repaired.code, 0);
     assert.ok((await visit()) > hits, "the hits are lost");
     assert.deepEqual(await lab.objects(), objects);
-    // The second network is not the lab's, so it is kept.
+    // The environment does not own the scratch network, so `lab recover` has kept that network.
     await removeScratch();
   });
 
-  it("names objects of other owners with the command that removes them, and all checks pass after it ran", async () => {
+  it("prints removal commands for containers and rules that the environment does not own, and recovers once they are run", async () => {
     await breakBy(FOREIGN);
     assert.ok((await planned(lab)).includes("container-detached"));
     const plan = JSON.parse((await recover("--json")).stdout) as { foreign: { fix: string }[] };
@@ -147,7 +156,7 @@ describe("lab recover: an environment that was broken by hand", function () {
     await removeScratch();
   });
 
-  it("has a repair for every mutation", async () => {
+  it("repairs the remaining faults, so that every defined mutation is covered", async () => {
     assert.deepEqual(
       mutations
         .map(({ what }) => what)

@@ -43,15 +43,16 @@ describe("two environments with all single-host labs, and a third that conflicts
     return links.map(({ ifname }) => ifname);
   };
 
-  it("the first passes its checks, and a second preview shows no change", async () => {
+  it("passes the first environment's checks, and previews no changes with or without a refresh", async () => {
     assert.deepEqual(failures(await one.verify()), []);
     await twiceUnchanged(one);
   });
 
-  it("another clone with the same backend shows no change", async () => {
+  it("previews no changes from another clone that uses the same backend", async () => {
     const { folder, remove } = await makeClone();
     try {
-      // Git ignores the settings of tests.
+      // Copy the settings file, because Git ignores the settings files of tests and the clone lacks
+      // the file.
       const settings = join("stacks", `Pulumi.${one.name}.yaml`);
       copyFileSync(join(PROJECT, settings), join(folder, settings));
       const preview = ["preview", "--expect-no-changes", "--non-interactive", "--stack", one.name];
@@ -61,7 +62,7 @@ describe("two environments with all single-host labs, and a third that conflicts
     }
   });
 
-  it("lab explain describes its objects, and the results of ping and TCP connections to them", async () => {
+  it("describes containers, namespaces, addresses and ports in `lab explain`, with ping and TCP results", async () => {
     const outputs = await one.outputs();
     const tell = async (object: string, port?: number) =>
       (await explain(one.name, outputs, object, port)).text;
@@ -82,7 +83,8 @@ describe("two environments with all single-host labs, and a third that conflicts
       )[0] ?? "";
     assert.match(await tell(address), /^Owner: .*-test5 .* bridge$/m);
     assert.match(await tell("127.0.0.1"), /^127\.0\.0\.1 is a loopback address/);
-    // Found first: an address without an owner would be probed, outside of this machine.
+    // Look up the address's owner first. Explaining an address that has no owner would send probes
+    // outside this machine.
     const context = contextOf(one.name, outputs);
     const inNamespace = await findAddress(context, context.hosts, "192.168.1.2");
     assert.match(inNamespace?.id ?? "", /^namespace:.*-test2$/);
@@ -94,11 +96,11 @@ describe("two environments with all single-host labs, and a third that conflicts
     await assert.rejects(tell("no-such-thing"), / no-such-thing\b.* \[KIND:\]NAME/);
   });
 
-  it("the second comes up beside it, and neither affects the other", async () => {
+  it("deploys the second environment next to the first without either affecting the other", async () => {
     const before = await one.objects();
     await two.stack.up();
-    // A change makes the reservation check again; the environment's own containers do not conflict,
-    // published or not.
+    // Changing a subnet makes the address reservation check for conflicts again. The environment's
+    // own containers and published ports must not count as conflicts.
     two.settle({ ...ALL, links: { subnet: "10.127.255.0/24" } });
     await two.stack.up();
     for (const each of [two, one]) assert.deepEqual(failures(await each.verify()), []);
@@ -106,7 +108,7 @@ describe("two environments with all single-host labs, and a third that conflicts
     assert.equal((await two.objects()).length, before.length);
   });
 
-  it("a third with overlapping settings is refused with the holder's name, and creates nothing", async () => {
+  it("refuses a third environment whose subnet overlaps the first, names the network and its owner, and creates nothing", async () => {
     const subnet = await run("docker", [
       "network",
       "inspect",
@@ -127,7 +129,7 @@ describe("two environments with all single-host labs, and a third that conflicts
     }
   });
 
-  it("removing a container on docker0 removes exactly one of its ports", async () => {
+  it("removes exactly one port from docker0 when a container on that bridge stops", async () => {
     const before = await ports();
     await run("docker", ["stop", `dockernet-${two.name}-test6`]);
     const left = await ports();
@@ -139,15 +141,15 @@ describe("two environments with all single-host labs, and a third that conflicts
     await run("docker", ["start", `dockernet-${two.name}-test6`]);
   });
 
-  it("the second is destroyed, and the first is unchanged", async () => {
+  it("still passes the first environment's checks after the second is destroyed", async () => {
     await two.stack.destroy();
     assert.deepEqual(await two.objects(), []);
     assert.deepEqual(failures(await one.verify()), []);
   });
 
   /**
-   * Another value for each setting of the single-host labs except their hosts, which
-   * overlay/placed.test.ts changes.
+   * Returns a non-default value for each setting of the single-host labs. The host settings are
+   * left out, because overlay/placed.test.ts covers them.
    */
   const others = () => {
     const identity = { project: "dockernet", stack: one.name };
@@ -165,7 +167,7 @@ describe("two environments with all single-host labs, and a third that conflicts
     };
   };
 
-  it("the first passes its checks after a change of each of its settings, and after they change back", async () => {
+  it("passes the first environment's checks after a random subset of its settings changes, and after they change back", async () => {
     const changes = Object.entries(others());
     for (const [name, values] of changes) {
       const keys = keysAt([name]).filter((key) => key !== "host" && key !== "redisHost");

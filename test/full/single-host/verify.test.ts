@@ -32,7 +32,7 @@ describe("lab verify on a running environment", function () {
     lab = await sharedEnvironment();
   });
 
-  it("runs only the selected checks, in the selected format, and prints nothing else", async () => {
+  it("runs only the checks that --only selects, and prints nothing but valid JSON or TAP", async () => {
     const [json, tap] = await Promise.all([
       verify("--json", "--only", "7.1"),
       verify("--format", "tap", "--only", "4.1"),
@@ -51,7 +51,7 @@ describe("lab verify on a running environment", function () {
     );
   });
 
-  it("exits with 2 if nothing matches the selection", async () => {
+  it("exits with 2 when --only matches no check, or when the options are invalid", async () => {
     const { code, out, error } = await verify("--only", "nowhere");
     assert.deepEqual([code, out], [2, ""]);
     assert.match(error, /^error: .* nowhere\b.*\n {2}labs: .*isolation.*\n {2}rows: .*\n {2}ids: /);
@@ -59,7 +59,7 @@ describe("lab verify on a running environment", function () {
     assert.equal((await verify("--timeout", "1")).code, 2);
   });
 
-  it("--matrix confirms Docker's isolation rules", async () => {
+  it("--matrix finds every pair reachable or isolated as Docker's rules predict", async () => {
     const pairs = await reachMatrix(await lab.outputs());
     const wrong = pairs.filter((pair) => !isAsExpected(pair));
     assert.deepEqual(wrong, []);
@@ -68,7 +68,7 @@ describe("lab verify on a running environment", function () {
       assert.ok(tried.filter((pair) => pair.expected === expected).length > 10);
   });
 
-  it("--matrix detects a bridge that accepts another one's containers, and a stopped container", async () => {
+  it("--matrix detects firewall rules that let traffic cross between bridges, and a stopped container", async () => {
     const rule = [
       "DOCKER-USER",
       "-p",
@@ -116,7 +116,7 @@ describe("lab verify on a running environment", function () {
     }
   });
 
-  it("--watch prints each change with its time, and exits with the code of the last round", async () => {
+  it("--watch prints each changed result with a timestamp, and on Ctrl-C exits with the last round's code", async () => {
     const child = verifying("--watch", "1", "--only", "7.2-socket", "7.2-stack");
     const lines: string[] = [];
     child.stdout.on("data", (data) => lines.push(...String(data).trim().split("\n")));

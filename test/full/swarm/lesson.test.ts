@@ -1,8 +1,8 @@
 import { sharedEnvironment } from "../../support/environment/swarm.ts";
 import { shownAsPrinted } from "../../support/lessons/shown.ts";
 
-describe("the lesson on Swarm, with every command in order", function () {
+describe("the Swarm lesson, with all of its commands run in order", function () {
   this.timeout(900_000);
-  it("docs/course/swarm.md shows what its commands print", async () =>
+  it("prints the output that docs/course/swarm.md shows for each command", async () =>
     shownAsPrinted("swarm", await sharedEnvironment()));
 });

@@ -15,7 +15,7 @@ describe("services on the swarm lab", function () {
   let lab: Environment;
   const pulumi = (...args: string[]) =>
     run("pulumi", [...args, "--stack", lab.name], { cwd: PROJECT, env: lab.env });
-  /** Asserts that the hit counter loses no hit of 200 clients while something happens to it. */
+  /** Asserts that the hit counter counts every request of 200 clients while `disturb` runs. */
   const countsAll = async (disturb: () => Promise<unknown>) =>
     assertCounted(await underLoad(await counterOf(lab), disturb));
 
@@ -23,7 +23,10 @@ describe("services on the swarm lab", function () {
     lab = await sharedEnvironment();
   });
 
-  /** A service in a program of a user's own, with the image of a container. */
+  /**
+   * Creates a separate stack for a user's own swarm service. The service uses the image of the
+   * lab's `outsider` container.
+   */
   const serviceStack = async (serviceName: string) => {
     const { hosts } = await lab.outputs();
     const clusterId = await runOn(lab, 1, "docker", "info", "--format", "{{.Swarm.Cluster.ID}}");
@@ -31,7 +34,7 @@ describe("services on the swarm lab", function () {
     return makeServiceStack(hosts[NODES[0]] ?? assert.fail(), { serviceName, clusterId, image });
   };
 
-  it("fails an up of a service whose tasks end soon, with their output, and takes an update back to it", async () => {
+  it("fails with the tasks' output when a service or a job exits with an error, and rolls back the failed creation or update", async () => {
     const own = await serviceStack("short");
     const ends = {
       command: ["sh", "-c", "sleep 2; echo no database >&2; exit 1"],
@@ -70,7 +73,7 @@ describe("services on the swarm lab", function () {
     }
   });
 
-  it("gives a task a secret and a config, replaces both by a change, and removes them with their service", async () => {
+  it("mounts a secret and a config in a task, replaces both when their content changes, and removes both with the service", async () => {
     const files = await serviceStack("files");
     const kept = (kind: string) => runOn(lab, 1, "docker", kind, "ls", "--format", "{{.Name}}");
     const inTask = (command: string) =>
@@ -96,7 +99,8 @@ describe("services on the swarm lab", function () {
       assert.match(said[2] ?? "", /^files\.password\.[0-9a-f]{12}$/);
       said.push(await up("second-one\n"));
       assert.equal(await read(), "second-one\nof second-one\n\n440:65534:0");
-      const [secrets, configs] = [await kept("secret"), await kept("config")];
+      const secrets = await kept("secret");
+      const configs = await kept("config");
       assert.match(secrets, /^files\.password\.[0-9a-f]{12}$/);
       assert.match(configs, /^files\.site\.conf\.[0-9a-f]{12}$/);
       assert.notEqual(secrets, said[2], "another content has another name");
@@ -111,7 +115,7 @@ describe("services on the swarm lab", function () {
     assert.equal(`${await kept("secret")}${await kept("config")}`, "");
   });
 
-  it("answers the clients of a load balancer while web is updated, and counts every hit", () =>
+  it("serves load-balanced clients and counts every hit while the web service is updated", () =>
     countsAll(async () => {
       lab.settle({ labs: ["swarm"], swarm: { environment: { RELEASE: "2" } } });
       await pulumi(
@@ -127,7 +131,7 @@ describe("services on the swarm lab", function () {
       assert.ok(!stdout.includes(SECRET));
     }));
 
-  it("gives tasks a secret variable, which like the swarm's token is in no file of the backend and in no preview", async () => {
+  it("passes a secret variable to tasks, and keeps that secret and the swarm's join token out of backend files and previews", async () => {
     const token = await runOn(lab, 1, "docker", "swarm", "join-token", "--quiet", "worker");
     const variables =
       "docker exec $(docker ps -q --filter label=com.docker.swarm.service.name=web) env";
@@ -145,6 +149,6 @@ describe("services on the swarm lab", function () {
     }
   });
 
-  it("answers them while the engine of a worker is killed and comes back, and counts every hit", () =>
+  it("serves load-balanced clients and counts every hit while a worker's engine is killed and restarts", () =>
     countsAll(() => killEngine(lab)));
 });

@@ -11,7 +11,7 @@ import { NODES, runOn } from "../../support/environment/onNode.ts";
 import { sharedEnvironment } from "../../support/environment/swarm.ts";
 import { losingImageOf } from "../../support/swarm/lostImage.ts";
 
-describe("the swarm lab, changed by hand", function () {
+describe("the swarm lab after manual changes", function () {
   this.timeout(400_000);
   let lab: Environment;
   const hits = async () =>
@@ -23,7 +23,7 @@ describe("the swarm lab, changed by hand", function () {
     lab = await sharedEnvironment();
   });
 
-  it("detects an outsider on the network, and a second test12, which it does not remove", async () => {
+  it("fails two checks when `outsider` joins the overlay and a second test12 exists, and does not remove that test12", async () => {
     await runOn(lab, 1, "docker", "network", "connect", "demo", "outsider");
     await runOn(
       lab,
@@ -38,12 +38,13 @@ describe("the swarm lab, changed by hand", function () {
     assert.deepEqual(failed, ["9.8-outsider", "11.3-namesake"]);
   });
 
-  it("has a check that fails for each container that is cut off", () => noticesEachCutOff(lab));
+  it("fails a check whenever any one container's incoming packets are dropped", () =>
+    noticesEachCutOff(lab));
 
-  it("keeps a container that gets the name which a check is about to try", () =>
+  it("keeps a container that someone creates under the name that a check is about to use", () =>
     keepsLatecomer(lab, "namesake"));
 
-  it("explains a service that was scaled and a node that was drained by hand, and one up repairs both", async () => {
+  it("explains a manually scaled service and a manually drained node, and repairs both in one update", async () => {
     await runOn(lab, 1, "docker", "service", "scale", "--detach", "web=1");
     await runOn(lab, 1, "docker", "node", "update", "--availability", "drain", NODES[1]);
     const { checks, hosts } = await lab.outputs();
@@ -55,11 +56,12 @@ describe("the swarm lab, changed by hand", function () {
     await repairedByUp(lab, ["swarm-roles", "web"]);
   });
 
-  it("one up repairs the network and the services, all removed by hand, and keeps the hits", async () => {
+  it("recreates a manually removed network and services in one update, and keeps the hit count", async () => {
     const before = await hits();
     await runOn(lab, 2, "docker", "rm", "--force", "test13");
     await runOn(lab, 1, "sh", "-c", "docker rm --force test12; docker service rm web redis");
-    // An engine has it for a while after the managers have not.
+    // Retry until the network is gone, because an engine keeps the network for a while after the
+    // swarm managers have removed it.
     const gone = "docker network rm demo; ! docker network inspect demo";
     await runOn(
       lab,
@@ -73,7 +75,7 @@ describe("the swarm lab, changed by hand", function () {
     assert.ok((await hits()) > before);
   });
 
-  it("recovers a worker that has lost a service's image, and one that has left", async () => {
+  it("recovers a worker that has lost a service's image and has then left the swarm", async () => {
     await runOn(lab, 2, "sh", "-c", losingImageOf("web"));
     await eventually(
       async () => assert.ok((await planned(lab)).includes("image-missing")),
@@ -83,7 +85,7 @@ describe("the swarm lab, changed by hand", function () {
     await recovered(lab, "node-left");
   });
 
-  it("recovers a worker whose container was removed: it is the same node, with its tasks", async () => {
+  it("recovers a worker with the same swarm node id after its practice node container is removed", async () => {
     const id = () => runOn(lab, 1, "docker", "node", "inspect", "--format", "{{.ID}}", NODES[1]);
     const before = await id();
     await run("docker", ["rm", "--force", `dockernet-${lab.name}-${NODES[1]}`]);
