@@ -4,8 +4,9 @@ import { parse } from "yaml";
 type Settings = Record<string, unknown>;
 
 /**
- * Follows a fix that names settings as `dockernet:KEY: VALUE`. Returns the settings of each update
- * that the fix asks for; `then` begins the next update.
+ * Applies the fix of a finding to `settings`, and returns the resulting settings for each update
+ * that the fix asks for. The fix names settings as `dockernet:KEY: VALUE`, and separates two
+ * updates with `; then `.
  */
 export function settingsAfter(fix: string, settings: Settings): Settings[] {
   let current = settings;

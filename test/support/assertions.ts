@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { setTimeout } from "node:timers/promises";
 import { suiteState } from "./suiteState.ts";
 
-/** Asserts that something fails, and returns its message. */
+/** Asserts that the promise rejects, and returns the error's message. */
 export const messageOf = (failing: Promise<unknown>): Promise<string> =>
   failing.then(
     () => assert.fail("no error"),
@@ -10,23 +10,23 @@ export const messageOf = (failing: Promise<unknown>): Promise<string> =>
   );
 
 /**
- * For `assert.throws` and `assert.rejects`: an error whose message has these values, in this order
- * and in any words.
+ * Returns a validator for `assert.throws` and `assert.rejects`. The error's message must contain
+ * the given values in the given order, and may have any wording around the values.
  */
 export const naming =
   (...values: readonly string[]) =>
   ({ message }: Pick<Error, "message">): true => {
     let rest = message;
     for (const value of values) {
-      assert.ok(rest.includes(value), `no ${value} in its place: ${message}`);
+      assert.ok(rest.includes(value), `${value} is missing or out of order in: ${message}`);
       rest = rest.slice(rest.indexOf(value) + value.length);
     }
     return true;
   };
 
 /**
- * Repeats assertions until they hold. A command in them may fail meanwhile; a mistake of the test
- * ends it at once.
+ * Retries `assertions` until they pass or `withinMs` has elapsed. A failed assertion or command is
+ * retried, but a bug in the test (a TypeError or ReferenceError) is thrown immediately.
  */
 export async function eventually(
   assertions: () => unknown,
@@ -38,7 +38,7 @@ export async function eventually(
       await assertions();
       return;
     } catch (error) {
-      // A TypeError with a cause is how fetch says that nobody answers.
+      // fetch reports a failed connection as a TypeError with a `cause`, which is not a test bug.
       const isMistake =
         (error instanceof TypeError && !error.cause) || error instanceof ReferenceError;
       if (isMistake || suiteState.isInterrupted || Date.now() >= end) throw error;

@@ -2,7 +2,7 @@ type Bad = readonly [setting: string, settings: Readonly<Record<string, unknown>
 
 const HOST = { name: "a", address: "10.0.0.1", hostKey: "ssh-ed25519 A" };
 
-/** Blocks that no network of a lab may have (RFC 6890). */
+/** Special-purpose address ranges (RFC 6890), which no network of a lab may use. */
 const SPECIAL = [
   "0.0.0.0/8",
   "127.0.0.0/8",
@@ -19,7 +19,10 @@ const SPECIAL = [
   "192.0.0.0/8",
 ];
 
-/** Settings that are refused: the one that a line of the message names, and all of them. */
+/**
+ * Invalid configurations. Each entry has the name of the setting that the error message must blame,
+ * followed by the complete settings to validate.
+ */
 export const BAD_SETTINGS: readonly Bad[] = [
   ...SPECIAL.flatMap((block): Bad[] => [
     ["bridge.outside", { bridge: { outside: block } }],
@@ -174,7 +177,10 @@ export const BAD_SETTINGS: readonly Bad[] = [
   ["swarm.managers", { labs: ["swarm"], swarm: { managers: 3 } }],
 ];
 
-/** Settings as Pulumi hands them over: texts, with lists and maps as JSON. */
+/**
+ * Converts settings to the form in which Pulumi passes them to a program: every value is a string,
+ * and lists and maps are JSON.
+ */
 export const asPulumi = (settings: Readonly<Record<string, unknown>>): Record<string, string> =>
   Object.fromEntries(
     Object.entries(settings).map(([key, value]) => [
@@ -183,6 +189,6 @@ export const asPulumi = (settings: Readonly<Record<string, unknown>>): Record<st
     ]),
   );
 
-/** The line of a message that names a setting. */
+/** Returns a pattern for the line of a validation error that blames the given setting. */
 export const refused = (setting: string): RegExp =>
   new RegExp(`^ +${setting.replaceAll(".", "\\.")}: `, "m");

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { type BrowserContext, chromium, type Page } from "playwright-core";
 import { which } from "../../toolchain/run.ts";
 
-/** Options for the host's Chromium: run as root, headless, and without its own network requests. */
+/** Flags that let this machine's Chromium run headless as root, with no background requests. */
 const ARGS = [
   "--no-sandbox",
   "--disable-gpu",
@@ -15,14 +15,12 @@ const ARGS = [
   "--disable-sync",
 ];
 
-/**
- * A browser with a separate profile, and one page that records the browser's errors and requests.
- */
+/** A Chromium with a temporary profile and one page, whose errors and requests are recorded. */
 export interface Browser {
   readonly page: Page;
-  /** Console messages and uncaught errors since the last call. */
+  /** Returns the page's console messages, dialogs and uncaught errors since the previous call. */
   readonly complaints: () => string[];
-  /** Requested URLs since the last call. */
+  /** Returns the URLs that the page has requested since the previous call. */
   readonly requests: () => string[];
   readonly close: () => Promise<void>;
 }
@@ -37,7 +35,8 @@ export async function openBrowser(): Promise<Browser> {
     timeout: 60_000,
   });
   const page = context.pages()[0] ?? (await context.newPage());
-  const [complaints, requests]: [string[], string[]] = [[], []];
+  const complaints: string[] = [];
+  const requests: string[] = [];
   page.on("console", (message) => complaints.push(`${message.type()}: ${message.text()}`));
   page.on("pageerror", (error) => complaints.push(error.message));
   page.on("dialog", (dialog) => {

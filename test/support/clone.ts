@@ -5,19 +5,20 @@ import { run } from "../../components/lib/util/run.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 
 /**
- * A sh command that packs the checkout `$1`, including uncommitted changes, without ignored files.
+ * A shell command that writes the Git checkout in `$1` to standard output as a tar archive. The
+ * archive includes uncommitted changes and omits the files that Git ignores.
  */
 export const PACK = `git -C "$1" ls-files -z --cached --others --exclude-standard --deduplicate |
   tar -c -C "$1" --null --ignore-failed-read --files-from -`;
 
-/** Copies what {@link PACK} packs of this checkout into a folder. */
+/** Copies this checkout into a folder, with uncommitted changes and without ignored files. */
 export async function copyCheckout(folder: string): Promise<void> {
   await run("sh", ["-euc", `${PACK} | tar -x -C "$2"`, "sh", PROJECT, folder]);
 }
 
 /**
- * A copy of the checkout with uncommitted changes, without a set-up, and with the installed
- * packages.
+ * Copies this checkout, with uncommitted changes, into a temporary folder. The copy shares this
+ * checkout's node_modules through a symlink, but `npm run setup` has not run in the copy.
  */
 export async function makeClone(): Promise<{
   readonly folder: string;

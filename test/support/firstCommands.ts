@@ -9,7 +9,10 @@ import { scratchFolder } from "./workshop.ts";
 
 const TARBALL = `${manifest.name}-${manifest.version}.tgz`;
 
-/** Tests what a user types first in a fresh clone, on a machine with these versions. */
+/**
+ * Defines tests of the first commands that a user runs in a fresh clone, with the given versions of
+ * Node.js and npm.
+ */
 export function describeFirstCommands(stock: Stock): void {
   describe(`a fresh clone with Node.js ${stock.node} and npm ${stock.npm}`, function () {
     this.timeout(600_000);
@@ -26,13 +29,13 @@ export function describeFirstCommands(stock: Stock): void {
       assert.equal(await shell("node --version; npm --version"), `v${stock.node}\n${stock.npm}`);
     });
 
-    it("sets itself up, and then has the commands lab and pulumi", async () => {
+    it("provides the commands lab and pulumi after npm run setup", async () => {
       await shell("npm run setup");
       assert.match(await shell("npx --no -- lab --help"), /\bverify\b/);
       assert.match(await shell("npx --no -- pulumi preview --help"), /--expect-no-changes/);
     });
 
-    it("has a program that this Node.js loads, as it must for the user's own CLI", async () => {
+    it("loads main.js with this Node.js, as a user's own Pulumi CLI would", async () => {
       const load = "console.log(typeof (await import(process.argv[1])).default)";
       assert.equal(await shell(`node --input-type=module --eval '${load}' ./main.js`), "function");
     });

@@ -2,12 +2,15 @@ import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 
-/** An imitation of Pulumi Cloud that has only empty stacks. A user's token is the user's name. */
+/**
+ * A mock of Pulumi Cloud in which every stack is empty. A user's access token is simply the user's
+ * name.
+ */
 export interface PulumiCloud {
   readonly url: string;
-  /** Each as `OWNER/PROJECT/STACK`. */
+  /** The stacks that exist in the mock, each as `OWNER/PROJECT/STACK`. */
   readonly stacks: Set<string>;
-  /** The users whose tokens are valid. */
+  /** The names of the users whose access tokens the mock accepts. */
   readonly users: Set<string>;
   close(): void;
 }
@@ -17,8 +20,8 @@ type Answer = readonly [status: number, body: object];
 const failure = (code: number): Answer => [code, { code, message: `status ${code}` }];
 
 /**
- * Serves on 127.0.0.1. All users are members of the organization, and cannot see each other's
- * personal stacks.
+ * Starts the Pulumi Cloud mock on 127.0.0.1. Every user belongs to `organization`, and cannot see
+ * the personal stacks of other users.
  */
 export async function servePulumiCloud(organization: string): Promise<PulumiCloud> {
   const stacks = new Set<string>();

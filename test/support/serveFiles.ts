@@ -1,7 +1,7 @@
 import { createReadStream } from "node:fs";
 import { createServer } from "node:http";
 
-/** Serves files at an address by their names. */
+/** Starts an HTTP server at `address` that serves each of the given files under its file name. */
 export async function serveFiles(files: readonly string[], address: string) {
   const server = createServer(({ url = "" }, response) => {
     const found = files.find((file) => file.endsWith(url));

@@ -1,9 +1,10 @@
 import { suiteState } from "./suiteState.ts";
 
 /**
- * Something that the test files of a suite share (test/runner/tiers.ts). The first test that asks
- * makes it, each leaves it as it was, and it is removed after the last. A failed test or hook may
- * have left it broken, so the next one that asks gets a new one.
+ * Returns a getter for a fixture that the test files of one suite share (see test/runner/tiers.ts).
+ * The first call creates the fixture, every test must leave the fixture unchanged, and the fixture
+ * is removed after the last test. A failed test or hook may have broken the fixture, so the next
+ * call after a failure recreates the fixture.
  */
 export function shared<T>(
   make: () => Promise<T>,
@@ -12,7 +13,8 @@ export function shared<T>(
   let current: { readonly made: Promise<T>; readonly failures: number } | undefined;
   const unremoved: Error[] = [];
   const discard = async (old = current) => {
-    // If it could not be made, the test that asked for it has said so.
+    // Ignore a failed creation here, because the test that requested the fixture has already
+    // reported the error.
     const made = await old?.made.catch(() => undefined);
     if (made !== undefined) await remove(made).catch((error) => unremoved.push(error));
   };

@@ -8,18 +8,21 @@ export interface Stock {
   readonly npm: string;
 }
 
-/** The oldest Node.js that `engines` allows, with the npm that it ships. */
+/** The oldest Node.js that `engines` in package.json allows, with the bundled version of npm. */
 export const NODE_20: Stock = { node: "20.19.0", npm: "10.8.2" };
 export const DEBIAN_13: Stock = { node: "20.19.2", npm: "9.2.0" };
 export const NEWEST: Stock = { node: "26.15.1", npm: "12.2.3" };
 
-/** Whether npm or the project's commands have put this folder on PATH. */
+/**
+ * Returns true if a PATH entry is inside node_modules, which means that npm or this project's
+ * commands added the entry.
+ */
 export const isPackageFolder = (folder: string): boolean =>
   folder.split(sep).includes("node_modules");
 
 /**
- * Installs these versions in a temporary folder, and returns the folder that has `node`, `npm` and
- * `npx`.
+ * Installs the given versions of Node.js and npm in a temporary folder, and returns the folder that
+ * contains `node`, `npm` and `npx`.
  */
 export async function installStock({ node, npm }: Stock): Promise<string> {
   const folder = scratchFolder();
@@ -36,7 +39,7 @@ export async function installStock({ node, npm }: Stock): Promise<string> {
   return join(folder, "node_modules", ".bin");
 }
 
-/** A PATH with the commands of that folder, and none of this checkout's. */
+/** Returns a PATH that starts with the folder `commands` and omits this checkout's commands. */
 export function pathWith(commands: string): string {
   const system = (process.env.PATH ?? "")
     .split(delimiter)

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, realpathSync, symlinkSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { scratchFolder } from "./workshop.ts";
 
-/** Programs of Linux that macOS lacks, or has with other options. */
+/** Linux programs that macOS either lacks or provides with different options. */
 const LINUX_ONLY = [
   "timeout",
   "flock",
@@ -18,7 +18,7 @@ const LINUX_ONLY = [
   "ss",
 ];
 
-/** This PATH without those programs. */
+/** Returns the current PATH with the Linux-only programs hidden, to imitate a macOS workstation. */
 export function pathWithoutGnu(): string {
   const folders = (process.env.PATH ?? "").split(delimiter).filter((folder) => existsSync(folder));
   return [...new Set(folders.map((folder) => realpathSync(folder)))]

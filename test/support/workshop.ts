@@ -6,7 +6,7 @@ import { run } from "../../components/lib/util/run.ts";
 
 export const uniqueName = (prefix: string): string => `${prefix}-${randomBytes(4).toString("hex")}`;
 
-/** A temporary folder, which is removed when this process exits. */
+/** Creates a temporary folder, which is removed when this process exits. */
 export function scratchFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), "dockernet-"));
   if (folders.push(folder) === 1) process.on("exit", removeFolders);
@@ -19,14 +19,17 @@ function removeFolders(): void {
   for (const folder of folders) rmSync(folder, { recursive: true, force: true });
 }
 
-/** What a test needs to stay out of the way of all others. */
+/**
+ * A unique name, a random subnet and a temporary folder, which keep one test from colliding with
+ * other tests.
+ */
 export interface Workshop {
-  /** Part of the names of everything that it creates. */
+  /** A unique name, which the test includes in the name of every object that the test creates. */
   readonly name: string;
-  /** Outside the range from which environments take theirs. */
+  /** A random /24 subnet outside the range from which environments take their default subnets. */
   readonly subnet: string;
   readonly work: string;
-  /** A place for a key, in `work`. */
+  /** A path inside the folder `work` at which the test can create an SSH key. */
   readonly keyFile: string;
 }
 
@@ -36,7 +39,7 @@ export function workshop(prefix = "test"): Workshop {
   return { name: uniqueName(prefix), subnet, work, keyFile: join(work, "keys", "id_ed25519") };
 }
 
-/** Ids of the containers, networks and volumes that have this in their names. */
+/** Returns the ids of the containers, networks and volumes whose names contain `name`. */
 export async function leftOf(name: string): Promise<string[]> {
   const lists = ["ps --all", "network ls", "volume ls"].map((list) =>
     run("docker", [...list.split(" "), "--quiet", "--filter", `name=${name}`]),

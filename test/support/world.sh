@@ -1,19 +1,24 @@
 #!/bin/sh
-# A second engine on this machine, with a network, mounts and processes of its own, isolated from
-# tests on the machine itself. Needs root, dockerd, ip, iptables, unshare and nsenter.
-#   world.sh up FOLDER           creates it; FOLDER, which must not exist, holds the engine's data
-#                                and log
-#   world.sh run FOLDER COMMAND  runs a command in it, in the current directory
-#   world.sh down FOLDER         stops all its processes and removes it
-# Variables, each optional: ENGINE, the program of the engine, default dockerd; ENGINE_SETTINGS, its
-# daemon.json, default this machine's; SEED, the data of an engine of the same kind, whose images
-# and build cache are taken over.
+# Manages a "world": a second Docker engine on this machine that runs in separate network, mount and
+# PID namespaces, isolated from tests on the machine itself. Needs root, dockerd, ip, iptables,
+# unshare and nsenter.
+#
+#   world.sh up FOLDER           creates the world, with the engine's data and log in the new FOLDER
+#   world.sh run FOLDER COMMAND  runs a command inside the world, in the current directory
+#   world.sh down FOLDER         stops all processes of the world, and removes the world
+#
+# Variables, all optional:
+#   ENGINE           the engine's executable (default: dockerd)
+#   ENGINE_SETTINGS  the engine's daemon.json (default: this machine's daemon.json)
+#   SEED             the data folder of an engine of the same kind, from which the world takes its
+#                    initial images and build cache
 set -eu
 verb=${1:?usage: world.sh up|run|down FOLDER [COMMAND]}
 folder=${2:?usage: world.sh up|run|down FOLDER [COMMAND]}
 shift 2
 name=lane-$(echo "$folder" | cksum | cut -d ' ' -f 1 | cut -c 1-6)
-# One of the 32768 /30 in the block for network benchmarks (RFC 2544), which no lab uses.
+# Pick one of the 32768 /30 subnets of 198.18.0.0/15 for the world's uplink. That range is reserved
+# for network benchmarks (RFC 2544), so no lab uses the range.
 slot=$((${name#*-} % 32768))
 block=198.$((18 + slot / 16384)).$((slot / 64 % 256))
 near=$block.$((slot % 64 * 4 + 1)) far=$block.$((slot % 64 * 4 + 2))
@@ -23,16 +28,18 @@ inside() {
   nsenter --net="/run/netns/$name" --mount="/proc/$pid/ns/mnt" --pid="/proc/$pid/ns/pid" --wd="$PWD" -- "$@"
 }
 
-# rules -I|-D: inserts or deletes the iptables rules that let packets out of it and back.
+# rules -I|-D: inserts or deletes the iptables rules that forward and masquerade the world's
+# traffic.
 rules() {
   iptables -t nat "$1" POSTROUTING -s "$far" ! -o "$name" -j MASQUERADE
   iptables "$1" FORWARD -i "$name" -j ACCEPT
   iptables "$1" FORWARD -o "$name" -j ACCEPT
 }
 
-# A layer is never written to again, so both engines can share its files by hard links on one file
-# system. An engine mounts its folder on itself, and links do not cross a mount, so they are made
-# below another mount of the root, if that shows the same folder.
+# seed: copies the images and the build cache from SEED. Image layers never change, so both engines
+# can share the layer files through hard links. Hard links cannot cross mounts, and an engine
+# bind-mounts its data folder onto itself, so the links are created through a second mount of /. If
+# linking fails, the layers are copied.
 seed() {
   mkdir "$folder/root"
   # shellcheck disable=SC2016 # the inner shell expands it
@@ -56,13 +63,14 @@ up() {
   ip -n "$name" address add "$far/30" dev eth0
   ip -n "$name" link set eth0 up
   ip -n "$name" route add default via "$near"
-  # Engines with nftables do not set this themselves, and do not start with IPv6 without it.
+  # Enable IPv6 forwarding. An engine that uses nftables does not enable forwarding itself, and
+  # refuses to start with IPv6 while forwarding is off.
   [ ! -e /proc/sys/net/ipv6 ] || ip netns exec "$name" sysctl -qw net.ipv6.conf.all.forwarding=1 net.ipv6.conf.default.forwarding=1
   sysctl -qw net.ipv4.ip_forward=1
   rules -I
 
-  # Its first process is a shell that reaps orphaned processes. It has a /proc and a /sys of its
-  # own, and an empty /run for sockets and the names of network namespaces.
+  # The world's PID 1 is a shell that reaps orphaned processes. The world gets a private /proc and
+  # /sys, and an empty /run for sockets and named network namespaces.
   # shellcheck disable=SC2016 # the inner shell expands it
   setsid nsenter --net="/run/netns/$name" unshare --mount --pid --fork sh -euc '
     mount --make-rprivate /
@@ -101,7 +109,8 @@ down() {
   if [ -s "$folder/pid" ]; then kill -9 "$(cat "$folder/pid")" || :; fi
   rules -D || :
   ip netns delete "$name" || :
-  # The engine's mounts go with its processes, which take a moment to exit.
+  # Retry the removal, because the engine's mounts disappear only after the killed processes have
+  # exited.
   tries=20
   until rm -rf "$folder" 2>/dev/null || [ "$tries" = 0 ]; do
     tries=$((tries - 1))

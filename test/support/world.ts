@@ -10,30 +10,35 @@ import { which } from "../../toolchain/run.ts";
 const WORLD = join(PROJECT, "test", "support", "world.sh");
 const PROGRAMS = ["dockerd", "ip", "iptables", "nsenter", "unshare", "pgrep"];
 
-/** An engine in its own namespaces on this machine (world.sh). */
+/**
+ * A world: a second Docker engine on this machine, isolated in separate namespaces (see world.sh).
+ */
 export interface World {
-  /** Folder for files of the caller; deleted with the world. */
+  /** A temporary folder for the caller's files, which is deleted together with the world. */
   readonly scratch: string;
-  /** Command that runs another command in the world. */
+  /** The command prefix that runs a command inside the world. */
   readonly inside: readonly string[];
   /**
-   * Stops everything in it; happens automatically when this process exits, unless a signal kills
-   * it.
+   * Stops all processes of the world and deletes the world's files. The removal also runs
+   * automatically when this process exits, unless a signal kills this process.
    */
   readonly remove: () => void;
 }
 
-/** Whether this process can create a world in addition to the machine's default engine. */
+/**
+ * Returns true if this process can create a world (an isolated second engine). That requires root,
+ * the machine's default engine, and the programs that world.sh calls.
+ */
 export const canMakeWorld = (): boolean =>
   process.getuid?.() === 0 &&
   process.env.DOCKER_HOST === DEFAULT_ENGINE &&
   PROGRAMS.every((program) => which(program));
 
 /**
- * Creates a world; `env` selects its engine, by default this machine's. With the same engine it
- * starts with the images and the build cache of this machine's engine, otherwise only with the
- * Debian base image: a transferred image is built again anyway, because none of its steps is in the
- * cache.
+ * Creates a world (an isolated second engine). `env` may select another engine version than this
+ * machine's. A world with this machine's engine starts with this machine's images and build cache.
+ * Any other world gets only the Debian base images, because the other images would be rebuilt
+ * anyway without a build cache.
  */
 export async function makeWorld(env: NodeJS.ProcessEnv = {}): Promise<World> {
   const scratch = mkdtempSync(join(tmpdir(), "dockernet-world-"));
@@ -55,7 +60,10 @@ export async function makeWorld(env: NodeJS.ProcessEnv = {}): Promise<World> {
   return { scratch, inside: ["sh", WORLD, "run", folder], remove };
 }
 
-/** Data folder of this machine's engine; undefined if another engine cannot use its layers. */
+/**
+ * Returns the data folder of this machine's engine. Returns undefined unless the storage driver is
+ * overlay2, because a second engine can reuse only overlay2 layers.
+ */
 async function dataOfEngine(): Promise<string | undefined> {
   const [driver, folder] = (
     await run("docker", ["info", "--format", "{{.Driver}} {{.DockerRootDir}}"])
@@ -63,7 +71,10 @@ async function dataOfEngine(): Promise<string | undefined> {
   return driver === "overlay2" ? folder : undefined;
 }
 
-/** Copies the Debian base images of this machine to the engine; building them takes minutes. */
+/**
+ * Copies this machine's Debian base images into the world's engine, because building the images
+ * again would take minutes.
+ */
 async function handImages(folder: string): Promise<void> {
   const listed = await run("docker", [
     "image",

@@ -1,7 +1,8 @@
 import { run } from "../../../components/lib/util/run.ts";
 
-// What `docker inspect` says of a project, without the differences that docs/guides/from-compose.md
-// lists.
+// Normalizes the output of `docker inspect`, so that tests can compare a project that Compose
+// started with the same project deployed by `ComposeProject`. The known differences, listed in
+// docs/guides/from-compose.md, are removed.
 
 const lines = (text: string): string[] => text.split("\n").filter((line) => line !== "");
 const sorted = (list: readonly unknown[] | null) =>
@@ -9,7 +10,7 @@ const sorted = (list: readonly unknown[] | null) =>
 const without = (map: object | null, pattern: RegExp) =>
   Object.fromEntries(Object.entries(map ?? {}).filter(([key]) => !pattern.test(key)));
 
-/** The engine takes null, false, 0 and empty values alike. */
+/** Removes null, false, 0 and empty values recursively, because the engine treats all as unset. */
 function withoutBlanks(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value || undefined;
   if (Array.isArray(value)) return value.length > 0 ? value : undefined;
@@ -19,10 +20,13 @@ function withoutBlanks(value: unknown): unknown {
 }
 
 const TOOLS_LABELS = /^(dockernet\.|com\.docker\.compose\.(?!project$|service$))/;
-/** Compose mounts the files of secrets and configs, and `ComposeProject` writes them. */
+/**
+ * Matches the paths of secrets and configs in a container. Compose mounts these files but
+ * `ComposeProject` writes them into the container, so the mounts at these paths are not compared.
+ */
 const WRITTEN = /^\/run\/secrets\/|^\/etc\/page$/;
 
-/** The containers of a project, by name. */
+/** Returns the normalized `docker inspect` data of a project's containers, by container name. */
 export async function comparableContainers(project: string): Promise<Record<string, unknown>> {
   const ids = lines(
     await run("docker", [
@@ -54,7 +58,8 @@ function comparable({
   Mounts,
   NetworkSettings,
 }: Inspected): unknown {
-  // The mounts are compared as the engine has resolved them, and so is the command line.
+  // Ignore the mounts and the command line as they were requested in Config and HostConfig. Compare
+  // the values that the engine resolved instead: Mounts, Path and Args.
   const { Image, Cmd, Entrypoint, Volumes, AttachStdout, AttachStderr, ExposedPorts, ...config } =
     Config;
   const { Binds, Mounts: requested, Links, ...host } = HostConfig;
@@ -96,7 +101,7 @@ function comparable({
       .map(([network, { Aliases, IPAMConfig }]) => ({
         network,
         address: IPAMConfig?.IPv4Address,
-        // The engine resolves a container's name without an alias.
+        // Ignore an alias that equals the container's name, which the engine resolves anyway.
         aliases: sorted((Aliases ?? []).filter((alias: string) => `/${alias}` !== Name)),
       }))
       .sort((a, b) => a.network.localeCompare(b.network)),
@@ -110,7 +115,7 @@ const bindings = ([port, bound]: [string, unknown]) =>
     ({ HostIp, HostPort }) => `${HostIp || "127.0.0.1"}:${Number(HostPort)}:${port}`,
   );
 
-/** The networks with these names. */
+/** Returns the normalized `docker network inspect` data of the named networks. */
 export async function comparableNetworks(names: readonly string[]): Promise<unknown[]> {
   const found: Inspected[] = JSON.parse(await run("docker", ["network", "inspect", ...names]));
   return found.map(({ Name, Driver, Internal, EnableIPv6, IPAM, Options, Labels }) =>

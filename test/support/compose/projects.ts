@@ -14,13 +14,13 @@ export function composeCommand(): readonly string[] {
   return found;
 }
 
-/** Runs Compose itself on a file. */
+/** Runs the real Docker Compose on a Compose file, and returns the command's output. */
 export function compose(file: string, ...words: string[]): Promise<string> {
   const [program = "", ...args] = composeCommand();
   return run(program, [...args, "--file", file, ...words], { cwd: dirname(file) });
 }
 
-/** Writes files into a folder. An object is written as YAML. */
+/** Writes files into a folder. Content that is neither a string nor a Buffer is written as YAML. */
 export function writeFiles(
   folder: string,
   files: Readonly<Record<string, string | Buffer | object>>,
@@ -32,7 +32,10 @@ export function writeFiles(
   }
 }
 
-/** A new project in a folder of this name. Returns the path of its Compose file. */
+/**
+ * Writes a Compose project into a temporary folder called `name`, and returns the path of the
+ * project's compose.yaml.
+ */
 export function writeProject(
   model: object | string,
   files: Parameters<typeof writeFiles>[1] = {},
@@ -47,8 +50,8 @@ export const readFile = (file: string, more = {}) =>
   readProject({ files: [file], ...more }, composeCommand(), "/");
 
 /**
- * A copy of the project with every supported key, in a folder of this name. Returns the path of its
- * Compose file.
+ * Copies the example project that uses every supported Compose key into a temporary folder called
+ * `name`, and returns the path of the copy's compose.yaml.
  */
 export function everything(
   name: string,

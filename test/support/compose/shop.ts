@@ -2,7 +2,10 @@ import { builtImage, debianImage, imageSource } from "../../../stacks/environmen
 import { bringImages } from "../images/bring.ts";
 import { imagesFrom } from "../images/origin.ts";
 
-/** The variables with which examples/shop uses this machine's images. It brings those images. */
+/**
+ * Builds or pulls the nginx and redis images, and returns the environment variables that make
+ * examples/shop use this machine's images.
+ */
 export async function shopImagesHere(): Promise<Record<string, string>> {
   await bringImages(["nginx", "redis"]);
   const referenceOf = (service: "nginx" | "redis") => {

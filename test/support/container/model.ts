@@ -7,10 +7,12 @@ import { IMAGES, makeRig, type Program, type Rig } from "./rig.ts";
 import { adding, retained } from "./steps.ts";
 import { SHARED, VALUES } from "./values.ts";
 
-// Draws what users do to a program with one container, does it on a real engine, and checks four
-// things after each step: the data is there, the engine has seen only what the preview listed, the
-// container still runs unless its own step was listed, and a finished update leaves what a first
-// update would.
+// A model-based test of `Container`. The test generates random user actions on a Pulumi program
+// with one container, runs the actions on a real engine, and checks four things after each action:
+// - The container's data still exists.
+// - The engine has performed only the operations that the preview listed.
+// - The container is still running, unless the preview listed a step that may stop the container.
+// - A completed update leaves the same container as a deployment from scratch.
 
 const WAYS = [
   "up",
@@ -36,10 +38,11 @@ const STEP = fc.record({
   removes: fc.boolean(),
   argument: fc.nat(),
   value: fc.nat(),
-  /** Number of steps before Ctrl-C. */
+  /** For the action "Ctrl-C": how many Pulumi steps finish before the update is interrupted. */
   after: fc.integer({ min: 1, max: 3 }),
   /**
-   * True if the user forgets the alias at first, or excludes only the container and not its steps.
+   * True if the simulated user makes a mistake: renames the container's resource without an alias
+   * at first, or excludes the container from an update but not the container's helper resources.
    */
   isCareless: fc.boolean(),
 });
@@ -59,10 +62,10 @@ function edited(settings: Settings, { removes, argument, value }: Step): Setting
   return next.readOnly && (next.secrets || next.files) ? settings : next;
 }
 
-/** The steps that may stop or start the container. */
+/** Matches the Pulumi steps that may stop or start the test's container, which is named `it`. */
 const OWN_STEP = / it(-restart|-reconnect)?$/;
 
-/** For each event of the engine, the steps that may cause it. */
+/** Pairs each Docker event with the Pulumi steps that are allowed to cause the event. */
 const CAUSES: readonly (readonly [event: RegExp, step: RegExp])[] = [
   [/^container (create|destroy)$/, /^(create|replace) it$/],
   [/^container update$/, /^update it$/],
@@ -84,7 +87,7 @@ export async function onlyAsListed(
   await work();
   if (!steps.some((step) => OWN_STEP.test(step)))
     assert.equal(await running(), runningBefore, `the preview has: ${steps}`);
-  // The engine may have other users.
+  // Other tests may use the same engine, so read only the events of this rig's objects.
   const format = `{{if eq (index .Actor.Attributes "name") "${rig.name}"}}{{.Type}} {{.Action}}{{end}}`;
   const events = await rig.docker("events", "--since", since, "--until", now(), "--format", format);
   if (steps.includes("replace it") && isComplete) assert.match(events, /container create/);
@@ -98,8 +101,9 @@ export async function onlyAsListed(
 }
 
 /**
- * What does not depend on a container's identity. `docker stop` gets a new time limit only with a
- * new container.
+ * Returns the container's configuration without ids and names, so that two containers can be
+ * compared. StopTimeout is ignored, because a changed stop timeout reaches the engine only when the
+ * container is recreated.
  */
 async function shapeOf({ inspect, name }: Rig): Promise<unknown> {
   const id = await inspect("{{.Id}}");
@@ -112,7 +116,7 @@ async function shapeOf({ inspect, name }: Rig): Promise<unknown> {
     each,
     NetworkSettings.Networks[each].Aliases?.sort(),
   ]);
-  // A volume of an earlier image stays mounted.
+  // Ignore /more: a volume that a previous image declared stays mounted after the image changes.
   const paths = Mounts.map(({ Destination }: { Destination: string }) => Destination).filter(
     (path: string) => path !== "/more",
   );
@@ -126,7 +130,7 @@ async function shapeOf({ inspect, name }: Rig): Promise<unknown> {
   };
 }
 
-/** Takes one step. Returns whether it has ended with a complete update. */
+/** Performs one random user action, and returns true if the action ended with a complete update. */
 async function take(
   rig: Rig,
   { way, after, isCareless }: Step,
@@ -159,7 +163,8 @@ async function take(
       return false;
     case "target it":
       await up(before);
-      // Fewer steps than the manual advises, but Pulumi refuses to leave out one that is deleted.
+      // This update targets fewer resources than the manual advises, because Pulumi refuses a
+      // targeted update that leaves out a resource that must be deleted.
       await up({ ...program, network: before.network }, { target: ["**::it", "**::it-image"] });
       return false;
     case "protect":
@@ -225,11 +230,13 @@ async function take(
 }
 
 export function describeModel(seeds: readonly number[], length: number): void {
-  describe("a container under a drawn sequence of changes", function () {
+  describe("a container under a random sequence of user actions", function () {
     this.timeout(90_000 * length);
-    let [rig, reference] = [] as unknown as [Rig, Rig];
+    let rig: Rig;
+    let reference: Rig;
     beforeEach(async () => {
-      [rig, reference] = [await makeRig("local"), await makeRig("local")];
+      rig = await makeRig("local");
+      reference = await makeRig("local");
       for (const name of [reference.name, SHARED])
         await reference.docker("network", "create", name);
     });
@@ -241,7 +248,7 @@ export function describeModel(seeds: readonly number[], length: number): void {
     });
 
     for (const seed of seeds) {
-      it(`keeps its data, and does what the preview says, for ${length} steps of seed ${seed}`, async () => {
+      it(`keeps its data and changes only as previewed, for ${length} actions from seed ${seed}`, async () => {
         const programOf = ({ internal, ...args }: Settings): Program => ({
           args,
           network: { internal },

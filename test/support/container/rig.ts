@@ -14,23 +14,29 @@ import { inlineStack } from "../stacks/inlineStack.ts";
 import { unchanged } from "../stacks/previews.ts";
 import { scratchFolder, uniqueName, workshop } from "../workshop.ts";
 
-/** Both have the volume /data; the second also has /more. */
+/** The two test images. Both declare the volume /data, and the second also declares /more. */
 export const IMAGES = ["dockernet-test/keeper:data", "dockernet-test/keeper:more"] as const;
 
 export type EngineKind = "local" | "remote";
 type Components = Pick<typeof current, "BridgeNetwork" | "Container" | "RemoteEngine">;
 
-/** A program with the container `it`, and the component `other`. */
+/**
+ * Describes a test's Pulumi program, which declares the container under test (resource name `it`)
+ * and an unrelated component (resource name `other`).
+ */
 export interface Program {
   readonly args?: Partial<current.ContainerArgs>;
   readonly opts?: pulumi.ComponentResourceOptions;
-  /** Gives it a network, and a parent that is registered only once that exists. */
+  /**
+   * If set, the container joins a new bridge network with these arguments. The container also gets
+   * a parent component, which Pulumi registers only after the network exists.
+   */
   readonly network?: Partial<current.BridgeNetworkArgs>;
   readonly resource?: string;
   readonly components?: Components;
-  /** Declares a resource that `it` depends on. */
+  /** Declares a resource on which the container under test depends. */
   readonly dependency?: () => pulumi.Resource;
-  /** Declares other resources in place of `it`. */
+  /** Declares other resources instead of the container under test. */
   readonly instead?: (
     defaults: current.ContainerArgs,
     opts: pulumi.ComponentResourceOptions,
@@ -38,7 +44,7 @@ export interface Program {
   readonly beside?: (it: current.Container, opts: pulumi.ComponentResourceOptions) => void;
 }
 
-/** The components of a release. */
+/** Loads the components as they were at a released commit, from the Git history. */
 export async function released(commit: string): Promise<Components> {
   const folder = scratchFolder();
   await run("sh", ["-euc", 'git archive "$1" | tar -x -C "$2"', "sh", commit, folder], {
@@ -54,7 +60,10 @@ export async function released(commit: string): Promise<Components> {
   return { ...network, Container: PublishedService };
 }
 
-/** An engine with the images: this machine's, or that of a practice node. */
+/**
+ * Builds the test images on this machine's engine. For a remote engine, also creates a practice
+ * node, loads the images into the node's engine, and returns the node's connection details.
+ */
 async function engineAt(place: EngineKind) {
   for (const tag of IMAGES) {
     const variables = [`BASE=${debianImage(imagesFrom())}`, `VOLUME=/${tag.split(":")[1]}`];
@@ -79,11 +88,15 @@ async function engineAt(place: EngineKind) {
 
 export type Rig = Awaited<ReturnType<typeof makeRig>>;
 
-/** A stack for {@link Program}s, and ways to look at its container. */
+/**
+ * Creates a rig: a Pulumi stack that runs a {@link Program}, with helpers that inspect the
+ * program's container.
+ */
 export async function makeRig(place: EngineKind) {
   const { node, host, nodes } = await engineAt(place);
   const via = node ? ["exec", node, "docker"] : [];
-  const [name, programs] = [uniqueName("test"), scratchFolder()];
+  const name = uniqueName("test");
+  const programs = scratchFolder();
   const stack = await inlineStack("rig", name, scratchFolder());
   stack.workspace.envVars.PATH = `${programs}:${process.env.PATH}`;
   const docker = (...words: string[]) => run("docker", [...via, ...words]);
@@ -132,7 +145,10 @@ export async function makeRig(place: EngineKind) {
     select(program);
     return stack.up(options).finally(noteVolumes);
   };
-  /** Runs a line of shell code before each start of the program that leads to the engine. */
+  /**
+   * Runs `work` with a wrapper on PATH that executes the shell code `line` before each call of the
+   * engine's client. The client is `docker` for a local engine and `ssh` for a remote engine.
+   */
   const withClient = async (line: string, work: () => Promise<unknown>) => {
     const program = node ? "ssh" : "docker";
     const file = join(programs, program);
@@ -149,7 +165,10 @@ export async function makeRig(place: EngineKind) {
     docker,
     inspect,
     up,
-    /** Its output, and its steps as `create it-ready`, without those of components. */
+    /**
+     * Previews the program, and returns the printed text and the planned steps, such as
+     * `create it-ready`. Steps of component resources are omitted.
+     */
     async preview(
       program: Program,
       options?: Pick<UpOptions, "target" | "exclude" | "refresh" | "plan">,
@@ -172,7 +191,7 @@ export async function makeRig(place: EngineKind) {
       if (program) select(program);
       return stack.refresh({ runProgram: program !== undefined, clearPendingCreates: true });
     },
-    /** Presses Ctrl-C when this many steps of providers have ended. */
+    /** Starts an update, and interrupts it like Ctrl-C once `after` resources have changed. */
     async interrupt(program: Program, after: number) {
       const pressed = new AbortController();
       let ended = 0;
@@ -188,14 +207,14 @@ export async function makeRig(place: EngineKind) {
         assert.ok(pressed.signal.aborted, error),
       );
     },
-    /** Starts from an empty stack, and writes the data. */
+    /** Destroys the stack, deploys the program, and writes test data to the container's volume. */
     async begin(program: Program) {
       await stack.destroy();
       await up(program);
       await docker("exec", name, "sh", "-c", `echo ${name} >/data/file`);
     },
     hasData: async () => assert.equal(await docker("exec", name, "cat", "/data/file"), name),
-    /** Asserts that the container is neither replaced, stopped nor connected meanwhile. */
+    /** Asserts that `work` does not replace, stop, restart, connect or disconnect the container. */
     async untouched(work: () => Promise<unknown>) {
       const look = () =>
         inspect("{{.Id}} {{.State.Status}} {{.State.StartedAt}} {{len .NetworkSettings.Networks}}");
@@ -204,13 +223,14 @@ export async function makeRig(place: EngineKind) {
       assert.equal(await look(), before);
     },
     withClient,
-    /** Runs a line of shell code before each docker command on the engine's host. */
+    /**
+     * Runs `work` with a wrapper that executes the shell code `line` before each docker command on
+     * the engine's host.
+     */
     async withDocker(line: string, work: () => Promise<unknown>) {
       if (!node) return withClient(line, work);
-      const [file, input] = [
-        "/usr/local/bin/docker",
-        `#!/bin/sh\n${line}\nexec /usr/bin/docker "$@"\n`,
-      ];
+      const file = "/usr/local/bin/docker";
+      const input = `#!/bin/sh\n${line}\nexec /usr/bin/docker "$@"\n`;
       await run("docker", ["exec", "-i", node, "sh", "-c", `cat >${file} && chmod 755 ${file}`], {
         input,
       });

@@ -16,21 +16,27 @@ export const version = (number: number, more: Program = {}): Program => ({
   args: { environment: { VERSION: `${number}` }, ...more.args },
 });
 
-/** A transformation or transform that adds options to the resources of one type. */
+/**
+ * Returns a callback for Pulumi's `transformations` or `transforms` option that adds the options
+ * `more` to every resource of the type `wanted`.
+ */
 export const adding =
   (wanted: string, more: pulumi.CustomResourceOptions) =>
   ({ type, props, opts }: { type: string; props: pulumi.Inputs; opts: pulumi.ResourceOptions }) =>
     type === wanted ? { props, opts: { ...opts, ...more } } : undefined;
 
-/** A transform that keeps containers on the engine when they leave the program. */
+/** A Pulumi transform that keeps a container on the engine when the program drops the container. */
 export const retained = adding(CONTAINER_TYPE, { retainOnDelete: true });
 
 export const FAILING_INSPECT =
   'case "$*" in *container*inspect*) echo "engine is busy" >&2; exit 1 ;; esac';
 
-/** Tests that a container keeps its data, and changes only in the steps of a preview. */
+/**
+ * Defines the tests that a container keeps its data and changes only as the preview announced.
+ * test/full/integration/sdk-range.test.ts selects some of these tests by words in their titles.
+ */
 export function describeSteps(place: EngineKind): void {
-  describe(`the steps of a container on a ${place} engine`, function () {
+  describe(`a container on a ${place} engine`, function () {
     this.timeout(300_000);
     let rig: Rig;
     before(async () => {
@@ -44,8 +50,9 @@ export function describeSteps(place: EngineKind): void {
     const published = () =>
       rig.inspect("{{range .HostConfig.PortBindings}}{{(index . 0).HostPort}} {{end}}");
 
-    it("follow a saved plan, also for an image that is given by name", async () => {
-      const [program, plan] = [{ args: { image: IMAGES[1] } }, join(scratchFolder(), "plan.json")];
+    it("is created from a saved plan, even if its image is given by name", async () => {
+      const program = { args: { image: IMAGES[1] } };
+      const plan = join(scratchFolder(), "plan.json");
       const { steps } = await rig.preview(program, { plan });
       assert.deepEqual(steps, [
         "create it-image",
@@ -57,12 +64,12 @@ export function describeSteps(place: EngineKind): void {
       await rig.unchanged(program);
     });
 
-    describe("keep its data", () => {
+    describe("keeps its data", () => {
       before(() => rig.begin({}));
       const keeps = (title: string, work: () => Promise<unknown>) =>
         it(title, () => work().then(rig.hasData));
 
-      keeps("beside a component that has a resource as an output", async () => {
+      keeps("when another component in the program has a resource as an output", async () => {
         class Store extends pulumi.ComponentResource {
           constructor(opts: pulumi.ComponentResourceOptions) {
             super("test:index:Store", "store", {}, { provider: opts.provider });
@@ -81,7 +88,8 @@ export function describeSteps(place: EngineKind): void {
       });
 
       keeps("through a failed start, a failed creation and a refresh", async () => {
-        // Longer than the test may take: a container that stays down must not be waited for.
+        // The waiting times exceed the test's timeout, so the test fails if the update keeps
+        // waiting for a container that has exited for good.
         const failing = {
           command: ["sh", "-c", "echo no luck; false"],
           restart: "no",
@@ -97,12 +105,12 @@ export function describeSteps(place: EngineKind): void {
         await rig.up({});
       });
 
-      keeps("through Ctrl-C between the two containers", async () => {
+      keeps("when Ctrl-C interrupts the container's replacement halfway", async () => {
         await rig.interrupt(publishing(0), 1);
         await rig.up(publishing(0));
       });
 
-      keeps("if only the workspace names the engine", async () => {
+      keeps("when only the Pulumi workspace has the correct DOCKER_HOST", async () => {
         const { DOCKER_HOST } = process.env;
         rig.stack.workspace.envVars.DOCKER_HOST = DOCKER_HOST ?? "";
         const beside = () =>
@@ -117,12 +125,12 @@ export function describeSteps(place: EngineKind): void {
           .finally(restore);
       });
 
-      keeps("if docker inspect fails", () =>
+      keeps("when docker inspect fails", () =>
         rig.withDocker(FAILING_INSPECT, () => rig.up(version(4))),
       );
 
       keeps(
-        "if the container was removed, and ssh adds a line to the engine's answer",
+        "when the container was removed by hand and ssh prints an extra line on stderr",
         async () => {
           await rig.docker("rm", "--force", "--volumes", rig.name);
           await rig.withClient(
@@ -134,7 +142,7 @@ export function describeSteps(place: EngineKind): void {
         },
       );
 
-      keeps("while another mount covers it, of which the preview warns", async () => {
+      keeps("while a tmpfs mount hides the volume, which the preview warns about", async () => {
         const covered: Program = { args: { mounts: [{ type: "tmpfs", target: "/data/" }] } };
         naming(
           "warning",
@@ -144,7 +152,7 @@ export function describeSteps(place: EngineKind): void {
         await rig.up({});
       });
 
-      keeps("and the container, if the new one cannot be made", () =>
+      keeps("and keeps running when the replacement container cannot be made", () =>
         rig.untouched(async () => {
           await assert.rejects(rig.up({ args: { image: "NO SUCH IMAGE" } }), /NO SUCH IMAGE/);
           await assert.rejects(rig.preview({ args: { command: ["echo", ""] } }), /entrypoint/);
@@ -155,7 +163,7 @@ export function describeSteps(place: EngineKind): void {
         }),
       );
 
-      keeps("under a new name of the resource, which needs an alias", async () => {
+      keeps("when the Pulumi resource is renamed, which is refused without an alias", async () => {
         await assert.rejects(rig.up({ resource: "renamed" }), naming("aliases", '"it"'));
         const renamed = version(6, { resource: "renamed", opts: { aliases: [{ name: "it" }] } });
         await rig.up(renamed);
@@ -163,11 +171,11 @@ export function describeSteps(place: EngineKind): void {
       });
     });
 
-    describe("on a network of its parent", () => {
+    describe("on a network that its parent component depends on", () => {
       const program = { network: { subnet: workshop().subnet } };
       before(() => rig.begin({ network: { internal: true } }));
 
-      it("keep its data when the network is replaced, also by the removal of an argument", async () => {
+      it("keeps its data when a removed or an added argument replaces the network", async () => {
         await rig.up({ network: {} });
         assert.equal(
           await rig.docker("network", "inspect", "--format", "{{.Internal}}", rig.name),
@@ -177,7 +185,7 @@ export function describeSteps(place: EngineKind): void {
         await rig.hasData();
       });
 
-      it("reconnect it, but not in an update that leaves it out, or in a refresh", async () => {
+      it("is reconnected by a full update, but not by a refresh or an update that skips it", async () => {
         await rig.up(program);
         for (const op of ["create", "update"]) {
           await rig.docker("network", "disconnect", rig.name, rig.name);
@@ -193,7 +201,7 @@ export function describeSteps(place: EngineKind): void {
         await rig.unchanged(program);
       });
 
-      it("leave it running if only the step ready is replaced, or if it is protected from a destroy", async () => {
+      it("keeps running when only its readiness step is replaced, or a destroy skips it as protected", async () => {
         await rig.untouched(async () => {
           await rig.up(program, { replace: ["**::it-ready"] });
           await rig.up({ ...program, opts: { protect: true } });
@@ -203,16 +211,16 @@ export function describeSteps(place: EngineKind): void {
       });
     });
 
-    describe("apply a change", () => {
+    describe("with a changed argument", () => {
       before(() => rig.begin(publishing(0, 1)));
 
-      it("that a refresh with the program has seen first", async () => {
+      it("is updated even if a refresh has already run the changed program", async () => {
         await rig.refresh(publishing(0));
         await rig.up(publishing(0));
         assert.equal(await published(), `${port(0)}`);
       });
 
-      it("unless a transformation or a transform ignores it", async () => {
+      it("is left untouched by the change if a transformation or a transform ignores it", async () => {
         const ignoring = ({ props, opts }: pulumi.ResourceTransformationResult) => ({
           props,
           opts: pulumi.mergeOptions(opts, { ignoreChanges: ["ports"] }),
@@ -224,7 +232,7 @@ export function describeSteps(place: EngineKind): void {
         });
       });
 
-      it("that a transformation makes to every resource", async () => {
+      it("gets the value that a transformation sets on every resource", async () => {
         await rig.up({
           args: { image: IMAGES[0] },
           opts: {
@@ -234,7 +242,7 @@ export function describeSteps(place: EngineKind): void {
         assert.equal(await rig.inspect("{{.HostConfig.ShmSize}}"), `${2 ** 20}`);
       });
 
-      it("that removes an argument", async () => {
+      it("loses its environment variable when the argument `environment` is removed", async () => {
         const args = { entrypoint: ["sh", "-c", "sleep 99", ""] };
         await rig.up(version(1, { args }));
         await rig.up({ args });
@@ -247,14 +255,14 @@ export function describeSteps(place: EngineKind): void {
       });
     });
 
-    describe("wait", () => {
+    describe("whose first start fails", () => {
       const fromStart = (count: number) => [
         "sh",
         "-c",
         `echo >>/starts; [ $(wc -l </starts) -ge ${count} ] && exec sleep 999`,
       ];
 
-      it("for a service that restarts five times, before one that depends on it starts", async () => {
+      it("restarts five times, and a dependent container is created only after the last start", async () => {
         const next = {
           containerName: `${rig.name}-next`,
           image: IMAGES[0],
@@ -270,7 +278,7 @@ export function describeSteps(place: EngineKind): void {
         assert.ok(Date.parse(created) > Date.parse(await rig.inspect("{{.State.StartedAt}}")));
       });
 
-      it("again for one that has failed, after a restart", async () => {
+      it("fails the first update, and passes the second update after a restart", async () => {
         const program: Program = { args: { command: fromStart(2), restart: "no", stayUpSec: 3 } };
         await assert.rejects(rig.up(program), /code 1/);
         assert.ok((await rig.preview(program)).steps.includes("create it-restart"));
@@ -279,7 +287,7 @@ export function describeSteps(place: EngineKind): void {
       });
     });
 
-    it("fail after its removal until a refresh recreates it, and keep one that uses its name", async () => {
+    it("fails updates after `docker rm` until a refresh recreates it, and a container that uses its name is kept", async () => {
       const beside: Program["beside"] = ({ containerName }, opts) => {
         const args = { image: IMAGES[0], network: "none", stayUpSec: 0, removeVolumes: true };
         new Container(
@@ -300,7 +308,7 @@ export function describeSteps(place: EngineKind): void {
       assert.equal(await id(), before);
     });
 
-    it("leave a container that someone else starts under its name meanwhile", async () => {
+    it("does not remove someone else's container that takes its name during the update", async () => {
       await rig.stack.destroy();
       const theirs = async () => {
         await rig.docker(
@@ -337,7 +345,7 @@ export function describeSteps(place: EngineKind): void {
       await rig.docker("rm", rig.name);
     });
 
-    it("leave a volume of someone else, whose name a component wants", async () => {
+    it("fails the update and keeps the volume if someone else's volume has the name of a data volume", async () => {
       const beside: Program["beside"] = (_, opts) => {
         const store = new pulumi.ComponentResource(
           "test:index:Store",
@@ -358,7 +366,7 @@ export function describeSteps(place: EngineKind): void {
       assert.equal(await rig.docker("volume", "rm", rig.name), rig.name);
     });
 
-    it("delete its volume with it only if the program says so, and never reuse it after a destroy", async () => {
+    it("loses its volume in a destroy only with removeVolumes, and gets a new volume after each destroy", async () => {
       const left = [];
       for (const removeVolumes of [false, false, true]) {
         await rig.up({ args: { removeVolumes } });

@@ -7,7 +7,7 @@ import { workshop } from "../workshop.ts";
 import { type EngineKind, IMAGES, makeRig, type Program, type Rig, released } from "./rig.ts";
 import { FAILING_INSPECT, retained, version } from "./steps.ts";
 
-/** Arguments that the provider reads back changed. */
+/** Container arguments that the Docker provider reads back from the engine in a different form. */
 const MISREAD: Partial<ContainerArgs> = {
   capabilities: ["SETUID"],
   cpus: 0.55,
@@ -19,21 +19,30 @@ const MISREAD: Partial<ContainerArgs> = {
   ulimits: [{ name: "nofile", soft: 99, hard: 99 }],
 };
 
-/** The releases whose states already protect anonymous volumes. */
+/**
+ * The releases that record a container's anonymous volumes in the Pulumi state, which protects the
+ * volumes when the container is replaced.
+ */
 const RECORDS_VOLUMES = ["c1602aba"];
 
-/** The first release has no defaults. */
+/**
+ * Returns the arguments for a network on a new subnet. The gateway and the labels are explicit,
+ * because the first release has no defaults for these arguments.
+ */
 function newNetwork() {
   const { subnet } = workshop();
   return { subnet, gateway: hostAddress(subnet, 1), labels: {} };
 }
 
-/** Tests with containers that the code of a release has made. */
+/**
+ * Defines the tests that create a container with a released version of the components, and then
+ * update the container with this checkout.
+ */
 export function describeUpgrades(
   place: EngineKind,
   commits = RELEASES.map(({ commit }) => commit),
 ): void {
-  describe(`a container of a release on a ${place} engine`, function () {
+  describe(`upgrading a container that a release created on a ${place} engine`, function () {
     this.timeout(300_000);
     let rig: Rig;
     before(async () => {
@@ -44,7 +53,7 @@ export function describeUpgrades(
       assert.rejects(run, naming(rig.name, "docs/guides/upgrading.md"));
 
     for (const commit of commits) {
-      it(`of ${commit} is kept by the upgrade, and its data by the next replacement`, async () => {
+      it(`from ${commit} keeps the container, and the next replacement keeps the data`, async () => {
         const program = {
           args: { healthcheck: "true", capabilities: [], labels: {}, hostname: "it" },
           network: newNetwork(),
@@ -67,7 +76,7 @@ export function describeUpgrades(
       });
     }
 
-    it("of c1602aba loses the stop in its step ready, which then runs neither in the upgrade nor in a removal", async () => {
+    it("from c1602aba drops the readiness step's delete command, so neither the upgrade nor a retained removal stops the container", async () => {
       const program = { network: newNetwork(), opts: { transforms: [retained] } };
       const storedDeletion = async () => {
         const { deployment } = await rig.stack.exportStack();
@@ -85,8 +94,9 @@ export function describeUpgrades(
       await rig.docker("rm", "--force", "--volumes", rig.name);
     });
 
-    it("of c1602aba keeps running if the upgrade follows a rename that has failed for lack of an alias", async () => {
-      const [components, network] = [await released("c1602aba"), newNetwork()];
+    it("from c1602aba keeps the container running after a rename that failed for lack of an alias", async () => {
+      const components = await released("c1602aba");
+      const network = newNetwork();
       await rig.begin({ network, components });
       await rig.untouched(async () => {
         await assert.rejects(
@@ -97,7 +107,7 @@ export function describeUpgrades(
       });
     });
 
-    it("of 21b81e5 is not stopped by a change that is refused, protected or not targeted", async () => {
+    it("from 21b81e5 does not stop the container for a change that is refused, protected or not targeted", async () => {
       const program = { args: { stayUpSec: 1, capabilities: ["SETUID"] }, opts: { protect: true } };
       await rig.begin(version(1, { ...program, components: await released("21b81e5") }));
       await rig.untouched(async () => {
@@ -113,7 +123,7 @@ export function describeUpgrades(
     });
 
     for (const commit of ["21b81e5", "42bc41b"]) {
-      it(`of ${commit} is not removed by the replacement of an upgraded container that it depends on`, async () => {
+      it(`from ${commit} refuses to replace the container while a dependent container is not upgraded yet`, async () => {
         const containerName = `${rig.name}-user`;
         const dependent =
           (Kind = Container): Program["beside"] =>
@@ -121,7 +131,8 @@ export function describeUpgrades(
             const args = { containerName, image: rig.image, network: "none", stayUpSec: 0 };
             new Kind("user", { ...args, environment: { OTHER: containerId } }, opts);
           };
-        const [components, beside] = [await released(commit), dependent()];
+        const components = await released(commit);
+        const beside = dependent();
         await rig.begin(version(1, { components, beside: dependent(components.Container) }));
         await rig.docker("exec", containerName, "touch", "/data/own");
         await rig.up(version(1, { beside }), { target: ["**::it", "**::it-*"] });
@@ -136,7 +147,7 @@ export function describeUpgrades(
       });
     }
 
-    it("of 21b81e5 keeps its data through the steps that the manual gives for an unavoidable replacement", async () => {
+    it("from 21b81e5 keeps the data if the user follows the manual's steps for an unavoidable replacement", async () => {
       await rig.begin(version(1, { components: await released("21b81e5") }));
       await rig.up(version(2), { target: ["**::it-volumes"] });
       for (const verb of ["stop", "rm"]) await rig.docker(verb, rig.name);
@@ -145,7 +156,7 @@ export function describeUpgrades(
       await rig.hasData();
     });
 
-    it("of 42bc41b is kept with every kind of argument, whose removal is noticed during and after the upgrade", async () => {
+    it("from 42bc41b keeps a container with arguments that the provider reads back differently, but detects a removed argument", async () => {
       await rig.begin({ args: MISREAD, components: await released("42bc41b") });
       const replacedWithout = async (key: keyof ContainerArgs) =>
         assert.ok(
@@ -160,14 +171,14 @@ export function describeUpgrades(
       await replacedWithout("logging");
     });
 
-    it("of 42bc41b can be replaced by the upgrade", async () => {
+    it("from 42bc41b can replace the container in the same update, and keeps the data", async () => {
       await rig.begin(version(1, { components: await released("42bc41b") }));
       await rig.up({});
       assert.doesNotMatch(await rig.inspect("{{.Config.Env}}"), /VERSION/);
       await rig.hasData();
     });
 
-    it("of 42bc41b gets its data from the holder of a failed update, which is then removed", async () => {
+    it("from 42bc41b takes the volume from the holder container that a failed update left, and removes the holder", async () => {
       const components = await released("42bc41b");
       await rig.begin({ components });
       const volume = await rig.inspect("{{range .Mounts}}{{.Name}}{{end}}");
@@ -182,7 +193,7 @@ export function describeUpgrades(
       await rig.unchanged({});
     });
 
-    it("of 42bc41b that is gone with its image does not start empty", async () => {
+    it("from 42bc41b refuses to start with an empty volume if the container and its image were removed", async () => {
       await rig.docker("tag", IMAGES[0], rig.name);
       await rig.begin({ args: { image: rig.name }, components: await released("42bc41b") });
       const name = await rig.inspect("{{range .Mounts}}{{.Name}}{{end}}");
@@ -194,7 +205,7 @@ export function describeUpgrades(
       await rig.hasData();
     });
 
-    it("of 42bc41b that is gone does not start empty, until its volume is named", async () => {
+    it("from 42bc41b refuses to recreate a removed container until the program names the old volume", async () => {
       await rig.begin({ components: await released("42bc41b") });
       const name = await rig.inspect("{{range .Mounts}}{{.Name}}{{end}}");
       await rig.docker("rm", "--force", rig.name);

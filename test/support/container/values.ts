@@ -8,24 +8,31 @@ const envFile = join(scratchFolder(), "model.env");
 writeFileSync(envFile, "FROM_FILE=1\n");
 const port = (containerPort: number) => ({ port: 0, containerPort });
 
-/** The name of a network and of a volume that the model's two containers share. */
+/**
+ * The name of a network and of a volume that the model test's container shares with the reference
+ * container, which is deployed from scratch for comparison.
+ */
 export const SHARED = uniqueName("shared");
 
 /**
- * The two containers cannot share these, or they give up the data or the running process. They have
- * a fixed sequence instead.
+ * Arguments that the model test does not choose at random. Either the tested container and the
+ * reference container cannot have the same value, or the argument discards the data or ends the
+ * process. A test with a fixed sequence covers these arguments.
  */
 type Fixed = "containerName" | "network" | "address" | "removeVolumes" | "job" | "imageHealthcheck";
 /**
- * These depend on another argument, or not every engine and provider can apply them. The tests of
- * `ComposeProject` cover them.
+ * Arguments that the model test skips, because they depend on another argument or because some
+ * engines and providers cannot apply them. The tests of `ComposeProject` cover these arguments.
  */
 type OfCompose = "likeCompose" | "restartRetries" | "privileged" | "runtime" | "memoryReservation";
 type Values = {
   readonly [Key in Exclude<keyof ContainerArgs, Fixed | OfCompose>]: readonly ContainerArgs[Key][];
 };
 
-/** What the model draws from. `internal` replaces the network. */
+/**
+ * The values from which the model test picks each container argument. `internal` is an argument of
+ * the network instead, so changing `internal` replaces the network.
+ */
 export const VALUES: Values & { readonly internal: readonly boolean[] } = {
   aliases: [["a"], ["a", "b"]],
   capabilities: [["NET_RAW"], ["NET_RAW", "SETUID"]],

@@ -14,12 +14,12 @@ import { portFaults } from "../../../lab/verify/findings/port.ts";
 import type { Check } from "../../../stacks/checks/kinds.ts";
 import type { TopologyNode } from "../../../stacks/topology/topology.ts";
 
-/** Number of objects that are explained in parallel. */
+/** The maximum number of objects or checks that are diagnosed in parallel. */
 const AT_ONCE = 4;
 
 /**
- * All faults that `lab explain` reports, each once: for every object of an environment, and as the
- * cause of these checks, whether they fail or not.
+ * Returns every distinct fault that `lab explain` would report in an environment: the faults of
+ * each object, and the causes found for each of `checks`, even for a check that passes.
  */
 export async function accusations(
   environment: string,
@@ -46,12 +46,15 @@ function faultsOf(
     : objectFaults(context, { kind, name, on });
 }
 
-/** One check of each kind for each lab: causes of a kind are found the same way. */
+/**
+ * Picks one check of each kind per lab, because `lab explain` diagnoses all checks of one kind in
+ * the same way.
+ */
 const oneOfEachKind = (checks: readonly Check[]): Check[] => [
   ...new Map(checks.map((check) => [`${check.lab} ${check.kind}`, check])).values(),
 ];
 
-/** The names in a check. */
+/** Returns the names of the containers, namespaces and networks that a check refers to. */
 export function namesIn(check: Check): string[] {
   const names: string[] = [];
   JSON.stringify(check, (field, value) => {

@@ -9,20 +9,20 @@ import { PROJECT } from "../../../toolchain/environment.ts";
 import { stateFile } from "../../../toolchain/fileBackend.ts";
 import type { Environment } from "./environment.ts";
 
-/** What `npx pulumi` runs. */
+/** The path of the wrapper script that `npx pulumi` runs. */
 export const NPX_PULUMI = join(PROJECT, "toolchain", "commands", "pulumi.sh");
 
-/** A command that runs in a session of its own. */
+/** A command that runs in the background, in a separate session and process group. */
 export interface Running {
   readonly pid: number;
   /**
-   * Waits until the state says that it has begun, or finished, an operation on a resource whose URN
-   * matches.
+   * Waits until the Pulumi state shows that the command has started or finished the operation on a
+   * resource whose URN matches.
    */
   readonly began: (operation: "creating" | "deleting", urn: RegExp) => Promise<void>;
-  /** Whether the state has a resource whose URN matches. */
+  /** Returns true if the Pulumi state records a resource whose URN matches. */
   readonly has: (urn: RegExp) => boolean;
-  /** Its exit code; null if a signal ended it. */
+  /** Resolves to the command's exit code, or to null if a signal killed the command. */
   readonly ended: Promise<number | null>;
 }
 
@@ -36,7 +36,10 @@ interface State {
 
 const EMPTY: State = { resources: [], pending_operations: [] };
 
-/** Undefined while the file is being replaced. */
+/**
+ * Reads a Pulumi state file. Returns undefined if the file is unreadable, as happens while Pulumi
+ * replaces the file.
+ */
 function readState(file: string): State | undefined {
   try {
     return { ...EMPTY, ...JSON.parse(readFileSync(file, "utf8")).checkpoint.latest };
@@ -61,7 +64,8 @@ export function begin(
   const outputs = [child.stdout, child.stderr];
   for (const output of outputs) output.on("data", (part) => (text += part));
   const ended = once(child, "exit").then(([code]) => {
-    for (const output of outputs) output.destroy(); // its orphans hold them open
+    // Orphaned child processes of the command would keep the pipes open.
+    for (const output of outputs) output.destroy();
     return code;
   });
   return {
@@ -84,7 +88,7 @@ export function begin(
   };
 }
 
-/** Runs `pulumi COMMAND` on an environment. */
+/** Starts `pulumi up` or `pulumi destroy` on an environment, without waiting for the result. */
 export const beginPulumi = (
   lab: Environment,
   command: "up" | "destroy",

@@ -6,14 +6,15 @@ import { eventually } from "../assertions.ts";
 import { contextIn, type Environment, failures, recovers } from "./environment.ts";
 
 /**
- * Drops what each container receives, one after the other, and asserts that a check of packets
- * notices it.
+ * Drops the incoming packets of each container, one container at a time, and asserts that at least
+ * one ping, TCP or HTTP check fails each time.
  */
 export async function noticesEachCutOff(lab: Environment): Promise<void> {
   const outputs = await lab.outputs();
   const { nodes } = outputs.topology;
   const unnoticed: string[] = [];
-  // Every check on a practice node goes through its SSH port.
+  // Skip practice nodes: every check on a node runs over SSH, so dropping the node's packets would
+  // fail all of the node's checks.
   const containers = nodes.filter(
     ({ id, kind }) => kind === "container" && !nodes.some((each) => each.in === id),
   );

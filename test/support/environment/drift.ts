@@ -6,7 +6,10 @@ import { eventually, messageOf } from "../assertions.ts";
 import { conclusive, unchanged } from "../stacks/previews.ts";
 import type { TestStack } from "../stacks/stack.ts";
 
-/** What a preview shows, by the names of resources without their hosts. */
+/**
+ * Runs a preview, and returns which resources are updated, removed, reported as drifted, or left
+ * unchecked. The resource names have no `@HOST` suffix.
+ */
 export async function previewed(stack: TestStack, options: PreviewOptions = {}) {
   const events: EngineEvent[] = [];
   const { stdout, changeSummary } = await stack.preview({
@@ -22,11 +25,13 @@ export async function previewed(stack: TestStack, options: PreviewOptions = {}) 
   return {
     stdout,
     operations: Object.keys(changeSummary),
-    // A container's first repair creates its step.
+    // The first repair of a container creates the container's `-reconnect` resource instead of
+    // updating it, so count that creation as an update of the container.
     updated: steps
       .filter(({ op, urn }) => op === "update" || (op === "create" && urn.endsWith("-reconnect")))
       .map(({ urn }) => short(urn).replace(/-reconnect$/, "")),
-    // A container that is created again must get ready again.
+    // Recreating a missing container also replaces the container's `-ready` resource. Do not count
+    // that replacement as a removal.
     removed: steps
       .filter(({ op }) => /delete|replace/.test(op))
       .map(({ urn }) => short(urn))
@@ -39,8 +44,8 @@ export async function previewed(stack: TestStack, options: PreviewOptions = {}) 
 }
 
 /**
- * Asserts that a preview has an update with a reason for each of these resources, that it removes
- * nothing, and that one `up` ends it.
+ * Asserts that a preview shows an update and a drift warning for each named resource and removes
+ * nothing, and that a single `pulumi up` repairs all the drift.
  */
 export async function repairedByUp(
   { stack }: { readonly stack: TestStack },
@@ -51,7 +56,8 @@ export async function repairedByUp(
     const { stdout, removed, updated, drifted } = await previewed(stack, options);
     assert.deepEqual(removed, [], stdout);
     const unnamed = names.filter((name) => !updated.includes(name) || !drifted.includes(name));
-    // What depends on a drifted object often cannot answer. That matters only if a name is missing.
+    // A drift probe often gets no response if its resource depends on a drifted object. Pass the
+    // preview's warnings on to `conclusive` only if an expected resource was not reported.
     return { unnamed, stdout: unnamed.length > 0 ? stdout : "" };
   });
   assert.deepEqual(last.unnamed, [], last.stdout);
@@ -62,12 +68,15 @@ export async function repairedByUp(
 /** A stack with the resources and objects of the labs `namespaces`, `links` and `overlay`. */
 export interface Fixture {
   readonly stack: TestStack;
-  /** The beginning of its names on this host. */
+  /** The prefix of the names of the stack's containers, networks and namespaces on this machine. */
   readonly prefix: string;
   readonly keyFile: string;
 }
 
-/** `$P` is the prefix of names, and `on N SCRIPT` runs a script on a node. */
+/**
+ * Runs a shell script on this machine. In the script, `$P` is the fixture's name prefix,
+ * `$KEY_FILE` is the SSH key file, and `on N SCRIPT` runs SCRIPT on practice node N.
+ */
 const shell = ({ prefix, keyFile }: Fixture, script: string): Promise<string> =>
   run("sh", ["-euc", `on() { docker exec "$P"docker-node"$1" sh -euc "$2"; }\n${script}`], {
     env: { P: prefix, KEY_FILE: keyFile },
@@ -76,15 +85,15 @@ const shell = ({ prefix, keyFile }: Fixture, script: string): Promise<string> =>
 interface Drift {
   readonly what: string;
   readonly cause: string;
-  /** The resources that the preview must name. */
+  /** The resources that the preview must report as drifted. */
   readonly names: readonly string[];
-  /** Whether the Docker provider has objects to find missing. */
+  /** True if the drift removes objects that the Docker provider notices only in a refresh. */
   readonly refresh?: boolean;
 }
 
 export const DRIFTS: readonly Drift[] = [
   {
-    what: "a namespace is deleted, a linked container stopped, containers disconnected, and both members stopped",
+    what: "a namespace is deleted, a linked container is stopped, containers are disconnected and both etcd members are stopped",
     cause: `ip netns delete "$P"test1; docker stop "$P"test8; docker network disconnect "$P"links-net "$P"peer8
       on 2 'docker network disconnect demo test13'
       for node in 1 2; do on $node "systemctl stop dockernet-etcd-docker-node$node"; done`,
@@ -99,14 +108,14 @@ export const DRIFTS: readonly Drift[] = [
     ],
   },
   {
-    what: "an address, a loopback, a link's network, a key file and a member's unit are lost",
+    what: "an address, a loopback interface, a linked container's network, the SSH key file and an etcd member's unit are lost",
     cause: `ip -n "$P"test2 address flush dev veth-test2; ip -n "$P"test1 link set lo down
       docker network disconnect bridge "$P"test8; rm "$KEY_FILE"
       on 1 'rm /etc/systemd/system/dockernet-etcd-docker-node1.service'`,
     names: ["veth-test", "test1", "test8", "user-key-file", "etcd-docker-node1"],
   },
   {
-    what: "a bridge network, the overlay network, an image and an engine's store are removed",
+    what: "a bridge network, the overlay network, an image and an engine's cluster store setting are removed",
     cause: `docker stop "$P"peer7; docker network disconnect "$P"links-net "$P"peer8; docker network rm "$P"links-net
       on 1 'docker network disconnect demo test12'
       on 2 'docker rm --force test13; docker image prune --all --force; docker network rm demo
@@ -115,12 +124,12 @@ export const DRIFTS: readonly Drift[] = [
     refresh: true,
   },
   {
-    what: "both nodes are stopped",
+    what: "both practice nodes are stopped",
     cause: `docker stop "$P"docker-node1 "$P"docker-node2`,
     names: ["docker-node1", "docker-node2"],
   },
   {
-    what: "a node is stopped, and the other one's member, for which its engine waits",
+    what: "one practice node is stopped, and so is the etcd member that the other node's engine waits for",
     cause: `on 2 'systemctl stop dockernet-etcd-docker-node2'; docker stop "$P"docker-node1`,
     names: ["docker-node1", "etcd-docker-node2"],
   },
@@ -129,7 +138,10 @@ export const DRIFTS: readonly Drift[] = [
 const FILL = `on 1 'ETCDCTL_API=3 etcdctl put kept yes; docker exec test12 touch /kept'
   for each in test8 peer7 peer8; do docker exec "$P$each" touch /kept; done`;
 
-/** Fails unless all data is there, and packets take each path that a drift has cut. */
+/**
+ * A script that fails unless all test data still exists and every network path that a drift can
+ * break works.
+ */
 const WHOLE = `on 2 '[ "$(ETCDCTL_API=3 etcdctl get --print-value-only kept)" = yes ]'
   for each in test8 peer7 peer8; do docker exec "$P$each" test -e /kept; done
   on 1 'docker exec test12 sh -ec "test -e /kept; ping -c 1 -W 2 test13"'
@@ -142,16 +154,17 @@ const WHOLE = `on 2 '[ "$(ETCDCTL_API=3 etcdctl get --print-value-only kept)" = 
   test -s "$KEY_FILE"`;
 
 /**
- * After an outage of its store, an engine learns the names of other hosts' containers at its next
- * heartbeat, within 20 s.
+ * Waits until the fixture's data and network paths are intact. Waiting is necessary because, after
+ * an etcd outage, an engine learns the names of other hosts' containers only at the engine's next
+ * heartbeat, which takes up to 20 s.
  */
 const becomesWhole = (fixture: Fixture, withinMs: number): Promise<void> =>
   eventually(() => shell(fixture, WHOLE), withinMs, 1000);
 
-/** A test for each drift, which causes it `times` times. */
+/** Defines one test per drift. Each test causes and repairs the drift `times` times. */
 export function itRepairs(fixture: () => Fixture, drifts: readonly Drift[], times = 1): void {
   for (const { what, cause, names, refresh } of drifts) {
-    it(`previews and repairs it when ${what}`, async () => {
+    it(`reports the drift in a preview and repairs it with one up when ${what}`, async () => {
       await shell(fixture(), FILL);
       for (let time = 0; time < times; time += 1) {
         await shell(fixture(), cause);
@@ -163,7 +176,7 @@ export function itRepairs(fixture: () => Fixture, drifts: readonly Drift[], time
 }
 
 export function itLeavesSilentHost(fixture: () => Fixture): void {
-  it("reports the lost quorum while a host does not answer, and changes nothing there", async () => {
+  it("reports the lost quorum while a host does not respond, and plans no change on that host", async () => {
     const { stack } = fixture();
     await shell(
       fixture(),

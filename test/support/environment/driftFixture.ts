@@ -5,8 +5,8 @@ import { type Environment, recovers } from "./environment.ts";
 import { sharedEnvironment } from "./overlay.ts";
 
 /**
- * The shared overlay environment for the drift tests of a `describe`. All its checks must pass
- * after each.
+ * Provides the shared overlay environment to the drift tests of the calling `describe` block. After
+ * each test, all checks of the environment must pass again.
  */
 export function sharedFixture(): () => Fixture & Environment {
   let lab: Environment;

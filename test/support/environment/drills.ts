@@ -10,13 +10,17 @@ import { contextIn, type Environment } from "./environment.ts";
 import { labCommand } from "./labCommand.ts";
 import { sharedEnvironment } from "./overlay.ts";
 
-/** One on this host, one on a node's firewall, one on the overlay. */
+/**
+ * Returns true for the three drills that the gate tier tests: one breaks this machine's networking,
+ * one a practice node's firewall, and one the overlay network.
+ */
 export const isInGate = ({ name }: Drill): boolean =>
   ["invisible", "wall", "cut-off"].includes(name);
 
 /**
- * What drills change on a host, of the environment $0: rules, links, addresses, routes, ARP
- * entries, files, processes.
+ * A script that prints everything that a drill may change on a host: firewall rules, interfaces,
+ * addresses, routes, ARP entries, hosts files, and the status of containers and etcd. `$0` is the
+ * environment's name.
  */
 const SNAPSHOT = `iptables -S; iptables -t nat -S
   look() { "$@" ip -o link | sed 's/ state [A-Z]*//; s/NO-CARRIER,//'; "$@" ip -4 -o address; "$@" ip route; "$@" ip neigh show nud permanent; }
@@ -28,22 +32,26 @@ const SNAPSHOT = `iptables -S; iptables -t nat -S
 export const snapshot = (context: EnvironmentContext, on?: string): Promise<string> =>
   environmentHost(context, on).session.run(["sh", "-c", SNAPSHOT, context.environment], 60_000);
 
-/** Runs a verb of `lab` with `--json`, asserts its exit code, and returns its answer. */
+/** Runs a `lab` subcommand with `--json`, asserts the exit code, and returns the parsed output. */
 export async function says(lab: Environment, expected: number, verb: string, ...args: string[]) {
   const { code, stdout, stderr } = await labCommand(lab, verb, ...args, "--json");
   assert.equal(code, expected, stdout + stderr);
   return stdout && JSON.parse(stdout);
 }
 
-/** Ends the drill that a failed test has left running. */
+/** Stops the running drill, if a failed test has left a drill running. */
 export const stopDrill = (lab: Environment) =>
   readJournal(lab.name) && says(lab, 0, "drill", "--stop");
 
-/** Starts a drill, and explains the first check of its lab that fails. */
+/**
+ * A function that starts a drill, and returns the explanation of the first failing check in the
+ * drill's lab.
+ */
 type Diagnosis = (lab: Environment, drill: Drill) => Promise<Explanation>;
 
 export const byCommands: Diagnosis = async (lab, drill) => {
-  await says(lab, 0, "drill", "--start", drill.name);
+  const { next } = await says(lab, 0, "drill", "--start", drill.name);
+  for (const option of ["--hint", "--check", "--stop"]) assert.ok(next.includes(option), next);
   const results: { id: string; passed: boolean }[] = await says(
     lab,
     1,
@@ -55,7 +63,10 @@ export const byCommands: Diagnosis = async (lab, drill) => {
   return JSON.parse((await labCommand(lab, "explain", id, "--json")).stdout);
 };
 
-/** With the functions behind those commands, which treat all drills alike. */
+/**
+ * Starts and diagnoses a drill by calling the functions behind the `lab` commands directly. The
+ * commands treat all drills alike, so only a few drills need to be tested through the commands.
+ */
 export const inProcess: Diagnosis = async (lab, drill) => {
   const context = await contextIn(lab);
   await start(context, drill, false);
@@ -63,7 +74,7 @@ export const inProcess: Diagnosis = async (lab, drill) => {
   return explain(lab.name, context.outputs, check.id);
 };
 
-/** A test for each drill. */
+/** Defines a suite with one test per drill. */
 export function describeDrills(title: string, drills: readonly Drill[], diagnose: Diagnosis): void {
   describe(title, function () {
     this.timeout(600_000);
@@ -74,7 +85,7 @@ export function describeDrills(title: string, drills: readonly Drill[], diagnose
     afterEach(() => stopDrill(lab));
 
     for (const drill of drills) {
-      it(`${drill.name}: is undone exactly, and a learner mends it with verify and explain alone`, async () => {
+      it(`${drill.name}: undoing the fault restores the host exactly, and the fixes from lab explain solve the drill`, async () => {
         const now = await contextIn(lab);
         const { on, apply, undo } = await changeOf(now, drill);
         const whole = await snapshot(now, on);
@@ -99,8 +110,8 @@ export function describeDrills(title: string, drills: readonly Drill[], diagnose
 }
 
 /**
- * Asserts that a command of the project undoes a running drill, and that an earlier one has kept
- * it.
+ * Starts a drill and asserts that `command` undoes the drill's fault. If `earlier` is given, that
+ * command runs first and must leave the fault in place.
  */
 export async function undoesDrill(
   lab: Environment,

@@ -19,36 +19,40 @@ import { type TestStack, testStack } from "../stacks/stack.ts";
 import { uniqueName } from "../workshop.ts";
 
 /**
- * An environment of this project on the real engine, with its own name and its state in a temporary
- * folder.
+ * A test environment: a Pulumi stack of this project on the real engine, with a unique name and
+ * with its state in a temporary folder.
  */
 export interface Environment {
   readonly name: string;
   readonly stack: TestStack;
-  /** Environment variables with which a `pulumi` command finds its state. */
+  /** The environment variables that let a `pulumi` command find and decrypt the stack's state. */
   readonly env: Readonly<Record<string, string>>;
-  /** Writes its settings file, with the given keys and values. */
+  /** Overwrites the environment's settings file with the given settings. */
   readonly settle: (settings: Readonly<Record<string, unknown>>) => void;
-  /** Runs the checks of the last `up` from outside, like `lab verify`. */
+  /** Runs the checks that the last `pulumi up` declared, as `lab verify` does. */
   readonly verify: () => Promise<CheckResult[]>;
-  /** The outputs of the last `up`, as the lab command reads them. */
+  /** Reads the stack outputs of the last `pulumi up`, as the `lab` command does. */
   readonly outputs: () => Promise<Outputs>;
-  /** Names of this environment's containers, networks and volumes on the engine. */
+  /** Returns the names of the environment's containers, networks and volumes on the engine. */
   readonly objects: () => Promise<string[]>;
-  /** Destroys it, whatever its state, and fails if anything is left. */
+  /** Destroys the environment even if it is broken, and fails if any Docker object is left. */
   readonly remove: () => Promise<void>;
-  /** Removes its settings and state alone, for one whose hosts are gone. */
+  /** Deletes only the settings file and the Pulumi state, for use when the hosts are gone. */
   readonly forget: () => void;
 }
 
-/** Creates an environment with these settings, without an `up`. Its name begins with `prefix`. */
+/**
+ * Creates an environment with the given settings, but does not run `pulumi up`. The environment's
+ * name starts with `prefix`.
+ */
 export async function makeEnvironment(
   settings: Readonly<Record<string, unknown>> = {},
   prefix = "test",
 ): Promise<Environment> {
   const name = uniqueName(prefix);
   const scratch = mkdtempSync(join(tmpdir(), "dockernet-state-"));
-  // A backend at the same path as a checkout's, so that copies of its states are kept.
+  // Name the backend folder .dockernet/state, as in a checkout, because backup copies of a Pulumi
+  // state are kept only for a backend at that path.
   const backend = join(scratch, ".dockernet", "state");
   mkdirSync(backend, { recursive: true });
   const envVars = {
@@ -91,15 +95,18 @@ export async function makeEnvironment(
   };
 }
 
-/** A running environment that tests share. `fill` puts data into a new one. */
+/**
+ * Returns a getter for a deployed environment that several tests share. `fill` writes test data
+ * into the environment each time the environment is created.
+ */
 export function shareEnvironment(
   settings: Readonly<Record<string, unknown>>,
   fill?: (lab: Environment) => Promise<unknown>,
 ): () => Promise<Environment> {
   const make = async () => {
     const environment = await makeEnvironment(settings);
-    // Not awaited here, so that one which fails to come up is still removed, after its logs are
-    // saved.
+    // Do not await `pulumi up` here. An environment whose update fails must still be returned, so
+    // that the environment is removed after its logs are saved.
     return { environment, up: environment.stack.up().then(() => fill?.(environment)) };
   };
   const current = shared(make, ({ environment }) => environment.remove());
@@ -122,11 +129,11 @@ async function listObjects(name: string): Promise<string[]> {
   ].sort();
 }
 
-/** The environment as `lab` sees it now. */
+/** Returns the context that the `lab` command would build from the current stack outputs. */
 export const contextIn = async ({ name, outputs }: Environment): Promise<EnvironmentContext> =>
   contextOf(name, await outputs());
 
-/** Waits until all checks pass, for at most this time. */
+/** Waits until all checks of the environment pass, and fails after `withinMs`. */
 export async function recovers(environment: Environment, withinMs: number): Promise<void> {
   const allPass = async () => {
     const failed = (await environment.verify()).filter(({ passed }) => !passed);
@@ -135,7 +142,10 @@ export async function recovers(environment: Environment, withinMs: number): Prom
   await eventually(allPass, withinMs, 1_000);
 }
 
-/** The fault that an explanation shows, by its id and then words that it must name. */
+/**
+ * Finds a fault in the result of `lab explain`. `fault` is the finding's id followed by words that
+ * the finding's text must contain, separated by spaces.
+ */
 export function faultIn({ faults, text }: Explanation, fault: string) {
   const [id, ...names] = fault.split(" ");
   return faults.find(
@@ -145,8 +155,8 @@ export function faultIn({ faults, text }: Explanation, fault: string) {
 }
 
 /**
- * Asserts that `lab explain` shows such a fault. With `withinMs` it asks until the hosts have
- * noticed.
+ * Asserts that `lab explain` reports `fault` (see {@link faultIn}) for an object. Retries for up to
+ * `withinMs`, because the hosts may need time to notice the fault.
  */
 export async function explains(
   environment: Environment,
@@ -161,6 +171,6 @@ export async function explains(
   await eventually(shows, withinMs, 1_000);
 }
 
-/** Ids of the failed checks. */
+/** Returns the ids of the checks that failed. */
 export const failures = (results: readonly CheckResult[]): string[] =>
   results.filter(({ passed }) => !passed).map(({ check }) => check.id);

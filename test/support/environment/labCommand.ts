@@ -5,7 +5,7 @@ import { text } from "node:stream/consumers";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import type { Environment } from "./environment.ts";
 
-/** Result of a command. */
+/** The exit code and the output of a finished command. */
 export interface Outcome {
   readonly code: number | null;
   readonly stdout: string;
@@ -28,8 +28,8 @@ export async function labCommand(
 }
 
 /**
- * Runs `lab recover`, after which every check must pass. Its plan must have these steps, in this
- * order.
+ * Runs `lab recover` and asserts that every check passes afterwards. The recovery plan must include
+ * the given step ids in the given order.
  */
 export async function recovered(lab: Environment, ...steps: string[]): Promise<void> {
   const plan = steps.length > 0 ? await planned(lab) : [];
@@ -42,7 +42,7 @@ export async function recovered(lab: Environment, ...steps: string[]): Promise<v
   assert.equal(code, 0);
 }
 
-/** Ids of the steps that `lab recover` would take. */
+/** Returns the ids of the steps that `lab recover` would take. */
 export async function planned(lab: Environment): Promise<string[]> {
   const { stdout, stderr } = await labCommand(lab, "recover", "--json");
   assert.notEqual(stdout, "", stderr);

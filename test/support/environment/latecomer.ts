@@ -5,8 +5,9 @@ import type { Environment } from "./environment.ts";
 import { on } from "./onNode.ts";
 
 /**
- * Asserts that the check which tries a second test12 keeps one that someone makes after it has
- * looked.
+ * Tests a race in the check that tries to create a second container named test12. Someone else
+ * creates a test12 after the check has listed the host's containers. The check must then fail, and
+ * must not remove that container.
  */
 export async function keepsLatecomer(
   lab: Environment,

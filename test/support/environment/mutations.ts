@@ -13,22 +13,32 @@ import {
 import { changeOf } from "../../../lab/teach/drills/drill.ts";
 import { contextIn, type Environment } from "./environment.ts";
 
-/** One way to break an environment, how to undo it, and exactly the checks that must fail. */
+/**
+ * One way to break an environment, with the way to undo the damage and the exact list of checks
+ * that must fail.
+ */
 export interface Mutation {
+  /** The test's title. test/full/single-host/recover.test.ts looks mutations up by this text. */
   readonly what: string;
   readonly fails: readonly string[];
-  /** By what `lab explain` is asked: the id of the finding, and values that it names. */
+  /**
+   * Maps the arguments of `lab explain` to the expected finding: the finding's id, followed by
+   * words that the finding's text must contain.
+   */
   readonly causes: Readonly<Record<string, string>>;
   readonly apply: () => Promise<unknown>;
   readonly undo: () => Promise<unknown>;
 }
 
-/** Enters the network namespace of the outside host, from inside its container. */
+/**
+ * A command prefix for `docker exec` that enters the simulated outside host's network namespace
+ * from the container that keeps the namespace alive.
+ */
 const OUTSIDE = ["sh", "-c", 'exec nsenter --net="/proc/$(pidof -s socat)/ns/net" "$0" "$@"'];
 
 /**
- * The ways in which an environment with all single-host labs is broken. They look up the
- * environment when they are applied, so that they can be listed before it exists.
+ * Returns the mutations for an environment with all single-host labs. A mutation calls `lab()` only
+ * when applied, so tests can be defined from the list before the environment exists.
  */
 export function mutationsOf(lab: () => Environment): readonly Mutation[] {
   const named = (base: string) => `dockernet-${lab().name}-${base}`;
@@ -40,7 +50,7 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
     for (const base of bases) await act(base);
   };
 
-  /** The changes of drills, several at once. */
+  /** Returns `apply` and `undo` for a combination of the faults that drills inject. */
   const by = (...all: readonly FaultPlanner[]) => {
     const undos: string[] = [];
     const script = (text: string) => run("sh", ["-euc", text]);
@@ -58,7 +68,7 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
       },
     };
   };
-  /** A second network for some containers. */
+  /** Returns `apply` and `undo` that connect the given containers to a second network. */
   const alsoOn = (...bases: readonly string[]) => ({
     apply: async () => {
       await docker("network", "create", named("scratch"));
@@ -70,8 +80,8 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
     },
   });
   /**
-   * Containers on a scratch network instead of their own. A restart gives the interface its old
-   * name.
+   * Returns `apply` and `undo` that move containers from their lab's network to a scratch network.
+   * Each container is restarted after the move, so that its interface gets the original name back.
    */
   const moved = (...pairs: readonly (readonly [network: string, base: string])[]) => {
     const move = async (base: string, from: string, to: string) => {
@@ -90,7 +100,10 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
       },
     };
   };
-  /** A container that loses the name by which others on its network resolve it. */
+  /**
+   * Returns `apply` and `undo` that remove the DNS alias by which other containers on the network
+   * resolve a container.
+   */
   const nameless = (network: string, base: string) => {
     const again = (alias: string[]) => async () => {
       const address = await inspect(
@@ -103,7 +116,10 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
     };
     return { apply: again([]), undo: again(["--alias", base]) };
   };
-  /** Replaces a lab's container with another one of its name; undo lets Pulumi recreate it. */
+  /**
+   * Returns `apply` and `undo` that replace a lab's container with a hand-started container of the
+   * same name. `undo` lets Pulumi recreate the original container.
+   */
   const instead = (
     base: string,
     options: () => readonly string[],

@@ -8,11 +8,13 @@ export interface OccupiedPort {
 }
 
 /**
- * Occupies a port of 127.0.0.1 with an outgoing connection. Nothing listens there, so the check of
- * addresses passes, and an update fails only when the engine publishes the port.
+ * Occupies a port of 127.0.0.1 as the source port of an outgoing connection. Nothing listens on the
+ * port, so the check for address conflicts passes, and an update fails only when the engine tries
+ * to publish the port.
  */
 export async function occupyPort(): Promise<OccupiedPort> {
-  // The server's side of the connection reports the reset in `release` as an error.
+  // `release` resets the connection, which the server's socket reports as an error. Ignore that
+  // error.
   const server = createServer((socket) => socket.on("error", () => undefined)).listen(
     0,
     "127.0.0.1",
@@ -21,7 +23,7 @@ export async function occupyPort(): Promise<OccupiedPort> {
   const client = connect((server.address() as AddressInfo).port, "127.0.0.1");
   await once(client, "connect");
   const release = (): void => {
-    // After an orderly close the port would stay in TIME_WAIT.
+    // Reset the connection, because a normal close would leave the port in TIME_WAIT.
     if (!client.destroyed) client.resetAndDestroy();
     server.close();
   };

@@ -1,12 +1,12 @@
 import { run } from "../../../components/lib/util/run.ts";
 import type { Environment } from "./environment.ts";
 
-// Nodes are counted from 1, as in their names.
+// The parameter `node` in this file counts from 1, so node 1 is docker-node1.
 
-/** The names of an environment's usual practice nodes. */
+/** The names of the two practice nodes that an environment has by default. */
 export const NODES = ["docker-node1", "docker-node2"] as const;
 
-/** The container of a practice node. */
+/** Returns the name of the container that runs a practice node. */
 export const containerOf = ({ name }: Environment, node: number): string =>
   `dockernet-${name}-docker-node${node}`;
 
@@ -14,13 +14,13 @@ export const containerOf = ({ name }: Environment, node: number): string =>
 export const runOn = (lab: Environment, node: number, ...command: string[]): Promise<string> =>
   run("docker", ["exec", containerOf(lab, node), ...command]);
 
-/** Runs a script there, which ends at its first error. */
+/** Runs a shell script on a practice node, as root. The script stops at the first error. */
 export const on = (lab: Environment, node: number, script: string): Promise<string> =>
   runOn(lab, node, "sh", "-euc", script);
 
 /**
- * Inserts rules of iptables(8) on a node, each without `--insert`; returns a function that deletes
- * them.
+ * Inserts iptables rules on a practice node, and returns a function that deletes the rules. Each
+ * rule is given as the arguments that follow `iptables --insert`.
  */
 export async function firewall(lab: Environment, node: number, ...rules: readonly string[]) {
   const all = (verb: string) =>

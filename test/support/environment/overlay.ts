@@ -4,7 +4,7 @@ import { shareEnvironment } from "./environment.ts";
 export const SHARED_LABS = [...new Set(DRILLS.map(({ lab }) => lab))];
 
 /**
- * The environment that the test files of the folders `overlay` share: the overlay, and the labs
- * that have drills.
+ * Returns the environment that all test files in test/gate/overlay and test/full/overlay share. The
+ * environment builds every lab that has a drill, including the overlay lab.
  */
 export const sharedEnvironment = shareEnvironment({ labs: SHARED_LABS });

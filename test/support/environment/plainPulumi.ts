@@ -3,7 +3,8 @@ import { PROJECT } from "../../../toolchain/environment.ts";
 import type { Environment } from "./environment.ts";
 
 /**
- * Runs the CLI itself on an environment, without the guards and the short display of `npx pulumi`.
+ * Runs the Pulumi CLI directly on an environment, without the safety checks and the shortened
+ * output that the `npx pulumi` wrapper adds.
  */
 export const plainPulumi = (
   lab: Environment,
@@ -15,6 +16,9 @@ export const plainPulumi = (
     env: { ...lab.env, PULUMI_OPTION_SUPPRESS_OUTPUTS: undefined, ...env },
   });
 
-/** Without the progress lines of a pipe, whose number depends on the machine's speed. */
+/**
+ * Splits Pulumi's output into lines, and drops the progress lines (`@ ...`) that Pulumi prints to a
+ * pipe. The number of progress lines depends on the machine's speed.
+ */
 export const linesOf = (printed: string): string[] =>
   printed.split("\n").filter((line) => !line.startsWith("@ "));

@@ -1,6 +1,7 @@
 /**
- * Shell commands on a node of the overlay lab that take the endpoint of test13 from its cluster
- * store, and put it back there.
+ * Shell code for a node of the overlay lab that saves the etcd key and value of container test13's
+ * network endpoint in shell variables. `PUT_ENDPOINT_BACK` later writes the saved value back to
+ * etcd.
  */
 export const TAKE_ENDPOINT = `export ETCDCTL_API=2
   for key in $(etcdctl ls --recursive /docker/network/v1.0/endpoint); do

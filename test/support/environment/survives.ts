@@ -4,26 +4,29 @@ import { unchanged } from "../stacks/previews.ts";
 import { type Environment, explains, recovers, shareEnvironment } from "./environment.ts";
 import { labCommand } from "./labCommand.ts";
 
-/**
- * Something that goes wrong in an environment, which must be whole again afterwards, with its data.
- */
+/** A failure from which an environment must recover completely, without losing data. */
 export interface Fault {
   readonly title: string;
   /**
-   * Causes it. A function that it returns ends the cause, which is not part of the repair: a host
-   * is on again.
+   * Causes the fault. May return a function that ends the outside cause before the repair starts,
+   * for example by switching a host back on.
    */
   readonly cause: (lab: Environment) => Promise<unknown>;
-  /** An object or check, and the id of the finding that `lab explain` must have for it. */
+  /**
+   * An object or check to pass to `lab explain`, and the id of the finding that must be reported.
+   */
   readonly finds?: readonly [object: string, id: string];
-  /** The command that repairs it. @default - none: it recovers by itself */
+  /**
+   * The command that repairs the fault.
+   * @default - none: the environment recovers by itself
+   */
   readonly repair?: keyof typeof REPAIRS;
   /**
-   * A node that was cut off gossips that the others have failed, so checks that have passed can
-   * fail once more.
+   * True if the fault cuts a node off from the gossip protocol. On return, that node tells its
+   * peers that the other nodes have failed, so checks that already passed can fail once more.
    */
   readonly cutsGossip?: true;
-  /** Rejects unless something that no check sees is true as soon as it is repaired. */
+  /** An extra assertion that runs right after the repair, for a condition that no check covers. */
   readonly holds?: (lab: Environment) => Promise<unknown>;
 }
 
@@ -35,23 +38,26 @@ const REPAIRS = {
   },
 };
 
-/** Environments in which faults are caused. */
+/** Describes the environment in which a suite causes faults. */
 export interface World {
   readonly settings: Readonly<Record<string, unknown>>;
-  /** Puts data into a new one. */
+  /** Writes test data into a newly created environment. */
   readonly fill?: (lab: Environment) => Promise<unknown>;
-  /** The data that no fault may change. */
+  /** Reads the test data, which must be the same before and after each fault. */
   readonly kept?: (lab: Environment) => Promise<string>;
 }
 
-/** How long a fault may take to show: a member that was just started has not failed yet. */
+/**
+ * How long `lab explain` may take to report a fault. For example, an etcd member that was just
+ * started needs some time before it fails.
+ */
 const NOTICE_MS = 60_000;
 /** How long an environment may need to recover by itself. */
 const RECOVERY_MS = 180_000;
 
 /**
- * Causes faults one after the other in one environment, or in a new one after one that it did not
- * survive.
+ * Defines a suite with one test per fault. The tests share one environment, which is recreated only
+ * after a test has failed.
  */
 export function survives(
   title: string,
@@ -74,16 +80,19 @@ export function survives(
           if (typeof end === "function") await end();
         }
         if (repair) await REPAIRS[repair](lab);
-        // After an up, tasks that were waiting for it start by themselves.
+        // After `pulumi up`, Swarm tasks that were waiting for the repair start on their own, so
+        // wait for the checks to pass. `lab recover` has already waited for the checks.
         if (repair !== "lab recover") await recovers(lab, RECOVERY_MS);
         await holds?.(lab);
-        // It finds locks, processes and operations of killed runs, too.
+        // `lab recover` also detects the locks, processes and pending operations that a killed
+        // Pulumi run leaves behind.
         const needsNoRepair = async () => {
           const { code, stdout, stderr } = await labCommand(lab, "recover");
           assert.equal(code, 0, stdout + stderr);
         };
         await eventually(needsNoRepair, cutsGossip ? RECOVERY_MS : 0, 1_000);
-        // Both after each fault: the next one's repair would hide what this one has left.
+        // Check for drift and data loss after every fault, because repairing the next fault would
+        // hide any damage that this fault has left.
         await unchanged(lab);
         assert.deepEqual(await has(), before);
       });

@@ -1,4 +1,4 @@
 import { shareEnvironment } from "./environment.ts";
 
-/** The environment that the test files of the folders `swarm` share. */
+/** Returns the environment that all test files in test/gate/swarm and test/full/swarm share. */
 export const sharedEnvironment = shareEnvironment({ labs: ["swarm"] });

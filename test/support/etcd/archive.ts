@@ -5,7 +5,7 @@ import { run } from "../../../components/lib/util/run.ts";
 import { build, type GoProgram, goFolder } from "../../../offline/build.ts";
 import { serveFiles } from "../serveFiles.ts";
 
-/** An archive like those of etcd's releases. */
+/** A tar archive with the same layout as an official etcd release. */
 export interface PackedEtcd {
   readonly file: string;
   readonly version: string;
@@ -13,8 +13,8 @@ export interface PackedEtcd {
 }
 
 /**
- * The minor versions of etcd whose latest releases the Go module proxy serves, each pinned by the
- * go.mod of a folder.
+ * The etcd minor versions that tests build from source through the Go module proxy. The go.mod in
+ * the folder v3.5 or v3.6 pins the exact release.
  */
 export type Minor = "3.5" | "3.6";
 
@@ -32,7 +32,10 @@ const programs = (minor: Minor): GoProgram[] =>
     binary,
   }));
 
-/** Packs the archive of a minor version's release, built from source unless the cache has it. */
+/**
+ * Builds etcd from source, unless the build is cached, and packs the binaries into a release
+ * archive in `folder`.
+ */
 export async function packEtcd(minor: Minor, folder: string): Promise<PackedEtcd> {
   const all = programs(minor);
   const [first] = all as [GoProgram];
@@ -53,7 +56,10 @@ export async function packEtcd(minor: Minor, folder: string): Promise<PackedEtcd
   };
 }
 
-/** Serves archives at an address by their file names. */
+/**
+ * Serves etcd archives over HTTP at `address`. The returned `sourceOf` gives the etcd source
+ * setting that downloads one of the archives.
+ */
 export async function serveArchives(archives: readonly PackedEtcd[], address: string) {
   const { url, close } = await serveFiles(
     archives.map(({ file }) => file),

@@ -12,13 +12,13 @@ import { setTimeout } from "node:timers/promises";
 import * as z from "zod";
 import { parsed } from "../../../lab/hosts/readJson.ts";
 
-/** A client of an etcd cluster: its connections, and the API with which it reads and writes. */
+/** A client of an etcd cluster: an HTTP connection pool, and the etcd API version to use. */
 export interface EtcdClient {
   readonly agent: Agent;
   readonly api: "v2" | "v3";
 }
 
-/** A client with the certificate of a cluster's clients. */
+/** Returns an etcd client that authenticates with the cluster's TLS client certificate. */
 export const tlsClient = (
   credentials: { ca: string; cert: string; key: string },
   api: "v2" | "v3",
@@ -27,7 +27,7 @@ export const tlsClient = (
   api,
 });
 
-/** A client of a cluster without TLS. */
+/** Returns a client for an etcd cluster that does not use TLS. */
 export const plainClient = (api: "v2" | "v3"): EtcdClient => ({ agent: new Agent(), api });
 
 const Members = z.object({
@@ -39,13 +39,16 @@ const Versions = z.object({ etcdserver: z.string(), etcdcluster: z.string() });
 const V2 = z.object({ node: z.object({ nodes: z.array(z.object({ value: z.string() })) }) });
 const V3 = z.object({ kvs: z.array(z.object({ value: z.string() })).default([]) });
 
-/** Names of the members that a member knows, sorted; learners, which have no vote, with a mark. */
+/**
+ * Returns the sorted member names that the etcd member at `url` knows. The name of a learner (a
+ * member without a vote) ends in `?`.
+ */
 export async function memberNames(client: EtcdClient, url: string): Promise<string[]> {
   const { members } = await ask(client, "POST", `${url}/v3/cluster/member/list`, "{}", Members);
   return members.map(({ name, isLearner }) => (isLearner ? `${name}?` : name)).sort();
 }
 
-/** The version of a member, and that of its cluster. */
+/** Returns the etcd member's version and the cluster's version, separated by a space. */
 export async function versionsOf(client: EtcdClient, url: string): Promise<string> {
   const { etcdserver, etcdcluster } = await ask(client, "GET", `${url}/version`, "", Versions);
   return `${etcdserver} ${etcdcluster}`;
@@ -53,7 +56,7 @@ export async function versionsOf(client: EtcdClient, url: string): Promise<strin
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
-/** The numbers that a {@link startWriter} wrote, as a member with a quorum has them. */
+/** Reads the numbers that {@link startWriter} has stored in etcd. The read requires a quorum. */
 export async function written(client: EtcdClient, url: string): Promise<Set<number>> {
   if (client.api === "v2") {
     const { node } = await ask(client, "GET", `${url}/v2/keys/written?quorum=true`, "", V2);
@@ -95,7 +98,7 @@ type Request = (
   take: (answer: IncomingMessage) => void,
 ) => ClientRequest;
 
-/** A request, which takes at most a second. */
+/** Sends an HTTP request to an etcd member, with a timeout of one second. */
 function send({ agent }: EtcdClient, method: string, url: string, body = ""): Promise<Answer> {
   const headers = { "content-type": "application/x-www-form-urlencoded" };
   const request: Request = url.startsWith("https:") ? tlsRequest : plainRequest;
@@ -116,8 +119,8 @@ function send({ agent }: EtcdClient, method: string, url: string, body = ""): Pr
 
 export interface Writer {
   /**
-   * Stops it; returns the numbers that the cluster acknowledged, and the longest time between two
-   * of them.
+   * Stops the writer. Returns the numbers whose writes the etcd cluster acknowledged, and the
+   * longest gap between two acknowledgements.
    */
   readonly stop: () => Promise<{
     readonly acknowledged: readonly number[];
@@ -126,8 +129,8 @@ export interface Writer {
 }
 
 /**
- * Writes numbers until stopped, as a client does that knows all members: each by the first one that
- * answers.
+ * Starts writing increasing numbers to etcd until stopped. Like a real client that knows all
+ * members, the writer switches to the next member whenever a write fails.
  */
 export function startWriter(client: EtcdClient, urls: readonly string[]): Writer {
   const acknowledged: number[] = [];

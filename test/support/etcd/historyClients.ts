@@ -2,41 +2,42 @@ import { setTimeout } from "node:timers/promises";
 import * as z from "zod";
 
 /**
- * What a client asked etcd for, and the answer that it got, as test/support/etcd/linearizable reads
- * it.
+ * One request to etcd with its response, in the format that the checker in
+ * test/support/etcd/linearizable reads.
  */
 export interface Operation extends Request, Partial<Answer> {
   readonly client: number;
   /**
-   * Time of the call, and of the answer, in nanoseconds. Without an answer it may have happened at
-   * any time, or never.
+   * When the request was sent (`call`) and when the response arrived (`return`), in nanoseconds. An
+   * operation without a response may have taken effect at any later time, or never.
    */
   readonly call: number;
   readonly return?: number;
 }
 
 /**
- * A write, a read, or a write on condition that the key has the expected value (compare and swap).
+ * A request to etcd: a write (`put`), a read (`get`), or a compare-and-swap (`cas`), which writes
+ * only if the key has the expected value.
  */
 export interface Request {
   readonly kind: "put" | "get" | "cas";
   readonly key: string;
-  /** The value to write. */
+  /** The value that a `put` or a `cas` writes. */
   readonly value?: string;
   readonly expected?: string;
 }
 
 interface Answer {
-  /** The key's value; empty if it has none. */
+  /** The value that etcd returned for the key, or an empty string if the key does not exist. */
   readonly found: string;
-  /** Whether a `cas` wrote. */
+  /** True if a compare-and-swap found the expected value and wrote the new value. */
   readonly swapped: boolean;
 }
 
 export const KEYS = Array.from({ length: 8 }, (_, index) => `history/${index}`);
 const CLIENTS_PER_MEMBER = 2;
 const ANSWER_MS = 2000;
-/** Pauses of a client: between two operations, and after one without an answer. */
+/** How long a client pauses after an operation that got a response, and after one that got none. */
 const PAUSE_MS = { usual: 10, unanswered: 200 };
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
@@ -50,8 +51,8 @@ const valueIn = ({ kvs: [first] }: z.infer<typeof Range>): string =>
   first ? Buffer.from(first.value, "base64").toString() : "";
 
 /**
- * Sends a request to a member, through the gateway of its v3 API. Throws without an answer of the
- * cluster.
+ * Sends a request to the HTTP gateway of an etcd member's v3 API. Throws if the request times out
+ * or the member responds with an error.
  */
 async function send(url: string, path: string, body: object): Promise<unknown> {
   const signal = AbortSignal.timeout(ANSWER_MS);
@@ -65,7 +66,10 @@ async function send(url: string, path: string, body: object): Promise<unknown> {
   return JSON.parse(text);
 }
 
-/** Reads a key through a member; `serializable` reads are the member's own, and may be stale. */
+/**
+ * Reads a key through an etcd member. A `serializable` read returns the member's local copy without
+ * asking the quorum, so the value may be stale.
+ */
 async function read(url: string, name: string, serializable = false): Promise<string> {
   return valueIn(Range.parse(await send(url, "range", { key: base64(name), serializable })));
 }
@@ -93,7 +97,7 @@ async function ask(
     : { swapped: false, found: valueIn(Range.parse(responses[0]?.response_range)) };
 }
 
-/** Errors before a request is sent: it has had no effect. */
+/** Error codes which mean that the connection failed, so the request never reached etcd. */
 const UNSENT = new Set(["ECONNREFUSED", "EHOSTUNREACH", "ENETUNREACH", "UND_ERR_CONNECT_TIMEOUT"]);
 
 const isSent = (error: unknown): boolean =>
@@ -105,8 +109,9 @@ const isSent = (error: unknown): boolean =>
 const now = (): number => Math.round(performance.now() * 1e6);
 
 /**
- * Carries a request out, and returns it with its answer; undefined if nothing was asked, or a read
- * has no answer.
+ * Sends a request, and returns the operation to record in the history. Returns undefined if the
+ * request cannot have changed anything: the request never reached etcd, or was a read that got no
+ * response.
  */
 async function operate(
   client: number,
@@ -124,7 +129,10 @@ async function operate(
 
 const oneOf = <T>(all: readonly T[]): T => all[Math.floor(Math.random() * all.length)] as T;
 
-/** A request at random. Every value is written once, so that a read tells which write it saw. */
+/**
+ * Returns a random request. Each value is written only once, so the result of a read identifies the
+ * write that the read observed.
+ */
 function requestOf(value: string, seen: ReadonlyMap<string, string>): Request {
   const key = oneOf(KEYS);
   const kind = oneOf(["put", "get", "get", "cas"] as const);
@@ -133,13 +141,13 @@ function requestOf(value: string, seen: ReadonlyMap<string, string>): Request {
   return kind === "put" ? { kind, key, value } : { kind, key, value, expected };
 }
 
-/** Running clients, and what they have done so far. */
+/** A group of running etcd clients, with the operations that the clients have recorded so far. */
 export interface Clients {
   readonly operations: readonly Operation[];
   readonly stop: () => Promise<void>;
 }
 
-/** Starts clients, two for each member, which ask that member only. */
+/** Starts two clients per etcd member. Each client sends random requests to one member only. */
 export function startClients(urls: readonly string[]): Clients {
   const operations: Operation[] = [];
   let working = true;
@@ -164,8 +172,9 @@ export function startClients(urls: readonly string[]): Clients {
 }
 
 /**
- * Reads all keys as a member itself has them, which may be stale, and records that as if it had
- * been the cluster's answer.
+ * Reads every key from an etcd member's local copy, which may be stale, and records the results as
+ * ordinary reads. Tests use these reads to prove that the linearizability checker detects stale
+ * values.
  */
 export async function readLocally(client: number, url: string): Promise<Operation[]> {
   const operations: Operation[] = [];
@@ -177,7 +186,7 @@ export async function readLocally(client: number, url: string): Promise<Operatio
   return operations;
 }
 
-/** Whether a member answers for the cluster: it takes part in a quorum. */
+/** Returns true if the etcd member can serve a linearizable read, which requires a quorum. */
 export const takesPart = async (url: string): Promise<boolean> =>
   read(url, KEYS[0] ?? "").then(
     () => true,

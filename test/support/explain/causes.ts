@@ -1,30 +1,42 @@
-/** A fault in the scene of fixture.sh. Its healthy twin is the same question after the fix. */
+/**
+ * A test case for `lab explain`: a fault in the network that fixture.sh builds. After the fix is
+ * applied, the same question must report no fault.
+ */
 export interface Cause {
+  /** Describes the fault, for the test's title. */
   readonly what: string;
+  /** Shell code that causes the fault. */
   readonly breaks?: string;
+  /** The question: the sender and the target, as arguments of `lab explain`. */
   readonly ask: string;
+  /** The id of the only finding that `lab explain` must report. */
   readonly finds: string;
   /**
-   * Only its owner knows how a container or a service is started, so these fixes name a setting.
-   * The pattern takes it from the fix, and the script uses it as $1. `connect to X` changes the
-   * question; any other fix is pasted.
+   * How to apply a fix that is advice instead of a command, because only the user knows how a
+   * container or service is started. The pattern extracts the advised setting from the fix, and the
+   * script receives the setting as `$1`. Without `follows`, the fix `connect to X` changes the
+   * question's target, and any other fix is run as a shell command.
    */
   readonly follows?: readonly [RegExp, string];
+  /** Shell code that cleans up after the test. */
   readonly tidies?: string;
   /**
-   * A real client, which fails before the fix and succeeds after it. `$1` and `$2` are the words of
-   * the question.
+   * A real client command, which must fail before the fix and succeed after the fix. `$1` and `$2`
+   * are the sender and the target from `ask`.
    */
   readonly client?: string;
-  /** A client that must still fail after the fix. */
+  /**
+   * A client command that must still fail after the fix, to prove that the fix allows no extra
+   * traffic.
+   */
   readonly blocked?: string;
-  /** Whether the answer must say what a change would expose. */
+  /** True if the block may be intentional, so the finding must warn about what the fix exposes. */
   readonly isDeliberate?: true;
-  /** Whether the answer must say that it is a guess. */
+  /** True if the finding's caution must state that the diagnosis is a guess. */
   readonly isGuess?: true;
-  /** Names and addresses that the fault must mention. */
+  /** Names and addresses that the finding's title must contain. */
   readonly names?: readonly string[];
-  /** What the fix must outlast, such as a reload of the firewall. */
+  /** A command, such as a firewall reload, after which the fix must still work. */
   readonly survives?: string;
 }
 
@@ -34,69 +46,77 @@ export const NO_USER_RULES = "iptables -F DOCKER-USER; iptables -A DOCKER-USER -
 export const NO_TABLE = "nft delete table inet mine";
 
 export const CAUSES: readonly Cause[] = [
-  { what: "localhost is the container itself", ask: "app localhost:5432", finds: "localhost" },
-  { what: "localhost is meant for the host", ask: "app 127.0.0.1:7000", finds: "localhost" },
   {
-    what: "no shared network",
+    what: "a container uses localhost to reach another container",
+    ask: "app localhost:5432",
+    finds: "localhost",
+  },
+  {
+    what: "a container uses 127.0.0.1 to reach the host",
+    ask: "app 127.0.0.1:7000",
+    finds: "localhost",
+  },
+  {
+    what: "two containers share no network",
     breaks: "start one back -",
     ask: "one db:5432",
     finds: "network-unshared",
   },
   {
-    what: "no shared network, by address",
+    what: "two containers share no network, and the target is given by its address",
     breaks: "start one back -",
     ask: "one 172.30.1.11",
     finds: "network-unshared",
   },
   {
-    what: "the default bridge has no names",
+    what: "container names do not resolve on the default bridge",
     breaks: "start one bridge -; start two bridge 80",
     ask: "one two:80",
     finds: "name-default-bridge",
   },
-  { what: "a misspelt name", ask: "app databse:5432", finds: "name-unknown" },
+  { what: "the target's name is misspelt", ask: "app databse:5432", finds: "name-unknown" },
   {
-    what: "a missing alias",
+    what: "the target lacks the network alias of its Compose service",
     breaks: "start one front 80 --label com.docker.compose.service=cache",
     ask: "app cache:80",
     finds: "container-name",
   },
   {
-    what: "a stopped container",
+    what: "the target container is stopped",
     breaks: "start one front 80; docker kill one",
     ask: "app one:80",
     finds: "container-stopped",
   },
   {
-    what: "a container listens on 127.0.0.1",
+    what: "the target container listens only on 127.0.0.1",
     breaks: "start one front 127.0.0.1:80",
     ask: "app one:80",
     finds: "listener-address",
     follows: [/listen on (\S+)/, "start one front $1:80"],
   },
   {
-    what: "the same behind a published port",
+    what: "the container behind a published port listens only on 127.0.0.1",
     breaks: "start one front 127.0.0.1:80 -p 8080:80",
     ask: "host localhost:8080",
     finds: "listener-address",
     follows: [/listen on (\S+)/, "start one front $1:80 -p 8080:80"],
   },
   {
-    what: "the host listens on 127.0.0.1",
+    what: "a server on the host listens only on 127.0.0.1",
     breaks: "start one host 127.0.0.1:7001",
     ask: "app host:7001",
     finds: "listener-address",
     follows: [/listen on (\S+)/, "start one host $1:7001"],
   },
   {
-    what: "nothing listens yet",
+    what: "nothing listens on the target's port",
     breaks: "start one front -",
     ask: "app one:80",
     finds: "listener-missing",
     follows: [/port (\d+)/, "docker exec one httpd -p $1"],
   },
   {
-    what: "the host's port is used between containers",
+    what: "a container connects to another container's published port instead of the container port",
     ask: "app db:15432",
     finds: "listener-missing",
   },
@@ -108,20 +128,20 @@ export const CAUSES: readonly Cause[] = [
     follows: [/(--publish \S+)/, "start one front 8081 $1"],
   },
   {
-    what: "a port is published on another address",
+    what: "a port is published on 127.0.0.1 only, and the client is outside",
     breaks: "start one front 80 -p 127.0.0.1:8082:80",
     ask: "wan 192.0.2.1:8082",
     finds: "port-address",
     follows: [/(--publish \S+)/, "start one front 80 $1"],
   },
   {
-    what: "host.docker.internal is missing",
+    what: "host.docker.internal is not defined in the container",
     breaks: "start one front -",
     ask: "one host.docker.internal:7000",
     finds: "name-host",
   },
   {
-    what: "the host's policy blocks containers",
+    what: "the host's INPUT policy drops packets from containers",
     breaks: "iptables -P INPUT DROP",
     ask: "app host:7000",
     finds: "firewall-port",
@@ -129,7 +149,7 @@ export const CAUSES: readonly Cause[] = [
     blocked: "connects db 172.30.1.1:7000",
   },
   {
-    what: "one of several rules rejects containers",
+    what: "one of several INPUT rules rejects packets from containers",
     breaks:
       "iptables -A INPUT -m mark --mark 7 -j DROP; iptables -A INPUT -i front0 -p tcp -j REJECT",
     ask: "app host:7000",
@@ -138,7 +158,7 @@ export const CAUSES: readonly Cause[] = [
     blocked: "connects db 172.30.1.1:7000",
   },
   {
-    what: "a rule in a container has shell code and a second line in its comment",
+    what: "a rejecting rule in a container has a comment with shell code and a newline",
     breaks: `inside db iptables -A INPUT -p tcp -m comment --comment '$(echo x) costs $5!\n-A INPUT -j "ACCEPT"' -j REJECT`,
     ask: "app db:5432",
     finds: "firewall-rule",
@@ -146,7 +166,7 @@ export const CAUSES: readonly Cause[] = [
     tidies: "inside db iptables -F INPUT",
   },
   {
-    what: "a rule without a counter in another nftables table",
+    what: "a rule without a counter in a custom nftables table drops the packets",
     breaks: nft("forward", "tcp dport 99 drop; ip daddr 172.30.1.11 drop"),
     ask: "app db",
     finds: "firewall-rule",
@@ -154,7 +174,7 @@ export const CAUSES: readonly Cause[] = [
     blocked: "connects app db:5432",
   },
   {
-    what: "the policy of another nftables table",
+    what: "the policy of a custom nftables table drops the packets",
     breaks: nft("forward", "tcp dport 99 accept", "drop"),
     ask: "wan 192.0.2.1:15432",
     finds: "firewall-port",
@@ -162,26 +182,26 @@ export const CAUSES: readonly Cause[] = [
     blocked: "connects app 203.0.113.9:80",
   },
   {
-    what: "forwarding is off",
+    what: "IP forwarding is off on the host",
     breaks: "sysctl -w net.ipv4.ip_forward=0",
     ask: "app 203.0.113.9:80",
     finds: "ip-forward",
   },
   {
-    what: "NAT is gone",
+    what: "Docker's MASQUERADE rule was deleted",
     breaks: "iptables -t nat -D POSTROUTING -s 172.30.1.0/24 ! -o front0 -j MASQUERADE",
     ask: "app 203.0.113.9:80",
     finds: "engine-rules",
   },
   {
-    what: "upstream DNS is dead",
+    what: "the upstream DNS server does not respond",
     breaks: "start one front - --dns 192.0.2.77",
     ask: "one example.test:80",
     finds: "name-upstream",
     follows: [/(--dns) ADDRESS/, "start one front - $1 192.0.2.2"],
   },
   {
-    what: "upstream DNS is blocked",
+    what: "a firewall rule blocks the upstream DNS server",
     breaks: "iptables -I DOCKER-USER -p udp --dport 53 -j DROP",
     ask: "app example.test:80",
     finds: "firewall-rule",
@@ -189,38 +209,38 @@ export const CAUSES: readonly Cause[] = [
     tidies: NO_USER_RULES,
   },
   {
-    what: "a wrong nameserver",
+    what: "the container's resolv.conf names the wrong DNS server",
     breaks: "docker exec app sh -c 'echo nameserver 192.0.2.2 >/etc/resolv.conf'",
     ask: "app db:5432",
     finds: "name-server",
   },
   {
-    what: "a subnet hides a route",
+    what: "a Docker subnet overlaps the host's route to the target",
     breaks: "docker network create --subnet 203.0.113.0/25 clash",
     ask: "app 203.0.113.9:80",
     finds: "subnet-overlap",
   },
   {
-    what: "a route hides a subnet",
+    what: "a more specific host route overrides the route to a Docker subnet",
     breaks: "ip route add 172.30.1.0/25 via 192.0.2.2",
     ask: "host db:5432",
     finds: "route-wrong",
     tidies: "ip route del 172.30.1.0/25; ip route del 172.30.1.11",
   },
   {
-    what: "MTU 1000 on a veth",
+    what: "the host end of the target's veth pair has MTU 1000",
     breaks: 'ip link set "$(veth_of db)" mtu 1000',
     ask: "app db:5432",
     finds: "mtu",
   },
   {
-    what: "MTU 1000 in the sender",
+    what: "the sender's interface has MTU 1000",
     breaks: "inside app ip link set eth0 mtu 1000",
     ask: "app db",
     finds: "mtu",
   },
   {
-    what: "an uplink with a small MTU, and no ICMP to say so",
+    what: "the uplink has a small MTU, and the host drops the ICMP errors that report it",
     breaks:
       "start one front -; ip link set uplink mtu 1400; ip -n wan link set eth0 mtu 1400; iptables -A OUTPUT -p icmp --icmp-type 3 -j DROP",
     ask: "one 203.0.113.9:80",
@@ -228,13 +248,13 @@ export const CAUSES: readonly Cause[] = [
     tidies: "ip link set uplink mtu 1500; ip -n wan link set eth0 mtu 1500; iptables -F OUTPUT",
   },
   {
-    what: "a router does not forward",
+    what: "IP forwarding is off on a router",
     breaks: "ip netns exec router sysctl -w net.ipv4.ip_forward=0",
     ask: "left right",
     finds: "ip-forward",
   },
   {
-    what: "no route back through a router",
+    what: "the target has no return route through the router",
     breaks: "ip -n right route del default",
     ask: "left right",
     finds: "route-missing",

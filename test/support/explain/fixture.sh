@@ -1,28 +1,34 @@
 # shellcheck shell=sh
-# Somebody else's containers and namespaces, in a world of their own (world.sh). Its default route
-# ends at the namespace wan, so that no probe leaves this machine. Variable: IMAGE, which has
-# BusyBox.
+# Builds the test network for `lab explain`: containers and namespaces that dockernet did not
+# create. The script runs in a world, which is an isolated engine from world.sh. The world's default
+# route ends in the namespace wan, so no probe leaves this machine.
 #
-#   app, db --- front 172.30.1.0/24 --- host --- 192.0.2.0/24 --- wan left --- router --- right
+#   app, db --- front 172.30.1.0/24 --- host --- 192.0.2.0/24 --- wan
+#   left --- router --- right
+#
+# Variables:
+#   IMAGE     an image that contains BusyBox
+#   WAIT_SEC  optional timeout of `connects` in a container, default 3
 
 # shellcheck source=test/support/explain/server.sh
 . test/support/explain/server.sh
 
-# start NAME NETWORK LISTEN [OPTION...]: a container, in place of any with that name. LISTEN is
-# [ADDRESS:]PORT, or - for no server.
+# start NAME NETWORK LISTEN [OPTION...]: starts a container, replacing any container named NAME.
+# LISTEN is the [ADDRESS:]PORT of the container's web server, or - for no server.
 start() {
   name=$1 network=$2 program="httpd -p $3; exec sleep 9999"
   [ "$3" != - ] || program="exec sleep 9999"
   shift 3
   case $* in *--dns*) ;; *) set -- --dns 192.0.2.2 "$@" ;; esac
-  # Docker also takes a name such as db for the start of another container's id.
+  # Filter by the exact name, because `docker rm db` would also match a container whose id starts
+  # with db.
   docker ps --all --quiet --filter "name=^/$name\$" | xargs -r docker rm --force >/dev/null
   case $* in *--dns-search*) ;; *) set -- --dns-search . "$@" ;; esac
   docker run --detach --name "$name" --network "$network" "$@" "${IMAGE:?}" sh -c "$program" >/dev/null
 }
 
-# with_mac: the same as start, for the option --mac-address. A CLI of Docker 25 or newer refuses
-# that option for an older engine, so the CLI of the engine's package comes first.
+# with_mac ARGS: runs `start` for a container with --mac-address. The CLI of Docker 25 or newer
+# refuses that option for an older engine, so prefer the CLI from the engine's package in /usr/bin.
 with_mac() (
   PATH=/usr/bin:$PATH
   start "$@"
@@ -34,27 +40,29 @@ inside() {
   nsenter --net --target "$pid" "$@"
 }
 
-# beside NAME OWNER LISTEN: a container in the network of another.
+# beside NAME OWNER LISTEN: starts a container that shares the network namespace of container OWNER.
 beside() {
   docker rm --force "$1" >/dev/null 2>&1
   docker run --detach --name "$1" --network "container:$2" "$IMAGE" sh -c "httpd -p $3; exec sleep 9999" >/dev/null
 }
 
-# service PROJECT SERVICE NAME NETWORK LISTEN [OPTION...]: a container as Compose makes it.
+# service PROJECT SERVICE NAME NETWORK LISTEN [OPTION...]: starts a container with the labels and
+# the network alias that Compose gives a service.
 service() {
   project=$1 alias=$2
   shift 2
   start "$@" --label "com.docker.compose.project=$project" --label "com.docker.compose.service=$alias" --network-alias "$alias"
 }
 
-# serve CONTAINER KIND PORT: a server that BusyBox does not have (peer.ts).
+# serve CONTAINER KIND PORT: starts a server from peer.ts in the container's network namespace, for
+# the kinds of server that BusyBox lacks.
 serve() {
   inside "$1" setsid --fork node test/support/explain/peer.ts "$2" "$3" >/dev/null 2>&1 </dev/null
   until inside "$1" ss -Hlntu "sport = $3" | grep -q .; do sleep 0.1; done
 }
 
-# connects FROM NAME:PORT: a real client in a container, on the host, or at an address of the
-# namespace wan.
+# connects FROM NAME:PORT: succeeds if a real client can connect. FROM is a container's name, the
+# word host, or a source address in the namespace wan.
 connects() {
   case $1 in
   host) node test/support/explain/peer.ts connect "$2" ;;
@@ -63,8 +71,9 @@ connects() {
   esac
 }
 
-# narrow_uplink: the uplink carries 1400 bytes, and wan does not tell the server 198.51.100.34
-# behind it.
+# narrow_uplink: lowers the uplink's MTU to 1400, and starts the download server 198.51.100.34
+# behind the namespace wan. wan drops its ICMP "fragmentation needed" errors, so the server never
+# learns the MTU.
 narrow_uplink() {
   ip link set uplink mtu 1400
   ip -n wan link set eth0 mtu 1400
@@ -81,7 +90,7 @@ narrow_uplink() {
   until ip netns exec far ss -Hltn | grep -q .; do sleep 0.1; done
 }
 
-# veth_of CONTAINER: the host's end of its veth pair.
+# veth_of CONTAINER: prints the name of the host's end of the container's veth pair.
 veth_of() {
   index=$(inside "$1" ip -o link show type veth | sed -n '1s/^[^@]*@if\([0-9]*\).*/\1/p')
   ip -o link | sed -n "s/^$index: \([^@]*\)@.*/\1/p"
@@ -89,8 +98,8 @@ veth_of() {
 
 address_of() { docker inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' "$1"; }
 
-# routed NAMESPACE NUMBER: joins it to the router. Both have the same interface indexes as other
-# pairs may have.
+# routed NAMESPACE NUMBER: creates a namespace and connects it to the router with a veth pair, on
+# the subnet 198.51.100.NUMBER/28. The pair's interface indexes may equal those of other veth pairs.
 routed() {
   ip netns add "$1"
   ip -n "$1" link add eth0 type veth peer name "to-$1" netns router

@@ -21,7 +21,10 @@ export interface Told {
 
 export type Fixture = ReturnType<typeof fixtureIn>;
 
-/** A root shell in a world, with the functions of fixture.sh and the command `lab`. */
+/**
+ * Returns helpers that run `lab explain` and shell scripts as root in a world (an isolated engine).
+ * The scripts can call `lab` and the functions of fixture.sh.
+ */
 export function fixtureIn(
   { inside: [program = "", ...args] }: World,
   env: NodeJS.ProcessEnv,
@@ -40,7 +43,10 @@ export function fixtureIn(
     assert.equal(code, told.code);
     return told;
   };
-  /** Asserts that this is the only finding, and returns it. */
+  /**
+   * Asserts that `lab explain` reports exactly one finding, with the given id, and returns the
+   * finding.
+   */
   const finds = async (words: string, id: string, prefix = "") => {
     const { faults, code, text } = await explain(words, prefix);
     assert.deepEqual([faults.map((each) => each.id), code], [[id], 1], text);
@@ -50,13 +56,16 @@ export function fixtureIn(
     sh,
     explain,
     finds,
-    /** Returns what was not tested. */
+    /**
+     * Asserts that `lab explain` finds no fault, and returns the command's notes on what it could
+     * not test.
+     */
     async isHealthy(words: string) {
       const { faults, code, text, untested } = await explain(words);
       assert.deepEqual([faults, code], [[], 0], text);
       return untested?.join("; ") ?? "";
     },
-    /** The fix of the only finding. */
+    /** Asserts that `lab explain` reports only the finding `id`, and returns the finding's fix. */
     names: async (words: string, id: string) =>
       (await finds(words, id)).fix ?? assert.fail(`${id} has no fix`),
   };

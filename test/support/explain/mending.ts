@@ -2,20 +2,26 @@ import assert from "node:assert/strict";
 import type { Cause } from "./causes.ts";
 import type { Fault, Fixture } from "./fixture.ts";
 
-/** The question after the advice `connect to X`, which keeps the port if it names none. */
+/**
+ * Returns the arguments for `lab explain` after following the advice `connect to TARGET`. The
+ * original port is kept if the new target has no port.
+ */
 function redirected(ask: string, target: string): string {
   const [sender, former = ""] = ask.split(" ");
   return `${sender} ${target}${target.includes(":") ? "" : (/:\d+/.exec(former)?.[0] ?? "")}`;
 }
 
-/** Words of the fixes that let through what was kept out. */
+/** Matches a fix that allows traffic that was blocked before. Such a fix must have a caution. */
 const EXPOSING =
   /--publish|network connect|listen on|firewall-cmd|ufw |forward(ing)?=1|isolated off|_proxy=| via .* table /;
 
-/** A test that `explain` names a cause, and that its fix mends that and opens nothing else. */
+/**
+ * Defines a test that `lab explain` reports the expected finding, and that the suggested fix
+ * repairs the fault without allowing any other traffic.
+ */
 export function itMends(fixtureOf: () => Fixture, cause: Cause): void {
   const { what, breaks = ":", finds, tidies = ":", client, blocked, survives } = cause;
-  it(`${what}: ${finds}, and nothing after its fix`, async () => {
+  it(`reports ${finds} when ${what}, and no fault after the fix`, async () => {
     const fixture = fixtureOf();
     const connect = (question: string) => fixture.sh(`set -- ${question}; ${client}`);
     try {
@@ -23,7 +29,8 @@ export function itMends(fixtureOf: () => Fixture, cause: Cause): void {
       const ask = cause.ask.includes("$(") ? await fixture.sh(`echo "${cause.ask}"`) : cause.ask;
       const fault = await fixture.finds(ask, finds);
       assertTold(fault, cause);
-      // After the answer, whose probes must not hide the fault.
+      // Run the client after `lab explain`, to prove that the command's probes did not hide the
+      // fault.
       if (client) await assert.rejects(connect(ask), "the client works before the fix");
 
       const twin = await follow(fixture, fault, cause, ask);
@@ -46,7 +53,8 @@ function assertTold(
   { isDeliberate, isGuess, names = [] }: Cause,
 ): void {
   assert.notEqual(fix, "");
-  // An alias that is connected again exposes nothing.
+  // The fix for container-name uses `docker network connect` only to add an alias, which exposes
+  // nothing.
   const isExposing = EXPOSING.test(fix) && id !== "container-name";
   if (isDeliberate || isExposing) assert.ok(caution, `${fix} has no caution`);
   if (isGuess) assert.match(caution ?? "", /guess/);
@@ -54,7 +62,7 @@ function assertTold(
     assert.ok(title.split(/[\s,;]+/).includes(name), `${title} does not name ${name}`);
 }
 
-/** Does what the answer says, and returns the question to ask afterwards. */
+/** Applies the finding's fix, and returns the arguments with which to run `lab explain` again. */
 async function follow(
   fixture: Fixture,
   { fix = "", connectTo }: Fault,

@@ -2,7 +2,8 @@ import { createSocket } from "node:dgram";
 import { createServer as createHttpServer } from "node:http";
 import { connect, createServer } from "node:net";
 
-// Servers (`KIND PORT`) and a client (`connect ADDRESS:PORT[/udp] [SOURCE]`) for fixture.sh.
+// Test servers and a test client for fixture.sh. The arguments `KIND PORT` start a server, and
+// `connect ADDRESS:PORT[/udp] [SOURCE]` runs the client.
 
 const [kind, where = "", localAddress] = process.argv.slice(2);
 

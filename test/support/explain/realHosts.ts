@@ -5,12 +5,12 @@ export const DOWNLOAD = "docker exec one timeout 4 wget -qO /dev/null http://198
 const STRANGER = "connects 203.0.113.9 192.0.2.1:15432";
 
 /**
- * Faults as they are on servers: behind firewalls that must stay, and with clients that have
- * settings. Each has a real client.
+ * Faults that are typical of production servers, where firewall rules must stay in place and
+ * clients have their own settings. Each test verifies the fix with a real client.
  */
 export const ON_REAL_HOSTS: readonly Cause[] = [
   {
-    what: "a list of allowed clients drops replies",
+    what: "an iptables allowlist of clients also drops the replies to outgoing connections",
     breaks: "iptables -I DOCKER-USER -i uplink ! -s 192.0.2.2 -j DROP",
     ask: "app 203.0.113.9:80",
     finds: "firewall-rule",
@@ -18,7 +18,7 @@ export const ON_REAL_HOSTS: readonly Cause[] = [
     tidies: NO_USER_RULES,
   },
   {
-    what: "the same in nftables",
+    what: "an nftables allowlist of clients also drops the replies to outgoing connections",
     breaks: nft("forward", "iifname uplink ip saddr != 192.0.2.2 drop"),
     ask: "app 203.0.113.9:80",
     finds: "firewall-rule",
@@ -26,7 +26,7 @@ export const ON_REAL_HOSTS: readonly Cause[] = [
     tidies: NO_TABLE,
   },
   {
-    what: "a last rule drops new connections",
+    what: "the last INPUT rule drops all new connections",
     breaks: "iptables -A INPUT -m conntrack --ctstate NEW -j DROP",
     ask: "app 172.30.1.1:7000",
     finds: "firewall-rule",
@@ -34,7 +34,7 @@ export const ON_REAL_HOSTS: readonly Cause[] = [
     tidies: "iptables -F INPUT",
   },
   {
-    what: "a rule before NAT drops a published port",
+    what: "a rule in the raw table drops packets for a published port before NAT",
     breaks: "iptables -t raw -I PREROUTING -p tcp --dport 15432 -j DROP",
     ask: "192.0.2.2 192.0.2.1:15432",
     finds: "firewall-rule",
@@ -42,7 +42,7 @@ export const ON_REAL_HOSTS: readonly Cause[] = [
     tidies: "iptables -t raw -F PREROUTING",
   },
   {
-    what: "a kill switch",
+    what: "a VPN kill switch drops all outgoing packets of the container",
     breaks:
       "start one front -; inside one iptables -A OUTPUT -o lo -j ACCEPT; inside one iptables -P OUTPUT DROP",
     ask: "one db:5432",
@@ -52,7 +52,7 @@ export const ON_REAL_HOSTS: readonly Cause[] = [
     tidies: "inside one iptables -P OUTPUT ACCEPT",
   },
   {
-    what: "one of three replicas is dead",
+    what: "one of a service's three replicas does not listen",
     breaks:
       "service shop web one front 80; service shop web two front -; service shop web three front 80",
     ask: "app web:80",
@@ -62,7 +62,7 @@ export const ON_REAL_HOSTS: readonly Cause[] = [
     tidies: "docker rm -f one two three",
   },
   {
-    what: "two projects have a service of the same name",
+    what: "two Compose projects on one network have a service of the same name",
     breaks:
       "service shop cache one front 80; service blog cache two front -; service shop web three front -",
     ask: "three cache:80",
@@ -71,20 +71,20 @@ export const ON_REAL_HOSTS: readonly Cause[] = [
     tidies: "docker rm -f one two three",
   },
   {
-    what: "ndots and a wildcard search domain",
+    what: "ndots:5 makes a wildcard search domain capture an outside name",
     breaks: "start one front - --dns 192.0.2.2 --dns-search wildcard.test --dns-option ndots:5",
     ask: "one example.test:80",
     finds: "name-search",
   },
   {
-    what: "an old entry of --add-host hides a container",
+    what: "a stale --add-host entry overrides a container's name",
     breaks: "start one front - --add-host db:192.0.2.2",
     ask: "one db:5432",
     finds: "name-shadowed",
     follows: [/create (\S+)/, "start $1 front -"],
   },
   {
-    what: "localhost is ::1, and the server has only IPv4",
+    what: "localhost resolves to ::1 first, and the server listens only on IPv4",
     breaks: "start one six 0.0.0.0:80",
     ask: "one localhost:80",
     finds: "ipv6-first",
@@ -98,7 +98,7 @@ export const ON_REAL_HOSTS: readonly Cause[] = [
     follows: [/(--publish \S+)/, "start one front - $1; serve one udp 514"],
   },
   {
-    what: "a proxy gets the requests for a container",
+    what: "http_proxy sends the requests for another container to the proxy",
     breaks:
       "start two front -; serve two download 80; start one front - -e http_proxy=http://192.0.2.2:3128",
     ask: "one http://two/",
@@ -119,7 +119,7 @@ export const ON_REAL_HOSTS: readonly Cause[] = [
     tidies: WIDE_UPLINK,
   },
   {
-    what: "an outside client is not on the list for a published port",
+    what: "an outside client is not on the allowlist of a published port",
     breaks:
       "iptables -I DOCKER-USER -i uplink -p tcp ! -s 192.0.2.50 -m conntrack --ctorigdstport 15432 --ctdir ORIGINAL -j DROP",
     ask: "192.0.2.2 192.0.2.1:15432",
@@ -129,7 +129,7 @@ export const ON_REAL_HOSTS: readonly Cause[] = [
     tidies: NO_USER_RULES,
   },
   {
-    what: "a tunnel takes the replies to an outside client",
+    what: "the container routes its replies to an outside client into a tunnel",
     breaks:
       "start one front 80 -p 8083:80; inside one sh -ec 'ip tuntap add tun0 mode tun; ip link set tun0 up; ip route add default dev tun0 table 9; ip rule add table 9'",
     ask: "192.0.2.2 192.0.2.1:8083",
@@ -139,7 +139,7 @@ export const ON_REAL_HOSTS: readonly Cause[] = [
     tidies: "inside one ip link del tun0",
   },
   {
-    what: "NAT takes an address of the host that gets no replies",
+    what: "NAT picks a source address of the host that the upstream network blocks",
     breaks: `ip address add 192.0.2.50/24 dev uplink; ip route replace 203.0.113.0/24 via 192.0.2.2 src 192.0.2.50
       ip -n wan xfrm policy add src 192.0.2.1 dir in action block`,
     ask: "app 203.0.113.9:80",
@@ -148,7 +148,7 @@ export const ON_REAL_HOSTS: readonly Cause[] = [
       iptables -t nat -D POSTROUTING -s 172.30.1.10 -o uplink -j SNAT --to-source 192.0.2.50`,
   },
   {
-    what: "a subnet hides a machine behind the default route",
+    what: "a Docker subnet contains the address of a machine behind the default route",
     breaks:
       "ip -n wan address add 172.30.9.9/32 dev lo; docker network create --subnet 172.30.9.0/24 clash",
     ask: "host 172.30.9.9:80",
@@ -156,26 +156,26 @@ export const ON_REAL_HOSTS: readonly Cause[] = [
     follows: [/give (\S+)/, "docker network rm $1"],
   },
   {
-    what: "the owner of a shared network has restarted",
+    what: "the sender shares the network namespace of a container that has restarted",
     breaks: "start one front -; beside two one 80; docker restart -t 0 one",
     ask: "two db:5432",
     finds: "network-stale",
   },
   {
-    what: "the same, seen from a client",
+    what: "the server shares the network namespace of a container that has restarted",
     breaks: "start one front -; beside two one 80; docker restart -t 0 one",
     ask: "app one:80",
     finds: "network-stale",
   },
   {
-    what: "a container in the network of another has no name",
+    what: "the target shares another container's network namespace, so its own name does not resolve",
     breaks: "start one front -; beside two one 80",
     ask: "app two:80",
     finds: "name-unknown",
     tidies: "docker rm -f two",
   },
   {
-    what: "a service joins an internal network, and keeps its name",
+    what: "the sender is on an internal network, and the target's service name must resolve on that network",
     breaks: "service shop worker one sealed -; service shop cache two front 80",
     ask: "one cache:80",
     finds: "network-unshared",

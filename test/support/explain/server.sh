@@ -1,21 +1,27 @@
 # shellcheck shell=sh
-# Makes the world of fixture.sh more like a server: its engine can restart, and it has its own name
-# server, a real firewalld and a real ufw. All of this lives in the world's own mounts. Variable:
-# FIREWALLS, the image that has both managers.
+# Adds features of a real server to the isolated test network of fixture.sh: an engine that can
+# restart, a configurable DNS server, a real firewalld and a real ufw. All changes stay inside the
+# world's mount namespace (see world.sh).
+#
+# Variables:
+#   FIREWALLS   the image that contains firewalld and ufw
+#   IMAGE       an image that contains BusyBox
+#   ENGINE_LOG  the engine's log file, set by world.sh
 
 PROGRAMS=/run/server/bin
 MANAGERS=/var/lib/docker/firewall-managers
 PATH=$PROGRAMS:$PATH
 
-# program NAME CODE: a command that a pasted fix can call.
+# program NAME CODE: installs the shell code CODE as the command NAME, so that a fix from
+# `lab explain` can call NAME.
 program() {
   mkdir -p "$PROGRAMS"
   printf '#!/bin/sh\n%s\n' "$2" >"$PROGRAMS/$1"
   chmod +x "$PROGRAMS/$1"
 }
 
-# restart_engine [VARIABLE=VALUE...]: starts dockerd again, with its command line and these
-# variables.
+# restart_engine [VARIABLE=VALUE...]: restarts dockerd with the same command line and the given
+# environment variables.
 restart_engine() {
   engine=$(cat /var/run/docker.pid)
   command=$(tr '\0' ' ' <"/proc/$engine/cmdline")
@@ -26,14 +32,14 @@ restart_engine() {
   until docker version >/dev/null 2>&1; do sleep 0.2; done
 }
 
-# imitate_systemd: the engine looks like a unit, and systemctl restart docker really restarts the
-# engine.
+# imitate_systemd: makes the host look as if systemd ran the engine. The fake
+# `systemctl restart docker` really restarts the engine.
 imitate_systemd() {
   mkdir -p /run/systemd/system
   program systemctl "[ \"\$*\" != 'restart docker' ] || { . '$PWD/test/support/explain/server.sh'; restart_engine; }"
 }
 
-# use_name_server ADDRESS: the name server of the host.
+# use_name_server ADDRESS: sets the DNS server in the host's /etc/resolv.conf.
 use_name_server() {
   if [ ! -e /run/server/resolv.conf ]; then
     file=$(readlink -m /etc/resolv.conf)
@@ -45,20 +51,22 @@ use_name_server() {
   echo "nameserver $1" >/run/server/resolv.conf
 }
 
-# start_with_hosts_servers NAME NETWORK: a container without --dns, which fixture.sh gives to all
-# others.
+# start_with_hosts_servers NAME NETWORK: starts a container that inherits the host's DNS servers. In
+# contrast, `start` in fixture.sh always passes --dns.
 start_with_hosts_servers() {
   docker ps --all --quiet --filter "name=^/$1\$" | xargs -r docker rm --force >/dev/null
   docker run --detach --name "$1" --network "$2" --stop-timeout 0 "${IMAGE:?}" sleep 9999 >/dev/null
 }
 
-# serve_in_wan KIND PORT: a server of peer.ts on the internet.
+# serve_in_wan KIND PORT: starts a server from peer.ts in the namespace wan, which simulates the
+# internet.
 serve_in_wan() {
   ip netns exec wan setsid --fork node test/support/explain/peer.ts "$1" "$2" >/dev/null 2>&1 </dev/null
   until ip netns exec wan ss -Hlntu "sport = $2" | grep -q .; do sleep 0.1; done
 }
 
-# install_managers: the commands ufw and firewall-cmd, which run in the files of the image.
+# install_managers: installs the commands ufw and firewall-cmd, which run in a chroot of the
+# unpacked image FIREWALLS.
 install_managers() {
   mkdir -p "$MANAGERS/run/dbus" /run/dbus
   files=$(docker create "${FIREWALLS:?}" true)

@@ -1,10 +1,15 @@
-/** A fault in the scene of fixture.sh that `lab explain` has no rule for. */
+/**
+ * A fault in the network of fixture.sh for which `lab explain` has no diagnosis. The command must
+ * still report where the packet was last seen.
+ */
 export interface Surprise {
   readonly what: string;
   readonly breaks: string;
   readonly undo: string;
   readonly ask: string;
-  /** The last interface that sees the probe, as shell code. */
+  /**
+   * The last interface that sees the probe packet. The shell expands this text, so `$(...)` works.
+   */
   readonly last: string;
 }
 
@@ -12,7 +17,7 @@ const FORGET = "inside app ip neigh flush all; inside db ip neigh flush all";
 
 export const SURPRISES: readonly Surprise[] = [
   {
-    what: "ARP is off",
+    what: "ARP is off on the target's interface",
     breaks: `inside db ip link set eth0 arp off; ${FORGET}`,
     undo: "inside db ip link set eth0 arp on",
     ask: "app db",
@@ -34,14 +39,14 @@ export const SURPRISES: readonly Surprise[] = [
     last: "db eth0",
   },
   {
-    what: "a bridge port neither learns nor floods",
+    what: "the target's bridge port has MAC learning and flooding turned off",
     breaks: 'ip link set "$(veth_of db)" type bridge_slave learning off flood off fdb_flush',
     undo: 'ip link set "$(veth_of db)" type bridge_slave learning on flood on',
     ask: "app db",
     last: "this host $(veth_of app)",
   },
   {
-    what: "the TTL is 1",
+    what: "the sender's default TTL is 1",
     breaks: "inside app sysctl -w net.ipv4.ip_default_ttl=1",
     undo: "inside app sysctl -w net.ipv4.ip_default_ttl=64",
     ask: "app 203.0.113.9:80",
@@ -55,7 +60,7 @@ export const SURPRISES: readonly Surprise[] = [
     last: "router to-right",
   },
   {
-    what: "marked packets are discarded",
+    what: "a routing rule discards packets that have a firewall mark",
     breaks:
       "nft 'table ip mine { chain c { type filter hook prerouting priority -150; iifname uplink meta mark set 9; }; }'; ip rule add fwmark 9 blackhole",
     undo: "nft delete table ip mine; ip rule del fwmark 9 blackhole",
@@ -63,7 +68,7 @@ export const SURPRISES: readonly Surprise[] = [
     last: "this host uplink",
   },
   {
-    what: "replies are not tracked",
+    what: "connection tracking is off for replies",
     breaks:
       "nft 'table ip mine { chain c { type filter hook prerouting priority -300; iifname uplink notrack; }; }'",
     undo: "nft delete table ip mine",
@@ -78,7 +83,7 @@ export const SURPRISES: readonly Surprise[] = [
     last: "right eth0",
   },
   {
-    what: "a router changes the id of replies",
+    what: "a router changes the ICMP id of ping replies",
     breaks:
       "ip netns exec router nft 'table ip mine { chain c { type filter hook forward priority 0; icmp type echo-reply icmp id set 1; }; }'",
     undo: "ip netns exec router nft delete table ip mine",

@@ -2,8 +2,8 @@ import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
 import { decode, encode, RECURSION_AVAILABLE } from "dns-packet";
 
-// The internet of fixture.sh: a name server that knows example.test, that site, and a second name
-// server that knows nothing.
+// Simulates the internet for fixture.sh: a DNS server that resolves example.test, a TCP server for
+// that site, and a second DNS server that resolves no name at all.
 
 const RECORDS = [
   [/^example\.test$/, "A", "203.0.113.9"],

@@ -8,17 +8,19 @@ import { uniqueName } from "../workshop.ts";
 import { type BareHosts, isAsItWas } from "./bareHosts.ts";
 import { admitting, type Colleague, makeColleague, makeTeam, type Team } from "./colleague.ts";
 
-/** Programs of Linux that a workstation may lack. */
+/**
+ * Linux programs that a user's workstation may lack, and that the simulated users therefore lack.
+ */
 const LINUX = ["ip", "ss", "iptables", "nft", "nsenter", "systemctl", "apt-get", "ping", "tcpdump"];
 
-/** The settings in the last `yaml` block of a page. */
+/** Returns the dockernet settings from the last `yaml` code block of a Markdown page. */
 export function settingsOn(page: string) {
   const [, block = ""] =
     [...readFileSync(join(PROJECT, page), "utf8").matchAll(/^```yaml\n(.*?)^```$/gms)].at(-1) ?? [];
   return parse(block.replaceAll("dockernet:", "")).config;
 }
 
-/** Visits the hit counter, and returns its count. */
+/** Requests the hit counter's page, and returns the count that the page shows. */
 export async function visit(url: string | undefined): Promise<number> {
   const options = { headers: { connection: "close" }, signal: AbortSignal.timeout(30_000) };
   const page = await (await fetch(url ?? assert.fail("no URL"), options)).text();
@@ -30,14 +32,17 @@ const urlIn = (printed: string, service: string) =>
 
 const BOTH = ["h1", "h2"];
 
-/** A user without root and Docker who may log in to the hosts. */
+/**
+ * Creates a simulated user who has neither root nor Docker, and authorizes the user's SSH key on
+ * both hosts.
+ */
 export async function makeUser(name: string, team: Team, hosts: BareHosts): Promise<Colleague> {
   const user = await makeColleague(name, team, LINUX);
   for (const host of BOTH) await hosts.on(host, admitting(user));
   return user;
 }
 
-/** The README's settings, for these hosts. */
+/** Returns the README's example settings, adapted to the given test hosts. */
 export const readmeSettings = (hosts: BareHosts) => ({
   ...settingsOn("README.md"),
   hostImages: hosts.registry.hostImages,
@@ -48,15 +53,15 @@ export const readmeSettings = (hosts: BareHosts) => ({
 });
 
 /**
- * Brings a new environment up with one command, and visits both printed URLs. Returns the counter's
- * URL; its count is 2.
+ * Deploys a new environment with `npm start`, and requests both URLs that the command prints.
+ * Returns the URL of the hit counter, whose count is then 2.
  */
 export async function startAndVisit(
   user: Colleague,
   environment: string,
 ): Promise<string | undefined> {
   const printed = await user.runs(`npm start -- ${environment}`);
-  // The only warning is about the two members of etcd.
+  // The only expected warning is that an etcd cluster of two members tolerates no failure.
   assert.equal(printed.match(/^warning |warning: /gm)?.length, 1, printed);
   assert.doesNotMatch(printed, /^skipped /m);
   const url = urlIn(printed, "counter");
@@ -76,8 +81,8 @@ export async function rebootAndVerify(
 }
 
 /**
- * The README's example on two bare hosts, by two users. `changes` replace settings of the README.
- * It leaves the hosts bare.
+ * Defines tests in which two users run the README's example on two bare hosts. `changes` overrides
+ * settings from the README. The last test restores the hosts to their bare state.
  */
 export function itRunsTheReadme(hosts: () => BareHosts, changes: object = {}): void {
   const name = uniqueName("readme");
@@ -100,7 +105,7 @@ export function itRunsTheReadme(hosts: () => BareHosts, changes: object = {}): v
     for (const user of [first, second]) user?.remove();
   });
 
-  it("comes up with one command, and counts visits at the printed URL", async () => {
+  it("deploys with npm start alone, and counts visits at the printed URL", async () => {
     first.settle(name, settings());
     url = await startAndVisit(first, name);
     const volumes = await Promise.all(
@@ -109,19 +114,19 @@ export function itRunsTheReadme(hosts: () => BareHosts, changes: object = {}): v
     assert.deepEqual(volumes, ["", `dockernet-${name}-redis-hits`]);
   });
 
-  it("keeps the count when both hosts reboot", async () => {
+  it("keeps the hit count when both hosts reboot", async () => {
     await rebootAndVerify(hosts(), first, name);
     assert.equal(await visit(url), 3);
   });
 
-  it("shows a second user no change, also with the hosts in another order", async () => {
+  it("previews no change for a second user, even with the hosts listed in reverse order", async () => {
     second.pull(first, name);
     await second.runs(`npm run setup -- ${name}\n${previewsNothing}`);
     second.settle(name, swapped());
     await second.runs(previewsNothing);
   });
 
-  it("is inspected, drawn and swept from that workstation", async () => {
+  it("supports lab inspect, sweep, graph and explain from the second user's workstation", async () => {
     const printed = await second.runs(
       ["inspect", "sweep", "graph --live"].map((verb) => `npx lab ${verb} ${name}`).join("\n"),
     );
@@ -132,7 +137,7 @@ export function itRunsTheReadme(hosts: () => BareHosts, changes: object = {}): v
     );
   });
 
-  it("refuses to move redis", async () => {
+  it("refuses a change of counter.host that would move redis to the other host", async () => {
     second.settle(name, { ...swapped(), counter: { host: "node1" } });
     const { code, printed } = await second.tries(`npx pulumi up -s ${name} --yes --skip-preview`);
     assert.notEqual(code, 0);
@@ -141,7 +146,7 @@ export function itRunsTheReadme(hosts: () => BareHosts, changes: object = {}): v
     await second.runs(previewsNothing);
   });
 
-  it("gets another port from the second user, and keeps the count", async () => {
+  it("keeps the hit count when the second user changes the counter's port", async () => {
     second.settle(name, { ...swapped(), counter: { ...settings().counter, port: 8080 } });
     const moved = urlIn(await second.runs(`npm start -- ${name}`), "counter");
     assert.deepEqual(
@@ -150,7 +155,7 @@ export function itRunsTheReadme(hosts: () => BareHosts, changes: object = {}): v
     );
   });
 
-  it("is destroyed by the second user, which leaves the hosts as they were", async () => {
+  it("restores both hosts to their original state when the second user destroys the environment", async () => {
     await second.runs(`npx pulumi destroy -s ${name} --yes`);
     for (const [index, host] of BOTH.entries()) await isAsItWas(hosts(), host, bare[index] ?? []);
   });

@@ -9,7 +9,10 @@ import { scratchFolder } from "../workshop.ts";
 const DOCKER =
   "containerd containerd-shim-runc-v2 ctr docker docker-init docker-proxy dockerd runc";
 
-/** Packs programs of Debian 12 into an archive with one top folder, and returns its checksums. */
+/**
+ * Packs programs from a Debian 12 image into a tar archive with a single top-level folder, and
+ * returns the archive's SHA-256 checksum for each architecture.
+ */
 async function pack(image: string, programs: string, file: string) {
   const script = `mkdir /tmp/top; for each in ${programs}; do cp -L "$(command -v $each)" /tmp/top; done
     tar --create --directory /tmp top | gzip -1`;
@@ -25,16 +28,14 @@ async function pack(image: string, programs: string, file: string) {
 }
 
 /**
- * Serves archives like those of Docker 20.10.24 and etcd 3.4.23. `engine` and `etcd` are the
- * settings for them.
+ * Serves archives that imitate the official downloads of Docker 20.10.24 and etcd 3.4.23. The
+ * returned `engine` and `etcd` are the settings that make hosts download these archives.
  */
 export async function serveDebianArchives(address: string) {
   const [image = ""] = await bringImages(["node"]);
   const folder = scratchFolder();
-  const [docker, etcd] = [
-    join(folder, `docker-${await run("uname", ["-m"])}.tgz`),
-    join(folder, "etcd.tgz"),
-  ];
+  const docker = join(folder, `docker-${await run("uname", ["-m"])}.tgz`);
+  const etcd = join(folder, "etcd.tgz");
   const [dockerSums, etcdSums] = await Promise.all([
     pack(image, DOCKER, docker),
     pack(image, "etcd etcdctl", etcd),

@@ -12,14 +12,17 @@ import { type HostRegistry, serveImages } from "../online/hostRegistry.ts";
 import { scratchFolder, workshop } from "../workshop.ts";
 
 /**
- * Debian 12; 13, with the shell and sudo's PATH of Rocky Linux; testing, with uutils and sudo-rs
- * (imitate.sh of the image).
+ * The Debian release of a bare host. test/support/images/bare/imitate.sh makes two of the releases
+ * imitate other distributions.
+ * - bookworm: plain Debian 12.
+ * - trixie: Debian 13 with Rocky Linux's shell and sudo PATH.
+ * - testing: Debian testing with uutils and sudo-rs, like Ubuntu 26.04.
  */
 export type Release = "bookworm" | "trixie" | "testing";
 
 /**
- * Packages, units, users and files of a host, without logs and the records of apt, dpkg, sudo and
- * systemd.
+ * A script that lists a host's packages, systemd units, users, interfaces and files. The list omits
+ * logs and the bookkeeping files of apt, dpkg, sudo and systemd.
  */
 const CONTENTS = `dpkg-query -W -f '\${Package} \${db:Status-Status}\\n' | grep -v ' not-installed$'
   systemctl list-unit-files --no-legend --state=enabled,disabled,masked,masked-runtime | awk '{ print $1, $2 }'
@@ -50,7 +53,10 @@ async function makeKey(file: string): Promise<string> {
 
 export type BareHosts = Awaited<ReturnType<typeof makeBareHosts>>;
 
-/** Two containers that stand in for new virtual machines, h1 and h2, on a LAN with this MTU. */
+/**
+ * Creates the bare hosts h1 and h2: two containers that stand in for freshly installed virtual
+ * machines, on a LAN with the given MTU.
+ */
 export async function makeBareHosts(release: Release, mtu = 1500) {
   const { name: lan, subnet, work } = workshop("dockernet-bare");
   const image = await bareImage(release);
@@ -58,7 +64,7 @@ export async function makeBareHosts(release: Release, mtu = 1500) {
   let registry: HostRegistry;
   const keyFile = join(work, "id_ed25519");
   await makeKey(keyFile);
-  /** The setting `hosts`. */
+  /** The value of the setting `hosts` that describes h1 and h2. */
   const settings = ["h1", "h2"].map((name, index) => {
     return {
       name,
@@ -78,7 +84,7 @@ export async function makeBareHosts(release: Release, mtu = 1500) {
   const booted = (name: string) =>
     eventually(() => on(name, "systemctl is-active ssh"), 120_000, 500);
 
-  /** Gives a host a new host key, and the user's present key. */
+  /** Generates a new SSH host key for a host, and authorizes the user's current key on the host. */
   const installKeys = async (name: string) => {
     const folder = join(work, name);
     mkdirSync(folder, { recursive: true });
@@ -143,9 +149,9 @@ export async function makeBareHosts(release: Release, mtu = 1500) {
   }
   return {
     settings,
-    /** The address of this host on their LAN. */
+    /** This machine's address on the hosts' LAN. */
     gateway,
-    /** The registry that they reach. */
+    /** The image registry on this machine from which the hosts pull. */
     registry,
     /** Runs a script on a host, as root. */
     on,
@@ -153,8 +159,8 @@ export async function makeBareHosts(release: Release, mtu = 1500) {
     stop: (name: string) => run("docker", ["stop", container(name)]),
     cutPower: (name: string) => run("docker", ["kill", container(name)]),
     /**
-     * Gives a host's interface these addresses until its next start; connections come from the
-     * first. A bare host has no `ip`.
+     * Replaces the addresses of a host's eth0 until the host restarts. Outgoing connections use the
+     * first address. This machine's `ip` does the work, because a bare host has no `ip` command.
      */
     async setAddresses(name: string, addresses: readonly string[]) {
       const pid = await run("docker", ["inspect", "--format", "{{.State.Pid}}", container(name)]);
@@ -167,13 +173,13 @@ export async function makeBareHosts(release: Release, mtu = 1500) {
         input: `${commands.join("\n")}\n`,
       });
     },
-    /** Replaces a host with one that has an empty disk and another host key. */
+    /** Simulates a reinstallation: recreates the host with an empty disk and a new SSH host key. */
     async rebuild(name: string) {
       await discard(name);
       settingsOf(name).port = 22;
       await create(name);
     },
-    /** Gives a host another SSH port, host key and user key, as Vagrant does. */
+    /** Changes a host's SSH port, host key and user key, as Vagrant does. */
     async changeLogin(name: string) {
       const own = settingsOf(name);
       Object.assign(own, { port: own.port + 1000, keyFile: join(work, `id_${name}_${own.port}`) });
@@ -189,7 +195,7 @@ export async function makeBareHosts(release: Release, mtu = 1500) {
   };
 }
 
-/** Asserts that a host has the contents that it had. */
+/** Asserts that a host's packages, units, users and files equal the earlier listing `before`. */
 export async function isAsItWas(
   hosts: BareHosts,
   name: string,
@@ -198,9 +204,12 @@ export async function isAsItWas(
   assertSameContents(await hosts.contents(name), before);
 }
 
-/** Asserts that two lists have the same lines, and shows only the differences. */
+/**
+ * Asserts that two listings have the same lines. A failure shows only the added and removed lines.
+ */
 export function assertSameContents(now: readonly string[], before: readonly string[]): void {
-  const [was, is] = [new Set(before), new Set(now)];
+  const was = new Set(before);
+  const is = new Set(now);
   const only = (some: Set<string>, others: Set<string>) =>
     [...some].filter((line) => !others.has(line));
   assert.deepEqual({ added: only(is, was), removed: only(was, is) }, { added: [], removed: [] });

@@ -26,44 +26,49 @@ import { scratchFolder } from "../workshop.ts";
 
 type Variables = Readonly<Record<string, string>>;
 
-/** A file backend that all members of a group can write. */
+/** A Unix group of simulated users, with a Pulumi file backend that all members can write to. */
 export interface Team {
   readonly group: number;
-  /** Variables with which a `pulumi` command finds and decrypts its states. */
+  /** The environment variables that let a `pulumi` command find and decrypt the team's states. */
   readonly env: Variables;
 }
 
 /**
- * A user without root and Docker, with a home, a clone that is not set up yet, a key, and an SSH
- * agent that has the key.
+ * A simulated user who has neither root nor Docker. The user has a home folder, a clone of the
+ * project in which `npm run setup` has not run yet, an SSH key, and an SSH agent that holds the
+ * key.
  */
 export interface Colleague {
   readonly home: string;
   readonly clone: string;
-  /** The private key is `~/.ssh/id_ed25519`. */
+  /** The user's public SSH key. The private key is in `~/.ssh/id_ed25519`. */
   readonly publicKey: string;
-  /** Runs shell commands in the clone, up to the first that fails. `printed` has both streams. */
+  /**
+   * Runs shell commands in the user's clone, and stops at the first failure. `printed` contains
+   * both stdout and stderr.
+   */
   readonly tries: (
     commands: string,
     env?: Variables,
   ) => Promise<{ code: number | null; printed: string }>;
-  /** Like `tries`, but asserts that they succeed. */
+  /** Runs shell commands in the user's clone, asserts success, and returns the output. */
   readonly runs: (commands: string, env?: Variables) => Promise<string>;
-  /** Writes the settings of an environment, and keeps its salt. */
+  /** Writes an environment's settings file, and preserves the file's encryption salt. */
   readonly settle: (environment: string, settings: Readonly<Record<string, unknown>>) => void;
-  /** Takes over a colleague's settings file, as `git pull` would. */
+  /** Copies an environment's settings file from another user's clone, as `git pull` would. */
   readonly pull: (from: Colleague, environment: string) => void;
-  /** Ends the agent. */
+  /** Stops the user's SSH agent. */
   readonly remove: () => void;
 }
 
 const SCRIPT = join(import.meta.dirname, "colleague.sh");
 
-/** From a range that neither Debian nor systemd assigns. */
+/** Returns a random user or group id from a range that neither Debian nor systemd assigns. */
 const unusedId = (): number => randomInt(70_000, 100_000);
 
 export function makeTeam(): Team {
-  const [backend, group] = [scratchFolder(), unusedId()];
+  const backend = scratchFolder();
+  const group = unusedId();
   chownSync(backend, 0, group);
   chmodSync(backend, 0o2770);
   return {
@@ -75,20 +80,21 @@ export function makeTeam(): Team {
   };
 }
 
-/** A script for root on a host of the tests, which lets these colleagues log in. */
+/** Returns a script that authorizes the users' SSH keys. Run the script as root on a test host. */
 export const admitting = (...colleagues: readonly Colleague[]): string =>
   `printf '\\n%s\\n' ${colleagues.map(({ publicKey }) => quote(publicKey)).join(" ")} >>/etc/ssh/authorized_keys`;
 
 /**
- * The colleague has the Pulumi CLI, the providers and the npm packages of this checkout, and lacks
- * the `missing` programs.
+ * Creates a simulated user who has this checkout's Pulumi CLI, providers and npm packages, but
+ * neither Docker nor the programs in `missing`.
  */
 export async function makeColleague(
   name: string,
   team: Team,
   missing: readonly string[] = [],
 ): Promise<Colleague> {
-  const [folder, uid] = [scratchFolder(), unusedId()];
+  const folder = scratchFolder();
+  const uid = unusedId();
   const home = join(folder, name);
   const clone = join(home, `clone-of-${name}`);
   await furnish(home, clone);
@@ -188,7 +194,8 @@ async function furnish(home: string, clone: string): Promise<void> {
     "-f",
     join(home, ".ssh", "id_ed25519"),
   ]);
-  // A copy, because only its owner can read a provider that the CLI has installed.
+  // Copy the providers instead of linking them, because the Pulumi CLI installs a provider so that
+  // only the installing user can read the files.
   const providers = pulumiHome() ?? assert.fail("this checkout has no providers");
   cpSync(join(providers.home, "plugins"), join(home, ".pulumi", "plugins"), {
     recursive: true,

@@ -18,8 +18,9 @@ const UPGRADE_DOCKER = `echo 'deb http://deb.debian.org/debian trixie main' >/et
 const ENGINE_PROGRAMS = "command -v dockerd || command -v docker || :";
 
 /**
- * During the suite that calls this, each host sees SSH logins come from this address, behind its
- * router.
+ * Rewrites the source address of SSH connections to each host while the calling suite runs, so that
+ * the workstation appears to be behind the host's router. `sources` maps each host's name to the
+ * address that the host sees.
  */
 export function logInFrom({ hosts }: FreshPair, sources: Readonly<Record<string, string>>): void {
   const translate = (verb: string) => async () => {
@@ -32,7 +33,10 @@ export function logInFrom({ hosts }: FreshPair, sources: Readonly<Record<string,
   after(translate("-D"));
 }
 
-/** Tests of a running overlay lab. They leave the lab `ports` on h1. */
+/**
+ * Defines tests that remove labs from an environment with a running overlay lab. Afterwards only
+ * the `ports` lab is left, on h1.
+ */
 export function itRemovesUnusedEngines({ hosts, lab }: FreshPair): void {
   const changeTo = async (labs: readonly string[]) => {
     lab().settle({ labs, hosts: hosts().settings, ports: { host: "h1" } });
@@ -40,14 +44,14 @@ export function itRemovesUnusedEngines({ hosts, lab }: FreshPair): void {
     assert.deepEqual(failures(await lab().verify()), []);
   };
 
-  it("removes the engines and keeps the keys when only etcd stays", async () => {
+  it("uninstalls the engines and keeps etcd's keys when only the etcd lab remains", async () => {
     await hosts().on("h1", etcdctl("h1", "put kept yes"));
     await changeTo(["etcd"]);
     for (const name of ["h1", "h2"]) assert.equal(await hosts().on(name, ENGINE_PROGRAMS), "");
     assert.equal(await hosts().on("h2", etcdctl("h2", "get --print-value-only kept")), "yes");
   });
 
-  it("only drops the store of an engine that another lab uses", async () => {
+  it("keeps an engine that another lab uses, and removes only the engine's cluster store setting", async () => {
     const containers = () =>
       hosts().on("h1", "docker ps --quiet --filter label=dockernet.lab=ports | grep .");
     await changeTo(["overlay", "ports"]);
@@ -61,13 +65,14 @@ export function itRemovesUnusedEngines({ hosts, lab }: FreshPair): void {
 }
 
 /**
- * The last tests of a running overlay lab on Debian 12. The endpoints of h2 are still in the store
- * when h1 removes the network.
+ * Defines tests that upgrade Docker on h2 under a running overlay lab on Debian 12. These tests
+ * destroy the environment, so they must come last. The destroy must succeed although h2's endpoints
+ * are still in etcd when h1 removes the network.
  */
 export function itOutlivesUpgrade(pair: FreshPair): void {
   const { hosts, lab } = pair;
 
-  it("starts an engine that was upgraded to 26, and names that as the cause", async () => {
+  it("starts an engine that was upgraded to Docker 26, and blames the version in preview, up and doctor", async () => {
     await hosts().on("h2", UPGRADE_DOCKER);
     assert.match(await hosts().on("h2", "docker info --format '{{.ServerVersion}}'"), /^26\./);
     const told = [
@@ -79,7 +84,7 @@ export function itOutlivesUpgrade(pair: FreshPair): void {
     for (const text of told) assert.match(text, /26\.1\.\d.* 20\.10/);
   });
 
-  it("is destroyed after the upgrade", async () => {
+  it("can still be destroyed after the Docker upgrade, which uninstalls both engines", async () => {
     await lab().stack.destroy();
     await pair.isBare("h1");
     assert.equal(await hosts().on("h2", ENGINE_PROGRAMS), "");

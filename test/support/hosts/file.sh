@@ -1,5 +1,10 @@
 # shellcheck shell=sh
-# A file with a text in it, for the tests of HostScript. Variables: FILE, TEXT, JOURNAL.
+# A host script that manages one text file, for the tests of HostScript.
+#
+# Variables:
+#   FILE     the path of the file
+#   TEXT     the file's content; "refused" fails check, "broken" fails up, and "slow" delays up
+#   JOURNAL  a log file that records each call of up and down
 
 note() { echo "$1 ${FILE:?}" >>"${JOURNAL:?}"; }
 

@@ -13,13 +13,13 @@ import { scratchFolder } from "../workshop.ts";
 import { serveDebianArchives } from "./archives.ts";
 import { type BareHosts, isAsItWas, makeBareHosts, type Release } from "./bareHosts.ts";
 
-/** A script that runs etcdctl on the host of a member. */
+/** Returns a script that runs etcdctl with the member's TLS files, on an etcd member's host. */
 export const etcdctl = (host: string, words: string) =>
   `cd /etc/dockernet-etcd-${host}/now; etcdctl --cacert ca.pem --cert cert.pem --key key.pem --endpoints https://127.0.0.1:2379 ${words}`;
 
 /**
- * Bare hosts and an environment on them, which exist during the tests of the suite that calls this.
- * The hosts pull all images from their registry, unless the settings have `hostImages`.
+ * Provides two bare hosts and an environment for the duration of the calling suite. The hosts pull
+ * all images from the test registry, unless the settings override `hostImages`.
  */
 export function freshPair(release: Release, mtu?: number) {
   let hosts: BareHosts;
@@ -46,15 +46,18 @@ export function freshPair(release: Release, mtu?: number) {
   const pair = {
     hosts: () => hosts,
     lab: () => lab,
-    /** The settings for the archives that this host serves. */
+    /** `engine` and `etcd` return the settings that download Docker and etcd from this machine. */
     engine: () => archive.engine,
     etcd: () => archive.etcd,
-    /** Writes the settings, with the present logins of the hosts. */
+    /** Writes the environment's settings file, with the hosts' current SSH login details. */
     settle: (labs: readonly string[], overlay: object = {}) =>
       lab.settle({ labs, hosts: hosts.settings, overlay: { engine: archive.engine, ...overlay } }),
     doctor: () => runDoctor(lab.name, lab.env),
     problems: async () => (await pair.doctor()).filter(({ level }) => level === "problem"),
-    /** One `up` passes this many checks, and a preview then shows no change. */
+    /**
+     * Runs `pulumi up`, then asserts that there are exactly `checks` checks, that all pass, and
+     * that a preview shows no change.
+     */
     async comesUp(checks: number) {
       await lab.stack.up();
       const results = await lab.verify();
@@ -84,9 +87,11 @@ export function freshPair(release: Release, mtu?: number) {
 
 export type FreshPair = ReturnType<typeof freshPair>;
 
-/** The first tests of labs on two bare hosts. */
+/**
+ * Defines the first tests of a suite on two bare hosts, which deploy the labs and reboot the hosts.
+ */
 export function itComesUp(pair: FreshPair, labs: readonly string[], checks: number): void {
-  it("passes the doctor, and all checks after one up", async () => {
+  it("has no problem in lab doctor, and passes all checks after one pulumi up", async () => {
     pair.settle(labs);
     assert.deepEqual(await pair.problems(), []);
     await pair.comesUp(checks);
@@ -95,9 +100,9 @@ export function itComesUp(pair: FreshPair, labs: readonly string[], checks: numb
   it("passes all checks after both hosts have rebooted", () => pair.survivesReboot());
 }
 
-/** The last test of labs on two bare hosts. */
+/** Defines the last test of a suite on two bare hosts, which destroys the environment. */
 export function itLeavesBare(pair: FreshPair): void {
-  it("leaves packages, units, users and files as they were", async () => {
+  it("restores the hosts' packages, units, users and files when it is destroyed", async () => {
     await pair.lab().stack.destroy();
     for (const name of ["h1", "h2"]) await pair.isBare(name);
   });

@@ -8,8 +8,8 @@ import { unchanged } from "../stacks/previews.ts";
 import { etcdctl, type FreshPair } from "./freshPair.ts";
 
 /**
- * The last tests of a running overlay lab, one of whose hosts is gone for good. It continues with
- * `settings`.
+ * Defines tests in which a running overlay lab permanently loses the host `lost`, and continues
+ * with `settings`. These tests destroy the environment, so they must come last.
  */
 export function itOutlives(
   pair: FreshPair,
@@ -20,7 +20,7 @@ export function itOutlives(
   const kept = lost === "h1" ? "h2" : "h1";
   after(() => rmSync(backupsFolder(lab().name), { recursive: true, force: true }));
 
-  it(`continues with all keys when ${lost} is gone for good`, async () => {
+  it(`keeps all etcd keys through lab recover --from when ${lost} is permanently lost`, async () => {
     await hosts().on(kept, etcdctl(kept, "put kept yes"));
     await hosts().cutPower(lost);
     lab().settle({
@@ -43,15 +43,18 @@ export function itOutlives(
     await unchanged(lab());
   });
 
-  it("is destroyed without it", async () => {
+  it("can be destroyed without the lost host, which leaves the other host bare", async () => {
     await lab().stack.destroy();
     await pair.isBare(kept);
   });
 }
 
-/** A test of a running overlay lab. Its first host has created the network. */
+/**
+ * Defines a test that removes the first host from the settings of a running overlay lab. The first
+ * host is the host that created the overlay network.
+ */
 export function itContinuesWithoutFirst({ hosts, lab, engine, isBare }: FreshPair): void {
-  it("keeps the network and all keys on the other host", async () => {
+  it("keeps the overlay network and all etcd keys on the remaining host", async () => {
     await hosts().on("h1", etcdctl("h1", "put kept yes"));
     lab().settle({
       labs: ["overlay"],

@@ -5,7 +5,9 @@ import { recovered } from "../environment/labCommand.ts";
 import { unchanged } from "../stacks/previews.ts";
 import type { FreshPair } from "./freshPair.ts";
 
-/** Tests of the lab `swarm`, whose hosts are lost and rebuilt in turn. */
+/**
+ * Defines tests of the `swarm` lab in which the two hosts are lost and rebuilt one after the other.
+ */
 export function itOutlivesNodes(pair: FreshPair): void {
   const { hosts, lab } = pair;
   const settle = (managers: number, gone?: string) =>
@@ -14,7 +16,7 @@ export function itOutlivesNodes(pair: FreshPair): void {
       swarm: { managers, engine: { version: "20.10.24", ...pair.engine() } },
       hosts: hosts().settings.map((host) => ({ ...host, gone: host.name === gone })),
     });
-  /** It fails if a check does. */
+  /** Deploys the environment as `npm start` does, and fails if any check fails. */
   const start = () =>
     run(process.execPath, ["lab/start.ts", lab().name], { cwd: PROJECT, env: lab().env }).catch(
       ({ stdout, stderr }) => assert.fail(stdout + stderr),
@@ -24,7 +26,7 @@ export function itOutlivesNodes(pair: FreshPair): void {
   const redis = (on: string, words: string) =>
     hosts().on(on, `docker exec "$(docker ps --quiet --filter name=redis)" redis-cli ${words}`);
 
-  it("removes a worker that is gone, and keeps redis's data", async () => {
+  it("removes a lost worker from the swarm, and keeps redis's data", async () => {
     settle(1);
     await start();
     await redis("h1", "set kept yes");
@@ -35,7 +37,7 @@ export function itOutlivesNodes(pair: FreshPair): void {
     await unchanged(lab());
   });
 
-  it("keeps the swarm when the first of two managers is gone", async () => {
+  it("keeps the same swarm through lab recover when the first of two managers is lost", async () => {
     await hosts().rebuild("h2");
     settle(2);
     await start();
@@ -48,7 +50,7 @@ export function itOutlivesNodes(pair: FreshPair): void {
     await unchanged(lab());
   });
 
-  it("leaves redis on its new host when the first one is rebuilt", async () => {
+  it("leaves redis and its data on the second host when the first host is rebuilt", async () => {
     assert.equal(
       await hosts().on(
         "h2",
@@ -63,7 +65,7 @@ export function itOutlivesNodes(pair: FreshPair): void {
     assert.equal(await redis("h2", "get kept"), "yes");
   });
 
-  it("creates a new swarm only on request when the only manager is gone", async () => {
+  it("creates a new swarm only in lab recover when the only manager is lost", async () => {
     await hosts().cutPower("h2");
     settle(1, "h2");
     await assert.rejects(start(), /docker swarm leave/);
@@ -72,7 +74,7 @@ export function itOutlivesNodes(pair: FreshPair): void {
     await unchanged(lab());
   });
 
-  it("is destroyed without the host that is gone", async () => {
+  it("can be destroyed without the lost host, which leaves the other host bare", async () => {
     await lab().stack.destroy();
     await pair.isBare("h1");
   });

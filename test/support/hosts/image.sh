@@ -1,6 +1,9 @@
 # shellcheck shell=sh
-# An image of the host's own sh and sleep, for a host that reaches no registry. Prints its id.
-# Variables: NAME.
+# A host script that builds a minimal image from the host's own sh and sleep, and prints the image's
+# id. Tests use the script on hosts that cannot reach a registry.
+#
+# Variables:
+#   NAME  the name of the image
 
 check() { :; }
 

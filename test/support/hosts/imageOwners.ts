@@ -8,13 +8,13 @@ import { unchanged } from "../stacks/previews.ts";
 import type { TestStack } from "../stacks/stack.ts";
 import { scratchFolder } from "../workshop.ts";
 
-/** All images of an engine with all their names. */
+/** A command that lists every image of an engine, with all tags and digests. */
 export const ALL_IMAGES =
   "docker images --all --digests --format '{{.Repository}} {{.Tag}} {{.Digest}} {{.ID}}' | sort";
 
 interface Fixture {
   readonly host: SshHost;
-  /** Runs a script there, as root. */
+  /** Runs a script on the test host, as root. */
   readonly on: (script: string) => Promise<string>;
   readonly registry: HostRegistry;
 }
@@ -29,7 +29,7 @@ FROM $BASE
 COPY --from=first /word /said
 `;
 
-/** Tests of `HostImage` on a host whose engine has no images. */
+/** Defines the tests of `HostImage`. The host's engine must have no images at the start. */
 export function itSharesImages(fixture: () => Fixture): void {
   let stack: TestStack;
   let pulled: string;
@@ -55,7 +55,7 @@ export function itSharesImages(fixture: () => Fixture): void {
     pulled = await fixture().registry.pinned("tiny");
   });
 
-  it("builds, builds again after a change or a prune, and leaves no image", async () => {
+  it("builds images, rebuilds them after a change or a prune, and removes them in a destroy", async () => {
     await stack.up(having({ plain: { pulled }, built: saying("one"), sibling: saying("other") }));
     const word = "it's $two \\n ü";
     const changed = having({ plain: { pulled }, built: saying(word), sibling: saying("other") });
@@ -74,7 +74,7 @@ export function itSharesImages(fixture: () => Fixture): void {
     assert.equal(await on(ALL_IMAGES), "");
   });
 
-  it("says why a pull or a build failed, and leaves no image", async () => {
+  it("reports why a pull or a build failed, and leaves no image behind", async () => {
     const absent = `${fixture().registry.hostImages.tiny}:absent`;
     await assert.rejects(
       stack.up(having({ plain: { pulled: absent } })),

@@ -1,13 +1,26 @@
+import assert from "node:assert/strict";
 import { run } from "../../../components/lib/util/run.ts";
 
-const RULE = ["to", "10.20.0.0/16", "unreachable"];
+const SWARM_POOL = "10.20.0.0/16";
+const DROP_RULE = ["PREROUTING", "--destination", SWARM_POOL, "--jump", "DROP"];
+
+const rawTable = (...words: string[]) => run("iptables", ["--wait", "--table", "raw", ...words]);
+
+async function countDroppedPackets(): Promise<number> {
+  const rules = await rawTable("--list-rules", "PREROUTING", "--verbose");
+  const rule = rules.split("\n").find((line) => line.includes(SWARM_POOL)) ?? assert.fail(rules);
+  return Number(/-c (\d+) /.exec(rule)?.[1]);
+}
 
 /**
- * For a suite with `blocked` checks across hosts. Such a check sends to an overlay address from
- * outside of that overlay, so the packet takes the default route. This keeps packets for the
- * swarm's address pool on this machine.
+ * Fails the suite if a test host sends a packet for an overlay address by its default route, where
+ * a stranger could respond. The packets are dropped, so that they never leave this machine.
  */
-export function keepOverlayProbesInside(): void {
-  before(() => run("ip", ["rule", "add", ...RULE]));
-  after(() => run("ip", ["rule", "delete", ...RULE]));
+export function expectNoStrayOverlayPackets(): void {
+  before(() => rawTable("--insert", ...DROP_RULE));
+  after(async () => {
+    const dropped = await countDroppedPackets();
+    await rawTable("--delete", ...DROP_RULE);
+    assert.equal(dropped, 0, `packets for ${SWARM_POOL} have left a host by its default route`);
+  });
 }

@@ -8,15 +8,15 @@ import { type Colleague, makeTeam } from "./colleague.ts";
 
 const INSTALL = "DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends";
 
-/** Debian 13's own Docker 26, as an administrator installs it. */
+/** A script that installs Debian 13's Docker 26 package, as an administrator would. */
 export const INSTALL_DOCKER_26 = `apt-get -qq update
   ${INSTALL} docker.io docker-cli curl iproute2
   usermod --append --groups docker admin
   systemctl start docker`;
 
 /**
- * Docker 28 from Debian 14 on Debian 13. That release's list is removed again, so that etcd has the
- * same version on both hosts.
+ * A script that installs Docker 28 from Debian 14 on a Debian 13 host. The script removes Debian
+ * 14's apt source afterwards, so that both hosts later install the same version of etcd.
  */
 const INSTALL_DOCKER_28 = `apt-get -qq update
   ${INSTALL} curl iproute2
@@ -28,8 +28,8 @@ const INSTALL_DOCKER_28 = `apt-get -qq update
   systemctl start docker`;
 
 /**
- * The engine's objects, its swarm state and its firewall rules, without the DNS rules that a host
- * has because it is a container.
+ * A script that lists an engine's objects, swarm state and firewall rules. The list omits the DNS
+ * rules for 127.0.0.11, which exist only because the test host is itself a container.
  */
 const ENGINE_CONTENTS = `docker ps --all --format '{{.ID}} {{.Names}} {{.State}}'
   docker images --all --digests --format '{{.ID}} {{.Repository}} {{.Tag}}' | sort
@@ -38,15 +38,15 @@ const ENGINE_CONTENTS = `docker ps --all --format '{{.ID}} {{.Names}} {{.State}}
   docker info --format '{{.ServerVersion}} {{.Swarm.LocalNodeState}}'
   iptables-save | grep '^-A' | grep -vF 127.0.0.11 | sort`;
 
-/** Changes if the engine or the owner's container restarts. */
+/** A script whose output changes if the engine or the host owner's container `theirs` restarts. */
 const RUNNING_SINCE = "pidof dockerd; docker inspect --format '{{.State.StartedAt}}' theirs";
 
-/** Files that an engine rewrites in ordinary use. */
+/** Matches the data files of Docker and containerd, which change during normal use. */
 const ENGINE_DATA = /^\/var\/lib\/(docker|containerd)\//;
 
 /**
- * The README's example on two hosts of Debian 13 that get Docker 26 and 28 first, each with
- * somebody's container.
+ * Defines tests that run the README's example on two Debian 13 hosts that already have Docker
+ * (versions 26 and 28). Each host also runs a container that dockernet must not disturb.
  */
 export function itRunsBesideOwnEngines(hosts: () => BareHosts): void {
   const name = uniqueName("beside");
@@ -54,7 +54,7 @@ export function itRunsBesideOwnEngines(hosts: () => BareHosts): void {
     Promise.all(["h1", "h2"].map((host) => hosts().on(host, script)));
   const contentsOf = async (host: string) => {
     const files = (await hosts().contents(host)).filter((line) => !ENGINE_DATA.test(line));
-    // Each start of a container gives its veth a new name.
+    // Ignore veth interfaces, because a container's veth gets a new name at each start.
     const lasting = files.filter((line) => !line.startsWith("veth"));
     return [...lasting, ...(await hosts().on(host, ENGINE_CONTENTS)).split("\n")];
   };
@@ -63,8 +63,9 @@ export function itRunsBesideOwnEngines(hosts: () => BareHosts): void {
   let url: string | undefined;
 
   before(async () => {
-    // The previous suite's engine has left the chain DOCKER-USER in the kernel. The rules are
-    // compared across a reboot, which drops that chain.
+    // Reboot both hosts to drop the DOCKER-USER chain that the previous suite's engine left in the
+    // kernel. Otherwise a later reboot would drop the chain, and the final comparison of firewall
+    // rules would fail.
     await Promise.all(["h1", "h2"].map(hosts().stop));
     await Promise.all(["h1", "h2"].map(hosts().start));
     await Promise.all([hosts().on("h1", INSTALL_DOCKER_26), hosts().on("h2", INSTALL_DOCKER_28)]);
@@ -83,7 +84,7 @@ export function itRunsBesideOwnEngines(hosts: () => BareHosts): void {
     return JSON.parse(printed);
   };
 
-  it("warns that the checks lack ping, with a command that installs it", async () => {
+  it("warns in lab doctor that the hosts lack ping, with a fix that installs ping", async () => {
     user.settle(name, readmeSettings(hosts()));
     await user.runs(`npm run setup -- ${name}`);
     const aboutPing = async () => (await doctor()).filter(({ id }) => id === "ping");
@@ -96,7 +97,7 @@ export function itRunsBesideOwnEngines(hosts: () => BareHosts): void {
     assert.deepEqual(await aboutPing(), []);
   });
 
-  it("refuses the lab overlay with the README's settings as the fix, which leave engines and containers running", async () => {
+  it("refuses the overlay lab and advises the README's settings, which deploy without restarting an engine or container", async () => {
     contentsBefore = await Promise.all(["h1", "h2"].map(contentsOf));
     const runningSince = await onBoth(RUNNING_SINCE);
     const withOverlay = { ...readmeSettings(hosts()), labs: ["overlay", "counter", "ports"] };
@@ -121,18 +122,18 @@ export function itRunsBesideOwnEngines(hosts: () => BareHosts): void {
     );
   });
 
-  it("keeps the count when both hosts reboot", async () => {
+  it("keeps the hit count when both hosts reboot", async () => {
     await rebootAndVerify(hosts(), user, name);
     assert.equal(await visit(url), 3);
   });
 
-  it("keeps the count when the overlay network is replaced", async () => {
+  it("keeps the hit count when the overlay network is replaced", async () => {
     user.settle(name, { ...readmeSettings(hosts()), swarm: { network: "10.11.0.0/24" } });
     await user.runs(`npm start -- ${name}`);
     assert.equal(await visit(url), 4);
   });
 
-  it("leaves both hosts as they were after a destroy", async () => {
+  it("restores both hosts in a destroy, without restarting an engine or the owner's containers", async () => {
     const runningSince = await onBoth(RUNNING_SINCE);
     await user.runs(`npx pulumi destroy -s ${name} --yes`);
     assert.deepEqual(await onBoth(RUNNING_SINCE), runningSince);

@@ -11,25 +11,26 @@ import { inlineStack } from "../stacks/inlineStack.ts";
 import { scratchFolder, type Workshop } from "../workshop.ts";
 
 export interface PracticeNodesArgs {
-  /** Their hostnames. */
+  /** The hostnames of the practice nodes to create. */
   readonly names: readonly string[];
   /** @default 60 */
   readonly readyTimeoutSec?: number;
-  /** Their image: of Debian 12, or of Debian 13. @default "node" */
+  /** The nodes' image: "node" is Debian 12, and "node13" is Debian 13. @default "node" */
   readonly image?: "node" | "node13";
 }
 
-/** Hosts without anything of a lab, created by a separate stack, with their addresses and keys. */
+/** Practice nodes on which no lab is deployed yet. A separate Pulumi stack creates the nodes. */
 export interface PracticeNodes {
   readonly addresses: readonly string[];
   readonly hostKeys: readonly string[];
-  /** Runs a sh script on each, as root. */
+  /** Runs a shell script on every node as root, and returns each node's output. */
   readonly onEach: (script: string) => Promise<string[]>;
   readonly remove: () => Promise<void>;
 }
 
 /**
- * Creates practice nodes that stand in for a user's hosts. Their containers are `NAME-1` and so on.
+ * Creates practice nodes that stand in for a user's hosts. The nodes' containers are named
+ * `NAME-1`, `NAME-2` and so on, where NAME is the workshop's name.
  */
 export async function makePracticeNodes(
   { name, subnet, keyFile }: Workshop,

@@ -11,13 +11,13 @@ import { inlineStack } from "../stacks/inlineStack.ts";
 import type { Workshop } from "../workshop.ts";
 
 /**
- * The releases of Debian that machines can be of, and the images that they and their disks are made
- * of.
+ * For each Debian release that a practice VM can run: the practice node image, and the VM image
+ * that is built on top of the node image.
  */
 const IMAGES = { bookworm: ["node", "vm"], trixie: ["node13", "vm13"] } as const;
 type Release = keyof typeof IMAGES;
 
-/** A virtual machine that stands in for one of the user's. */
+/** A virtual machine that stands in for a host that a user provides. */
 export interface PracticeVmHost {
   readonly name: string;
   readonly address: string;
@@ -25,15 +25,16 @@ export interface PracticeVmHost {
   readonly engineVersion: string;
 }
 
-/** Virtual machines without anything of a lab, created by a separate stack. */
+/** Virtual machines on which no lab is deployed yet. A separate Pulumi stack creates the VMs. */
 export interface PracticeVms {
   readonly hosts: readonly PracticeVmHost[];
   readonly remove: () => Promise<void>;
 }
 
 /**
- * Creates virtual machines that stand in for a user's: by hostname, the release of each. `name` has
- * 13 bytes at most.
+ * Creates virtual machines that stand in for a user's hosts. `releases` maps each hostname to a
+ * Debian release. `name` must not exceed 13 bytes, because the names of the tap interfaces are
+ * derived from `name`.
  */
 export async function makePracticeVms(
   { name, subnet, work, keyFile }: Workshop,

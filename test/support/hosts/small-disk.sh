@@ -1,7 +1,7 @@
 # shellcheck shell=sh
-# Gives a folder a disk of its own, to fill it.
+# Shell functions that put a folder on a small tmpfs, so that a test can simulate a full disk.
 
-# shrink FOLDER KIB: leaves so much space.
+# shrink FOLDER KIB: moves the folder's content onto a tmpfs that has KIB kibibytes of free space.
 shrink() {
   size=$(du -sk "$1" | cut -f 1)
   cp -a "$1" "$1.kept"
@@ -11,7 +11,8 @@ shrink() {
 
 fill() { dd if=/dev/zero of="$1/filler" bs=4k 2>/dev/null || :; }
 
-# enlarge FOLDER: what is in it now goes back to the disk that it was on.
+# enlarge FOLDER: removes the tmpfs, and moves the folder's current content back to the original
+# disk.
 enlarge() {
   rm -rf "$1/filler" "$1.kept"
   cp -a "$1" "$1.kept"

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { scratchFolder } from "../workshop.ts";
 
-/** Runs a function while an SSH agent has these keys. */
+/** Runs `act` while SSH_AUTH_SOCK points to a temporary SSH agent that holds the given keys. */
 export const withAgent = async <T>(
   keys: readonly string[],
   act: () => T | Promise<T>,

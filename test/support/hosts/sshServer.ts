@@ -5,9 +5,9 @@ import { run } from "../../../components/lib/util/run.ts";
 import { eventually } from "../assertions.ts";
 import { buildTestImage } from "../images/build.ts";
 
-/** A running SSH server and its keys. */
+/** An SSH server that runs in a container, with valid and invalid keys for testing logins. */
 export interface SshServer {
-  /** Connection with the host key pinned. */
+  /** The details for a successful SSH login, including the server's pinned host key. */
   readonly connection: {
     readonly host: string;
     readonly port: number;
@@ -15,18 +15,18 @@ export interface SshServer {
     readonly hostKey: string;
   };
   readonly rsaHostKey: string;
-  /** A host key that is not the server's. */
+  /** A host key that does not belong to the server, for testing a host key mismatch. */
   readonly otherKey: string;
   /** A private key that the server rejects. */
   readonly strangerKey: string;
-  /** The user's key, encrypted. */
+  /** The user's private key, encrypted with a passphrase. */
   readonly lockedKey: string;
   readonly agentSocket: string;
   exec(...command: string[]): Promise<string>;
   log(): Promise<string>;
 }
 
-/** A container with OpenSSH and its own keys. */
+/** Starts a container that runs an OpenSSH server with newly generated keys. */
 export async function startSshServer(
   container: string,
   work: string,
@@ -54,10 +54,8 @@ export async function startSshServer(
   await eventually(async () => assert.match(await log(), /Server listening/));
 
   const port = Number((await run("docker", ["port", container, "22/tcp"])).split(":").at(-1));
-  const [privateKey, hostKey] = [
-    await read("/keys/user"),
-    await read("/etc/ssh/ssh_host_ed25519_key.pub"),
-  ];
+  const privateKey = await read("/keys/user");
+  const hostKey = await read("/etc/ssh/ssh_host_ed25519_key.pub");
   return {
     connection: { host: "127.0.0.1", port, privateKey, hostKey },
     rsaHostKey: await read("/etc/ssh/ssh_host_rsa_key.pub"),

@@ -2,8 +2,8 @@ const NEW = "-A ufw-user-input -p tcp -m tcp --dport 22 -m conntrack --ctstate N
 const BY_SOURCE = "--name DEFAULT --mask 255.255.255.255 --rsource";
 
 /**
- * The rules of `ufw limit ssh` on Debian 12, as iptables-save prints them, without ufw's other
- * chains.
+ * The firewall rules that `ufw limit ssh` creates on Debian 12, in iptables-save format. ufw's
+ * other chains are omitted.
  */
 export const UFW_LIMIT: readonly string[] = [
   "*filter",

@@ -4,15 +4,15 @@ import type { Environment } from "../environment/environment.ts";
 import { scratchFolder } from "../workshop.ts";
 
 /**
- * A script that stands in for `date` on a machine whose clock is ahead by this many seconds, or
- * behind if they are negative.
+ * Returns a script that replaces `date` to simulate a clock that is `aheadSec` seconds ahead. A
+ * negative value simulates a clock that is behind.
  */
 export const shiftedDate = (aheadSec: number): string =>
   `if [ "$*" = +%s ]; then echo $(($(/bin/date +%s) + ${aheadSec})); else exec /bin/date "$@"; fi`;
 
 /**
- * Environment variables that shift the clock of Node.js and of `date`. Containers share the real
- * clock, so a test cannot set that one.
+ * Returns environment variables that shift the time reported by Node.js and by `date`. A test
+ * cannot set the real clock instead, because all containers share the real clock with this machine.
  */
 function wrongClock(aheadSec: number): Record<string, string> {
   const folder = scratchFolder();
@@ -29,8 +29,8 @@ function wrongClock(aheadSec: number): Record<string, string> {
 }
 
 /**
- * Calls `use` while the environment's Pulumi and lab commands have a clock that is ahead by this
- * many seconds.
+ * Calls `use` with a version of the environment whose `pulumi` and `lab` commands see a clock that
+ * is `aheadSec` seconds ahead.
  */
 export async function withWrongClock<T>(
   lab: Environment,

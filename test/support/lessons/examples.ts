@@ -7,8 +7,9 @@ import { scratchFolder } from "../workshop.ts";
 const LEARNERS_OWN = /\/(Pulumi\.[^/]+\.yaml|\.keys)$/;
 
 /**
- * Pulumi writes a stack's settings and keys beside its program, so tests run a copy and leave a
- * learner's files alone.
+ * Copies the `examples` folder to a temporary folder, and returns the copy's path. Pulumi writes a
+ * stack's settings and keys next to the program, so running the originals could overwrite a
+ * learner's files.
  */
 export function copyOfExamples(): string {
   const checkout = scratchFolder();
@@ -30,7 +31,7 @@ export function copyOfExamples(): string {
   return copy;
 }
 
-/** Destroys the stacks of the examples in a test's backend. */
+/** Destroys and removes every stack of the copied examples in the test's Pulumi backend. */
 export async function destroyExamples(copy: string, env: NodeJS.ProcessEnv): Promise<void> {
   const pulumi = (...args: string[]) => run("pulumi", args, { cwd: copy, env });
   const stacks: { name: string }[] = JSON.parse(await pulumi("stack", "ls", "--json"));

@@ -1,8 +1,8 @@
 import { run } from "../../../components/lib/util/run.ts";
 
 /**
- * Lessons give what they make by hand a name that begins with `hand-`. Prints the command that
- * removes each.
+ * A script that prints a removal command for each object that a lesson creates by hand. The script
+ * recognizes these objects by name: `hand-*` or `veth-left`.
  */
 const LIST = String.raw`
   each() { listed=$(eval "$1"); printf '%s\n' "$listed" | sed -En "$2"; }
@@ -17,8 +17,8 @@ const removals = async (): Promise<string[]> =>
   (await run("sh", ["-euc", LIST])).split("\n").filter(Boolean);
 
 /**
- * Returns a function that removes what a lesson has made by hand from now on. What exists already
- * is a learner's.
+ * Returns a cleanup function that removes the objects that a lesson creates by hand after this
+ * call. Objects that already exist may belong to a learner, so the cleanup keeps them.
  */
 export async function watchHandMade(): Promise<() => Promise<void>> {
   const others = await removals();

@@ -26,14 +26,17 @@ import {
   prefixOf,
 } from "./translate.ts";
 
-/** Prefix of the addresses on docker0 in the pages. */
+/** The prefix of the docker0 addresses that the lesson pages show. */
 const DOCKER0 = "172.17.0.";
-/** Prefix of the addresses of the nodes of `practice`, which are not derived from its name. */
+/**
+ * The address prefix of the nodes in the environment `practice`. Other environments derive the
+ * prefix from the environment's name.
+ */
 const PRACTICE_LAN = "192.168.174.";
 
 type Page = (typeof LESSONS)[number] | "README";
 
-/** Environments of lessons that do not use `practice`. */
+/** The environment name that each lesson uses, for the lessons that do not use `practice`. */
 const STACKS: Partial<Record<Page, string>> = {
   namespaces: "basics",
   app: "mine",
@@ -43,8 +46,9 @@ const STACKS: Partial<Record<Page, string>> = {
 };
 
 /**
- * Asserts that each command of a lesson prints in this environment what its page shows. `later` are
- * the tutorial's names of objects that the lesson creates.
+ * Runs each command of a lesson in the test environment, and asserts that the output matches the
+ * lesson's page. `later` lists the objects that do not exist yet because the lesson creates them,
+ * by name without the environment's prefix.
  */
 export async function shownAsPrinted(
   lesson: Page,
@@ -63,7 +67,8 @@ export async function shownAsPrinted(
   const bases = [...present, ...later];
   const copy = copyOfExamples();
   const examples = `-C ${quote(copy)}`;
-  // A learner may have files of these names in the checkout.
+  // Redirect the lesson's .dockernet/ping.* files to a temporary folder, so that the test does not
+  // overwrite a learner's files in the checkout.
   const saved = join(scratchFolder(), "ping.");
   const translated = (line: string) =>
     outbound(line, journey, bases)
@@ -73,7 +78,7 @@ export async function shownAsPrinted(
   const now = await withTerminal(lab.stack.workspace.envVars, (terminal) =>
     retell(page, async (code) => inbound(await terminal(code.replace(/.+/g, translated)), journey)),
   ).catch(async (error: Error) => {
-    // The page has not come to its own clean-up.
+    // The lesson failed before reaching its own cleanup commands, so clean up here.
     const removals = await Promise.allSettled([removeHandMade(), destroyExamples(copy, lab.env)]);
     throw Object.assign(error, {
       cause: removals.find((each) => each.status === "rejected")?.reason,

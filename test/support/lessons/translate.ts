@@ -6,31 +6,39 @@ import {
 } from "../../../components/lib/util/identity.ts";
 import { hostInterfaces } from "../../../stacks/environment/unlabelled.ts";
 
-/** Properties of an environment on a host that the lessons' commands and their output depend on. */
+/**
+ * The values that differ between environments and that appear in a lesson's commands and output.
+ */
 export interface LessonEnvironment {
   readonly identity: Identity;
-  /** Ports of the host that are forwarded to `web` and to `flask-redis`. */
+  /** The host ports on which the containers `web` and `flask-redis` are published. */
   readonly published: readonly [web: number, counter: number];
-  /** Prefix of the addresses on docker0, for example `172.17.0.` */
+  /** The prefix of the addresses on docker0, for example `172.17.0.` */
   readonly docker0: string;
-  /** Prefix of the addresses of the overlay's nodes. */
+  /** The prefix of the addresses of the overlay lab's practice nodes. */
   readonly lan: string;
 }
 
-/** The environment of a page, and the one in which its commands run now. */
+/**
+ * A translation between the environment that a lesson's page shows (`from`) and the test
+ * environment in which the commands really run (`to`).
+ */
 export interface Journey {
   readonly from: LessonEnvironment;
   readonly to: LessonEnvironment;
 }
 
-/** Numbers of labs; an environment has a subnet and a port for each. */
+/** The possible lab indexes. An environment has one default subnet and port for each index. */
 const SHARES = Array.from({ length: 16 }, (_, lab) => lab);
-/** The command inside a `docker exec`: names and ports there are the container's own. */
+/**
+ * Matches the command that `docker exec` runs. Names and ports in that command are internal to the
+ * container, so they are not translated.
+ */
 const INSIDE = /(?<=docker exec \S+ )[^|)$]+/g;
 
 /**
- * A command of a page, translated for this environment. `bases` are the tutorial's names of the
- * environment's objects.
+ * Translates a command from a lesson's page so that the command runs in the test environment.
+ * `bases` lists the names of the environment's objects without the environment's prefix.
  */
 export function outbound(command: string, { from, to }: Journey, bases: readonly string[]): string {
   const insides = command.match(INSIDE) ?? [];
@@ -45,7 +53,8 @@ export function outbound(command: string, { from, to }: Journey, bases: readonly
     });
   });
   const joined = outside.map((part, index) => part + (insides[index] ?? "")).join("");
-  // `swarm` is also a command of docker and the name of an example.
+  // Replace the environment's name only where an environment is meant, because the name `swarm` is
+  // also a docker subcommand and the name of an example.
   const environment = new RegExp(
     `(?<=npx lab \\w+ |npm start -- |dockernet-)${from.identity.stack}\\b`,
     "g",
@@ -53,7 +62,7 @@ export function outbound(command: string, { from, to }: Journey, bases: readonly
   return translate(joined, from, to).replace(environment, to.identity.stack);
 }
 
-/** Output of a command, translated back to the page's environment. */
+/** Translates a command's output from the test environment back to the environment on the page. */
 export function inbound(output: string, { from, to }: Journey): string {
   const named = output.replaceAll(objectName(to.identity, ""), objectName(from.identity, ""));
   const ported = to.published.reduce(
@@ -64,8 +73,8 @@ export function inbound(output: string, { from, to }: Journey): string {
 }
 
 /**
- * Replaces values that always differ between the two: subnets, ports, an interface, the settings
- * file.
+ * Replaces one environment's subnets, ports, interface names and settings file name with the other
+ * environment's values.
  */
 function translate(text: string, from: LessonEnvironment, to: LessonEnvironment): string {
   const others = wordsOf(to);
@@ -83,7 +92,10 @@ const wordsOf = ({ identity, docker0, lan }: LessonEnvironment): string[] => [
   `Pulumi.${identity.stack}.yaml`,
 ];
 
-/** Matches only whole words; a prefix of an address ends with its dot. */
+/**
+ * Replaces `word` with `other` wherever `word` appears as a whole word. A `word` that ends in a dot
+ * is an address prefix, so anything may follow.
+ */
 const replace = (text: string, word: string, other: string): string =>
   text.replace(
     new RegExp(
@@ -94,8 +106,9 @@ const replace = (text: string, word: string, other: string): string =>
   );
 
 /**
- * Values that differ in each run, and their replacement; `true` numbers distinct values, so that
- * equal ones stay equal.
+ * Patterns for output that changes from run to run, each with a placeholder. The placeholder `true`
+ * gives each distinct value a number (#1, #2, ...), so that the comparison still notices which
+ * values are equal.
  */
 const PASSING: readonly (readonly [pattern: RegExp, stand: string | true])[] = [
   [/\b[0-9a-f]{64}\b|\b[0-9a-f]{12}\b/g, "ID"],
@@ -104,9 +117,9 @@ const PASSING: readonly (readonly [pattern: RegExp, stand: string | true])[] = [
   [/\bveth[0-9a-f]{7}\b/g, true],
   [/^\d+(?=: )|(?<=@if)\d+/g, true],
   [/(?<=--target )\d+/g, "PID"],
-  // The ports of clients.
+  // The kernel picks a client's source port at random.
   [/(?<=\d:)\d{5}(?= > )/g, "PORT"],
-  // The id depends on the namespaces that the host has seen before.
+  // A link-netnsid depends on how many namespaces the host has seen before.
   [/(?<=link-netnsid )\d+/g, "N"],
   [/(?<=seen )\d+(?= times)|(?<=numbers from )\d+|(?<=numbers from \d+ to )\d+|^[1-9]\d*$/g, true],
   // A container that is reconnected to a network gets eth1, and then eth2.
@@ -114,20 +127,25 @@ const PASSING: readonly (readonly [pattern: RegExp, stand: string | true])[] = [
   [/\b\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ/g, "TIME"],
   [/(?<=time=)[\d.]+ ms|(?<=, time )\d+ms|(?<=rtt .* = )[\d./]+ ms|(?<=after )\d+ ms/g, "TIME"],
   [/(?<=\s)\S+(?:, \S+)+ and \d+ more$/g, "INTERFACES"],
-  // Addresses of containers, which the engine chooses; not those of subnets and bridges.
+  // The engine chooses container addresses. Addresses that end in .0 or .1 belong to subnets and
+  // bridges, and are compared exactly.
   [/(?<=\b(?:10\.\d+\.\d+|172\.17\.0)\.)(?![01]\b)\d+/g, "N"],
   [/[ \t]+/g, " "],
-  // A link repeats a container's name if its name on the engine differs.
+  // In /etc/hosts, --link adds the container's engine name after the alias. Both names can be equal
+  // after translation, so collapse the repetition.
   [/(?<= )(\S+)(?: \1)+$/g, "$1"],
 ];
 
 /**
- * The first line in which two texts of a page differ, ignoring values that differ in each run;
- * undefined if none.
+ * Compares a lesson's page with the page as regenerated from real output, ignoring values that
+ * change from run to run. Returns both versions of the first differing line, or undefined if the
+ * pages match.
  */
 export function difference(page: string, now: string): string | undefined {
-  const [written, found] = [page.split("\n"), now.split("\n")];
-  const [a, b] = [comparable(written), comparable(found)];
+  const written = page.split("\n");
+  const found = now.split("\n");
+  const a = comparable(written);
+  const b = comparable(found);
   const index = Array.from({ length: Math.max(a.length, b.length) }, (_, i) => i).find(
     (i) => a[i] !== b[i],
   );

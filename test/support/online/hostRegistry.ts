@@ -9,14 +9,17 @@ import { scratchFolder } from "../workshop.ts";
 import { publish, registry } from "./registry.ts";
 
 const SERVICES = ["tiny", "box", "web", "nginx", "redis"] as const;
-/** An engine needs neither TLS nor a setting for a registry on its own loopback. */
+/**
+ * The address at which a test host reaches the registry. The address is on the host's loopback,
+ * because Docker then needs neither TLS nor an insecure-registries setting.
+ */
 const ON_HOST = "127.0.0.1:5999";
 
 export type HostRegistry = Awaited<ReturnType<typeof serveImages>>;
 
 /**
- * Serves this machine's images to hosts that reach it at `address`. Each is saved only once a host
- * asks for it.
+ * Starts a registry at `address` that serves this machine's images to test hosts. An image is
+ * exported from the engine only when a host first requests the image.
  */
 export async function serveImages(address: string) {
   const ids = await bringImages(SERVICES);
@@ -43,13 +46,16 @@ export async function serveImages(address: string) {
   const referenceOf = (name: string) => `${ON_HOST}/${name}`;
   return {
     /**
-     * The setting `hostImages` with which hosts pull everything. Without `tiny`, `box` or `web`
-     * they build that image.
+     * The value of the setting `hostImages` that makes hosts pull every image from this registry.
+     * If `tiny`, `box` or `web` is left out, the hosts build that image themselves.
      */
     hostImages: Object.fromEntries([...images.keys()].map((name) => [name, referenceOf(name)])),
-    /** The reference of an image with a tag and a digest, like those of the official images. */
+    /** Returns an image reference with both a tag and a digest, as the official images have. */
     pinned: async (name: string) => `${referenceOf(name)}:latest@${await digestOf(name)}`,
-    /** Run this script as root on each host. It needs only systemd, and lasts through reboots. */
+    /**
+     * A script that forwards a host's loopback port to this registry. Run the script as root on
+     * each host. The forwarding needs only systemd, and survives reboots.
+     */
     connect: forwarding(`${address}:${port}`),
     close: () => server.close().closeAllConnections(),
   };

@@ -15,8 +15,8 @@ import { run } from "../../../components/lib/util/run.ts";
 const MANIFEST = "application/vnd.docker.distribution.manifest.v2+json";
 
 /**
- * Saves an image of the engine as files named by their digests, and returns the digest of its
- * manifest.
+ * Exports an image from the engine into the folder `blobs`, as files named by their digests.
+ * Returns the digest of the image's manifest.
  */
 export async function publish(image: string, blobs: string): Promise<string> {
   mkdirSync(blobs, { recursive: true });
@@ -24,7 +24,8 @@ export async function publish(image: string, blobs: string): Promise<string> {
   await run("sh", ["-c", 'docker save "$0" | tar -x -C "$1"', image, saved]);
   const blob = (mediaType: string, content: Buffer) => {
     const digest = `sha256:${createHash("sha256").update(content).digest("hex")}`;
-    // Images share layers, and this one may be on its way to an engine.
+    // Do not rewrite an existing blob: images share layers, so an engine may be downloading the
+    // file right now.
     if (!existsSync(join(blobs, digest))) writeFileSync(join(blobs, digest), content);
     return { mediaType, size: content.length, digest };
   };
@@ -34,7 +35,7 @@ export async function publish(image: string, blobs: string): Promise<string> {
     schemaVersion: 2,
     mediaType: MANIFEST,
     config: blob("application/vnd.docker.container.image.v1+json", read(Config)),
-    // An engine finds out by itself that a layer is not compressed.
+    // The layers are uncompressed despite the gzip media type. The engine detects the real format.
     layers: Layers.map((layer: string) =>
       blob("application/vnd.docker.image.rootfs.diff.tar.gzip", read(layer)),
     ),
@@ -42,7 +43,10 @@ export async function publish(image: string, blobs: string): Promise<string> {
   return blob(MANIFEST, Buffer.from(JSON.stringify(manifest))).digest;
 }
 
-/** A registry that serves those files by digest, and knows no tag. */
+/**
+ * Returns the request handler of a minimal image registry that serves the files in `blobs`. The
+ * registry supports pulls by digest only, not by tag.
+ */
 export const registry =
   (blobs: string): RequestListener =>
   ({ url = "", method }, response) => {

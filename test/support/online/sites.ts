@@ -4,14 +4,20 @@ import { createServer, type RequestListener } from "node:http";
 import { join } from "node:path";
 import { registry } from "./registry.ts";
 
-/** Ports on the loopback of a network namespace that the test has made. */
+/**
+ * The ports of the test registry and the test proxy, on the loopback interface of a network
+ * namespace that the test has created.
+ */
 export const PORTS = { registry: 5001, proxy: 3128 };
-/** No name server knows it: only the proxy leads there. */
+/**
+ * The hostname of the test download site. DNS cannot resolve the name, so the site is reachable
+ * only through the test proxy.
+ */
 export const SITE = "downloads.invalid";
 
 /**
- * Serves the images in FOLDER/blobs and the files in FOLDER/site until the standard input ends;
- * FOLDER/requests lists the paths.
+ * Serves the images in FOLDER/blobs and the files in FOLDER/site until standard input closes. Each
+ * requested path is logged to FOLDER/requests.
  */
 async function serve(folder: string): Promise<void> {
   const logged = (listener: RequestListener) =>

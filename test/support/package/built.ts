@@ -3,21 +3,24 @@ import { join } from "node:path";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { buildPackage, type Tarball } from "../../../toolchain/package/build.ts";
 
-/** Packages that a program needs in addition to dockernet, and dockernet's dependencies. */
+/**
+ * The entries of node_modules that a test program needs besides dockernet, including dockernet's
+ * dependencies.
+ */
 const BESIDE = ["@balena", "@pulumi", "@types", "ip-address"];
 
-/** The npm package, built, packed, and installed in the folder of a program. */
+/** The dockernet npm package after it was built, packed and installed for a test program. */
 export interface Installed {
   readonly tarball: Tarball;
-  /** Folder of the unpacked tarball, in the program's node_modules. */
+  /** The folder in the program's node_modules that holds the unpacked tarball. */
   readonly unpacked: string;
-  /** Folder for programs: `dockernet` and its peers can be imported there. */
+  /** A folder in which a program can import `dockernet` and dockernet's peer dependencies. */
   readonly program: string;
 }
 
 /**
- * Builds and packs the package, and unpacks the tarball as npm would. The other packages are links
- * to this project's, so that nothing is downloaded.
+ * Builds and packs the npm package, and unpacks the tarball as `npm install` would. The
+ * dependencies are symlinks into this checkout's node_modules, so nothing is downloaded.
  */
 export async function installPackage(scratch: string): Promise<Installed> {
   const program = join(scratch, "program");

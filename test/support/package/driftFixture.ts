@@ -8,7 +8,10 @@ import { installPackage } from "./built.ts";
 import { sourceHere } from "./examples.ts";
 import { writeProject } from "./installed.ts";
 
-/** A program that has only the package, for the drift tests of a `describe`. */
+/**
+ * Deploys a program that uses only the installed npm package, as the fixture for the drift tests of
+ * the calling `describe` block.
+ */
 export function packageFixture(): () => Fixture {
   const { name, subnet, work, keyFile } = workshop();
   let fixture: Fixture;

@@ -13,8 +13,8 @@ import { imageOrigin } from "../../../toolchain/baseImage.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 
 /**
- * Components whose examples need another host. The tests in test/full create them on hosts that
- * they make.
+ * The components whose documentation examples need a remote host, and are therefore skipped here.
+ * The tests in test/full cover these components on hosts that the tests create.
  */
 const ELSEWHERE = [
   "ClusterStoreEngine",
@@ -27,21 +27,27 @@ const ELSEWHERE = [
   "SwarmNetwork",
   "SwarmService",
 ];
-/** Names of objects on the engine and of namespaces. */
+/** Matches the names of Docker objects and network namespaces in the documentation examples. */
 const NAMES =
   /"(my-net|my-web|many|hits|hits-redis|hits-web|lan|server|client|outside|node1|test1|test2)"/g;
 const BLOCKS = ["172.30.5.", "172.30.6.", "172.30.7.", "192.168.174.", "192.168.1.", "10.201.7."];
 const PORTS = ["port: 8080", "port: 5000"];
-/** What the example of HostScript runs. */
+/** The path of the script that the documentation example of `HostScript` runs. */
 export const FORWARD = join(PROJECT, "test", "support", "package", "forward.sh");
 
-/** The source of an image on this machine, for a program in any folder. */
+/**
+ * Returns a service's image source for this machine. The build context is an absolute path, so that
+ * a program in any folder can use the source.
+ */
 export async function sourceHere(service: ServiceName) {
   const source = imageSource(service, await imageOrigin());
   return "context" in source ? { ...source, context: join(PROJECT, source.context) } : source;
 }
 
-/** The Compose file of the example of Reachability: three tiers on two networks. */
+/**
+ * Returns the Compose model for the documentation example of `Reachability`: a proxy, a web server
+ * and a database on two networks.
+ */
 function storeOf({ stack }: Identity, build: object) {
   const tier = (networks: readonly string[]) => ({ build, init: true, networks });
   const db = { ...tier(["back"]), command: "httpd -f -p 5432" };
@@ -52,10 +58,15 @@ function storeOf({ stack }: Identity, build: object) {
   };
 }
 
-/** What a program made of examples publishes and expects. */
+/**
+ * Describes the program that {@link writeExamples} generates: the components, host interfaces and
+ * published ports that the program uses.
+ */
 export interface ExampleProgram {
   readonly components: readonly string[];
-  /** Names of the interfaces on the host: one that it makes, and one that must exist. */
+  /**
+   * The names of two host interfaces: the program creates `made`, and `parent` must already exist.
+   */
   readonly made: string;
   readonly parent: string;
   readonly web: number;
@@ -63,19 +74,17 @@ export interface ExampleProgram {
 }
 
 /**
- * Writes the examples of an installed package as one program, each a module of its own. Only what
- * would collide on a machine is another in each: names, blocks, ports and interfaces; images are
- * those of this machine.
+ * Writes the documentation examples of the installed package as one program, with one module per
+ * example. Names, subnets, ports and interfaces are replaced so that the examples do not collide on
+ * one machine, and images are replaced with this machine's images.
  */
 export async function writeExamples(
   folder: string,
   unpacked: string,
   identity: Identity,
 ): Promise<ExampleProgram> {
-  const [made, parent] = [
-    interfaceName(identity, "veth-outside"),
-    interfaceName(identity, "parent"),
-  ];
+  const made = interfaceName(identity, "veth-outside");
+  const parent = interfaceName(identity, "parent");
   const [nginx, redis, node, tiny] = await Promise.all(
     (["nginx", "redis", "node", "tiny"] as const).map(sourceHere),
   );
@@ -113,7 +122,8 @@ export async function writeExamples(
     const text = replaced
       .replaceAll(NAMES, `"${identity.stack}-${index}-$1"`)
       .replaceAll(".keys/", `.keys/${name}-`)
-      .replaceAll(/new (?!URL)(\w+)\("/g, `new $1("${name}-`); // one name for two resources is refused
+      // Prefix each resource name, because Pulumi refuses two resources with the same name.
+      .replaceAll(/new (?!URL)(\w+)\("/g, `new $1("${name}-`);
     writeFileSync(join(folder, `${name}.ts`), `${text}\nexport {};\n`);
   }
   copyFileSync(FORWARD, join(folder, "forward.sh"));

@@ -1,5 +1,8 @@
 # shellcheck shell=sh
-# Switches a kernel setting on, for the example of HostScript. Variable: NAME.
+# The host script for the documentation example of HostScript. The script sets a sysctl to 1.
+#
+# Variables:
+#   NAME  the name of the sysctl
 
 check() { :; }
 

@@ -6,17 +6,25 @@ import { buildPackage } from "../../../toolchain/package/build.ts";
 import { VERSIONS } from "../../../toolchain/versions.ts";
 import { PACK } from "../clone.ts";
 
-/** The versions that this project runs with, whose providers this machine has. */
+/**
+ * The Pulumi packages to install, pinned to this project's versions so that the providers on this
+ * machine match.
+ */
 const PEERS = Object.entries(VERSIONS).map(([name, version]) => `@pulumi/${name}@${version}`);
 
-/** Overrides a user's `ignore-scripts`, with which npm would not compile the package. */
+/**
+ * Runs `npm install` with install scripts enabled, because npm would not compile the package if the
+ * user's configuration sets `ignore-scripts`.
+ */
 const install = (cwd: string, address: string) =>
   run("npm", ["install", "--allow-git=all", address, ...PEERS], {
     cwd,
     env: { npm_config_ignore_scripts: "false" },
   });
 
-/** Makes a folder an ES module that has the package from a git address. */
+/**
+ * Creates an ES module project in `folder`, and installs dockernet into the project from a Git URL.
+ */
 export async function moduleFromGit(folder: string): Promise<void> {
   const repository = `${folder}-repository`;
   for (const each of [folder, repository]) mkdirSync(each);
@@ -29,8 +37,8 @@ export async function moduleFromGit(folder: string): Promise<void> {
 }
 
 /**
- * Makes a folder a project of the template, CommonJS in TypeScript, that has the package from its
- * tarball.
+ * Creates a project in `folder` from the Pulumi template (TypeScript, CommonJS), and installs
+ * dockernet into the project from the packed tarball.
  */
 export async function templateFromTarball(folder: string, name: string): Promise<void> {
   await run("pulumi", [

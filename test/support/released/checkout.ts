@@ -10,19 +10,23 @@ import { copyCheckout } from "../clone.ts";
 const MINUTE = 60_000;
 
 /**
- * A user's clone of the project, in which an environment is made with a released commit and goes on
- * with this checkout.
+ * A simulated user's clone for upgrade tests. The clone starts at a released commit, and `pull`
+ * upgrades the clone to this checkout.
  */
 export interface Checkout {
   /**
-   * The clone's folder, which is called `dockernet`; beside it is room for programs that use it.
+   * The clone's folder, named `dockernet`. The parent folder is temporary too, so tests can put
+   * programs that use the clone next to the clone.
    */
   readonly folder: string;
   /** Writes the settings file of an environment. */
   readonly settle: (environment: string, settings: Readonly<Record<string, unknown>>) => void;
-  /** Runs a command line as its user does. Returns its output; an error has its last lines. */
+  /**
+   * Runs shell commands in the clone, and returns the output. If a command fails, the error
+   * contains the last lines of output.
+   */
   readonly shell: (commands: string) => Promise<string>;
-  /** Replaces all tracked files by those of this checkout, as `git pull` does. */
+  /** Replaces the clone's tracked files with the files of this checkout, as `git pull` would. */
   readonly pull: () => Promise<void>;
   readonly remove: () => void;
 }
@@ -30,8 +34,8 @@ export interface Checkout {
 export async function checkOut(commit: string): Promise<Checkout> {
   const scratch = mkdtempSync(join(tmpdir(), `dockernet-${commit}-`));
   const folder = join(scratch, "dockernet");
-  // Neither the commands nor the state of this checkout. Its Node.js stays: with npm 9 and 10 a
-  // release does not find its own.
+  // Hide this checkout's commands and Pulumi state from the clone. Keep this checkout's Node.js on
+  // PATH, because with npm 9 and 10 a release cannot find the Node.js that the release installs.
   const foreign = Object.keys(process.env).filter((name) => /^(PULUMI|DOCKERNET|npm)_/.test(name));
   const path = (process.env.PATH ?? "")
     .split(":")
@@ -39,17 +43,14 @@ export async function checkOut(commit: string): Promise<Checkout> {
   const env: NodeJS.ProcessEnv = {
     ...Object.fromEntries(foreign.map((name) => [name, undefined])),
     PATH: path.join(":"),
-    // A release builds its own providers.
+    // A release builds its providers from source, so pass this checkout's Go compiler flags.
     GOFLAGS: [process.env.GOFLAGS, ...COMPILER].join(" "),
   };
   const shell: Checkout["shell"] = (commands) =>
     run("sh", ["-euc", commands], { cwd: folder, env, timeoutMs: 15 * MINUTE }).catch((error) => {
-      const said = [error.stdout ?? "", errorTail(error, 40)]
-        .join("\n")
-        .split("\n")
-        .slice(-60)
-        .join("\n");
-      throw new Error(`${commands}, at ${commit}:\n${said}`);
+      const output = [error.stdout ?? "", errorTail(error, 40)].join("\n");
+      const lastLines = output.split("\n").slice(-60).join("\n");
+      throw new Error(`${commands}, at ${commit}:\n${lastLines}`);
     });
   await run("git", ["clone", "--quiet", "--shared", "--no-checkout", PROJECT, folder]);
   await run("git", ["-C", folder, "checkout", "--quiet", commit]);
@@ -64,8 +65,8 @@ export async function checkOut(commit: string): Promise<Checkout> {
       writeFileSync(file, JSON.stringify({ config }));
     },
     pull: async () => {
-      // It continues on the providers of this run, also if they are official ones in another home
-      // than the usual.
+      // After the upgrade, the clone must use the same providers as this test run. Official
+      // providers may be installed in a non-default PULUMI_HOME, so pass that folder on.
       const providers = pulumiHome();
       if (providers?.built === false) env.PULUMI_HOME = providers.home;
       await run("git", ["-C", folder, "rm", "-r", "--quiet", "."]);

@@ -1,6 +1,6 @@
 import type { Checkout } from "./checkout.ts";
 
-/** Commands with JSON output that every release has. */
+/** The `lab` subcommands that can print JSON in every release. */
 const COMMANDS = [
   "verify ENV --json",
   "doctor ENV --json",
@@ -9,10 +9,16 @@ const COMMANDS = [
   "recover ENV --json",
 ];
 
-/** Maps whose keys are names or facts of the environment, and not part of the format. */
+/**
+ * JSON fields that are maps keyed by environment data. The keys inside these maps are not part of
+ * the output format, so they are not collected.
+ */
 const DATA = ["labels", "options", "addresses", "facts", "live"];
 
-/** The paths of all keys in the JSON of `lab` for an environment, such as `verify.title`. */
+/**
+ * Returns the path of every key in the JSON output of the `lab` subcommands, such as
+ * `verify.title`.
+ */
 export async function jsonKeys({ shell }: Checkout, environment: string): Promise<string[]> {
   const keys = new Set<string>();
   const collect = (path: string, value: unknown): void => {

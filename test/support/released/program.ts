@@ -3,19 +3,19 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Checkout } from "./checkout.ts";
 
-/** What differs between machines. */
+/** The values to substitute into the README's program, so that the program runs on this machine. */
 interface Surroundings {
   readonly name: string;
-  /** The first three numbers of its addresses. */
+  /** The first three octets of the program's subnet, such as `172.30.5`. */
   readonly block: string;
   readonly port: number;
-  /** An image of nginx that the engine has. */
+  /** An nginx image that already exists on the engine. */
   readonly image: string;
 }
 
 /**
- * Writes the program that a release's README shows, beside the clone; it imports the components as
- * that release says.
+ * Writes the example program from a release's README into a folder next to the clone. The program
+ * imports the components in the way that the release documents.
  */
 export function writeProgram(
   { folder }: Checkout,
@@ -29,7 +29,7 @@ export function writeProgram(
     (program, [from, to]) => program.replaceAll(from, to),
     shown,
   );
-  // Releases name different versions of nginx.
+  // Match any nginx tag, because the READMEs of different releases name different nginx versions.
   const text = placed.replaceAll(/nginx:[\d.]+-alpine/g, image);
   const program = join(folder, "..", "program");
   mkdirSync(join(program, "node_modules"), { recursive: true });

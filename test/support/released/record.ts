@@ -5,8 +5,8 @@ import { LABS } from "./releases.ts";
 import { writeStored } from "./stored.ts";
 
 /**
- * Brings an environment up with a released commit, and keeps its state for
- * test/gate/released.test.ts.
+ * Implements `npm run record -- COMMIT`: deploys an environment with a released commit, and saves
+ * the Pulumi state for test/gate/released.test.ts.
  */
 await main(async () => {
   const [commit, ...rest] = process.argv.slice(2);

@@ -1,22 +1,23 @@
-/** A released commit. */
+/** A released commit, with the features that the upgrade tests need to know about. */
 export interface Release {
   readonly commit: string;
   /**
-   * Containers that an upgrade replaces only for a new image, or never if they are practice nodes:
-   * a regular expression for their names. Replaced containers come back with their data.
+   * A regular expression for the names of the containers that an upgrade from this release must
+   * keep. A matching container may be replaced only if its image changes, and a practice node
+   * never. A replaced container must keep its data.
    */
   readonly keeps: string;
-  /** Whether it has `lab backup`. */
+  /** True if the release has the command `lab backup`. */
   readonly backs: boolean;
-  /** Whether it has the lab `swarm`. */
+  /** True if the release has the `swarm` lab. */
   readonly swarms: boolean;
-  /** Whether its practice nodes keep etcd's data on their volumes. */
+  /** True if the release's practice nodes store etcd's data on a Docker volume. */
   readonly hasEtcdOnVolume: boolean;
-  /** What its README says before a program can import the components. */
+  /** The command that the release's README tells users to run before importing the components. */
   readonly builds: string;
 }
 
-/** Every released commit, the newest last. */
+/** Every released commit, from oldest to newest. */
 export const RELEASES: readonly Release[] = [
   {
     commit: "81c5658",
@@ -60,10 +61,13 @@ export const RELEASES: readonly Release[] = [
   },
 ];
 
-/** The labs of the environments that are made with each release. */
+/** The labs that the upgrade tests deploy with each release. */
 export const LABS = ["ports", "counter", "overlay"];
 
 const last = RELEASES.at(-1) as Release;
 
-/** The newest release, or the commit in CANDIDATE, which is to become the next. */
+/**
+ * The newest release. Set the environment variable CANDIDATE to test the commit of an upcoming
+ * release instead.
+ */
 export const NEWEST: Release = { ...last, commit: process.env.CANDIDATE || last.commit };

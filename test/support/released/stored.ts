@@ -2,13 +2,13 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { gunzipSync, gzipSync } from "node:zlib";
 
 /**
- * What a release stored for an environment. Its keys belong to practice nodes that were destroyed
- * afterwards.
+ * A recording of the files that a release wrote for an environment. The SSH keys in the recorded
+ * state belong to practice nodes that were destroyed after the recording.
  */
 export interface Stored {
   readonly environment: string;
   readonly passphrase: string;
-  /** The text of its settings file. */
+  /** The content of the environment's settings file. */
   readonly settings: string;
   /** The output of `pulumi stack export`. */
   readonly state: string;

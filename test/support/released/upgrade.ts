@@ -15,7 +15,7 @@ interface Step {
   readonly replaceReasons?: readonly string[];
 }
 
-/** A container as `docker inspect` prints it. */
+/** The fields of `docker inspect` that show whether a container was replaced. */
 interface KeptContainer {
   readonly Name: string;
   readonly Id: string;
@@ -25,8 +25,8 @@ interface KeptContainer {
 const SETTINGS = { labs: LABS };
 
 /**
- * Tests a live upgrade: environments and a program that are made with a release go on with this
- * checkout.
+ * Defines the tests of a live upgrade. The tests deploy environments and a user's program with a
+ * release, and then continue to manage both with this checkout.
  */
 export function describeUpgrade({
   commit,
@@ -36,7 +36,7 @@ export function describeUpgrade({
   hasEtcdOnVolume,
   builds,
 }: Release): void {
-  describe(`what was made at ${commit}, continued with this checkout`, function () {
+  describe(`an environment that was deployed at ${commit} and is upgraded to this checkout`, function () {
     this.timeout(20 * 60_000);
     const name = `old-${randomBytes(3).toString("hex")}`;
     const node = (number: number) => `dockernet-${name}-docker-node${number}`;
@@ -56,7 +56,10 @@ export function describeUpgrade({
     const swarm = `${name}-swarm`;
     const onManager = (script: string) =>
       `docker exec dockernet-${swarm}-docker-node1 sh -euc '${script}'`;
-    /** The swarm, its nodes, its network, and a secret of a user's own. */
+    /**
+     * A command that prints the ids that an upgrade must not change: the ids of the swarm, the
+     * nodes, the overlay network and a secret that the user created.
+     */
     const held =
       onManager(`docker info --format {{.Swarm.Cluster.ID}}; docker node ls --quiet | sort
       docker network inspect --format {{.Id}} demo; docker secret ls --quiet --filter name=mine`);
@@ -111,15 +114,15 @@ export function describeUpgrade({
       assert.equal(await clone.shell(volume("cat file")), "2");
     };
 
-    it("can be looked at before it is upgraded, or says what to do", async () => {
+    it("passes lab verify before its first update, or lab verify tells the user to run npm start", async () => {
       const verify = clone.shell(`npx lab verify ${name}`);
       if (backs) assert.match(await verify, /^[1-9]\d* passed, 0 failed$/m);
       else await assert.rejects(verify, new RegExp(`error: .* npm start -- ${name} `));
     });
 
     /**
-     * Runs `npm start`, which must make the replacements that a preview has announced, and no
-     * others.
+     * Runs a preview and then `npm start`, and asserts that the update replaces exactly the
+     * resources that the preview announced.
      */
     const startsAsPreviewed = async (environment: string) => {
       await clone.shell("npm run setup");
@@ -131,8 +134,9 @@ export function describeUpgrade({
       assert.match(printed, /^[1-9]\d* passed, 0 failed$/m);
       const made = [...printed.matchAll(/^ \+- \S+:(\w+ \S+) replaced/gm)].map(([, each]) => each);
       const label = ({ urn }: Step) => `${/(\w+)::[^:]+$/.exec(urn)?.[1]} ${nameIn(urn)}`;
-      // Only the build tells whether an image with other sources gets another id. The step ready
-      // follows its container.
+      // A preview cannot know whether rebuilding an image changes the image's id, so a replacement
+      // for a new image may not happen. The same holds for the container's `-ready` resource, which
+      // is replaced together with the container.
       const forNewImage = announced.filter(({ replaceReasons }) => isForNewImage(replaceReasons));
       const uncertain = forNewImage.flatMap((step) => [
         label(step),
@@ -151,7 +155,7 @@ export function describeUpgrade({
     };
 
     if (swarms) {
-      it("continues its swarm with the same nodes, network, secret and hits, and is then unchanged", async () => {
+      it("keeps the swarm's nodes, network, secret and hit count, and then previews no change", async () => {
         await startsAsPreviewed(swarm);
         assert.equal(await clone.shell(held), swarmHeld);
         assert.match(await clone.shell(visit), /seen 7001 times/);
@@ -161,7 +165,7 @@ export function describeUpgrade({
       });
     }
 
-    it("starts green, with its data, its nodes, and the containers whose image is the same", async () => {
+    it("passes all checks, and keeps its data, its practice nodes and the containers whose image is unchanged", async () => {
       await startsAsPreviewed(name);
       const containers = await keptContainers();
       assert.equal(containers.length, earlier.containers.length);
@@ -175,7 +179,7 @@ export function describeUpgrade({
       await keepsAll();
     });
 
-    it("has all keys of the release's JSON", async () => {
+    it("still has every key that the release printed in the JSON output of lab", async () => {
       const now = await jsonKeys(clone, name);
       assert.deepEqual(
         keys.filter((key) => !now.includes(key)),
@@ -184,7 +188,7 @@ export function describeUpgrade({
     });
 
     if (!hasEtcdOnVolume) {
-      it("keeps its data when its nodes are restarted, and when they are removed", async () => {
+      it("keeps its data when the practice nodes are stopped or removed, and npm start runs again", async () => {
         for (const verb of ["stop", "rm --force"]) {
           await clone.shell(
             `${etcdctl} set /later '${verb}'; docker ${verb} ${node(1)} ${node(2)}; npm start -- ${name}`,
@@ -195,7 +199,7 @@ export function describeUpgrade({
       });
     }
 
-    it("is unchanged in a second up, and has nothing to recover", async () => {
+    it("previews no change after the upgrade, and lab recover replaces no container", async () => {
       const now = await clone.shell(`${labelled("ps")} | sort`);
       await conclusive(async () => {
         const printed = await clone.shell(`npx pulumi preview --refresh --json -s ${name}`);
@@ -207,13 +211,13 @@ export function describeUpgrade({
       await keepsAll();
     });
 
-    it("takes a backup, and restores that of the release", async () => {
+    it("takes a new backup, and restores the release's backup if the release could write one", async () => {
       await clone.shell(`npx lab backup ${name} new.tar; ${etcdctl} rm /kept`);
       await clone.shell(`npx lab restore ${name} ${backs ? "old" : "new"}.tar --yes --overwrite`);
       await keepsAll();
     });
 
-    it("runs the program of its README, with what that has made", async () => {
+    it("updates and destroys the stack of the example program from the release's README", async () => {
       await clone.shell(builds);
       await clone.shell(program("up --yes --skip-preview"));
       assert.match(await clone.shell(welcome), /Welcome to nginx!/);
@@ -221,10 +225,10 @@ export function describeUpgrade({
       await clone.shell(program("destroy --yes --skip-preview"));
     });
 
-    // Each release's backup was restored above; the number of members does not depend on who wrote
-    // it.
+    // The test above restores every release's backup. Restoring into a larger etcd cluster does not
+    // depend on which release wrote the backup, so test only the newest release.
     if (commit === NEWEST.commit) {
-      it("restores that backup into a new environment with more members", async () => {
+      it("restores the release's backup into a new environment with more etcd members", async () => {
         await clone.shell(`npx pulumi destroy --yes -s ${name}`);
         clone.settle(name, { ...SETTINGS, overlay: { nodes: 3 } });
         await clone.shell(`npm start -- ${name}; npx lab restore ${name} old.tar --yes`);
@@ -232,7 +236,7 @@ export function describeUpgrade({
       });
     }
 
-    it("leaves nothing when it is destroyed", async () => {
+    it("leaves no container, network or volume behind when it is destroyed", async () => {
       await clone.shell(`npx pulumi destroy --yes -s ${name}`);
       const left = ["ps --all", "network ls", "volume ls"].map(labelled).join("; ");
       assert.equal(await clone.shell(left), "");

@@ -2,17 +2,18 @@ import { LocalWorkspace, type Stack } from "@pulumi/pulumi/automation/index.js";
 import * as settings from "@pulumi/pulumi/runtime/settings.js";
 import { type TestStack, testStack } from "./stack.ts";
 
-// Each program that runs inside this process leaves its connections to the CLI open, and gRPC
-// shares them by address: a later CLI that happened to get the port of an earlier one was
-// considered dead ("14 UNAVAILABLE: No connection established. Last error: null"). With separate
-// pools the programs share nothing. The options are not in the types, nor in older SDKs.
+// Give each inline Pulumi program a separate gRPC connection pool. An inline program leaves its
+// connections to the CLI open, and gRPC shares connections by address. A later CLI that gets the
+// same port would therefore look dead ("14 UNAVAILABLE: No connection established. Last error:
+// null"). `grpcClientOptions` is missing from the SDK's types, and older SDKs do not have it at
+// all.
 Object.assign((settings as unknown as { grpcClientOptions?: object }).grpcClientOptions ?? {}, {
   "grpc.use_local_subchannel_pool": 1,
 });
 
 /**
- * Creates a stack whose program is a function of a test. Its state is in the backend of `env`, by
- * default in `workDir`.
+ * Creates a Pulumi stack for an inline program, which is a function that the test provides. The
+ * state is stored in the backend that `env` names, by default in `workDir`.
  */
 export function plainStack(
   projectName: string,
@@ -27,6 +28,6 @@ export function plainStack(
   return LocalWorkspace.createStack({ stackName, projectName, program }, { workDir, envVars: env });
 }
 
-/** The same as a {@link TestStack}. */
+/** Creates a stack like {@link plainStack}, and wraps the stack as a faster {@link TestStack}. */
 export const inlineStack = (...args: Parameters<typeof plainStack>): Promise<TestStack> =>
   plainStack(...args).then(testStack);

@@ -3,16 +3,16 @@ import type { PreviewOptions } from "@pulumi/pulumi/automation/index.js";
 import type { TestStack } from "./stack.ts";
 
 /**
- * The warning for a resource whose probe has no answer. Pulumi counts it as unchanged, whatever its
- * state.
+ * Matches the warning for a resource whose drift probe gave no result. Pulumi reports that resource
+ * as unchanged even if the resource has drifted.
  */
 const UNCHECKED = /warning: left unchanged: .*/g;
 const LATE = /no answer|timed out/;
 
 /**
- * Runs a preview, and asserts that it has checked every resource. On a busy machine a probe may be
- * too late, which proves nothing either way: such a preview is repeated, with a line in the output.
- * Whatever `preview` throws is final.
+ * Runs a preview, and asserts that every drift probe gave a result. A probe can time out on a busy
+ * machine, which proves nothing, so a preview with timeouts is logged and retried. An error that
+ * `preview` throws is not retried.
  */
 export async function conclusive<T extends string | { readonly stdout: string }>(
   preview: () => Promise<T>,
@@ -29,7 +29,7 @@ export async function conclusive<T extends string | { readonly stdout: string }>
   }
 }
 
-/** Asserts that a preview checks everything, and shows no change. */
+/** Asserts that a preview shows no change, and that every drift probe gave a result. */
 export async function unchanged(
   { stack }: { readonly stack: Pick<TestStack, "preview"> },
   options: PreviewOptions = {},
@@ -37,7 +37,7 @@ export async function unchanged(
   await conclusive(async () => {
     const { changeSummary, stdout, stderr } = await stack.preview({ diff: true, ...options });
     assert.deepEqual(Object.keys(changeSummary), ["same"], stdout);
-    // With `diff`, the CLI writes warnings to its standard error.
+    // Include stderr, because the Pulumi CLI writes warnings to stderr when `diff` is set.
     return stdout + stderr;
   });
 }

@@ -11,22 +11,27 @@ import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { inlineStack } from "./inlineStack.ts";
 
-/** A service in a program of a user's own on the manager of a swarm. */
+/**
+ * A Pulumi stack that imitates a user's program, which deploys one `SwarmService` through a swarm
+ * manager.
+ */
 export interface ServiceStack {
-  /** Returns what the run printed. */
+  /** Deploys the service with the given arguments, and returns the output of `pulumi up`. */
   readonly up: (args: Partial<SwarmServiceArgs>) => Promise<string>;
-  /** Its state, as the backend has it. */
+  /** Returns the raw content of the stack's state file. */
   readonly state: () => Promise<string>;
   readonly remove: () => Promise<void>;
 }
 
-/** Its host, as a user's program names it. */
+/** Converts a host's SSH login details to the `SshHost` that a user's program would pass. */
 const hostOf = ({ address, hostKey, user, port, keyFile = "", sudo }: HostAccess): SshHost => {
   const privateKey = readFileSync(resolve(PROJECT, keyFile), "utf8");
   return { kind: "ssh", connection: { host: address, hostKey, user, port, privateKey }, sudo };
 };
 
-/** Without a command, its only task sleeps on a manager. */
+/**
+ * Creates a {@link ServiceStack}. By default, the service has one task that sleeps on a manager.
+ */
 export async function makeServiceStack(
   access: HostAccess,
   common: Pick<SwarmServiceArgs, "serviceName" | "clusterId" | "image">,

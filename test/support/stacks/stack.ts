@@ -7,15 +7,16 @@ import type {
   UpOptions,
 } from "@pulumi/pulumi/automation/index.js";
 
-/** Output of a run. */
+/** The text that a Pulumi command has printed. */
 interface Printed {
   readonly stdout: string;
   readonly stderr: string;
 }
 
 /**
- * A stack whose runs start the CLI once. The Automation API starts it up to three more times after
- * each run, for outputs and a summary; tests that need those call `outputs` and `info`.
+ * A Pulumi stack whose `up`, `destroy` and `refresh` start the CLI only once. The Automation API
+ * normally starts the CLI up to three more times, to fetch the outputs and a summary. A test that
+ * needs the outputs or the summary must call `outputs` or `info` explicitly.
  */
 export type TestStack = Omit<Stack, "up" | "destroy" | "refresh"> & {
   up(options?: UpOptions): Promise<Printed>;
@@ -23,7 +24,7 @@ export type TestStack = Omit<Stack, "up" | "destroy" | "refresh"> & {
   refresh(options?: RefreshOptions): Promise<Printed>;
 };
 
-/** Wraps a stack. */
+/** Wraps an Automation API stack as a {@link TestStack}. */
 export function testStack(stack: Stack): TestStack {
   const silent: Stack = Object.create(stack, {
     outputs: { value: async (): Promise<OutputMap> => ({}) },

@@ -5,7 +5,10 @@ import { type Environment, failures } from "../environment/environment.ts";
 import { NODES, runOn } from "../environment/onNode.ts";
 import type { CounterService } from "./load.ts";
 
-/** The hit counter of the lab `swarm`. */
+/**
+ * Returns the URLs of the `swarm` lab's hit counter, and a function that reads the count from
+ * redis.
+ */
 export async function counterOf(lab: Environment): Promise<CounterService> {
   const { hosts } = await lab.outputs();
   const redis =
@@ -16,7 +19,10 @@ export async function counterOf(lab: Environment): Promise<CounterService> {
   };
 }
 
-/** Kills the worker's engine, and waits until its task is replaced and answers. */
+/**
+ * Kills dockerd on the worker node, and waits until the swarm has replaced the worker's task and
+ * the service responds again.
+ */
 export async function killEngine(lab: Environment): Promise<void> {
   const running = () =>
     runOn(lab, 1, "docker", "service", "ps", "--quiet", "--filter", "desired-state=running", "web");
@@ -31,7 +37,7 @@ export async function killEngine(lab: Environment): Promise<void> {
     assert.deepEqual(failures(await verify({ checks: own, hosts })), []);
   };
   await eventually(answerAgain, 120_000, 500);
-  // The engine stopped it when it came back, and takes that for the will of a user
-  // (unless-stopped).
+  // The restarted engine has stopped test13 and treats the stop as a user's request, so the restart
+  // policy unless-stopped does not start the container again.
   await runOn(lab, 2, "docker", "start", "test13");
 }

@@ -3,27 +3,35 @@ import { performance } from "node:perf_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ClientGroup, type GroupReport, startLoad } from "./loadClient.ts";
 
-/** The hit counter as a service: a URL of each host that publishes it, and its counter. */
+/**
+ * The hit counter as a Swarm service: one URL per host that publishes the service, and a function
+ * that reads the stored count.
+ */
 export interface CounterService {
   readonly urls: readonly string[];
   readonly hits: () => Promise<number>;
 }
 
-/** What the clients of a hit counter saw while something happened to it. */
+/**
+ * The results of one load test, in which clients requested the hit counter during a disturbance.
+ */
 export interface Round {
   readonly groups: readonly GroupReport[];
-  /** Number of hits that were counted. */
+  /** How much the stored hit count increased during the load test. */
   readonly counted: number;
-  /** Numbers that the answers with status 200 show. */
+  /** The hit count shown in each response with status 200. */
   readonly seen: readonly number[];
-  /** Time from the beginning of what happened until the service was whole again. */
+  /** The time from the start of the disturbance until the service had fully recovered. */
   readonly wholeMs: number;
 }
 
-/** Time of undisturbed load before and after. */
+/** How long the load runs undisturbed before and after the disturbance. */
 const CALM_MS = 1_000;
 
-/** 200 clients: those of two load balancers for all hosts, and those that know one host only. */
+/**
+ * Returns groups with 200 clients in total: two groups that imitate load balancers in front of all
+ * hosts, and one group per host that uses only that host.
+ */
 const groupsOf = (urls: readonly string[]): ClientGroup[] => [
   {
     name: "load balancer as nginx is by default",
@@ -49,7 +57,10 @@ const groupsOf = (urls: readonly string[]): ClientGroup[] => [
   })),
 ];
 
-/** Runs `disturb`, which ends when the service is whole again, while 200 clients ask. */
+/**
+ * Runs `disturb` while 200 clients send requests to the hit counter. `disturb` must resolve once
+ * the service has fully recovered.
+ */
 export async function underLoad(
   { urls, hits }: CounterService,
   disturb: () => Promise<unknown>,
@@ -73,7 +84,7 @@ export async function underLoad(
   return { groups, counted: (await hits()) - before, seen, wholeMs };
 }
 
-/** Asserts that every hit that a client was told of is counted, once. */
+/** Asserts that the hit counter counted every successful request exactly once. */
 export function assertCounted({ groups, counted, seen }: Round): void {
   const attempts = groups
     .flatMap((each) => Object.values(each.attempts))
@@ -83,7 +94,7 @@ export function assertCounted({ groups, counted, seen }: Round): void {
   assert.ok(seen.every(Number.isInteger), "an answer with status 200 shows no number");
   assert.equal(new Set(seen).size, seen.length, "two answers show the same number");
   assert.ok(counted >= seen.length, `${seen.length} answers, and ${counted} hits are counted`);
-  // A request may have been counted although its answer did not arrive.
+  // A failed request may still have been counted, if only the response was lost.
   assert.ok(
     counted <= seen.length + attempts,
     `${counted} hits for ${seen.length} answers and ${attempts} failures`,

@@ -2,56 +2,61 @@ import { Agent, request } from "node:http";
 import { performance } from "node:perf_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** Clients that ask for a page again and again, each one request at a time. */
+/**
+ * A group of HTTP clients that request a page in a loop. Each client sends one request at a time.
+ */
 export interface ClientGroup {
   readonly name: string;
   readonly clients: number;
   /**
-   * Where they ask, in turn. A request that fails at one is sent to the next, as a load balancer
-   * does.
+   * The URLs that the clients request, round-robin. A request that fails at one URL is retried at
+   * the next URL, as a load balancer would do.
    */
   readonly urls: readonly string[];
-  /** Whether a connection serves more than one request. */
+  /** True if the clients reuse a connection for several requests. */
   readonly keepAlive: boolean;
   /**
-   * Time for which a host that failed is not asked, even if there is no other one left: nginx's
-   * `fail_timeout`.
+   * How long the group avoids a URL after a failure, even if no other URL is left. This imitates
+   * nginx's `fail_timeout`.
    * @default 0
    */
   readonly avoidMs?: number;
-  /** Time after which a connection is given up. */
+  /** The timeout for establishing a connection. */
   readonly connectMs: number;
 }
 
-/** What a group of clients saw. */
+/** The responses, failures and delays that one group of clients observed. */
 export interface GroupReport {
   readonly group: ClientGroup;
-  /** Texts of the answers with status 200. */
+  /** The bodies of the responses with status 200. */
   readonly answers: readonly string[];
-  /** Number of requests that failed at every URL. */
+  /** The number of requests that failed at every URL. */
   readonly failed: number;
-  /** Number of attempts that failed, by the error code of the connection or the HTTP status. */
+  /** The number of failed attempts, keyed by the connection's error code or the HTTP status. */
   readonly attempts: Readonly<Record<string, number>>;
-  /** Time of the slowest request that was answered, with all its attempts. */
+  /** The duration of the slowest successful request, including the request's retries. */
   readonly slowestMs: number;
-  /** Longest time in which no request of the group was answered. */
+  /** The longest period in which no client of the group got a successful response. */
   readonly silentMs: number;
 }
 
-/** Load that runs until it is stopped. */
+/** Running HTTP clients, which send requests until `stop` is called. */
 export interface Load {
   readonly stop: () => Promise<GroupReport[]>;
 }
 
 /**
- * Time between two requests of a client; 200 clients without one leave no processor for what is
- * measured.
+ * The pause between two requests of one client. Without a pause, 200 clients would leave no CPU
+ * time for the service under test.
  */
 const PAUSE_MS = 100;
-/** nginx's limit. A late answer is no failure: 200 clients on a busy machine wait for seconds. */
+/**
+ * The response timeout, which equals nginx's default. The timeout is long because 200 clients on a
+ * busy machine can wait for seconds, and a slow response is not a failure.
+ */
 const ANSWER_MS = 60_000;
 
-/** Starts all clients. */
+/** Starts the clients of every group, and returns a handle that stops the clients. */
 export function startLoad(groups: readonly ClientGroup[]): Load {
   const ending = new AbortController();
   const running = groups.map((group) => runGroup(group, ending.signal));
@@ -69,7 +74,10 @@ async function runGroup(group: ClientGroup, ending: AbortSignal): Promise<GroupR
   const attempts: Record<string, number> = {};
   const avoided = new Map<string, number>();
   const isAsked = (url: string) => (avoided.get(url) ?? 0) <= performance.now();
-  let [failed, slowestMs, silentMs, answeredAt] = [0, 0, 0, performance.now()];
+  let failed = 0;
+  let slowestMs = 0;
+  let silentMs = 0;
+  let answeredAt = performance.now();
   const answered = (text: string, began: number) => {
     const now = performance.now();
     answers.push(text);
@@ -79,8 +87,8 @@ async function runGroup(group: ClientGroup, ending: AbortSignal): Promise<GroupR
   };
   const client = async (index: number) => {
     await sleep((index / group.clients) * PAUSE_MS);
-    for (let turn = index; !ending.aborted; turn += 1, await sleep(PAUSE_MS)) {
-      const start = turn % group.urls.length;
+    for (let requestIndex = index; !ending.aborted; requestIndex += 1, await sleep(PAUSE_MS)) {
+      const start = requestIndex % group.urls.length;
       const order = [...group.urls.slice(start), ...group.urls.slice(0, start)].filter(isAsked);
       const began = performance.now();
       const text = await firstAnswer(order, agent, group.connectMs, (url, cause) => {
@@ -104,8 +112,8 @@ async function firstAnswer(
   failedAt: (url: string, cause: string) => void,
 ): Promise<string | undefined> {
   for (const url of urls) {
-    // A server may close a kept connection just when a request is sent. Browsers send it again, on
-    // a new connection.
+    // A server may close a keep-alive connection just as a request is sent. In that case, retry the
+    // request once on a new connection, as browsers do.
     for (const by of [agent, false] as const) {
       try {
         return await ask(url, by, connectMs);
@@ -122,8 +130,8 @@ async function firstAnswer(
 const KEPT = " of a kept connection";
 
 /**
- * The text of an answer with status 200; rejects with the error code of the connection, or the
- * status, as the message.
+ * Requests a URL, and returns the body if the status is 200. Otherwise rejects with an error whose
+ * message is the HTTP status or the connection's error code.
  */
 function ask(url: string, agent: Agent | false, connectMs: number): Promise<string> {
   return new Promise((resolve, reject) => {

@@ -1,6 +1,6 @@
 /**
- * A script that takes a service's image from a node. It repeats, because the swarm starts a new
- * task, which holds the image again.
+ * Returns a script that deletes a Swarm service's image from a node. The script retries, because
+ * the swarm keeps starting new tasks, and Docker cannot delete an image that a running task uses.
  */
 export const losingImageOf = (service: string): string => `
   tasks() { docker ps --quiet --filter label=com.docker.swarm.service.name=${service}; }

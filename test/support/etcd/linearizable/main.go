@@ -1,8 +1,11 @@
-// Checks whether a history of etcd is linearizable: linearizable [PICTURE] <HISTORY
+// Checks whether a recorded history of etcd operations is linearizable.
 //
-// HISTORY is a JSON array of operations, see operation. The verdict is printed as JSON: "linearizable", "not linearizable", or
-// "undecided" after the time limit. Of a history without the first verdict, PICTURE gets an HTML page that shows the longest
-// orders of operations which explain a part of it.
+// Usage: linearizable [PICTURE] <HISTORY
+//
+// HISTORY is a JSON array of operations (see the type operation). The verdict is printed as JSON:
+// "linearizable", "not linearizable", or "undecided" if the time limit expires. Unless the history
+// is linearizable, an HTML page is written to the file PICTURE. The page shows the longest
+// sequences of operations that can be linearized.
 package main
 
 import (

@@ -33,14 +33,14 @@ func TestHistories(t *testing.T) {
 		verdict string
 		history string
 	}{
-		{"nothing", "linearizable", ``},
+		{"an empty history", "linearizable", ``},
 		{"a read of the last write", "linearizable",
 			put1 + `,` + put2 + `,{"client":1,"key":"k","kind":"get","found":"2","call":40,"return":50}`},
 		{"a stale read", "not linearizable",
 			put1 + `,` + put2 + `,{"client":1,"key":"k","kind":"get","found":"1","call":40,"return":50}`},
 		{"a read of the old value during the write", "linearizable",
 			put1 + `,` + put2 + `,{"client":1,"key":"k","kind":"get","found":"1","call":25,"return":50}`},
-		{"two reads during a write, the second of which goes back", "not linearizable",
+		{"two reads during a write that see the new value and then the old value", "not linearizable",
 			put1 + `,{"key":"k","kind":"put","value":"2","call":20,"return":90},` +
 				`{"client":1,"key":"k","kind":"get","found":"2","call":30,"return":40},` +
 				`{"client":1,"key":"k","kind":"get","found":"1","call":50,"return":60}`},
@@ -48,30 +48,30 @@ func TestHistories(t *testing.T) {
 			put1 + `,{"client":1,"key":"k","kind":"get","found":"","call":40,"return":50}`},
 		{"a value that nobody wrote", "not linearizable",
 			put1 + `,{"client":1,"key":"k","kind":"get","found":"3","call":40,"return":50}`},
-		{"a write without an answer that is seen", "linearizable",
+		{"an unacknowledged write whose value is read", "linearizable",
 			put1 + `,` + unknown + `,{"client":1,"key":"k","kind":"get","found":"2","call":400,"return":500}`},
-		{"a write without an answer that is never seen", "linearizable",
+		{"an unacknowledged write whose value is never read", "linearizable",
 			put1 + `,` + unknown + `,{"client":1,"key":"k","kind":"get","found":"1","call":400,"return":500}`},
-		{"a write without an answer that is seen late", "linearizable",
+		{"an unacknowledged write that takes effect late", "linearizable",
 			put1 + `,` + unknown + `,{"client":1,"key":"k","kind":"get","found":"1","call":400,"return":500}` +
 				`,{"client":1,"key":"k","kind":"get","found":"2","call":600,"return":700}`},
-		{"a write without an answer that is seen, and gone", "not linearizable",
+		{"an unacknowledged write whose value is read and then disappears", "not linearizable",
 			put1 + `,` + unknown + `,{"client":1,"key":"k","kind":"get","found":"2","call":400,"return":500}` +
 				`,{"client":1,"key":"k","kind":"get","found":"1","call":600,"return":700}`},
-		{"a write without an answer that is seen before its call", "not linearizable",
+		{"an unacknowledged write whose value is read before the write is sent", "not linearizable",
 			put1 + `,` + unknown + `,{"client":1,"key":"k","kind":"get","found":"2","call":12,"return":15}`},
-		{"one of two swaps of one value", "linearizable",
+		{"two swaps that expect the same value, of which one succeeds", "linearizable",
 			put1 + `,{"key":"k","kind":"cas","expected":"1","value":"a","swapped":true,"call":20,"return":30}` +
 				`,{"client":1,"key":"k","kind":"cas","expected":"1","value":"b","found":"a","call":20,"return":30}`},
-		{"two swaps of one value", "not linearizable",
+		{"two swaps that expect the same value and both succeed", "not linearizable",
 			put1 + `,{"key":"k","kind":"cas","expected":"1","value":"a","swapped":true,"call":20,"return":30}` +
 				`,{"client":1,"key":"k","kind":"cas","expected":"1","value":"b","swapped":true,"call":20,"return":30}`},
-		{"a swap that is refused with the expected value", "not linearizable",
+		{"a swap that fails although the key has the expected value", "not linearizable",
 			put1 + `,{"key":"k","kind":"cas","expected":"1","value":"a","found":"1","call":20,"return":30}`},
-		{"a swap without an answer, which only one value permits", "not linearizable",
+		{"an unacknowledged swap that takes effect although the key has another value", "not linearizable",
 			put1 + `,{"key":"k","kind":"cas","expected":"0","value":"a","call":20}` +
 				`,{"client":1,"key":"k","kind":"get","found":"a","call":40,"return":50}`},
-		{"keys that do not depend on each other", "linearizable",
+		{"a write to one key that leaves another key empty", "linearizable",
 			put1 + `,{"client":1,"key":"other","kind":"get","found":"","call":40,"return":50}`},
 	}
 	for _, each := range cases {

@@ -9,23 +9,23 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// operation is what a client asked for, and the answer that it got. A key without a value has the empty one.
+// operation is one request to etcd with its response. A missing key has the empty string as value.
 type operation struct {
 	Client int    `json:"client"`
 	Key    string `json:"key"`
-	// "put", "get" or "cas": compare and swap.
+	// Kind is "put", "get" or "cas" (compare-and-swap).
 	Kind string `json:"kind"`
-	// The value that a put or a cas writes.
+	// Value is the value that a put or a cas writes.
 	Value string `json:"value"`
-	// The value with which a cas writes.
+	// Expected is the value that the key must have for a cas to write.
 	Expected string `json:"expected"`
-	// Time of the call, and of the answer, in nanoseconds since any moment. Without an answer it may have happened at any time
-	// after the call, or never.
+	// Call and Return are the times of the request and the response, in nanoseconds from any origin.
+	// An operation without a response may have taken effect at any time after Call, or never.
 	Call   int64  `json:"call"`
 	Return *int64 `json:"return"`
-	// The value that a get found, or a cas that did not write.
+	// Found is the key's value as returned by a get, or by a cas that did not write.
 	Found string `json:"found"`
-	// Whether a cas wrote.
+	// Swapped is true if a cas found the expected value and wrote the new value.
 	Swapped bool `json:"swapped"`
 }
 
@@ -53,8 +53,8 @@ func read(history io.Reader) ([]operation, error) {
 	return operations, nil
 }
 
-// calls converts operations for porcupine. One without an answer is concurrent with all that come after it, also with those of
-// its own client, so it gets a client of its own.
+// calls converts operations to porcupine's format. An operation without a response is concurrent
+// with all later operations, even those of the same client, so it gets a separate client id.
 func calls(operations []operation) []porcupine.Operation {
 	clients, end := 0, int64(math.MinInt64)
 	for _, each := range operations {
@@ -78,7 +78,8 @@ func calls(operations []operation) []porcupine.Operation {
 	return converted
 }
 
-// register is a key of etcd: a value, which is the state. Keys do not depend on each other.
+// register models one etcd key, whose value is the model's state. Keys are independent of each
+// other, so the history is checked separately for each key.
 var register = porcupine.Model{
 	Partition: func(history []porcupine.Operation) [][]porcupine.Operation {
 		keys := map[string]int{}
@@ -102,7 +103,8 @@ var register = porcupine.Model{
 	DescribeOperation: func(input, _ any) string { return describe(input.(operation)) },
 }
 
-// step returns whether a key with this value can have answered so, and its value afterwards.
+// step reports whether the operation's response is possible for a key that holds value, and returns
+// the key's value after the operation.
 func step(value string, asked operation) (bool, string) {
 	switch asked.Kind {
 	case "put":

@@ -22,18 +22,19 @@ const SDK = "github.com/pulumi/pulumi/sdk/v3";
 const EXECUTOR = "pulumi-language-python-exec";
 
 /**
- * The toolchain for Pulumi programs in Python: the language host, and an interpreter with Pulumi's
- * SDK.
+ * The tools that run Pulumi programs written in Python: Pulumi's Python language host, and a Python
+ * interpreter with the Pulumi SDK installed.
  */
 export interface PythonToolchain {
-  /** Folder of the language host, for PATH. */
+  /** The folder that contains the language host. Add the folder to PATH. */
   readonly folder: string;
-  /** Path of the interpreter, for the variable PULUMI_PYTHON_CMD, which the language host reads. */
+  /** The interpreter's path. Pass the path to the language host in PULUMI_PYTHON_CMD. */
   readonly python: string;
 }
 
 /**
- * Provides the toolchain for Python programs, from source and from PyPI, unless the cache has it.
+ * Returns the Python toolchain from the cache. On a cache miss, builds the language host from
+ * source and installs the Pulumi SDK from PyPI.
  */
 export async function pythonToolchain(
   log: (line: string) => void = () => {},
@@ -52,14 +53,15 @@ export async function pythonToolchain(
     renameSync(scratch, folder);
   } catch (error) {
     rmSync(scratch, { recursive: true });
-    if (!existsSync(folder)) throw error; // else another process was faster
+    // If the folder exists by now, another process has installed the toolchain first.
+    if (!existsSync(folder)) throw error;
   }
   return toolchain;
 }
 
 /**
- * Generates the Python SDK of a package schema, and installs it in a folder for the variable
- * PYTHONPATH.
+ * Generates a Python SDK from a Pulumi package schema, and installs the SDK into `folder`. Add
+ * `folder` to PYTHONPATH to use the SDK.
  */
 export async function installPythonSdk(
   { python }: PythonToolchain,
@@ -72,7 +74,10 @@ export async function installPythonSdk(
   await pip(python, ["--no-deps", "--no-build-isolation", "--target", folder, source]);
 }
 
-/** The script with which the language host runs a program; it is in the host's module. */
+/**
+ * Returns the path of the script with which the language host starts a Python program. The script
+ * ships in the Go module of the Pulumi SDK.
+ */
 async function executor(): Promise<string> {
   const module = await go(goProgramNamed("language-python"), "list", "-m", "-f", "{{.Dir}}", SDK);
   return join(module, "python", "cmd", EXECUTOR);
