@@ -22,21 +22,21 @@ import { EDITS } from "./edits.ts";
 /** A program built from a Go module of this project. */
 export interface GoProgram {
   readonly name: string;
-  /** Folder of the module, relative to the project's root. */
+  /** The folder of the program's Go module, relative to the project's root. */
   readonly folder: string;
-  /** Go package to build: an import path, or a folder of the module, such as `.`. */
+  /** The Go package to build: an import path, or a folder in the module, such as `.`. */
   readonly package: string;
   readonly binary: string;
   readonly ldflags?: string;
-  /** Changes of its dependencies, by module. */
+  /** Patches to apply to the program's dependencies before the build, keyed by Go module path. */
   readonly edits?: typeof EDITS;
 }
 
 const PROJECT = fileURLToPath(new URL("..", import.meta.url));
 const CLI_VERSION = `github.com/pulumi/pulumi/sdk/v3/go/common/version.Version=${VERSIONS.pulumi}`;
 /**
- * No debugging information, which the linker drops anyway. Inlining only in the standard library,
- * where programs spend their time.
+ * Go compiler flags that shorten the build. They omit debug information, which the linker strips
+ * anyway, and allow inlining only in the standard library, where the programs spend their time.
  */
 export const COMPILER = ["'-gcflags=all=-dwarf=false -l'", "-gcflags=std=-dwarf=false"];
 const SHARED = { folder: "offline", edits: EDITS };
@@ -85,15 +85,18 @@ export function goProgramNamed(name: string): GoProgram {
   return program;
 }
 
-/** The path of a program if the cache has it, built from its current sources. */
+/**
+ * Returns the path of the program's cached binary, or undefined if its current sources have not
+ * been built.
+ */
 export function isBuilt(program: GoProgram): string | undefined {
   const path = pathOf(program);
   return existsSync(path) ? path : undefined;
 }
 
 /**
- * Builds a program unless the cache has it; returns its path. Safe to call from two processes at
- * once.
+ * Builds a Go program unless its binary is cached, and returns the binary's path. Two processes may
+ * safely call this at the same time.
  */
 export async function build(
   program: GoProgram,
@@ -121,7 +124,7 @@ export async function build(
   return target;
 }
 
-/** Runs a command of Go in a program's module, with its edited dependencies. */
+/** Runs `go VERB ARGS` in a program's module, using the patched copies of its dependencies. */
 export async function go(program: GoProgram, verb: string, ...args: string[]): Promise<string> {
   const options = { cwd: goFolder(program), env: await goEnvironment() };
   const scratch = mkdtempSync(join(tmpdir(), "dockernet-go-"));
@@ -134,38 +137,40 @@ export async function go(program: GoProgram, verb: string, ...args: string[]): P
 }
 
 /**
- * Environment variables for Go, for building a program and for its tests, which share Go's build
- * cache only with the same flags. Other Go settings of the machine, such as GOPROXY, apply.
+ * Returns the environment variables for Go commands. Builds and Go tests both use them, because
+ * they share Go's build cache only if their flags match. The machine's other Go settings, such as
+ * GOPROXY, still apply.
  */
 async function goEnvironment(): Promise<NodeJS.ProcessEnv> {
   const [sumdb, flags] = await Promise.all([
     run("go", ["env", "GONOSUMDB"]),
     run("go", ["env", "GOFLAGS"]),
   ]);
-  // The checksum database does not have this module; go.sum pins it.
+  // Go's checksum database lacks the kreuzwerker module, so only go.sum verifies its download.
   const unlisted = [sumdb, "github.com/kreuzwerker"].filter(Boolean);
   return {
     CGO_ENABLED: "0",
     GOWORK: "off",
-    // The compiler is done with most packages before it needs to collect garbage.
+    // Disable garbage collection below GOMEMLIMIT to save time: most packages compile without
+    // reaching the limit.
     GOGC: "off",
     GOMEMLIMIT: "768MiB",
     GONOSUMDB: unlisted.join(","),
-    // No VCS stamping: it would make builds differ, and fails if git does not trust the checkout.
+    // Disable VCS stamping, which would make builds differ and fails if git distrusts the checkout.
     GOFLAGS: [flags, "-mod=readonly", "-buildvcs=false", "-trimpath", ...COMPILER]
       .filter(Boolean)
       .join(" "),
   };
 }
 
-/** Folder of a program's module. */
+/** Returns the absolute path of a program's Go module. */
 export const goFolder = (program: GoProgram): string => join(PROJECT, program.folder);
 
 const pathOf = (program: GoProgram): string =>
   cacheFolder("toolchain", `${program.name}-${hashOf(program)}`, program.binary);
 
 /**
- * The build cache's key: a hash of everything that determines the program except the version of Go,
+ * Returns a program's key in the build cache: a hash of all build inputs except the Go version,
  * which only has to be recent enough.
  */
 function hashOf(program: GoProgram): string {
@@ -187,14 +192,14 @@ async function requireGo(program: GoProgram): Promise<void> {
     /^go ([\d.]+)/m.exec(readFileSync(join(goFolder(program), "go.mod"), "utf8")) ?? [];
   const needs = `building ${program.binary} from source requires Go ${needed} or newer`;
   if (!which("go")) throw new SetupError(`missing: Go; ${needs}`);
-  // In the module's folder, where an older Go may download the required toolchain if GOTOOLCHAIN
-  // allows it.
-  const says = await run("go", ["version"], { cwd: goFolder(program) }).catch((error) => {
+  // Run `go version` in the module's folder, because there an older Go downloads the toolchain that
+  // go.mod requires, if GOTOOLCHAIN allows it.
+  const output = await run("go", ["version"], { cwd: goFolder(program) }).catch((error) => {
     throw new SetupError(`${needs}; go version failed: ${errorTail(error, 1)}`);
   });
-  const [, has = ""] = /go(\d+\.\d+(\.\d+)?)/.exec(says) ?? [];
-  if (has === "") throw new SetupError(`${needs}; go version printed: ${says}`);
-  if (has.localeCompare(needed, "en", { numeric: true }) < 0) {
-    throw new SetupError(`${needs}; this machine has ${has}`);
+  const [, installed = ""] = /go(\d+\.\d+(\.\d+)?)/.exec(output) ?? [];
+  if (installed === "") throw new SetupError(`${needs}; go version printed: ${output}`);
+  if (installed.localeCompare(needed, "en", { numeric: true }) < 0) {
+    throw new SetupError(`${needs}; this machine has ${installed}`);
   }
 }

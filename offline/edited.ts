@@ -4,8 +4,9 @@ import { type RunOptions, run } from "../components/lib/util/run.ts";
 import type { Edit } from "./edits.ts";
 
 /**
- * Writes edited copies of a module's dependencies into a folder, since Go overlays no file of its
- * module cache. Returns the flag with which Go uses them.
+ * Writes patched copies of a Go module's dependencies into `scratch`, and returns the `-modfile`
+ * flag that makes Go use the copies. Copies are needed because Go's `-overlay` cannot replace files
+ * in the module cache.
  */
 export async function editedModules(
   edits: Readonly<Record<string, readonly Edit[]>>,
@@ -16,7 +17,7 @@ export async function editedModules(
     copyFileSync(join(options.cwd, name), join(scratch, name));
   const flag = `-modfile=${join(scratch, "go.mod")}`;
   for (const [module, changes] of Object.entries(edits)) {
-    // Go compares the download with go.sum.
+    // `go mod download` verifies the dependency against go.sum before we patch it.
     const { Dir } = JSON.parse(
       await run("go", ["mod", "download", "-json", flag, module], options),
     ) as { Dir: string };
@@ -28,11 +29,15 @@ export async function editedModules(
   return flag;
 }
 
-/** Unlike cp, without the permissions: the module cache is read-only. */
+/**
+ * Copies a Go source tree without its tests. Permissions are not copied, because files in the
+ * module cache are read-only.
+ */
 function copySources(from: string, to: string): void {
   mkdirSync(to, { recursive: true });
   for (const entry of readdirSync(from, { withFileTypes: true })) {
-    const [source, target] = [join(from, entry.name), join(to, entry.name)];
+    const source = join(from, entry.name);
+    const target = join(to, entry.name);
     if (/^testdata$|_test\.go$/.test(entry.name)) continue;
     if (entry.isDirectory()) copySources(source, target);
     else writeFileSync(target, readFileSync(source));

@@ -1,12 +1,14 @@
 /**
- * A change of one file: a pattern and what replaces each match. Without a pattern the file is
- * removed.
+ * A patch for one Go source file: every match of `pattern` is replaced by `replacement`. Without a
+ * pattern, the file is deleted.
  */
 export type Edit = readonly [file: string, pattern?: RegExp, replacement?: string];
 
-/** Every line that has a match. */
+/** Returns a regex that matches every whole line that contains `pattern`. */
 const lines = (pattern: RegExp): RegExp => new RegExp(`^.*(${pattern.source}).*\n`, "gm");
-/** The block that begins with a match, up to the closing brace at the same indentation. */
+/**
+ * Returns a regex that matches a Go block from `head` to the closing brace at the same indentation.
+ */
 const block = (head: RegExp): RegExp =>
   new RegExp(`^(\t*)(?:${head.source}).*\\{\n[^]*?^\\1\\}\n`, "gm");
 const refusal = (scheme: string): string =>
@@ -21,13 +23,14 @@ func RecordContainer(d *schema.ResourceData, container types.ContainerJSON) diag
 var err error`;
 
 /**
- * What is changed in a copy of each dependency before the build. A pattern without a match fails
- * it. An edit leaves something out or brings a result closer to the official program's; none may
- * improve on it, or the tests would pass where users fail.
+ * The patches that are applied to a copy of each Go dependency before the build. The build fails if
+ * a pattern has no match. A patch may remove a feature or make a stand-in behave more like the
+ * official program. It must never improve on the official program, or the tests would pass where
+ * users fail.
  */
 export const EDITS: Readonly<Record<string, readonly Edit[]>> = {
-  // Clients of clouds are half of the CLI's source, and a machine that has to build it reaches
-  // none.
+  // Remove the AWS, Azure and Google Cloud clients. They are half of the CLI's source, and a
+  // machine that must build the CLI from source cannot reach a cloud anyway.
   "github.com/pulumi/pulumi/pkg/v3": [
     [
       "backend/diy/backend.go",
@@ -48,7 +51,7 @@ export const EDITS: Readonly<Record<string, readonly Edit[]>> = {
     ["operations/operations_aws.go"],
     ["operations/operations_cloud_aws.go"],
     ["operations/operations_gcp.go"],
-    // Commands that only talk to Pulumi Cloud, and the viewer of traces.
+    // Remove the commands that only talk to Pulumi Cloud, and the trace viewer.
     [
       "cmd/pulumi/pulumi.go",
       lines(
@@ -59,23 +62,24 @@ export const EDITS: Readonly<Record<string, readonly Edit[]>> = {
       [`cmd/pulumi/cmd/${name}`, block(/if errors\.As\(err, &apiErr\)/)],
       [`cmd/pulumi/cmd/${name}`, lines(/\/pulumi\/cloud"|cloud\.APIError/)],
     ]),
-    // Of `pulumi env`, too: every start of the CLI would load their lexers and a second list of
-    // passwords.
+    // Remove the syntax highlighter and the duplicate password-strength library from `pulumi env`.
+    // Otherwise the CLI would load their lexers and password list at every start.
     ["cmd/esc/cli/env_get.go", /theme := style\.Chroma[^}]*/g, "return nil\n"],
     ["cmd/esc/cli/env_get.go", lines(/chroma\/v2\//)],
     ["cmd/esc/cli/env_set.go", /ccojocar/g, "nbutton23"],
   ],
   "github.com/terraform-providers/terraform-provider-docker": [
-    // It logs every image of the engine, which version 5 does not.
+    // Remove the loop that logs every image on the engine, which the official provider does not do.
     [
       "internal/provider/resource_docker_image_funcs.go",
       block(/for id := range data\.DockerImages/),
     ],
-    // Its read waits, and removes a container that has stopped. The rest of it becomes a function,
-    // and create ends without it.
+    // The upstream read function waits, and removes a stopped container. Extract only its part that
+    // records the container's state, as RecordContainer, and stop create from calling the read
+    // function.
     [CONTAINERS, /^\tif !container\.State\.Running \{\n\t\td\.Set\("exit_code"/gm, `${RECORD}\n$&`],
     [CONTAINERS, /^\treturn resourceDockerContainerRead\(ctx, d, meta\)/gm, "return nil"],
-    // docker/connect.go decides when the engine is contacted.
+    // Remove the initial ping, because docker/connect.go decides when to contact the engine.
     ["internal/provider/provider.go", /_, err = client\.Ping\(ctx\)/g, ""],
   ],
 };

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Fails and prints the changes if Go files are not formatted:
+# Fails and prints a diff if a Go file in FOLDER is not formatted with gofmt. Usage:
 #   gofmt.sh FOLDER
 set -eu
 changes=$(gofmt -d "${1:?usage: gofmt.sh FOLDER}")

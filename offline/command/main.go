@@ -1,7 +1,8 @@
-// Command pulumi-resource-command is the command provider for machines that reach package registries only.
+// Command pulumi-resource-command is the stand-in for Pulumi's command provider, for machines that
+// can reach only package registries.
 //
-// It keeps the contract of pulumi-command 1.2.1, whose Go module the proxy does not serve: the same tokens,
-// properties, defaults and life cycle, so that a stack does not notice which of the two it runs with.
+// The Go module proxy does not serve pulumi-command 1.2.1, so this program reimplements it with the
+// same type tokens, properties, defaults and life cycle. A stack works with either provider.
 package main
 
 import (

@@ -13,8 +13,9 @@ import (
 	"github.com/terraform-providers/terraform-provider-docker/shim"
 )
 
-// alignedProvider is terraform-provider-docker 2.23.0 without the properties that @pulumi/docker 5 has dropped, and with
-// the behaviour of 5 where a program would notice (README.md says which).
+// alignedProvider returns terraform-provider-docker 2.23.0, adapted to match @pulumi/docker 5. It
+// drops the properties that version 5 no longer has, and imitates version 5 wherever a Pulumi
+// program would notice a difference. README.md lists the details.
 func alignedProvider() *schema.Provider {
 	p := shim.NewProvider(upstream)
 	alignContainer(p.ResourcesMap["docker_container"])
@@ -30,9 +31,11 @@ func alignImage(r *schema.Resource) {
 	drop(r, "latest", "output", "pull_trigger")
 	r.Schema["pull_triggers"].ConflictsWith = nil
 	r.Schema["build"].ConflictsWith = []string{"pull_triggers"}
-	// The engine's own builder, which this provider uses, adds no attestation in any case.
+	// Accept the provenance option but ignore it: this provider uses the engine's built-in builder,
+	// which never adds an attestation.
 	r.Schema["build"].Elem.(*schema.Resource).Schema["provenance"] = &schema.Schema{Type: schema.TypeString, Optional: true}
-	// This option selects the engine's own builder.
+	// Accept use_legacy_builder but ignore it: the option selects the engine's built-in builder,
+	// which this provider always uses.
 	r.Schema["build"].Elem.(*schema.Resource).Schema["use_legacy_builder"] = &schema.Schema{Type: schema.TypeBool, Optional: true}
 }
 
@@ -58,11 +61,13 @@ func drop(r *schema.Resource, names ...string) {
 	}
 }
 
-// removalPatience is how long something may still be in use; 2.23.0 waits as long, but looks only every five seconds.
+// removalPatience is how long to retry the removal of a network or volume that is still in use.
+// terraform-provider-docker 2.23.0 waits equally long, but polls only every five seconds.
 const removalPatience = 30 * time.Second
 
-// remove repeats a removal while the engine answers that the thing is still busy. Already gone is success. Like the
-// official provider, it reports a timeout in the end, and not the engine's answer.
+// remove retries a removal while the engine reports that the object is in use. An object that no
+// longer exists counts as removed. At the deadline, remove returns a timeout error instead of the
+// engine's error, as the official provider does.
 func remove(ctx context.Context, busy string, attempt func() error) diag.Diagnostics {
 	for deadline := time.Now().Add(removalPatience); ; {
 		err := attempt()

@@ -13,8 +13,10 @@ import (
 
 type operation = func(context.Context, *schema.ResourceData, any) diag.Diagnostics
 
-// connectLikeVersion5 makes a provider contact its engine when it is configured, but one behind SSH only at the first operation.
-// 2.23.0 contacts each at once, so that a host that is off fails a preview.
+// connectLikeVersion5 makes the provider contact an ssh:// engine only at the first operation, and
+// any other engine when the provider is configured, as @pulumi/docker 5 does.
+// terraform-provider-docker 2.23.0 contacts every engine immediately, so a preview would fail while
+// a remote host is down.
 func connectLikeVersion5(p *schema.Provider) {
 	var lock sync.Mutex
 	isConnected := false

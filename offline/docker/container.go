@@ -32,15 +32,18 @@ func alignContainer(r *schema.Resource) {
 	r.CreateContext, r.ReadContext, r.UpdateContext, r.DeleteContext = c.create, c.read, c.update, c.delete
 }
 
-// container holds the functions of 2.23.0 that those below stand on.
+// container holds the original functions of terraform-provider-docker 2.23.0, which its methods
+// wrap.
 type container struct {
 	upstreamCreate schema.CreateContextFunc
 	upstreamUpdate schema.UpdateContextFunc
 	upstreamDelete schema.DeleteContextFunc
 }
 
-// create does the waiting for health itself: 2.23.0 dies of a container without a health check, and of one that is
-// removed while it waits. A container that did not come up stays, and is in the state as a failed one.
+// create creates the container and waits for it to become healthy. The upstream wait is disabled,
+// because version 2.23.0 crashes if the container has no health check or is removed during the
+// wait. A container that fails to start stays on the engine, and is recorded as failed in the
+// Pulumi state.
 func (c container) create(ctx context.Context, d *schema.ResourceData, meta any) diag.Diagnostics {
 	engine, wait := shim.Client(meta), d.Get("wait").(bool)
 	d.Set("wait", false)
@@ -64,7 +67,8 @@ func (c container) create(ctx context.Context, d *schema.ResourceData, meta any)
 	return c.read(ctx, d, meta)
 }
 
-// prefixed names capabilities as the client of version 5 sends them, so that NET_ADMIN is read back as CAP_NET_ADMIN.
+// prefixed adds the CAP_ prefix to capability names, as the official provider's Docker client does.
+// NET_ADMIN is therefore read back as CAP_NET_ADMIN.
 func prefixed(capabilities *schema.Set) []any {
 	blocks := []any{}
 	for _, given := range capabilities.List() {
@@ -85,7 +89,8 @@ func prefixed(capabilities *schema.Set) []any {
 	return blocks
 }
 
-// limitProcessors sets what 2.23.0 does not know when it creates a container.
+// limitProcessors applies the cpus limit to a new container, because terraform-provider-docker
+// 2.23.0 has no cpus property.
 func limitProcessors(ctx context.Context, d *schema.ResourceData, engine *client.Client) error {
 	cpus := d.Get("cpus").(string)
 	if cpus == "" {
@@ -100,7 +105,8 @@ func limitProcessors(ctx context.Context, d *schema.ResourceData, engine *client
 	return err
 }
 
-// awaitHealth waits the whole time even for a container that has exited, and does not say why it failed.
+// awaitHealth waits until the container is healthy. Like the official provider, it waits for the
+// full timeout even if the container has exited, and its error gives no reason.
 func awaitHealth(ctx context.Context, d *schema.ResourceData, engine *client.Client) error {
 	for deadline := time.Now().Add(time.Duration(d.Get("wait_timeout").(int)) * time.Second); ; {
 		found, err := engine.ContainerInspect(ctx, d.Id())
@@ -120,7 +126,8 @@ func awaitHealth(ctx context.Context, d *schema.ResourceData, engine *client.Cli
 	}
 }
 
-// recordOutput reads the output of an attached container again: 2.23.0 leaves the engine's stream headers in it.
+// recordOutput reads an attached container's logs again, because terraform-provider-docker 2.23.0
+// leaves Docker's binary stream headers in container_logs.
 func recordOutput(ctx context.Context, d *schema.ResourceData, engine *client.Client) error {
 	if d.Get("container_logs").(string) == "" || d.Get("tty").(bool) || d.Get("rm").(bool) {
 		return nil
@@ -137,11 +144,13 @@ func recordOutput(ctx context.Context, d *schema.ResourceData, engine *client.Cl
 	return d.Set("container_logs", text.String())
 }
 
-// readIfSet are the properties that version 5 reads back only if the state has a value for them.
+// readIfSet lists the container properties that the official provider reads back from the engine
+// only if the Pulumi state already has a value for them.
 var readIfSet = []string{"log_opts", "pid_mode", "ports", "ulimit"}
 
-// read reports a stopped container as one that need not run, which the next update changes by starting it; 2.23.0
-// removes it. Such a container loses its ports and addresses in the state.
+// read refreshes a container's state. It reports a stopped container as must_run = false, so the
+// next update starts the container, whereas version 2.23.0 would remove it. A stopped container
+// loses its ports and addresses in the Pulumi state.
 func (c container) read(ctx context.Context, d *schema.ResourceData, meta any) diag.Diagnostics {
 	found, err := shim.Client(meta).ContainerInspect(ctx, d.Id())
 	if client.IsErrNotFound(err) {
@@ -151,7 +160,7 @@ func (c container) read(ctx context.Context, d *schema.ResourceData, meta any) d
 	if err != nil {
 		return diag.Errorf("Unable to inspect container: %s", err)
 	}
-	// The engine fills in what the program left out of a device.
+	// Keep the devices as declared, because the engine fills in defaults for omitted device fields.
 	values := map[string]any{"network_data": networkData(found), "devices": d.Get("devices")}
 	for _, name := range readIfSet {
 		if _, isSet := d.GetOk(name); !isSet {
@@ -164,7 +173,7 @@ func (c container) read(ctx context.Context, d *schema.ResourceData, meta any) d
 		}
 		values["must_run"] = false
 	}
-	if !strings.HasPrefix(d.Get("image").(string), "sha256:") { // a reference, of which 2.23.0 reads the id
+	if !strings.HasPrefix(d.Get("image").(string), "sha256:") { // Keep an image name, not its ID.
 		values["image"] = found.Config.Image
 	}
 	if nano := found.HostConfig.NanoCPUs; nano > 0 {
@@ -184,7 +193,8 @@ func withFraction(number float64) string {
 	return text
 }
 
-// networkData lists the networks in any order, with the MAC address that 2.23.0 leaves out.
+// networkData lists the container's networks in random order, like the official provider. It
+// includes the MAC address, which terraform-provider-docker 2.23.0 omits.
 func networkData(found types.ContainerJSON) []any {
 	all := []any{}
 	for name, one := range found.NetworkSettings.Networks {
@@ -198,7 +208,8 @@ func networkData(found types.ContainerJSON) []any {
 	return all
 }
 
-// update starts a stopped container. It reads nothing back, so the state has no address until the next refresh.
+// update starts a stopped container before it applies other changes. It does not inspect the
+// container afterwards, so the Pulumi state has no IP address until the next refresh.
 func (c container) update(ctx context.Context, d *schema.ResourceData, meta any) diag.Diagnostics {
 	if d.HasChange("must_run") && d.Get("must_run").(bool) && d.Get("start").(bool) {
 		if err := shim.Client(meta).ContainerStart(ctx, d.Id(), types.ContainerStartOptions{}); err != nil {
@@ -211,7 +222,7 @@ func (c container) update(ctx context.Context, d *schema.ResourceData, meta any)
 func (c container) delete(ctx context.Context, d *schema.ResourceData, meta any) diag.Diagnostics {
 	diags := c.upstreamDelete(ctx, d, meta)
 	for _, one := range diags {
-		// Podman writes this in lower case.
+		// Compare case-insensitively, because Podman reports "no such container" in lower case.
 		if strings.Contains(strings.ToLower(one.Summary), "no such container") {
 			d.SetId("")
 			return nil

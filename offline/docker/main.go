@@ -1,5 +1,6 @@
-// Command pulumi-resource-docker is the docker provider for machines that reach only a Go module proxy. It speaks the
-// property names of the npm package @pulumi/docker over the newest Terraform provider the proxy serves.
+// Command pulumi-resource-docker is the stand-in for Pulumi's docker provider, for machines that
+// can reach only a Go module proxy. It wraps the newest Terraform docker provider that the proxy
+// serves, and exposes the property names of the npm package @pulumi/docker.
 package main
 
 import (
@@ -32,8 +33,8 @@ func main() {
 	}
 }
 
-// server is the bridge's provider, but refuses a property that the npm package knows and the Terraform provider does
-// not, wherever it stands, with a sentence that says why.
+// server wraps the provider that the Terraform bridge creates. It rejects, with an explanation, any
+// top-level or nested property that @pulumi/docker has but the Terraform provider lacks.
 type server struct {
 	pulumirpc.ResourceProviderServer
 	info tfbridge.ProviderInfo
@@ -70,7 +71,8 @@ func (s *server) CheckConfig(ctx context.Context, req *pulumirpc.CheckRequest) (
 	return s.ResourceProviderServer.CheckConfig(ctx, req)
 }
 
-// GetSchema makes the schema when somebody asks: an update does not, and it would pay for it at every start.
+// GetSchema builds the schema on demand. An update never requests the schema, so building it at
+// startup would slow down every update.
 func (s *server) GetSchema(context.Context, *pulumirpc.GetSchemaRequest) (*pulumirpc.GetSchemaResponse, error) {
 	text, err := json.Marshal(packageSchema(s.info))
 	return &pulumirpc.GetSchemaResponse{Schema: string(text)}, err

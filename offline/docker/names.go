@@ -14,7 +14,8 @@ import (
 
 type fields = map[string]*tfbridge.SchemaInfo
 
-// providerInfo names things as @pulumi/docker does, wherever the bridge's own rules (camel case, plural lists) differ.
+// providerInfo configures the Terraform bridge to use the names of @pulumi/docker wherever the
+// bridge's default naming (camel case, plural lists) differs.
 func providerInfo() tfbridge.ProviderInfo {
 	info := tfbridge.ProviderInfo{
 		P:       sdkv2.NewProvider(alignedProvider()),
@@ -34,7 +35,7 @@ func providerInfo() tfbridge.ProviderInfo {
 			"docker_image": {
 				Tok: "docker:index/remoteImage:RemoteImage",
 				Fields: fields{
-					"name": {Name: "name"}, // an image's name is never made up
+					"name": {Name: "name"}, // Disables auto-naming for images.
 					"build": {Elem: &tfbridge.SchemaInfo{Fields: fields{
 						"path":      {Name: "context"},
 						"build_arg": {Name: "buildArgs"},
@@ -50,8 +51,8 @@ func providerInfo() tfbridge.ProviderInfo {
 	return info
 }
 
-// nameAll writes down the names that the bridge's rules give. To find one property it would work out those of all, each time:
-// two fifths of a refresh.
+// nameAll precomputes the Pulumi name of every property. Otherwise the bridge recomputes all names
+// for each property lookup, which takes 40% of the time of a refresh.
 func nameAll(known tfshim.SchemaMap, infos fields) {
 	for tfName := range known.Range {
 		if infos[tfName] == nil {
@@ -60,7 +61,7 @@ func nameAll(known tfshim.SchemaMap, infos fields) {
 	}
 }
 
-// refusals says, a sentence each, which properties the schema has no place for.
+// refusals returns a check failure for each given property that the Terraform schema lacks.
 func refusals(token string, given resource.PropertyMap, known tfshim.SchemaMap, infos fields) []*pulumirpc.CheckFailure {
 	var failures []*pulumirpc.CheckFailure
 	for _, path := range unknown("", given, known, infos) {
@@ -71,7 +72,8 @@ func refusals(token string, given resource.PropertyMap, known tfshim.SchemaMap, 
 	return failures
 }
 
-// unknown lists the paths of what the schema does not know, in the SDK's names.
+// unknown returns the paths of the given properties that the Terraform schema lacks. The paths use
+// the property names of the Pulumi SDK.
 func unknown(prefix string, given resource.PropertyMap, known tfshim.SchemaMap, infos fields) []string {
 	tfNames := map[resource.PropertyKey]string{}
 	known.Range(func(tfName string, _ tfshim.Schema) bool {
@@ -100,7 +102,7 @@ func unknown(prefix string, given resource.PropertyMap, known tfshim.SchemaMap, 
 	return paths
 }
 
-// unknownIn looks into one block or into a list of them.
+// unknownIn returns the paths of unknown properties in a nested block or a list of nested blocks.
 func unknownIn(path string, value resource.PropertyValue, known tfshim.SchemaMap, infos fields) []string {
 	if value.IsObject() {
 		return unknown(path+".", value.ObjectValue(), known, infos)

@@ -13,8 +13,9 @@ import (
 	"github.com/terraform-providers/terraform-provider-docker/shim"
 )
 
-// alignNetwork replaces all of the network's functions, which in 2.23.0 sleep two seconds before each look. Like the official
-// provider, they take any failed inspection for a network that is gone.
+// alignNetwork replaces the create, read and delete functions for networks, because version 2.23.0
+// sleeps two seconds before each inspection. Like the official provider, the replacements treat any
+// failed inspection as a deleted network.
 func alignNetwork(r *schema.Resource) {
 	drop(r, "check_duplicate")
 	r.CreateContext, r.ReadContext, r.DeleteContext = createNetwork, readNetwork, deleteNetwork
@@ -22,7 +23,7 @@ func alignNetwork(r *schema.Resource) {
 
 func createNetwork(ctx context.Context, d *schema.ResourceData, meta any) diag.Diagnostics {
 	request := types.NetworkCreate{
-		CheckDuplicate: true, // engines before 25 would make a second network of the same name
+		CheckDuplicate: true, // Docker before 25 would otherwise allow duplicate network names.
 		Driver:         d.Get("driver").(string),
 		Internal:       d.Get("internal").(bool),
 		Attachable:     d.Get("attachable").(bool),
@@ -83,7 +84,7 @@ func deleteNetwork(ctx context.Context, d *schema.ResourceData, meta any) diag.D
 	})
 }
 
-// alignGetNetwork adds the containers of a network to what getNetwork returns.
+// alignGetNetwork adds the list of a network's containers to the result of getNetwork.
 func alignGetNetwork(r *schema.Resource) {
 	member := map[string]*schema.Schema{}
 	for _, name := range []string{"container_id", "name", "endpoint_id", "mac_address", "ipv4_address", "ipv6_address"} {

@@ -8,8 +8,9 @@ import (
 	pschema "github.com/pulumi/pulumi/pkg/v3/codegen/schema"
 )
 
-// packageSchema describes the resources and functions as the bridge will name and type them. The bridge's own generator
-// (tfgen) also writes documentation, but it doubles the build.
+// packageSchema builds the Pulumi schema, with the names and types that the Terraform bridge uses
+// at run time. The bridge's schema generator (tfgen) would also add documentation, but it doubles
+// the size of the build.
 func packageSchema(info tfbridge.ProviderInfo) pschema.PackageSpec {
 	spec := pschema.PackageSpec{
 		Name: info.Name, Version: info.Version, Meta: &pschema.MetadataSpec{ModuleFormat: "(.*)(?:/[^/]*)"}, Types: map[string]pschema.ComplexTypeSpec{},
@@ -37,7 +38,8 @@ func packageSchema(info tfbridge.ProviderInfo) pschema.PackageSpec {
 
 type typeTable map[string]pschema.ComplexTypeSpec
 
-// object describes the inputs of a Terraform block or, with output, all that is known of it afterwards.
+// object returns the schema type of a Terraform block's inputs. If output is true, the type
+// describes the outputs instead, which include the computed properties.
 func (t typeTable) object(name string, tf tfshim.SchemaMap, infos fields, output bool) pschema.ObjectTypeSpec {
 	spec := pschema.ObjectTypeSpec{Type: "object", Properties: map[string]pschema.PropertySpec{}}
 	tf.Range(func(tfName string, s tfshim.Schema) bool {
@@ -49,7 +51,7 @@ func (t typeTable) object(name string, tf tfshim.SchemaMap, infos fields, output
 			TypeSpec: t.property(name+strings.ToUpper(property[:1])+property[1:], s, info, output),
 			Secret:   s.Sensitive(),
 		}
-		named := info != nil && info.HasDefault() // autonaming
+		named := info != nil && info.HasDefault() // True if Pulumi auto-names the property.
 		if output && (s.Required() || s.Computed() || named) || !output && s.Required() && !named {
 			spec.Required = append(spec.Required, property)
 		}

@@ -1,5 +1,6 @@
-// Writes the Python SDK of a package schema: pulumi-python-sdk SCHEMA FOLDER. The language host that the module proxy serves
-// is older than `pulumi package gen-sdk`, which asks it for this.
+// Command pulumi-python-sdk generates the Python SDK for a package schema. Usage: pulumi-python-sdk
+// SCHEMA FOLDER. It replaces `pulumi package gen-sdk`, which needs a newer Python language host
+// than the Go module proxy serves.
 package main
 
 import (

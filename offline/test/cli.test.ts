@@ -8,7 +8,7 @@ import { build, goProgramNamed } from "../build.ts";
 describe("the source-built CLI", function () {
   this.timeout(20 * 60_000);
 
-  it("refuses a cloud's backend or key service in one line, and creates no stack", async () => {
+  it("refuses a cloud state backend or secrets provider with a one-line error, and creates no stack", async () => {
     const cli = await build(goProgramNamed("cli"));
     const cwd = scratchFolder();
     writeFileSync(join(cwd, "Pulumi.yaml"), "name: example\nruntime: nodejs\n");

@@ -14,7 +14,7 @@ import { VERSIONS } from "../../toolchain/versions.ts";
 import { declared, type Schema, specified } from "./commandShape.ts";
 import { bringProvider, type TestedProvider } from "./harness.ts";
 
-/** An address that no host has (RFC 5737). */
+/** An IP address that is reserved for documentation (RFC 5737), so no real host has it. */
 const NOBODY = "192.0.2.1";
 
 describe("the command provider", function () {
@@ -39,7 +39,7 @@ describe("the command provider", function () {
 
   const makeStack = (name: string): Promise<Stack> => provider.makeStack(name);
 
-  /** The stored state, in which secrets are not readable. */
+  /** Reads a stack's state file directly, so secrets stay encrypted. */
   const stored = (stack: Stack) => {
     const text = readFileSync(
       join(work, ".pulumi", "stacks", "command-provider", `${stack.name}.json`),
@@ -54,7 +54,7 @@ describe("the command provider", function () {
     };
   };
 
-  describe("has the interface of the SDK", () => {
+  describe("has a schema that matches the @pulumi/command SDK", () => {
     let schema: Schema;
 
     before(async () => {
@@ -75,7 +75,7 @@ describe("the command provider", function () {
       },
     ];
     for (const { token, file, name } of resources) {
-      it(`${token}: names, types and optionality of inputs and outputs`, () => {
+      it(`${token} has the SDK's names, types and optionality for inputs and outputs`, () => {
         const spec = schema.resources[token];
         assert.deepEqual(
           specified(spec?.inputProperties, spec?.requiredInputs),
@@ -86,7 +86,7 @@ describe("the command provider", function () {
     }
 
     for (const name of ["Connection", "ProxyConnection"] as const) {
-      it(`command:remote:${name}: names, types, optionality and defaults`, () => {
+      it(`command:remote:${name} has the SDK's names, types, optionality and defaults`, () => {
         const spec = schema.types[`command:remote:${name}`];
         const shape = specified(spec?.properties, spec?.required);
         assert.deepEqual(shape, declared("types/input.d.ts", `${name}Args`));
@@ -113,7 +113,7 @@ describe("the command provider", function () {
       });
     }
 
-    it("command:local:run: names, types and optionality", () => {
+    it("command:local:run has the SDK's names, types and optionality", () => {
       const spec = schema.functions["command:local:run"];
       const { inputs, outputs } = spec ?? {};
       assert.deepEqual(
@@ -130,14 +130,14 @@ describe("the command provider", function () {
       );
     });
 
-    it("values of logging", () => {
+    it("the Logging enums have the same values as in the SDK", () => {
       for (const module of ["local", "remote"] as const) {
         const values = schema.types[`command:${module}:Logging`]?.enum?.map(({ value }) => value);
         assert.deepEqual(values?.sort(), Object.values(types.enums[module].Logging).sort());
       }
     });
 
-    it("connections are secret, and triggers replace", () => {
+    it("marks `connection` as secret and `triggers` as replaceOnChanges", () => {
       for (const { token } of resources) {
         const spec = schema.resources[token] ?? assert.fail(token);
         assert.equal(spec.inputProperties.triggers?.replaceOnChanges, true);
@@ -147,7 +147,7 @@ describe("the command provider", function () {
     });
   });
 
-  describe("runs commands at the right time, here and over SSH", () => {
+  describe("over the life cycle of local and remote commands", () => {
     const names = ["with-update", "without-update", "delete-first"] as const;
     const journal = (name: string) => join(work, `${name}.journal`);
     let stack: Stack;
@@ -157,7 +157,8 @@ describe("the command provider", function () {
       async () => {
         for (const name of names) {
           for (const where of ["local", "remote"] as const) {
-            // The same path on both sides; the server is a container, so they do not collide.
+            // Local and remote commands can use the same journal path, because the SSH server is a
+            // container with a separate file system.
             const file = journal(name);
             const args = {
               create: `echo create ${version} >> ${file}; echo made ${version}`,
@@ -197,7 +198,7 @@ describe("the command provider", function () {
       stack = await makeStack("life");
     });
 
-    it("create", async () => {
+    it("runs the create command in the first update, and stores its stdout", async () => {
       await stack.up({ program: commands(1, "a") });
       await expectJournals(["create 1"], ["create 1"], ["create 1"]);
       const { outputs } = stored(stack);
@@ -207,7 +208,7 @@ describe("the command provider", function () {
       );
     });
 
-    it("nothing for a refresh, which finds no drift, and a preview after it", async () => {
+    it("runs no command and reports no change in a refresh and the following preview", async () => {
       const before = stored(stack).commands.map(readable);
       await stack.refresh({ expectNoChanges: true });
       assert.deepEqual(stored(stack).commands.map(readable), before);
@@ -215,13 +216,13 @@ describe("the command provider", function () {
       await expectJournals([], [], []);
     });
 
-    it("update for any changed input, or create if there is no update", async () => {
+    it("runs the update command when an input changes, or the create command if no update command is set", async () => {
       const { summary } = await stack.up({ program: commands(2, "a") });
       assert.equal(summary.resourceChanges?.update, 6);
       await expectJournals(["update 2 after made 1"], ["create 2"], ["create 2"]);
     });
 
-    it("create, then the old delete, for triggers; in reverse with deleteBeforeReplace", async () => {
+    it("runs the new create and then the old delete when triggers change, in reverse order with deleteBeforeReplace", async () => {
       const { summary } = await stack.up({ program: commands(3, "b") });
       assert.equal(summary.resourceChanges?.replace, 6);
       await expectJournals(
@@ -231,7 +232,7 @@ describe("the command provider", function () {
       );
     });
 
-    it("update or create for a changed connection", async () => {
+    it("runs the update or create command when only the connection changes", async () => {
       const { summary } = await stack.up({ program: commands(3, "b", 9) });
       assert.equal(summary.resourceChanges?.update, 3);
       const [update, create, deleteFirst] = await there();
@@ -239,7 +240,7 @@ describe("the command provider", function () {
       assert.deepEqual([create?.at(-1), deleteFirst?.at(-1)], ["create 3", "create 3"]);
     });
 
-    it("delete at the end", async () => {
+    it("runs the delete command when the stack is destroyed", async () => {
       await stack.destroy();
       assert.deepEqual(stored(stack).commands, []);
       for (const lines of [...here(), ...(await there())]) assert.equal(lines.at(-1), "delete 3");
@@ -332,7 +333,8 @@ describe("the command provider", function () {
       const onEvent = ({ diagnosticEvent }: EngineEvent) => {
         const { severity, message }: { severity?: string; message?: string } =
           diagnosticEvent ?? {};
-        if (message && severity !== "debug") said.push(message); // debug messages are included, and have no type
+        // The engine also sends debug messages, although the SDK's severity type omits "debug".
+        if (message && severity !== "debug") said.push(message);
       };
       results = (await stack.up({ program, onEvent })).outputs;
       state = stored(stack);
@@ -341,20 +343,21 @@ describe("the command provider", function () {
 
     const value = (name: string) => results[name]?.value;
 
-    it("interpreter, environment, folder, and both streams", () => {
+    it("applies `interpreter`, `environment` and `dir`, and stores stdout and stderr", () => {
       assert.deepEqual([value("stdout"), value("stderr")], [`hello ${dir}`, "problem"]);
     });
 
-    it("files that it left, as assets and as an archive", () => {
+    it("returns the files that match assetPaths as assets and archivePaths as an archive", () => {
       assert.deepEqual([value("assets"), value("archive")], [["sub/a.txt"], true]);
     });
 
-    it("a variable that the server accepts", () => assert.equal(value("greeted"), "blue"));
+    it("passes an environment variable that the SSH server accepts", () =>
+      assert.equal(value("greeted"), "blue"));
 
-    it("a megabyte of output on one line, if it is not logged", () =>
+    it("stores a one-megabyte line of output if logging is off", () =>
       assert.equal(value("big"), 1_000_000));
 
-    it("logs according to logging", () => {
+    it("logs only the streams that `logging` selects, but still stores unlogged output", () => {
       const log = said.join("\n");
       assert.match(log, /local-errors-err/);
       assert.doesNotMatch(log, /local-errors-out|quiet-out|quiet-err/);
@@ -370,7 +373,8 @@ describe("the command provider", function () {
           /ssh-ed25519/,
           RegExp(password),
         ]) {
-          assert.ok(!secret.test(text), secret.source); // not assert.doesNotMatch, which would print a megabyte
+          // Avoid assert.doesNotMatch, which would print a megabyte of state on failure.
+          assert.ok(!secret.test(text), secret.source);
         }
       }
       assert.match(JSON.stringify(state.outputs("secretive").connection), /ciphertext/);
@@ -382,15 +386,16 @@ describe("the command provider", function () {
 
     it("connects through a bastion host", () => assert.equal(value("jumped"), "127.0.0.1"));
 
-    it("runs the command of a function", () => assert.equal(value("ran"), `in ${dir}`));
+    it("runs the command of the `local.run` function with its stdin and dir", () =>
+      assert.equal(value("ran"), `in ${dir}`));
 
-    it("runs the delete of a command without a create", async () => {
+    it("runs the delete command of a resource that has no create command", async () => {
       await stack.destroy();
       await server.exec("test", "-e", join(work, "deleted"));
     });
   });
 
-  describe("fails correctly", () => {
+  describe("when a command or its SSH connection fails", () => {
     const messages = new Map<string, string>();
     let stack: Stack;
     let state: ReturnType<typeof stored>;
@@ -424,8 +429,8 @@ describe("the command provider", function () {
       ]);
       const connection = { ...server.connection, dialErrorLimit: 1 };
       const program: PulumiFn = async () => {
-        // The program ends at the first failure. All commands wait for this one, so that all have
-        // started by then.
+        // The Pulumi program exits at the first failure. Make all commands depend on a short sleep,
+        // so that they start together, before any of them fails.
         const opts = { dependsOn: new local.Command("gate", { create: "sleep 0.5" }) };
         const create = "touch /wrong";
         const bad = (name: string, args: Partial<types.input.remote.ConnectionArgs>) =>
@@ -454,7 +459,7 @@ describe("the command provider", function () {
         () => assert.fail("no error"),
         (error) => error,
       );
-      // The messages of a resource are indented below its name.
+      // Pulumi prints each resource's messages indented below the resource's name.
       const parts = failure.message.split(/^ {2}command:\w+:\w+ \((.+)\):$/m);
       for (const [i, part] of parts.entries())
         if (i % 2 === 1) messages.set(part, parts[i + 1] ?? "");
@@ -481,17 +486,18 @@ describe("the command provider", function () {
       "no-folder": /no-such-folder: no such file or directory: running "true"/,
     };
     for (const [name, message] of Object.entries(expected)) {
-      it(`${name}: ${message.source}`, () => assert.match(messages.get(name) ?? "", message));
+      it(`${name}: reports ${message.source}`, () =>
+        assert.match(messages.get(name) ?? "", message));
     }
 
-    it("a failed create leaves nothing in the state", () => {
+    it("records no resource in the state for a failed create", () => {
       assert.deepEqual(
         state.commands.map(({ urn }) => urn.split("::").at(-1)),
         ["gate"],
       );
     });
 
-    it("import fails: there is nothing to read, and the result would be unusable", async () => {
+    it("refuses to import a command, because it has no stdout to read", async () => {
       const program: PulumiFn = async () => {
         new local.Command("imported", { create: "true" }, { import: "some-id" });
       };
@@ -501,16 +507,16 @@ describe("the command provider", function () {
       );
     });
 
-    it("sends nothing to a host with another key, not even the user's name", async () => {
-      // Cases that get past the key exchange: exit-code runs; variable ends before its command;
-      // nobody-behind-bastion runs nothing on the bastion.
+    it("does not log in or run a command on a host whose key does not match", async () => {
+      // Only three cases log in: "exit-code" runs its command, "variable" fails before its command,
+      // and "nobody-behind-bastion" logs in to the bastion but runs nothing there.
       assert.equal(serverLog.match(/Accepted publickey for root/g)?.length, 3);
       assert.equal(serverLog.match(/Starting session: command for root/g)?.length, 1);
       await assert.rejects(server.exec("test", "-e", "/wrong"));
     });
   });
 
-  describe("copies files to a host", () => {
+  describe("with CopyToRemote", () => {
     let stack: Stack;
     const file = join(work, "file");
     const folder = join(work, "folder");
@@ -544,7 +550,7 @@ describe("the command provider", function () {
       stack = await makeStack("copy");
     });
 
-    it("a file, a text and a folder, creating parent folders", async () => {
+    it("copies a file, a text and a folder, and creates missing parent folders", async () => {
       await stack.up({ program: program("one") });
       assert.deepEqual(await remoteFiles(), [
         "./file/not/yet one",
@@ -553,7 +559,7 @@ describe("the command provider", function () {
       ]);
     });
 
-    it("again when the content changed", async () => {
+    it("copies the sources again only when their content changes", async () => {
       await stack.preview({ program: program("one"), expectNoChanges: true });
       for (const changed of [file, join(folder, "sub", "f")]) writeFileSync(changed, "two");
       const { summary } = await stack.up({ program: program("two") });
@@ -565,14 +571,14 @@ describe("the command provider", function () {
       ]);
     });
 
-    it("and leaves them there at the end", async () => {
+    it("leaves the copied files on the host when the stack is destroyed", async () => {
       await stack.destroy();
       assert.equal((await remoteFiles()).length, 3);
     });
   });
 
-  describe("ends cleanly", () => {
-    it("a cancelled update ends a local command, and waits for a remote one", async () => {
+  describe("when it shuts down", () => {
+    it("kills a local command but waits for a remote command if the update is cancelled", async () => {
       const stack = await makeStack("cancelled");
       const cancel = new AbortController();
       const started = new Set<string>();
@@ -596,12 +602,12 @@ describe("the command provider", function () {
       await stack.destroy();
     });
 
-    it("leaves no process behind", () => {
+    it("leaves no provider process running", () => {
       const programs = readdirSync("/proc").flatMap((pid) => {
         try {
           return [readlinkSync(`/proc/${pid}/exe`)];
         } catch {
-          return []; // not a process, or one that has just exited
+          return []; // The /proc entry is not a process, or the process has just exited.
         }
       });
       assert.deepEqual(
@@ -619,7 +625,7 @@ interface StoredResource {
 }
 
 /**
- * The part of a stored resource that is always the same: secrets are encrypted differently each
- * time.
+ * Returns a stored resource's URN and outputs with the connection masked, so that two states can be
+ * compared. Pulumi encrypts a secret differently on each write.
  */
 const readable = ({ urn, outputs }: StoredResource) => ({ urn, ...outputs, connection: "secret" });

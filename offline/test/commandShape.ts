@@ -40,14 +40,14 @@ export interface Schema {
 }
 
 /**
- * Properties as `name` or `name?` and the type, sorted by name: the form in which schema and SDK
- * are compared.
+ * A list of `[name, type]` pairs, sorted by name, in which an optional property is written `name?`.
+ * The provider's schema and the SDK are both converted to this form for comparison.
  */
 type Shape = readonly (readonly [name: string, type: string])[];
 
 const sorted = (shape: [string, string][]): Shape => shape.sort(([a], [b]) => (a < b ? -1 : 1));
 
-/** The provider's schema. */
+/** Converts properties from the provider's schema to a `Shape`. */
 export function specified(properties: Properties = {}, required: readonly string[] = []): Shape {
   const entries = Object.entries(properties);
   return sorted(
@@ -70,14 +70,14 @@ function specifiedType({ type, $ref, items, additionalProperties }: Property): s
       return "any";
     case "pulumi.json#/Archive":
       return "Archive";
-    case "pulumi.json#/Asset": // the SDKs accept and return an archive there too
+    case "pulumi.json#/Asset": // The SDKs also allow an archive wherever the schema has an asset.
       return "Asset | Archive";
     default:
       return ($ref ?? type ?? "").split(":").at(-1) ?? "";
   }
 }
 
-/** An interface or class of the SDK. */
+/** Reads the `Shape` of the interface or class `name` from a declaration file of the SDK. */
 export function declared(file: string, name: string): Shape {
   const source = ts.createSourceFile(
     file,

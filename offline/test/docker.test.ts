@@ -51,7 +51,7 @@ describe("the docker provider", function () {
   const inspect = async (name: string, format: string): Promise<string> =>
     run("docker", ["inspect", "--format", format, name]);
 
-  describe("has the interface of the SDK", () => {
+  describe("has a schema that matches the @pulumi/docker SDK", () => {
     let schema: Schema;
 
     before(async () => {
@@ -63,7 +63,7 @@ describe("the docker provider", function () {
     });
 
     for (const name of ["Container", "Network", "RemoteImage", "Volume"]) {
-      it(`${name}: the same names and types, and no additional ones`, () => {
+      it(`${name} has only properties that the SDK declares, with the same types`, () => {
         const module = name.charAt(0).toLowerCase() + name.slice(1);
         const spec = schema.resources[`docker:index/${module}:${name}`];
         conforms(
@@ -71,8 +71,8 @@ describe("the docker provider", function () {
           declared(`${module}.d.ts`, `${name}Args`, "types/input.d.ts"),
         );
         conforms(
-          // Inputs and outputs share the types of nested values, so required outputs are not
-          // distinguished.
+          // The schema uses one type for a nested value in both inputs and outputs, so compare
+          // optionality only for top-level outputs.
           specified(schema, spec?.properties, spec?.required),
           declared(`${module}.d.ts`, name, "types/output.d.ts"),
           (key) => !key.includes("."),
@@ -80,7 +80,7 @@ describe("the docker provider", function () {
       });
     }
 
-    it("Provider: the same names and types, and no additional ones", () => {
+    it("Provider has only properties that the SDK declares, with the same types", () => {
       conforms(
         specified(schema, schema.provider.inputProperties),
         declared("provider.d.ts", "ProviderArgs", "types/input.d.ts"),
@@ -88,7 +88,7 @@ describe("the docker provider", function () {
     });
 
     for (const name of ["getNetwork", "getRemoteImage"]) {
-      it(`${name}: the same names and types, and no additional ones`, () => {
+      it(`${name} has only properties that the SDK declares, with the same types`, () => {
         const { inputs, outputs } = schema.functions[`docker:index/${name}:${name}`] ?? {};
         const type = name.charAt(0).toUpperCase() + name.slice(1);
         conforms(
@@ -104,7 +104,7 @@ describe("the docker provider", function () {
     }
   });
 
-  describe("manages a container with all of its properties through its life", () => {
+  describe("over the life cycle of a container with networks, a volume and a health check", () => {
     const name = (suffix: string) => `${prefix}-${suffix}`;
     const password = randomBytes(12).toString("hex");
     const checked = (retries: number) => ({
@@ -180,7 +180,7 @@ describe("the docker provider", function () {
         await inspect(name(container), '{"id": "{{.Id}}", "running": {{.State.Running}}}'),
       );
 
-    it("is up when it is healthy, and shows no change", async () => {
+    it("finishes the update once the container is healthy, and then previews no change", async () => {
       const { summary, outputs } = await stack.up({ program: lab() });
       assert.deepEqual(summary.resourceChanges, { create: 7 });
       assert.equal(await page(), "hello");
@@ -195,7 +195,7 @@ describe("the docker provider", function () {
       await stack.preview({ program: lab(), expectNoChanges: true, refresh: true });
     });
 
-    it("keeps a secret out of the state, and passes it to the container", async () => {
+    it("passes a secret variable to the container without storing it in plain text in the state", async () => {
       const text = readFileSync(
         join(work, ".pulumi", "stacks", "docker-provider", "life.json"),
         "utf8",
@@ -205,7 +205,7 @@ describe("the docker provider", function () {
       assert.ok((await inspect(name("web"), "{{.Config.Env}}")).includes(`PASSWORD=${password}`));
     });
 
-    it("is changed in place if the engine can do that", async () => {
+    it("changes the memory limit and restart policy without replacing the container", async () => {
       const before = await state("web");
       const { summary } = await stack.up({
         program: lab({ memory: 64, memorySwap: 128, restart: "unless-stopped" }),
@@ -218,20 +218,20 @@ describe("the docker provider", function () {
       );
     });
 
-    it("is replaced if it cannot, the old one first", async () => {
+    it("replaces the container when `cpus` changes", async () => {
       const before = await state("web");
       const { summary } = await stack.up({ program: lab({ cpus: "1" }) });
       assert.deepEqual(summary.resourceChanges, { same: 6, replace: 1 });
       assert.notEqual((await state("web")).id, before.id);
     });
 
-    it("reads a whole number of processors back with a fraction, and takes that for a change", async () => {
+    it("reads `cpus` 1 back as 1.0, and previews a replacement for the difference", async () => {
       const { changeSummary } = await stack.preview({ program: lab({ cpus: "1" }) });
       assert.deepEqual(changeSummary, { same: 6, replace: 1 });
       await stack.preview({ program: lab({ cpus: "1.0" }), expectNoChanges: true });
     });
 
-    it("reads a capability back with its prefix, and takes that for a change", async () => {
+    it("reads NET_RAW back as CAP_NET_RAW, and previews a replacement for the difference", async () => {
       const program = lab({ capabilities: { adds: ["NET_RAW"] } });
       await stack.up({ program });
       assert.deepEqual((await stack.preview({ program, refresh: true })).changeSummary, {
@@ -243,14 +243,15 @@ describe("the docker provider", function () {
 
     const drifted = () => lab({ cpus: "1.0", healthcheck: checked(5) });
 
-    it("reports an update of a health check, and does not make it", async () => {
+    it("reports a changed health check as an update, but does not apply it", async () => {
       const { summary } = await stack.up({ program: drifted() });
       assert.deepEqual(summary.resourceChanges, { same: 6, update: 1 });
       assert.equal(await inspect(name("web"), "{{.Config.Healthcheck.Retries}}"), "3");
     });
 
-    it("is started again after it was stopped by hand, or replaced if it has ports", async () => {
-      const [web, plain] = [await state("web"), await state("plain")];
+    it("starts a manually stopped container again, but replaces it if it publishes ports", async () => {
+      const web = await state("web");
+      const plain = await state("plain");
       await run("docker", ["stop", "--time", "0", name("web"), name("plain")]);
       const { summary, outputs } = await stack.up({ program: drifted(), refresh: true });
       assert.deepEqual(summary.resourceChanges, { same: 5, update: 1, replace: 1 });
@@ -261,7 +262,7 @@ describe("the docker provider", function () {
       await stack.preview({ program: drifted(), expectNoChanges: true });
     });
 
-    it("is recreated after it was removed by hand", async () => {
+    it("recreates containers, a volume and a network that were removed manually", async () => {
       await run("docker", ["rm", "--force", name("web"), name("plain")]);
       await run("docker", ["volume", "rm", name("volume")]);
       await run("docker", ["network", "rm", name("network")]);
@@ -270,7 +271,7 @@ describe("the docker provider", function () {
       assert.equal(await page(), "hello");
     });
 
-    it("is destroyed without a refresh if parts are already gone", async () => {
+    it("destroys the stack without a refresh although a container was already removed", async () => {
       await run("docker", ["rm", "--force", name("web")]);
       const { summary } = await stack.destroy();
       assert.deepEqual(summary.resourceChanges, { delete: 7 });
@@ -290,7 +291,7 @@ describe("the docker provider", function () {
     });
   });
 
-  it("keeps a container that did not start, in the state, and says only that", async () => {
+  it("fails the update for a container that does not start, and keeps the container until destroy", async () => {
     const stack = await makeStack("failing");
     const attempts: [Partial<docker.ContainerArgs>, RegExp][] = [
       [{ command: ["/no/such/program"] }, /Unable to start container: .*\/no\/such\/program/],
@@ -320,7 +321,7 @@ describe("the docker provider", function () {
     assert.equal(await run("docker", ["ps", "--all", "--quiet", "--filter", `name=${prefix}`]), "");
   });
 
-  it("builds an image from a folder, and again when its triggers change", async () => {
+  it("builds an image from a folder, and rebuilds it when its triggers change", async () => {
     const stack = await makeStack("building");
     const name = `${prefix}-built:1`;
     const context = join(work, "context");
@@ -359,7 +360,7 @@ describe("the docker provider", function () {
     await stack.destroy();
   });
 
-  it("imports an existing network, and refuses a container, which it would replace", async () => {
+  it("imports an existing network, but refuses to import a container that it would have to replace", async () => {
     const stack = await makeStack("importing");
     const name = `${prefix}-taken-over`;
     const network = await run("docker", ["network", "create", "--label", "a=b", name]);
@@ -385,8 +386,9 @@ describe("the docker provider", function () {
     assert.equal(await run("docker", ["rm", "--force", container]), container);
   });
 
-  it("fails without its engine, and forgets a network whose inspection fails", async () => {
-    const [stack, name] = [await makeStack("outage"), `${prefix}-outage`];
+  it("fails if the engine is unreachable, and drops a network from the state if inspecting it fails", async () => {
+    const stack = await makeStack("outage");
+    const name = `${prefix}-outage`;
     const socket = join(work, "engine.sock");
     const program = async () => {
       const there = new docker.Provider("engine", { host: `unix://${socket}`, sshOpts: ["-4"] });
@@ -404,7 +406,7 @@ describe("the docker provider", function () {
     assert.equal(await run("docker", ["network", "rm", name]), name);
   });
 
-  it("previews without an engine that is behind SSH", async () => {
+  it("previews successfully although the ssh:// engine is unreachable", async () => {
     const program = async () => {
       const there = new docker.Provider("engine", { host: "ssh://127.0.0.1:1" });
       new docker.Network("network", {}, { provider: there });
@@ -414,8 +416,9 @@ describe("the docker provider", function () {
     });
   });
 
-  it("keeps a container that stops while it is refreshed", async () => {
-    const [stack, name] = [await makeStack("stopping"), `${prefix}-stopping`];
+  it("does not remove a container that stops during a refresh", async () => {
+    const stack = await makeStack("stopping");
+    const name = `${prefix}-stopping`;
     const engine = await startEngineProxy(join(work, "late.sock"));
     try {
       const program = async () => {
@@ -441,7 +444,7 @@ describe("the docker provider built from source", function () {
   });
   after(() => provider.close());
 
-  it("refuses properties that only the SDK has, at any level", async () => {
+  it("refuses top-level and nested properties that the SDK has but the provider lacks", async () => {
     const stack = await provider.makeStack("refused");
     const refusal = (of: string, property: string) =>
       `${of}: property "${property}" is not available in the docker provider built from source, ` +
@@ -478,10 +481,12 @@ describe("the docker provider built from source", function () {
 
 type Named = Pick<docker.types.output.ContainerNetworkData, "networkName">;
 
-// Outside of Docker's default pools (172.17 to 172.31, 192.168) and of other runs.
-const [SECOND_BYTE, THIRD_BYTE] = [randomInt(200, 250), randomInt(256)];
+// Use a random 10.x.y.0/24 subnet, to avoid Docker's default pools (172.17 to 172.31, 192.168) and
+// the subnets of other test runs.
+const SECOND_BYTE = randomInt(200, 250);
+const THIRD_BYTE = randomInt(256);
 
-/** The user's output of a failed operation. */
+/** Asserts that a Pulumi operation fails, and returns its error message on one line. */
 const failure = async (operation: Promise<unknown>): Promise<string> => {
   const error = await operation.then(
     () => assert.fail("it did not fail"),
@@ -490,7 +495,7 @@ const failure = async (operation: Promise<unknown>): Promise<string> => {
   return error.message.replaceAll(/\s+/g, " ");
 };
 
-/** An image with only busybox, which sleeps by default. */
+/** Creates an image that contains only busybox and runs `sleep infinity` by default. */
 async function makeImage(work: string, image: string): Promise<void> {
   await run("apt-get", ["download", "-qq", "busybox-static"], { cwd: work });
   const script = `
@@ -503,8 +508,9 @@ async function makeImage(work: string, image: string): Promise<void> {
 }
 
 /**
- * A proxy for the engine on a separate socket, which can fail requests about networks, and act
- * before an answer arrives.
+ * Starts a proxy for the Docker API on a Unix socket. A test can set `failing` to make network
+ * requests fail, or `afterInspection` to act before the response to a container inspection is
+ * delivered.
  */
 async function startEngineProxy(socket: string) {
   const engine = {

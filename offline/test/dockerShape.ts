@@ -38,12 +38,15 @@ export interface Schema {
   >;
 }
 
-/** Type of each property by its path, including nested values: `ports[].internal` is `number`. */
+/**
+ * Maps each property path, including nested paths, to its type. For example, `ports[].internal` is
+ * `number`.
+ */
 type Shape = ReadonlyMap<string, { readonly type: string; readonly optional: boolean }>;
 
 /**
- * Fails unless the SDK has each property with the same type, and, if compared, the same
- * optionality.
+ * Asserts that the SDK (`theirs`) declares every property of the provider (`ours`) with the same
+ * type. Optionality must also match for the paths that `comparesOptional` selects.
  */
 export function conforms(
   ours: Shape,
@@ -62,7 +65,7 @@ export function conforms(
   assert.deepEqual(compared(ours), compared(theirs));
 }
 
-/** The provider's schema. */
+/** Converts properties from the provider's schema to a `Shape`. */
 export function specified(
   schema: Schema,
   properties: Properties = {},
@@ -93,7 +96,10 @@ function specifiedType({ type = "", $ref, items, additionalProperties }: Propert
   return { type: type === "integer" ? "number" : type };
 }
 
-/** An interface or class of the SDK; the types of nested values are in another file. */
+/**
+ * Reads the `Shape` of the interface or class `name` from a declaration file of the SDK. The types
+ * of nested values are read from `nestedFile`.
+ */
 export function declared(file: string, name: string, nestedFile: string): Shape {
   const source = ts.createSourceFile(
     file,
@@ -137,7 +143,7 @@ function declaredType(node: ts.TypeNode): { type: string; nested?: string; optio
       return { type: `{${declaredType(index.type).type}}` };
   }
   if (ts.isTypeReferenceNode(node)) {
-    const [wrapped] = node.typeArguments ?? []; // Input, Output
+    const [wrapped] = node.typeArguments ?? []; // Unwraps Input<T> and Output<T>.
     return wrapped
       ? declaredType(wrapped)
       : { type: "object", nested: node.typeName.getText().split(".").at(-1) ?? "" };

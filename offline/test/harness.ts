@@ -10,22 +10,23 @@ import { pulumiHome } from "../../toolchain/plugins.ts";
 import { VERSIONS } from "../../toolchain/versions.ts";
 import { build, goProgramNamed } from "../build.ts";
 
-/** A provider in its own Pulumi home, with its own state. */
+/** A provider under test, installed in a separate Pulumi home with a separate state backend. */
 export interface TestedProvider {
-  /** Path of the program. */
+  /** The path of the provider's binary. */
   readonly path: string;
-  /** A folder used only by this run; contains the state. */
+  /** The scratch folder of this test run, which contains the Pulumi home and state. */
   readonly work: string;
   readonly makeStack: (name: string) => Promise<Stack>;
-  /** The schema that the provider returns. */
+  /** Returns the provider's schema as JSON text. */
   readonly schema: () => Promise<string>;
-  /** Removes the folder, and restores the environment. */
+  /** Removes the scratch folder and restores PATH. */
   readonly close: () => void;
 }
 
 /**
- * Installs a provider in a separate home: the one that this machine uses, official or not, so that
- * the same tests hold for both. With `fromSource`, the stand-in in any case.
+ * Installs a provider in a separate Pulumi home. By default this is the provider that the machine
+ * uses, official or stand-in, so that the same tests cover both. With `fromSource`, the stand-in is
+ * always used.
  */
 export async function bringProvider(
   name: "docker" | "command",
@@ -58,7 +59,8 @@ export async function bringProvider(
     work,
     makeStack: (stackName) =>
       plainStack(`${name}-provider`, stackName, mkdtempSync(join(work, "program-")), env),
-    // In a folder that is a program and a package, as this project, the CLI refuses to choose one.
+    // Run in the scratch folder: the project's root is both a Pulumi program and a package, and the
+    // CLI refuses to choose between them.
     schema: () => run("pulumi", ["package", "get-schema", path], { env, cwd: work }),
     close: () => {
       process.env.PATH = before;

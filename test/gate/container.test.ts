@@ -16,7 +16,7 @@ import { unchanged } from "../support/stacks/previews.ts";
 import type { TestStack } from "../support/stacks/stack.ts";
 import { leftOf, scratchFolder, uniqueName } from "../support/workshop.ts";
 
-describe("a container of one's own", function () {
+describe("the Container component", function () {
   this.timeout(180_000);
   const name = uniqueName("test");
   const work = scratchFolder();
@@ -32,7 +32,7 @@ describe("a container of one's own", function () {
     assert.deepEqual(await leftOf(name), []);
   });
 
-  /** A program with one container. */
+  /** Returns a Pulumi program that declares a single container. */
   const single = (image: keyof typeof images, args: Partial<ContainerArgs>) => async () => {
     const { imageId } = new ServiceImage(image, { source: images[image] });
     const made = new Container("it", {
@@ -56,7 +56,7 @@ describe("a container of one's own", function () {
       /no luck/,
     ],
     [
-      "lines of the lengths that the provider's getLogs cannot read",
+      "a failing command whose line lengths break the provider's getLogs",
       "box",
       {
         command: ["sh", "-c", "printf '%09d\\n%0199d\\n%0265d\\n\\033[31mno luck\\n' 1 2 3; false"],
@@ -82,7 +82,7 @@ describe("a container of one's own", function () {
     ],
   ];
   for (const [what, image, args, said] of dead) {
-    it(`fails the up and the next one for ${what}, with its last output`, async () => {
+    it(`fails two updates in a row for ${what}, and shows the container's last output`, async () => {
       const program = single(image, { healthTimeoutSec: 4, ...args });
       await assert.rejects(stack.up({ program }), said);
       await assert.rejects(stack.up({ program }), said);
@@ -93,7 +93,7 @@ describe("a container of one's own", function () {
     ("base" in images.box && images.box.base) || assert.fail("the image is built");
   const inspect = (format: string) => run("docker", ["inspect", "--format", format, name]);
 
-  it("is unchanged with any number of processors, and a health check on an image with a start period", async () => {
+  it("shows no diff for whole or fractional `cpus`, or for a health check on an image with a start period", async () => {
     const context = scratchFolder();
     writeFileSync(
       join(context, "Dockerfile"),
@@ -132,7 +132,7 @@ describe("a container of one's own", function () {
     }
   });
 
-  it("moves between the engine's own networks", async () => {
+  it("moves the container between Docker's built-in networks bridge and none", async () => {
     for (const network of ["bridge", "none"]) {
       await stack.up({ program: single("box", { network, stayUpSec: 0 }) });
       assert.equal(await inspect("{{.HostConfig.NetworkMode}}"), network);
@@ -155,7 +155,7 @@ describe("a container of one's own", function () {
       await stack.up({ program, refresh: true });
     };
 
-    it("is started again after it was stopped, with its files and its address, and is then unchanged", async () => {
+    it("restarts a stopped container with its files and port, reports its address, and then shows no diff", async () => {
       const program = publishing(port);
       await stack.up({ program });
       await run("docker", ["exec", name, "touch", "/kept"]);
@@ -167,7 +167,7 @@ describe("a container of one's own", function () {
       for (const refresh of [false, true]) await unchanged({ stack }, { program, refresh });
     });
 
-    it("gets another port after that, also beside further ports, and loses it", async () => {
+    it("applies a changed or removed port, also after a restart and when other ports are published", async () => {
       const ports = [{ port: port + 2, containerPort: 81 }];
       await stack.up({ program: publishing(port + 1, { ports }) });
       const moved = publishing(port + 1, { ports: [{ port, containerPort: 81 }] });
@@ -181,7 +181,7 @@ describe("a container of one's own", function () {
       assert.equal(await published(), "");
     });
 
-    it("reports the port that the engine has chosen, also after it was stopped", async () => {
+    it("reports the host port that the engine chose for port 0, also after a restart", async () => {
       const program = publishing(undefined, { publish: { port: 0, containerPort: 80 } });
       for (const start of [() => stack.up({ program }), () => stopAndStart(program)]) {
         await start();
@@ -208,7 +208,7 @@ describe("a container of one's own", function () {
         new HitCounter("hits", { network, images, names, labels: { team } }, { provider });
       };
 
-    it("refuses an existing volume, with or without a mark or a provider, which a destroy then leaves", async () => {
+    it("refuses an existing volume and leaves it on destroy, with or without an owner mark or explicit provider", async () => {
       for (const labels of [
         [],
         ["--label", "dockernet.project=container", "--label", "dockernet.stack=other"],
@@ -227,14 +227,14 @@ describe("a container of one's own", function () {
       }
     });
 
-    it("keeps its hits when it gets other labels", async () => {
+    it("keeps the hit count when its labels change", async () => {
       for (const count of ["1", "2"]) {
         await stack.up({ program: labelled(count) });
         assert.equal(await hit(), count);
       }
     });
 
-    it("keeps them when redis starts a second time, on files that only its user can read", async () => {
+    it("keeps the hit count when redis restarts on files that only the redis user can read", async () => {
       assert.equal(
         await run("docker", ["exec", names.redis, "stat", "-c", "%U %a", "appendonlydir"]),
         "redis 700",
@@ -245,7 +245,7 @@ describe("a container of one's own", function () {
       await eventually(async () => assert.equal(await hits(), "2"), 20_000);
     });
 
-    it("keeps them when its look at the volume is repeated", async () => {
+    it("keeps the hit count when the guard against an existing volume runs again", async () => {
       await stack.up({ program: labelled("2"), replace: ["**::hits-hits-free"] });
       assert.equal(await hit(), "3");
     });

@@ -9,7 +9,7 @@ import { bringImages } from "../support/images/bring.ts";
 import { scratchFolder } from "../support/workshop.ts";
 import { makeWorld, type World } from "../support/world.ts";
 
-/** A fix that is about a mount, and redirects nothing. */
+/** Matches a suggested fix that mentions a mount and has no `>` redirection to overwrite a file. */
 const ADVICE = /^[^>]*mount[^>]*$/;
 
 describe("lab explain FROM TO[:PORT], without an environment", function () {
@@ -30,7 +30,7 @@ describe("lab explain FROM TO[:PORT], without an environment", function () {
       hop?.replace(/veth\w+/, "veth"),
     );
 
-  it("shows each interface through a router and through DNAT, and takes a Compose service as the sender", async () => {
+  it("lists each interface on a path through a router or DNAT, and accepts a Compose service as the sender", async () => {
     assert.deepEqual(await hopsOf("left right"), [
       "left eth0",
       "router to-left",
@@ -55,7 +55,7 @@ describe("lab explain FROM TO[:PORT], without an environment", function () {
 
   for (const cause of CAUSES) itMends(() => fixture, cause);
 
-  it("reads the mounted files that a container sees, not what their source links to, and does not write to them", async () => {
+  it("reads a bind-mounted file as the container sees it, ignores a symlink at its source, and suggests no overwrite", async () => {
     const folder = scratchFolder();
     writeFileSync(join(folder, "resolv.conf"), "nameserver 192.0.2.2\n");
     writeFileSync(join(folder, "hosts"), "");
@@ -69,7 +69,7 @@ describe("lab explain FROM TO[:PORT], without an environment", function () {
     assert.match(await fixture.names("one host.docker.internal", "name-host"), ADVICE);
   });
 
-  it("resolves a link in a mounted /etc among the container's files", async () => {
+  it("resolves a symlink in a bind-mounted /etc inside the container, not on the host", async () => {
     const folder = scratchFolder();
     mkdirSync(join(folder, "etc"));
     symlinkSync("/first", join(folder, "etc/resolv.conf"));
@@ -81,7 +81,7 @@ describe("lab explain FROM TO[:PORT], without an environment", function () {
   });
 
   for (const { what, breaks, undo, ask, last } of SURPRISES) {
-    it(`${what}: names the last hop`, async () => {
+    it(`${what}: exits with 1 and reports the last hop that the packet reached`, async () => {
       await fixture.sh(breaks);
       const { code, lost, text } = await fixture.explain(ask).finally(() => fixture.sh(undo));
       assert.deepEqual([code, lost?.last], [1, await fixture.sh(`echo "${last}"`)], text);
@@ -89,7 +89,7 @@ describe("lab explain FROM TO[:PORT], without an environment", function () {
     });
   }
 
-  it("sends nothing if packets for the target would go to somebody else", async () => {
+  it("sends no probe if a duplicate address would route it to another machine", async () => {
     const received = () => fixture.sh("ip netns exec wan nft list chain inet count c");
     await fixture.sh(
       "ip netns exec wan nft 'table inet count { chain c { type filter hook prerouting priority 0; ip protocol icmp counter; }; }'",
@@ -100,7 +100,7 @@ describe("lab explain FROM TO[:PORT], without an environment", function () {
     assert.equal(await received(), before);
   });
 
-  it("names the cause without tcpdump, and says what it has not seen", async () => {
+  it("finds a firewall rule without tcpdump, and reports that tcpdump was unavailable", async () => {
     await fixture.sh("iptables -I DOCKER-USER -d 172.30.1.11 -j DROP");
     const hidden = `unshare --mount sh -c 'mount --bind /dev/null "$(command -v tcpdump)"; exec "$@"' sh`;
     const { faults, lost, text } = await fixture
@@ -110,7 +110,7 @@ describe("lab explain FROM TO[:PORT], without an environment", function () {
     assert.match(text, /^Not seen: .*tcpdump/m);
   });
 
-  it("refuses a wrong sender or target in one line", async () => {
+  it("refuses an invalid sender or target with a one-line error and exit code 2", async () => {
     for (const words of [
       "nobody db",
       "app db:0",

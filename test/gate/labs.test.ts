@@ -35,7 +35,7 @@ describe("an environment with the ports and counter labs", function () {
     assert.equal(results.length, 14);
   });
 
-  it("carries its labels on everything", async () => {
+  it("labels every container, network and volume with the environment's name", async () => {
     const bases = [
       "counter-net",
       "flask-redis",
@@ -52,7 +52,7 @@ describe("an environment with the ports and counter labs", function () {
     for (const options of [{}, { refresh: true }]) await unchanged(lab, options);
   });
 
-  it("changes nothing in a second up, which prints only the URLs if outputs are suppressed", async () => {
+  it("changes nothing in a second up, whose short output still lists the URLs when outputs are suppressed", async () => {
     const ids = () =>
       run("docker", [
         "ps",
@@ -75,7 +75,7 @@ describe("an environment with the ports and counter labs", function () {
     assert.equal(await ids(), before);
   });
 
-  it("responds like a production server: no debugger, not as root, and errors without details", async () => {
+  it("serves the counter in production mode: no debug console, no root user, no details in error pages", async () => {
     const { urls } = (await lab.stack.outputs()) as unknown as {
       urls: { value: { counter: string } };
     };
@@ -91,7 +91,7 @@ describe("an environment with the ports and counter labs", function () {
     }
   });
 
-  it("repairs removed and stopped containers with up --refresh, and keeps the hits", async () => {
+  it("repairs removed and stopped containers with up --refresh, and keeps the hit count", async () => {
     const before = await visits();
     await run("docker", ["rm", "--force", named("redis"), named("web-unpublished")]);
     await run("docker", ["stop", named("flask-redis")]);
@@ -100,7 +100,7 @@ describe("an environment with the ports and counter labs", function () {
     assert.ok((await visits()) > before);
   });
 
-  it("keeps the hits when all containers were stopped and their networks pruned", async () => {
+  it("keeps the hit count and the redis container after all containers were stopped and their networks removed", async () => {
     const before = await visits();
     const redis = await run("docker", ["inspect", "--format", "{{.Id}}", named("redis")]);
     await run("docker", [
@@ -139,7 +139,7 @@ describe("an environment whose port is taken", function () {
     await lab.remove();
   });
 
-  it("names the holder and creates nothing", async () => {
+  it("fails the update with the name of the process that holds the port, and creates nothing", async () => {
     const taken = new RegExp(
       `environment dockernet/${lab.name}: port 127.0.0.1:\\d+ is taken by the process node \\(${process.pid}\\); choose`,
     );
@@ -147,7 +147,7 @@ describe("an environment whose port is taken", function () {
     assert.deepEqual(await lab.objects(), []);
   });
 
-  it("ends near the error and shows no URL if its last container fails, and lab verify names the failures", async () => {
+  it("prints the error near the end and no URL if the last container cannot bind its port, and fails lab verify", async () => {
     lab.settle({ labs: ["ports"], ports: { port: occupied.port } });
     await assert.rejects(plainPulumi(lab, ["up", "--yes"]), ({ stdout }: { stdout: string }) => {
       assert.ok(linesOf(stdout).slice(-24).join("\n").includes(`:${occupied.port}`), stdout);
@@ -157,7 +157,7 @@ describe("an environment whose port is taken", function () {
     assert.ok(failures(await lab.verify()).includes("6.2-http"));
   });
 
-  it("comes up once the port is free, and then has all outputs", async () => {
+  it("passes its checks and exports all outputs once the port is free", async () => {
     occupied.release();
     await lab.stack.up();
     assert.deepEqual(failures(await lab.verify()), []);
@@ -169,10 +169,10 @@ describe("an environment whose port is taken", function () {
   });
 });
 
-describe("an environment with wrong settings", function () {
+describe("an environment with invalid settings", function () {
   this.timeout(60_000);
 
-  it("names each of them without a stack trace, and creates nothing", async () => {
+  it("reports each invalid setting without a stack trace, and creates nothing", async () => {
     const lab = await makeEnvironment({ prots: { port: 80 }, ports: { port: "http" } });
     try {
       await assert.rejects(lab.stack.up(), ({ message }: Error) => {

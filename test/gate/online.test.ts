@@ -22,7 +22,7 @@ const PROVIDERS = (["docker", "command"] as const).map((name) => ({
   version: VERSIONS[name],
 }));
 
-describe("npm start from an empty home, behind a proxy, with a download site and a registry", function () {
+describe("npm start with an empty home folder, behind a proxy, using a local download site and registry", function () {
   this.timeout(600_000);
   const served = scratchFolder();
   const home = scratchFolder();
@@ -31,7 +31,10 @@ describe("npm start from an empty home, behind a proxy, with a download site and
   let sites: ChildProcess;
   let digests: string[];
 
-  /** Puts this machine's CLI and providers on the site, packed as their makers do. */
+  /**
+   * Publishes this machine's Pulumi CLI and providers on the test's download site, packed like the
+   * official release archives.
+   */
   async function packToolchain(): Promise<void> {
     const pack = async ({ path, checksums }: Archive, folder: string, ...files: string[]) => {
       const cwd = dirname(join(served, "site", path));
@@ -53,8 +56,8 @@ describe("npm start from an empty home, behind a proxy, with a download site and
   }
 
   /**
-   * Puts this machine's images in the registry. Their digests replace the pinned ones, the only
-   * change of the clone.
+   * Publishes this machine's images in the test's registry, and returns their digests. The digests
+   * replace the pinned digests in the clone's source, which is otherwise unchanged.
    */
   async function publishImages(): Promise<string[]> {
     const ids = await bringImages(["box", "nginx", "redis"]);
@@ -75,7 +78,10 @@ describe("npm start from an empty home, behind a proxy, with a download site and
     return all;
   }
 
-  /** This machine's PATH without any Pulumi, and without Go: nothing can be built. */
+  /**
+   * Returns this machine's PATH without Pulumi and Go, so that `npm start` must download the
+   * toolchain and cannot build it.
+   */
   function pathWithoutPulumi(): string {
     const links = scratchFolder();
     for (const name of ["docker", "node", "npm"])
@@ -152,7 +158,7 @@ describe("npm start from an empty home, behind a proxy, with a download site and
     assert.equal(chosen, `official ${home}/.pulumi/versions/${VERSIONS.pulumi}/bin/pulumi`);
   });
 
-  it("lets the checkout's pulumi install a provider, which the CLI alone refuses in this folder", async () => {
+  it("installs a provider with the checkout's pulumi wrapper, although the plain CLI refuses to in this folder", async () => {
     const install = `plugin install resource command v${VERSIONS.command} --server http://${SITE}/releases/plugins --reinstall`;
     await shell(
       `rm -r "$PULUMI_HOME"/plugins/resource-command-*; sh toolchain/commands/pulumi.sh ${install}`,
@@ -162,7 +168,7 @@ describe("npm start from an empty home, behind a proxy, with a download site and
     );
   });
 
-  it("passes again with the same containers when the site, the proxy and the registry are off", async () => {
+  it("passes again and keeps the same containers when the download site, proxy and registry are offline", async () => {
     sites.stdin?.end();
     await once(sites, "exit");
     const containers = await shell("docker ps --quiet");

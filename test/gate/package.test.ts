@@ -13,7 +13,10 @@ import { type TestStack, testStack } from "../support/stacks/stack.ts";
 import { pathWithoutGnu } from "../support/withoutGnu.ts";
 import { leftOf, scratchFolder, uniqueName } from "../support/workshop.ts";
 
-/** A program with a published nginx; what differs between machines is in its environment. */
+/**
+ * A Pulumi program that runs nginx with a published port. It reads machine-specific values from
+ * environment variables.
+ */
 const NGINX = `
 import { BridgeNetwork, Container, ServiceImage } from "dockernet";
 const { NAME, SUBNET, PORT, SOURCE } = process.env;
@@ -29,8 +32,8 @@ new Container("web", {
 });
 `;
 
-describe("a program of one's own that uses the npm package", function () {
-  this.timeout(900_000); // npm installs what compiles the package
+describe("a user's program that uses the npm package", function () {
+  this.timeout(900_000); // Installing from git makes npm install the package's build tools too.
   const name = uniqueName("test");
   const identity = { project: "package", stack: name };
   const port = defaultPort(identity, 0);
@@ -41,7 +44,8 @@ describe("a program of one's own that uses the npm package", function () {
 
   before(async () => {
     scratch = scratchFolder();
-    [module, project] = [join(scratch, "module"), join(scratch, "project")];
+    module = join(scratch, "module");
+    project = join(scratch, "project");
     env = {
       PULUMI_BACKEND_URL: `file://${scratch}`,
       PULUMI_CONFIG_PASSPHRASE: "test",
@@ -54,7 +58,7 @@ describe("a program of one's own that uses the npm package", function () {
     await templateFromTarball(project, name);
   });
 
-  /** What is left on the engine, and of namespaces. */
+  /** Returns the Docker objects and network namespaces of this test that still exist. */
   const left = async () => {
     const namespaces = (await run("ip", ["netns", "list"]))
       .split("\n")
@@ -72,12 +76,12 @@ describe("a program of one's own that uses the npm package", function () {
   const fetched = (at: number) =>
     run("curl", ["-fsS", "--noproxy", "*", `http://127.0.0.1:${at}/`]);
 
-  it("gets the same package from git and from the tarball", async () => {
+  it("installs identical files from git and from the tarball", async () => {
     const packages = [module, project].map((folder) => join(folder, "node_modules", "dockernet"));
     assert.equal(await run("diff", ["--recursive", ...packages]), "");
   });
 
-  it("has the provider for other languages as a program, whose Python module has the same name from any address", async () => {
+  it("includes an executable provider whose schema fixes the Python package name as pulumi_dockernet", async () => {
     const printed = await run(
       "pulumi",
       ["package", "get-schema", "./node_modules/.bin/pulumi-resource-dockernet"],
@@ -109,7 +113,7 @@ describe("a program of one's own that uses the npm package", function () {
     });
   });
 
-  describe("made of the template, a CommonJS program in TypeScript, without GNU's programs", () => {
+  describe("created from the template (TypeScript, CommonJS), with no GNU tools on PATH", () => {
     let stack: TestStack;
 
     before(async () => {
@@ -140,7 +144,7 @@ describe("a program of one's own that uses the npm package", function () {
     });
   });
 
-  describe("in TypeScript, made of the examples of the reference", () => {
+  describe("assembled from the TypeScript examples in the reference docs", () => {
     let stack: TestStack;
     let examples: ExampleProgram;
     const links = async () => {
@@ -168,7 +172,8 @@ describe("a program of one's own that uses the npm package", function () {
         readonly resources: { readonly type: string }[];
       };
       const types = new Set(resources.map(({ type }) => type));
-      const classes = examples.components.filter((component) => component !== "HostScript"); // no component resource
+      // HostScript is not a component resource, so its type is not in the state.
+      const classes = examples.components.filter((component) => component !== "HostScript");
       assert.deepEqual(
         classes.filter((component) => !types.has(`dockernet:index:${component}`)),
         [],
@@ -179,7 +184,7 @@ describe("a program of one's own that uses the npm package", function () {
       await unchanged({ stack });
     });
 
-    it("fails the up once the proxy is declared on the database's network", async () => {
+    it("fails the update when the proxy joins the database's network and so breaks the declared isolation", async () => {
       const file = join(module, "examples", "store.yaml");
       const store = JSON.parse(readFileSync(file, "utf8"));
       store.services.proxy.networks.push("back");

@@ -3,11 +3,17 @@ import { run } from "../../components/lib/util/run.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { RELEASES } from "../support/released/releases.ts";
 
-/** The id of a finding or a step, where one is made. */
+/** Matches the id of a finding or recovery step at the place in the source that creates it. */
 const ID = /(?:\b(?:problem|warning|skipped|ok|wrong|fault)\(\s*|\bid: )"([a-z][a-z0-9-]*)"/g;
-/** Checks passed these to recover, and no command printed them. */
+/**
+ * Ids that earlier releases only passed from checks to `lab recover`. No command printed these ids,
+ * so they may be removed.
+ */
 const NEVER_PRINTED = ["no-image", "no-network", "no-service", "other-tasks", "task-on-its-way"];
-/** Ids that the source puts together, by their ends. */
+/**
+ * Ids that the current source builds with a template string, mapped to the end of that template
+ * string.
+ */
 const COMPOSED: Record<string, string> = {
   "container-foreign": "}-foreign`",
   "overlay-subnet": "}-subnet`",
@@ -18,7 +24,7 @@ const sourceAt = (...commit: string[]) =>
 
 describe("the ids of findings", () => {
   for (const { commit } of RELEASES) {
-    it(`include those of ${commit}`, async () => {
+    it(`still include every id that release ${commit} printed`, async () => {
       const [released, current] = await Promise.all([sourceAt(commit), sourceAt()]);
       const ids = [...released.matchAll(ID)]
         .map(([, id = ""]) => id)

@@ -9,7 +9,8 @@ import { readStored } from "../support/released/stored.ts";
 import { scratchFolder } from "../support/workshop.ts";
 
 /**
- * The resources that hold data, by their URNs, and how many of them the stored environments have.
+ * For each kind of resource that holds data: a pattern for its URN, and how many such resources
+ * each stored environment has.
  */
 const HOLDERS = {
   volumes: [/\$docker:index\/volume:Volume::/, 3],
@@ -26,7 +27,7 @@ interface Step {
 }
 
 for (const { commit, keeps } of RELEASES) {
-  describe(`a preview of the state that ${commit} stored`, function () {
+  describe(`a preview of the current code against the state from release ${commit}`, function () {
     this.timeout(180_000);
     let steps: readonly Step[];
     let diagnostics: readonly { readonly message: string }[];
@@ -41,7 +42,8 @@ for (const { commit, keeps } of RELEASES) {
           env,
           input,
         });
-      // In the checkout, `stack init` would write a settings file.
+      // Create the stack in a scratch folder, because `stack init` would write a settings file into
+      // the checkout.
       writeFileSync(join(backend, "Pulumi.yaml"), "name: dockernet\nruntime: nodejs\n");
       await pulumi(["stack", "init", "--cwd", backend]);
       await pulumi(["stack", "import", "--cwd", backend], state);
@@ -52,14 +54,14 @@ for (const { commit, keeps } of RELEASES) {
       ));
     });
 
-    it("leaves no container to be recreated by hand", () => {
+    it("does not ask the user to recreate a container with --replace", () => {
       assert.deepEqual(
         diagnostics.filter(({ message }) => message.includes("--replace")),
         [],
       );
     });
 
-    it(`replaces the containers ${keeps} for no other reason than a new image`, () => {
+    it(`replaces the containers that match ${keeps} only if their image changed`, () => {
       const containers = steps.filter(({ urn }) =>
         urn.includes("docker:index/container:Container::"),
       );
@@ -76,7 +78,7 @@ for (const { commit, keeps } of RELEASES) {
     });
 
     for (const [what, [pattern, count]] of Object.entries(HOLDERS)) {
-      it(`keeps its ${what}`, () => {
+      it(`neither replaces nor deletes the ${what}`, () => {
         const own = steps.filter(({ urn }) => pattern.test(urn));
         const harmful = own.filter(({ op }) => op !== "same" && op !== "update");
         assert.deepEqual(

@@ -10,8 +10,9 @@ const USAGE = `usage: npm test -- [--gate | --all | --release | STAGE... | FILE.
                    [--lanes N | --serial] [--save-durations]`;
 const STAGES = [...Object.keys(CHECKS), ...Object.keys(FILES_OF)];
 /**
- * One more than cores, because a lane waits now and then; with more than that, an engine may not
- * get its time for etcd.
+ * The default number of test files that run in parallel: one more than the CPU cores, because tests
+ * often wait. With more lanes, a Docker engine may get too little CPU time and its etcd requests
+ * time out.
  */
 const DEFAULT_LANES = availableParallelism() + 1;
 
@@ -29,13 +30,14 @@ const OPTIONS = {
 
 export interface Arguments {
   /**
-   * Stages, test files, and patterns of them. Undefined for those of the run that is to be resumed.
+   * The stages, test files and file patterns to run. Undefined if `--resume` should use the
+   * previous run's selection.
    */
   readonly stages: readonly string[] | undefined;
   readonly mode: Mode;
   /** Mocha's options that select tests by their titles. */
   readonly filter: readonly string[];
-  /** Number of suites that may run in parallel. */
+  /** The number of test suites that may run in parallel. */
   readonly lanes: number;
   readonly savesDurations: boolean;
 }
@@ -67,16 +69,15 @@ export function readArguments(args: readonly string[] = process.argv.slice(2)): 
     oneOf("grep", "save-durations");
     const tier = oneOf("gate", "all", "release");
     const named = [...(tier ? TIERS[tier] : []), ...positionals];
-    const unnamed = {
+    const defaultStages = {
       whole: TIERS.usual,
       grep: TIERS.all,
       failed: TIERS.release,
       resume: undefined,
     }[mode];
-    // A pattern selects single tests, which checks do not have.
-    const stages = (named.length > 0 ? named : unnamed)?.filter(
-      (stage) => mode !== "grep" || !(stage in CHECKS),
-    );
+    const selected = named.length > 0 ? named : defaultStages;
+    // --grep selects tests by title, so skip stages such as lint and types, which have no titles.
+    const stages = selected?.filter((stage) => mode !== "grep" || !(stage in CHECKS));
     const filter = values.grep === undefined ? [] : ["--grep", values.grep];
     return { stages, mode, filter, lanes, savesDurations: values["save-durations"] ?? false };
   } catch (error) {

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 
-// Tests must not use the SSH agent of the user who runs them; a test that needs one starts it.
+// Tests must not use the developer's SSH agent. A test that needs an agent starts a separate one.
 delete process.env.SSH_AUTH_SOCK;
 
-// A property fails in every run or in none.
+// Use a fixed seed, so that property-based tests give the same result in every run.
 fc.configureGlobal({ seed: 1 });

@@ -8,7 +8,10 @@ import { stream, which } from "../../toolchain/run.ts";
 import { type Count, showTimed, sum, timed } from "./count.ts";
 import { type Run, runSuite } from "./mocha.ts";
 
-/** The stages that run other tools than mocha. */
+/**
+ * The test stages that run tools such as linters, the compiler or `go test`, rather than a set of
+ * mocha files.
+ */
 export const CHECKS: Readonly<Record<string, (run: Run) => Promise<Count>>> = {
   lint: () =>
     commands([
@@ -20,7 +23,10 @@ export const CHECKS: Readonly<Record<string, (run: Run) => Promise<Count>>> = {
   providers: testProviders,
 };
 
-/** Runs checks one after the other, on this terminal. */
+/**
+ * Runs the named tool stages (lint, types, providers) in sequence, printing directly to the
+ * terminal.
+ */
 export async function runChecks(names: readonly string[], run: Run): Promise<void> {
   for (const [name, check] of Object.entries(CHECKS).filter(([each]) => names.includes(each))) {
     console.log(`\n${name}`);
@@ -31,7 +37,7 @@ export async function runChecks(names: readonly string[], run: Run): Promise<voi
   }
 }
 
-/** Every shell script of the project. */
+/** Returns the paths of all shell scripts in the project, including the files in .ci. */
 function scripts(): string[] {
   const foreign = new Set([".git", ".dockernet", "dist", "node_modules"]);
   const folders = readdirSync(PROJECT, { withFileTypes: true }).filter((entry) =>
@@ -48,7 +54,9 @@ function scripts(): string[] {
     .map((entry) => join(entry.parentPath, entry.name));
 }
 
-/** The source-built providers, tested only on machines that had to build them. */
+/**
+ * Tests the stand-in providers that are built from source. Skips the tests if Go is not installed.
+ */
 async function testProviders(run: Run): Promise<Count> {
   if (!which("go")) {
     console.log("  skipped: no Go, so no provider was built from source");
@@ -56,7 +64,8 @@ async function testProviders(run: Run): Promise<Count> {
   }
   const tested = async (name: string): Promise<Count> => {
     const program = goProgramNamed(name);
-    // Vet reads all dependencies, and go test would do so again with its own choice of analyzers.
+    // Use `go test -vet=all` instead of a separate `go vet`, so that the dependencies are analyzed
+    // only once.
     return go(program, "test", "-vet=all", `${program.package}/...`).then(
       () => ({ passed: 1, failures: [] }),
       (error) => ({

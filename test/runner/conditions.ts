@@ -3,11 +3,14 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../../components/lib/util/run.ts";
 
-/** What a result holds for. */
+/**
+ * The code and toolchain with which a test ran. A recorded result is valid only while both are
+ * unchanged.
+ */
 export interface Conditions {
   /**
-   * The commit, and a hash of uncommitted changes. Undefined outside of git, where no change could
-   * be noticed.
+   * The commit, plus a hash of any uncommitted changes. Undefined outside a git clone, where
+   * changes cannot be detected.
    */
   readonly source: string | undefined;
   readonly toolchain: string;
@@ -16,14 +19,18 @@ export interface Conditions {
 const hashOf = (text: string): string =>
   createHash("sha256").update(text).digest("hex").slice(0, 12);
 
-/** Settings files are left out: tests write their own. */
+/**
+ * A script that prints the checkout's uncommitted changes. It ignores untracked Pulumi.*.yaml
+ * files, because tests create such settings files.
+ */
 const CHANGES = `git diff --binary --no-ext-diff HEAD
   git ls-files -z --others --exclude-standard --exclude 'Pulumi.*.yaml' |
     xargs -0 sh -c 'for each; do if [ -f "$each" ]; then cksum "./$each"; else echo "$each"; fi; done' sh`;
 
 export async function sourceOf(checkout: string): Promise<string | undefined> {
   if (!existsSync(join(checkout, ".git"))) return undefined;
-  // Tests often run with sudo in a user's checkout, whose code they trust anyway.
+  // Tests often run with sudo in another user's checkout, which git would refuse as unsafe. Marking
+  // the checkout as safe adds no risk, since the tests run its code anyway.
   const env = {
     GIT_CONFIG_COUNT: "1",
     GIT_CONFIG_KEY_0: "safe.directory",
@@ -35,8 +42,8 @@ export async function sourceOf(checkout: string): Promise<string | undefined> {
 }
 
 /**
- * The variables that choose the CLI, the providers, the images, the engine, npm, and the release to
- * upgrade from.
+ * The environment variables that select the Pulumi CLI, the providers, the images, the Docker
+ * engine, npm, and the release to upgrade from.
  */
 const CHOICES = [
   "DOCKERNET_PULUMI",
@@ -47,7 +54,10 @@ const CHOICES = [
   "CANDIDATE",
 ];
 
-/** Identifies what the set-up has chosen. */
+/**
+ * Returns a hash that identifies the current toolchain: the Node.js, Pulumi and Docker versions,
+ * and the variables that select the tools.
+ */
 export async function toolchainHere(): Promise<string> {
   const versions = await Promise.all([
     run("pulumi", ["version"]),

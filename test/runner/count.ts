@@ -1,14 +1,14 @@
 import * as z from "zod";
 
-/** A failed test or check, and its message. */
+/** The title and error message of a failed test or tool command. */
 const Failure = z.object({ title: z.string(), reason: z.string() });
 export type Failure = z.infer<typeof Failure>;
 
-/** Number of passed tests, and the failed ones. */
+/** The number of passed tests, and the list of failures. */
 const Count = z.object({ passed: z.int(), failures: z.array(Failure) });
 export type Count = z.infer<typeof Count>;
 
-/** Result of a check or a test file. */
+/** The result of one test file, or of one tool stage such as lint. */
 export const Result = Count.extend({ name: z.string(), seconds: z.number() });
 export type Result = z.infer<typeof Result>;
 
@@ -20,7 +20,10 @@ export const sum = (counts: readonly Count[]): Count => ({
 export const show = ({ passed, failures }: Count): string =>
   `${passed} passed, ${failures.length} failed`;
 
-/** Measures the time of a check or a suite that has just begun. */
+/**
+ * Waits for a test suite or stage that has just been started, and returns its counts with the
+ * elapsed time.
+ */
 export async function timed(name: string, work: Promise<Count>): Promise<Result> {
   const began = performance.now();
   const count = await work;

@@ -6,18 +6,18 @@ import type { Results } from "./results.ts";
 import { readStored, store } from "./stored.ts";
 
 /**
- * Seconds per test file, for clones that have measured none themselves. `--save-durations` writes
- * it.
+ * The checked-in duration of each test file in seconds, used by clones that have no measurements
+ * yet. `npm test -- --save-durations` updates the file.
  */
 const FILE = join(import.meta.dirname, "durations.json");
 const saved = () => readStored(FILE, z.record(z.string(), z.number())) ?? {};
 
-/** The seconds that a test file will take; undefined if it was never measured. */
+/** Returns a test file's expected duration in seconds, or undefined if it was never measured. */
 export type Durations = (file: string) => number | undefined;
 
 export function durationsBy({ seconds }: Results): Durations {
-  const elsewhere = saved();
-  return (file) => seconds(file) ?? elsewhere[file];
+  const checkedIn = saved();
+  return (file) => seconds(file) ?? checkedIn[file];
 }
 
 export function saveDurations(results: readonly Result[]): void {

@@ -3,19 +3,25 @@ import { closeSync, mkdirSync, mkdtempSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { OWN } from "../../toolchain/environment.ts";
 
-/** The random part that tests put into the names of their containers (workshop.ts). */
+/**
+ * Matches the random hex suffix that marks a container's name as created by a test (see
+ * workshop.ts).
+ */
 const OF_TESTS = /-[0-9a-f]{6,8}(-|$)/;
 const LINES = "2000";
 const TIMEOUT_MS = 10_000;
 
-/** The log of this machine's engine, or of the lane's: world.sh names its file. */
+/**
+ * A script that prints the end of the Docker engine's log. For a lane's private engine, world.sh
+ * sets ENGINE_LOG to the log file.
+ */
 const ENGINE_LOG = `if [ -z "\${ENGINE_LOG:-}" ] && [ -d /run/systemd/system ]; then journalctl --no-pager -n ${LINES} -u docker
   else tail -n ${LINES} "\${ENGINE_LOG:-/var/log/dockerd.log}"; fi`;
 
 /**
- * Saves the logs of the engine, of the tests' containers, and of the engines and etcd members on
- * practice nodes. Returns the folder. It blocks, because the hooks that remove a failed test's
- * environment come next.
+ * Saves the logs of the Docker engine, the tests' containers and the practice nodes' services, and
+ * returns the folder. This is synchronous, so that it finishes before mocha's hooks remove the
+ * failed test's environment.
  */
 export function keepLogs(): string {
   mkdirSync(join(OWN, "failures"), { recursive: true });

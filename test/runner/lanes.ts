@@ -4,10 +4,16 @@ import { showTimed, timed } from "./count.ts";
 import { type Run, runSuite, type SuiteSetting } from "./mocha.ts";
 import type { Suite } from "./suites.ts";
 
-/** For fewer suites, it takes longer to build the images of all than it saves. */
+/**
+ * The minimum number of suites for which prebuilding all images pays off. With fewer suites, it
+ * costs more time than it saves.
+ */
 const MANY = 4;
 
-/** Runs suites in their order, each in the next place that is free. */
+/**
+ * Runs suites in parallel, with one lane per entry of `places`. Each lane takes the next suite in
+ * the list as soon as it is free.
+ */
 export async function inLanes(
   suites: readonly Suite[],
   places: readonly SuiteSetting[],
@@ -28,11 +34,12 @@ export async function inLanes(
 }
 
 /**
- * The same with an engine per lane. The last lane has this machine's, and each other one a world.
+ * Runs suites in parallel, with a separate Docker engine for each lane. The last lane uses this
+ * machine's engine, and every other lane starts a private engine in separate namespaces.
  */
 export async function onEngines(suites: readonly Suite[], lanes: number, run: Run): Promise<void> {
-  // The engines of all lanes begin with this one's layers, and would otherwise each install the
-  // same packages.
+  // Build the images once on this machine's engine. Each lane's engine starts with those image
+  // layers, and would otherwise install the same packages again.
   if (lanes > 1 && suites.length >= MANY)
     await bringImages(["node13", "node", "box", "web", "nginx", "redis"]);
   const worlds = [];

@@ -7,41 +7,49 @@ import { type Count, type Result, sum } from "./count.ts";
 import type { Report } from "./reporter.ts";
 import type { Suite } from "./suites.ts";
 
-/** What all suites of a run have in common. */
+/** The options that all test suites of one `npm test` run share. */
 export interface Run {
   /** Mocha's options that select tests by their titles. */
   readonly filter: readonly string[];
-  /** Ends the current test of each suite. Its hooks still remove what it has made. */
+  /**
+   * Aborting this signal interrupts each suite's current test. Mocha's hooks still run and clean
+   * up.
+   */
   readonly signal: AbortSignal;
   /**
-   * Gets the result of each file when it is done. A file that is interrupted has one only if it had
-   * already failed.
+   * Called with each test file's result when the file finishes. An interrupted file reports a
+   * result only if one of its tests had already failed.
    */
   readonly onResult?: (result: Result) => void;
   /**
    * How long a suite may take to exit after its last hook.
-   * @default - 30 s, for ssh keeps an idle connection for 10
+   * @default - 30 s, because ssh keeps an idle connection open for 10 s
    */
   readonly exitMs?: number;
 }
 
-/** Where a suite runs. */
+/** Where a test suite runs, and where its output goes. */
 export interface SuiteSetting {
   /**
-   * The command that enters a world.
-   * @default - none: on this machine's engine
+   * The command prefix that runs the suite in a lane's isolated namespaces, with that lane's
+   * engine.
+   * @default - the suite uses this machine's engine
    */
   readonly inside?: readonly string[];
   /**
-   * Gets all of its output at its end, because others run beside it.
-   * @default - none: it writes to this terminal
+   * Called with the suite's whole output when it ends, so that parallel suites do not mix their
+   * output.
+   * @default - the suite writes directly to the terminal
    */
   readonly print?: (output: string) => void;
 }
 
 const POLL_MS = 1_000;
 
-/** Runs a suite in a process of its own, whose reporter appends the results to a file. */
+/**
+ * Runs a test suite in a separate mocha process. Mocha's reporter appends the results to a file,
+ * which this function polls.
+ */
 export async function runSuite(
   { files }: Suite,
   run: Run,
@@ -49,12 +57,13 @@ export async function runSuite(
 ): Promise<Count> {
   const { filter, signal, onResult, exitMs = 30_000 } = run;
   const folder = scratchFolder();
-  const [journal, log] = [join(folder, "reports"), join(folder, "log")];
+  const journal = join(folder, "reports");
+  const log = join(folder, "log");
   writeFileSync(journal, "");
   const output = place.print ? openSync(log, "w") : "inherit";
   const mocha = ["mocha", "--reporter", "test/runner/reporter.ts", ...filter, ...files];
-  // Signals of the terminal would end nsenter at once, and those of the reporter must reach only
-  // what mocha has started.
+  // Give mocha a separate session. Otherwise Ctrl-C would kill nsenter immediately, and the
+  // reporter's SIGINT would reach processes that mocha did not start.
   const [program = "", ...args] = place.inside
     ? [...place.inside, "setsid", "--wait", ...mocha]
     : mocha;
@@ -71,7 +80,8 @@ export async function runSuite(
       if (report !== "complete") add(report);
   };
   const polling = setInterval(collect, POLL_MS);
-  // The end of its input interrupts it, also if this process is killed.
+  // Closing mocha's stdin tells the reporter to stop the tests. The pipe also closes if the runner
+  // itself is killed.
   const interrupt = () => child.stdin?.end();
   signal.addEventListener("abort", interrupt);
   const [code, killedBy] = await once(child, "exit").finally(() => {
@@ -96,7 +106,7 @@ export async function runSuite(
   return sum(results);
 }
 
-/** Without a line that is still being written. */
+/** Reads the reports in the reporter's file, ignoring a last line that is still being written. */
 const reportsIn = (journal: string): Report[] =>
   readFileSync(journal, "utf8")
     .split("\n")

@@ -1,31 +1,44 @@
-/** Checks or test files that may run at the same time. */
+/**
+ * A group of test files or tool stages that run together. A run finishes one phase before it starts
+ * the next.
+ */
 export interface Phase {
-  /** Matches their names. */
+  /** Matches the names of the test files or tool stages that belong to the phase. */
   readonly has: RegExp;
   /**
-   * `checks` run one by one, `unit` in a process per lane, `lanes` with an engine per lane, `alone`
-   * one by one.
+   * How the phase runs:
+   * - `checks`: tool stages such as lint, in sequence
+   * - `unit`: test files in parallel, with one process per lane
+   * - `lanes`: test files in parallel, with one Docker engine per lane
+   * - `alone`: test files in sequence
    */
   readonly runs: "checks" | "unit" | "lanes" | "alone";
-  /** It needs neither an engine nor Pulumi, and so does not wait for the set-up. */
+  /**
+   * True if the phase needs neither Docker nor Pulumi, and so can run before the toolchain is set
+   * up.
+   */
   readonly isStatic?: true;
-  /** It fails within minutes, and that ends the run. */
+  /** True if the phase takes only minutes. A failure in such a phase skips all later phases. */
   readonly isQuick?: true;
 }
 
-/** In the order of a run. A name belongs to the last phase that matches it. */
+/**
+ * The phases in the order in which they run. A test file or stage belongs to the last phase that
+ * matches its name.
+ */
 const PHASES: readonly Phase[] = [
   { has: /^(lint|types)$/, runs: "checks", isStatic: true, isQuick: true },
   { has: /^test\/unit\//, runs: "unit", isQuick: true },
   { has: /^providers$/, runs: "checks" },
   { has: /^(?!test\/unit\/).*\.test\.ts$/, runs: "lanes" },
-  // Other suites compile Go, beside which the members of a large cluster miss their heartbeats.
+  // Run the fault tests in a separate phase. Other suites compile Go, and under that load the
+  // members of a large cluster miss their heartbeats.
   { has: /^test\/release\/faults\/(?!history)/, runs: "lanes" },
-  // Without KVM their machines need all processors.
+  // Run the VM tests one at a time, because without KVM the virtual machines need all CPUs.
   { has: /^test\/release\/vms\//, runs: "alone" },
 ];
 
-/** The phases that have any of these checks and files, each with its own. */
+/** Groups test files and tool stages by phase, and returns only the phases that are not empty. */
 export const phasesOf = (
   names: readonly string[],
 ): (Phase & { readonly names: readonly string[] })[] =>

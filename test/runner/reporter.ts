@@ -7,13 +7,17 @@ import { keepLogs } from "./evidence.ts";
 
 const PRINTED_LINES = 40;
 
-/** A line of the file in REPORT_FILE. `complete` is the last one, unless mocha ends early. */
+/**
+ * One JSON line in REPORT_FILE: a test file's result, or "complete". The last line is "complete"
+ * unless mocha exited early.
+ */
 export type Report = Result | "complete";
 
 /**
- * Mocha's spec output with each error immediately. Reports each file when the next one begins. The
- * last one waits for the end of the process, and so also answers for the removal of a shared
- * environment, and for handles that were left open.
+ * Extends mocha's spec reporter to print each error immediately and to write each test file's
+ * result to REPORT_FILE. A file's result is written when the next file starts. The last file's
+ * result is written at process exit, so it includes leaked handles and a failure to remove a shared
+ * environment.
  */
 export default class CountingReporter extends Mocha.reporters.Spec {
   constructor(runner: Mocha.Runner, options: Mocha.MochaOptions) {
@@ -38,7 +42,7 @@ export default class CountingReporter extends Mocha.reporters.Spec {
       current = begin(file);
     };
     const fail = (title: string, reason: string) => {
-      // Mocha would print the reason only at the end of the suite.
+      // Print the error now, because mocha would print it only at the end of the suite.
       console.log(reason.replace(/^/gm, "       "));
       suiteState.failures += 1;
       if (!suiteState.isInterrupted)
@@ -54,10 +58,9 @@ export default class CountingReporter extends Mocha.reporters.Spec {
     runner.on("fail", (test, error: Error) => {
       if (current.name === "") enter(test);
       const hasEngine = !test.file?.includes("/test/unit/") && !suiteState.isInterrupted;
-      fail(
-        test.fullTitle(),
-        [reasonOf(error), ...(hasEngine ? [`Logs: ${keepLogs()}`] : [])].join("\n"),
-      );
+      const lines = [reasonOf(error)];
+      if (hasEngine) lines.push(`Logs: ${keepLogs()}`);
+      fail(test.fullTitle(), lines.join("\n"));
     });
     runner.once("end", () => {
       onLeak((handles) =>
@@ -77,13 +80,16 @@ function write(report: Report): void {
   try {
     appendFileSync(process.env.REPORT_FILE ?? "/dev/null", `${JSON.stringify(report)}\n`);
   } catch (error) {
-    // A runner that was interrupted twice is gone with its file, and the hooks still have to clean
-    // up.
+    // After a second Ctrl-C the runner has exited and removed the report file. Ignore the write
+    // error, so that mocha's hooks can still clean up.
     if (!suiteState.isInterrupted) throw error;
   }
 }
 
-/** Ends this process and its children if it is still alive after EXIT_MS. */
+/**
+ * Reports the open handles, then stops mocha and its child processes, if mocha is still running
+ * EXIT_MS after its tests ended.
+ */
 function onLeak(tell: (handles: string) => void): void {
   setTimeout(() => {
     tell([...new Set(process.getActiveResourcesInfo())].join(", "));
@@ -93,9 +99,9 @@ function onLeak(tell: (handles: string) => void): void {
 }
 
 /**
- * When the runner closes this process's input, calls `stop` and interrupts the commands of the
- * current test. Mocha then runs the hooks that remove its environment; a signal would end it
- * without them.
+ * Calls `stop` and interrupts the current test's commands when the runner closes mocha's stdin.
+ * Mocha then still runs the hooks that remove the test's environment, which it would skip if a
+ * signal killed it.
  */
 function onInterruption(stop: () => void): void {
   process.on("SIGINT", () => {});
@@ -108,20 +114,22 @@ function onInterruption(stop: () => void): void {
 }
 
 /**
- * Linux gives each session as much processor time as all containers together (sched(7), autogroup),
- * and each suite is a session. Engines on practice nodes would then miss their own deadlines.
+ * Lowers the test suite's CPU priority, so that engines on practice nodes do not hit their
+ * timeouts. Each suite is a session, and Linux's autogroup scheduling (sched(7)) would give each
+ * session as much CPU time as all containers together.
  */
 function yieldToEngines(): void {
   try {
     writeFileSync("/proc/self/autogroup", "5");
   } catch {
-    // a kernel without autogroups, or another suite wrote its own a moment ago
+    // The write fails if the kernel has no autogroups, or if another suite set its priority a
+    // moment ago. The tests can run without the lower priority.
   }
 }
 
 /**
- * An error and its causes, and what a failed command had printed: Pulumi and `npm start` report on
- * standard output.
+ * Formats an error with its causes and the end of the failed command's stdout, because Pulumi and
+ * `npm start` report errors on stdout.
  */
 function reasonOf(error: Error & { readonly stdout?: string }): string {
   const printed = error.stdout?.trim().split("\n").slice(-PRINTED_LINES) ?? [];

@@ -5,28 +5,36 @@ import { Result } from "./count.ts";
 import { readStored, store } from "./stored.ts";
 
 /**
- * What a run takes of its checks and files: all, those without a result, those that failed, or
- * single tests.
+ * Selects what a test run executes: everything (`whole`), files without a result (`resume`), files
+ * that failed (`failed`), or tests whose title matches a pattern (`grep`).
  */
 export type Mode = "whole" | "resume" | "failed" | "grep";
 
 const Recorded = Result.extend({
   source: z.string().optional(),
-  /** Present if it is a rerun: the source with which it had failed. */
+  /**
+   * The code version at which the test file previously failed. Set only if this result is a rerun
+   * after a failure.
+   */
   failedAt: z.string().optional(),
 });
 
-/** A result as the summary shows it. */
+/** A test result for the summary. `isKept` is true if the result comes from an earlier run. */
 export type Shown = z.infer<typeof Recorded> & { readonly isKept?: true };
 
-/** The last result of each check and test file on one toolchain. */
+/** The latest recorded result of each test file and tool stage, for one toolchain. */
 export interface Results {
-  /** Whether this run has to run it. */
+  /** True if the current run must execute the named test file or stage. */
   readonly isDue: (name: string) => boolean;
-  /** Its result from an earlier run of the same source, if it has one. */
+  /**
+   * Returns the test file's or stage's result from an earlier run of the same code, if there is
+   * one.
+   */
   readonly kept: (name: string) => Shown | undefined;
   readonly record: (result: Result) => Shown;
-  /** How long its last run took, if that passed. */
+  /**
+   * Returns how long the test file or stage took in its last run, or undefined if that run failed.
+   */
   readonly seconds: (name: string) => number | undefined;
 }
 
@@ -42,10 +50,14 @@ export function resultsIn(folder: string, { source, toolchain }: Conditions, mod
   };
   return {
     kept,
-    isDue: (name) => (mode === "failed" ? hasFailed(name) : mode !== "resume" || !kept(name)),
+    isDue: (name) => {
+      if (mode === "failed") return hasFailed(name);
+      if (mode === "resume") return !kept(name);
+      return true;
+    },
     seconds: (name) => (hasFailed(name) ? undefined : last(name)?.seconds),
     record: (result) => {
-      // Some tests of a file say nothing about the others.
+      // --grep runs only some of a file's tests, so do not record that as the whole file's result.
       if (mode === "grep") return result;
       const { name } = result;
       const failedAt = hasFailed(name)

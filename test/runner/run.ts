@@ -24,7 +24,7 @@ import { summary } from "./summary.ts";
 const RESULTS = join(OWN, "test-results");
 const LAST_RUN = join(RESULTS, "last-run.json");
 
-/** Tools that only some checks and files need. */
+/** Extra tools to install, each with a pattern for the test files or stages that need them. */
 const TOOLS: readonly (readonly [RegExp, readonly Tool[]])[] = [
   [/^lint$/, ["shellcheck", "shfmt"]],
   [/integration\/podman/, ["podman", "catatonit"]],
@@ -58,7 +58,8 @@ await main(async () => {
     );
     const run: Run = { filter, signal, onResult: (result) => shown.push(results.record(result)) };
     const refused = due.flatMap((name) => refusalOf(name) ?? []);
-    // A pattern may match none of their tests.
+    // With --grep, do not fail the files that cannot run on this machine, because the pattern may
+    // match none of their tests.
     if (mode !== "grep") shown.push(...refused.map(results.record));
     const possible = due.filter((name) => !refused.some((each) => each.name === name));
     await runPhase(phase, possible, durationsBy(results), lanes, run);
@@ -68,18 +69,18 @@ await main(async () => {
   if (args.savesDurations) saveDurations(shown);
   console.log(summary(shown, selected.length, process.uptime()));
   if (signal.aborted) {
-    console.log(
-      mode === "grep"
-        ? "interrupted"
-        : `interrupted; to go on: npm test -- --${mode === "failed" ? mode : "resume"}`,
-    );
+    const flag = mode === "failed" ? "--failed" : "--resume";
+    console.log(mode === "grep" ? "interrupted" : `interrupted; to go on: npm test -- ${flag}`);
     return INTERRUPTED;
   }
   const { passed, failures } = sum(shown);
   return failures.length > 0 || passed === 0 ? 1 : 0;
 });
 
-/** Remembers the stages of a run, so that `--resume` alone continues it. */
+/**
+ * Returns the stages to run, and stores them so that a later `--resume` without arguments can
+ * continue the same run.
+ */
 function stagesOf({ stages, mode }: Arguments): readonly string[] {
   if (stages) {
     if (mode === "whole" || mode === "resume") store(LAST_RUN, stages);

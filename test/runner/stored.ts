@@ -3,7 +3,10 @@ import { dirname } from "node:path";
 import type * as z from "zod";
 import { SetupError } from "../../toolchain/step.ts";
 
-/** Reads a JSON file of the runner; undefined if there is none. */
+/**
+ * Reads and validates one of the test runner's JSON files. Returns undefined if the file does not
+ * exist.
+ */
 export function readStored<T>(file: string, schema: z.ZodType<T>): T | undefined {
   try {
     return schema.parse(JSON.parse(readFileSync(file, "utf8")));
@@ -14,7 +17,7 @@ export function readStored<T>(file: string, schema: z.ZodType<T>): T | undefined
   }
 }
 
-/** Writes a JSON file, whole or not at all: a run may be killed at any moment. */
+/** Writes a JSON file atomically, because a test run may be killed at any moment. */
 export function store(file: string, value: unknown): void {
   const partial = `${file}.${process.pid}`;
   mkdirSync(dirname(file), { recursive: true });

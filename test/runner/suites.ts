@@ -9,7 +9,7 @@ import type { Result } from "./count.ts";
 import type { Durations } from "./durations.ts";
 import { FILES_OF, SHARING } from "./tiers.ts";
 
-/** Test files that run in one process, in this order. */
+/** A list of test files that run in order in one mocha process. */
 export interface Suite {
   readonly name: string;
   readonly files: readonly string[];
@@ -21,7 +21,10 @@ const needsHistory = () =>
     ? undefined
     : "this clone lacks the history (git fetch --unshallow)";
 
-/** What some files need, which not every machine or clone has. */
+/**
+ * The test files that need root, Go or the git history. Each function returns why its file cannot
+ * run on this machine, or undefined if it can.
+ */
 const NEEDS: Readonly<Record<string, () => string | undefined>> = {
   "test/release/integration/python.test.ts": () =>
     which("go") ? undefined : "no Go, with which the toolchain for Python is built",
@@ -33,7 +36,7 @@ const NEEDS: Readonly<Record<string, () => string | undefined>> = {
   "test/release/released/older.test.ts": needsHistory,
 };
 
-/** The checks and test files of stages, files and patterns of files. */
+/** Expands stage names and file patterns into a list of tool stages and test files. */
 export function namesOf(selected: readonly string[]): string[] {
   const patterns = selected
     .filter((each) => !(each in CHECKS))
@@ -43,8 +46,8 @@ export function namesOf(selected: readonly string[]): string[] {
 }
 
 /**
- * The suites of these files, the longest first, so that the lanes end at the same time. One that
- * was never measured may be long.
+ * Groups test files into suites, sorted longest first so that all lanes finish at about the same
+ * time. A suite that was never measured is assumed to be the longest.
  */
 export function suitesOf(selected: readonly string[], durations: Durations): Suite[] {
   const files = selected.toSorted((a, b) => basename(a).localeCompare(basename(b), "en"));
@@ -55,15 +58,18 @@ export function suitesOf(selected: readonly string[], durations: Durations): Sui
     .sort((a, b) => seconds(b) - seconds(a));
 }
 
-/** A file runs alone, unless it shares an environment. */
+/**
+ * Returns the name of a test file's suite. Files that share an environment form one suite, and
+ * every other file is a suite by itself.
+ */
 function suiteOf(file: string): string {
   const folder = basename(dirname(file));
   return SHARING.includes(folder) ? folder : file;
 }
 
 /**
- * Divides unit tests into suites of equal duration. Most take less time than the start of a
- * process.
+ * Divides the unit test files into `count` suites of about equal duration. A process per file would
+ * be slower, because most files run faster than a process starts.
  */
 export function sharesOf(files: readonly string[], count: number, durations: Durations): Suite[] {
   const shares = Array.from({ length: Math.min(count, files.length) }, () => ({
@@ -83,8 +89,8 @@ export function sharesOf(files: readonly string[], count: number, durations: Dur
 }
 
 /**
- * The failure of a file that cannot run here. Known only after the set-up, which chooses the engine
- * and may install Go.
+ * Returns a failed result for a test file that cannot run on this machine, or undefined if it can
+ * run. Call this only after the toolchain setup, which chooses the engine and may install Go.
  */
 export function refusalOf(name: string): Result | undefined {
   const reason = NEEDS[name]?.();

@@ -1,12 +1,13 @@
 import { show, sum } from "./count.ts";
 import type { Shown } from "./results.ts";
 
-/** Quicker files have no row. */
+/** The summary lists a test file's duration only if it took at least this many seconds. */
 const SHOWN_SEC = 5;
 
 /**
- * Lines of each end of a reason: an assertion says it first, Pulumi last. The full reason is
- * printed above.
+ * How many lines the summary keeps from both the start and the end of a long error. An assertion
+ * states the cause first, while Pulumi states it last. The full error was already printed when the
+ * test failed.
  */
 const LINES = 25;
 const ends = (lines: readonly string[]): readonly string[] =>
@@ -19,8 +20,8 @@ function rerunOf({ name, failures, failedAt, source }: Shown): string[] {
 }
 
 /**
- * Times, slowest first; failures with reasons; what is not a first result of this run; and the
- * count.
+ * Formats the summary of a test run: durations (slowest first), failures with their errors, notes
+ * on reruns and reused results, and the totals.
  */
 export function summary(results: readonly Shown[], selected: number, runSec: number): string {
   const times = results
@@ -35,11 +36,9 @@ export function summary(results: readonly Shown[], selected: number, runSec: num
     [`✘ ${title}`, ...ends(reason.split("\n"))].join("\n    "),
   );
   const kept = results.filter(({ isKept }) => isKept).length;
-  const origins = [
-    `${results.length - kept} ran in ${runSec.toFixed(0)} s`,
-    ...(kept > 0 ? [`${kept} kept from an earlier run of the same code`] : []),
-    ...(selected > results.length ? [`${selected - results.length} not run`] : []),
-  ];
+  const origins = [`${results.length - kept} ran in ${runSec.toFixed(0)} s`];
+  if (kept > 0) origins.push(`${kept} kept from an earlier run of the same code`);
+  if (selected > results.length) origins.push(`${selected - results.length} not run`);
   const notes = [...results.flatMap(rerunOf), `files and checks: ${origins.join(", ")}`];
   return ["", ...times, "", ...failed, ...notes, show(count)].join("\n");
 }

@@ -1,10 +1,13 @@
 /**
- * The folders of test/gate and test/full whose files share one environment. Those of one name run
- * in one process.
+ * The folders in test/gate and test/full whose test files share one environment. All files in
+ * folders of the same name run in one process.
  */
 export const SHARING = ["single-host", "overlay", "swarm", "own-hosts"];
 
-/** The stages that are test files, from all tiers. Each is also a command: `npm test -- faults`. */
+/**
+ * The test file patterns of each stage, across all tiers. A stage can be run by name, as in
+ * `npm test -- faults`.
+ */
 export const FILES_OF: Readonly<Record<string, readonly string[]>> = {
   unit: ["test/unit/**/*.test.ts"],
   integration: ["test/gate/*.test.ts", "test/*/{integration,single-host}/*.test.ts"],
@@ -18,8 +21,8 @@ export const FILES_OF: Readonly<Record<string, readonly string[]>> = {
 const QUICK = ["lint", "types", "unit"];
 
 /**
- * What `npm test` runs: without an option, and with `--gate`, `--all` and `--release`
- * (CONTRIBUTING.md).
+ * The stages and files that `npm test` runs without an option (`usual`), and with `--gate`, `--all`
+ * or `--release`. See CONTRIBUTING.md.
  */
 export const TIERS = {
   usual: [...QUICK, "test/gate/labs.test.ts", "test/gate/overlay/overlay.test.ts"],

@@ -1,11 +1,12 @@
-// Package common holds what local and remote commands share.
+// Package common holds the inputs and the output recording that local and remote commands share.
 package common
 
 import (
 	"github.com/pulumi/pulumi-go-provider/infer"
 )
 
-// LifecycleInputs say what to run when.
+// LifecycleInputs are the commands to run when the resource is created, updated or deleted, and the
+// triggers that replace the resource.
 type LifecycleInputs struct {
 	Triggers *[]any  `pulumi:"triggers,optional" provider:"replaceOnChanges"`
 	Create   *string `pulumi:"create,optional"`
@@ -13,7 +14,8 @@ type LifecycleInputs struct {
 	Delete   *string `pulumi:"delete,optional"`
 }
 
-// OnUpdate is the command that an update runs, or nil.
+// OnUpdate returns the command that an update runs: the update command, otherwise the create
+// command, or nil if neither is set.
 func (in LifecycleInputs) OnUpdate() *string {
 	if in.Update != nil {
 		return in.Update
@@ -21,20 +23,21 @@ func (in LifecycleInputs) OnUpdate() *string {
 	return in.Create
 }
 
-// ProcessInputs are what every run of a command is given.
+// ProcessInputs configure the environment variables and standard input of every run of a command.
 type ProcessInputs struct {
 	Environment            map[string]string `pulumi:"environment,optional"`
 	Stdin                  *string           `pulumi:"stdin,optional"`
 	AddPreviousOutputInEnv *bool             `pulumi:"addPreviousOutputInEnv,optional"`
 }
 
-// Outputs are what the last create or update wrote, less one final newline.
+// Outputs hold the stdout and stderr of the last create or update, without the final newline.
 type Outputs struct {
 	Stdout string `pulumi:"stdout"`
 	Stderr string `pulumi:"stderr"`
 }
 
-// PreviousOutput is the part of a command's environment that carries what the last one wrote.
+// PreviousOutput returns the environment variables that pass the previous command's stdout and
+// stderr to the next command.
 func (in ProcessInputs) PreviousOutput(last Outputs) map[string]string {
 	env := map[string]string{}
 	if in.AddPreviousOutputInEnv != nil && !*in.AddPreviousOutputInEnv {
@@ -49,8 +52,9 @@ func (in ProcessInputs) PreviousOutput(last Outputs) map[string]string {
 	return env
 }
 
-// LogLevels are the values of a Logging enum. The type itself exists once in each package, because its token
-// (command:local:Logging, command:remote:Logging) is made from the package's name.
+// LogLevels returns the values of a Logging enum. The local and remote packages each define a
+// Logging type, because the schema token (command:local:Logging, command:remote:Logging) is derived
+// from the Go package's name.
 func LogLevels[T ~string]() []infer.EnumValue[T] {
 	return []infer.EnumValue[T]{
 		{Name: "stdout", Value: "stdout", Description: "Capture stdout in logs but not stderr"},

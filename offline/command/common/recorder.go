@@ -11,20 +11,21 @@ import (
 	p "github.com/pulumi/pulumi-go-provider"
 )
 
-// A Recorder keeps what a command writes, and passes it on to the log line by line as it comes.
+// A Recorder stores a command's output, and forwards the output to Pulumi's log line by line.
 type Recorder struct {
 	mu                   sync.Mutex
 	stdout, stderr       bytes.Buffer
-	both                 bytes.Buffer // in the order of arrival, for error messages
-	line                 []byte       // the end of the log, not yet a whole line
+	both                 bytes.Buffer // stdout and stderr interleaved, for error messages
+	line                 []byte       // output that waits for a newline before it is logged
 	logLine              func(string)
 	logStdout, logStderr bool
 }
 
-// maxLine is the length of a logged line at which the original stops reading, so that the command never ends.
+// maxLine is the length of a logged line at which the official provider stops reading, so that the
+// command hangs forever. The Recorder imitates this bug.
 const maxLine = 64 << 10
 
-// Record starts a recording; without a level, both streams are logged.
+// Record returns a new Recorder. If level is nil, both stdout and stderr are logged.
 func Record[T ~string](ctx context.Context, level *T) *Recorder {
 	logged := func(stream T) bool { return level == nil || *level == stream || *level == "stdoutAndStderr" }
 	return &Recorder{
@@ -38,10 +39,10 @@ type writerFunc func([]byte) (int, error)
 
 func (f writerFunc) Write(data []byte) (int, error) { return f(data) }
 
-// Stdout is where the command's standard output goes.
+// Stdout returns the writer for the command's standard output.
 func (r *Recorder) Stdout() io.Writer { return r.writer(&r.stdout, r.logStdout) }
 
-// Stderr is where the command's standard error goes.
+// Stderr returns the writer for the command's standard error.
 func (r *Recorder) Stderr() io.Writer { return r.writer(&r.stderr, r.logStderr) }
 
 func (r *Recorder) writer(stream *bytes.Buffer, logged bool) io.Writer {
@@ -73,7 +74,8 @@ func (r *Recorder) log(data []byte) {
 	}
 }
 
-// Finish ends the recording of a command that ended with err.
+// Finish logs any incomplete last line and returns the recorded output. If the command failed (err
+// is not nil), Finish returns an error that quotes the command and its output instead.
 func (r *Recorder) Finish(command string, err error) (Outputs, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -11,7 +11,7 @@ import (
 	"github.com/pulumi/pulumi/sdk/v3/go/common/resource"
 )
 
-// collect picks up the files that the inputs ask for.
+// collect stores the files that match assetPaths and archivePaths in the command's outputs.
 func collect(dir string, in baseInputs, out *baseOutputs) error {
 	if in.AssetPaths != nil {
 		assets, err := find(dir, in.AssetPaths)
@@ -39,7 +39,8 @@ func collect(dir string, in baseInputs, out *baseOutputs) error {
 	return nil
 }
 
-// find lists the files below dir that the patterns name. They are taken in order; one that starts with "!" excludes.
+// find returns the files below dir that match the glob patterns. The last matching pattern wins,
+// and a pattern that starts with "!" excludes files.
 func find(dir string, patterns []string) (map[string]*resource.Asset, error) {
 	globs := make([]glob.Glob, len(patterns))
 	for i, pattern := range patterns {

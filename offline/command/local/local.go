@@ -14,10 +14,10 @@ import (
 	"dockernet/offline/command/common"
 )
 
-// Logging says which streams go to the log.
+// Logging selects which of a command's output streams are written to Pulumi's log.
 type Logging string
 
-// Values makes Logging an enum.
+// Values lists the allowed values, which makes Logging an enum in the provider's schema.
 func (Logging) Values() []infer.EnumValue[Logging] { return common.LogLevels[Logging]() }
 
 type baseInputs struct {
@@ -38,13 +38,13 @@ type baseOutputs struct {
 // Command is the resource command:local:Command.
 type Command struct{}
 
-// CommandInputs are its inputs.
+// CommandInputs are the inputs of command:local:Command.
 type CommandInputs struct {
 	common.LifecycleInputs
 	baseInputs
 }
 
-// CommandOutputs are its outputs.
+// CommandOutputs are the outputs of command:local:Command.
 type CommandOutputs struct {
 	CommandInputs
 	baseOutputs
@@ -62,7 +62,8 @@ func (Command) Create(
 	return infer.CreateResponse[CommandOutputs]{ID: id, Output: state}, err
 }
 
-// Update runs the update command, or else the create command, or else nothing.
+// Update runs the update command, or the create command if no update command is set. If neither is
+// set, nothing runs.
 func (Command) Update(
 	ctx context.Context, req infer.UpdateRequest[CommandInputs, CommandOutputs],
 ) (infer.UpdateResponse[CommandOutputs], error) {
@@ -86,19 +87,19 @@ func (Command) Delete(ctx context.Context, req infer.DeleteRequest[CommandOutput
 // Run is the function command:local:run.
 type Run struct{}
 
-// RunInputs are its inputs.
+// RunInputs are the inputs of command:local:run.
 type RunInputs struct {
 	baseInputs
 	Command string `pulumi:"command"`
 }
 
-// RunOutputs are its outputs.
+// RunOutputs are the outputs of command:local:run.
 type RunOutputs struct {
 	RunInputs
 	baseOutputs
 }
 
-// Invoke runs the command, at every preview too.
+// Invoke runs the command. Unlike a resource's command, it also runs during every preview.
 func (Run) Invoke(
 	ctx context.Context, req infer.FunctionRequest[RunInputs],
 ) (infer.FunctionResponse[RunOutputs], error) {
@@ -107,7 +108,7 @@ func (Run) Invoke(
 	return infer.FunctionResponse[RunOutputs]{Output: out}, err
 }
 
-// run replaces what out holds of the last command.
+// run executes the command, and overwrites the previous command's results in out.
 func run(ctx context.Context, command string, in baseInputs, out *baseOutputs) error {
 	args := append(in.Interpreter[:len(in.Interpreter):len(in.Interpreter)], command)
 	if len(in.Interpreter) == 0 {

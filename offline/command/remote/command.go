@@ -14,16 +14,16 @@ import (
 	"dockernet/offline/command/common"
 )
 
-// Logging says which streams go to the log.
+// Logging selects which of a command's output streams are written to Pulumi's log.
 type Logging string
 
-// Values makes Logging an enum.
+// Values lists the allowed values, which makes Logging an enum in the provider's schema.
 func (Logging) Values() []infer.EnumValue[Logging] { return common.LogLevels[Logging]() }
 
 // Command is the resource command:remote:Command.
 type Command struct{}
 
-// CommandInputs are its inputs.
+// CommandInputs are the inputs of command:remote:Command.
 type CommandInputs struct {
 	common.LifecycleInputs
 	common.ProcessInputs
@@ -31,13 +31,13 @@ type CommandInputs struct {
 	Connection *Connection `pulumi:"connection" provider:"secret"`
 }
 
-// CommandOutputs are its outputs.
+// CommandOutputs are the outputs of command:remote:Command.
 type CommandOutputs struct {
 	CommandInputs
 	common.Outputs
 }
 
-// Create runs the create command, if there is one; without one, nobody dials the host.
+// Create runs the create command. If no create command is set, no SSH connection is opened.
 func (Command) Create(
 	ctx context.Context, req infer.CreateRequest[CommandInputs],
 ) (infer.CreateResponse[CommandOutputs], error) {
@@ -49,8 +49,9 @@ func (Command) Create(
 	return infer.CreateResponse[CommandOutputs]{ID: id, Output: state}, err
 }
 
-// Update runs the update command, or else the create command, or else nothing. Every changed input comes here, the
-// connection and the delete command too; only triggers replace.
+// Update runs the update command, or the create command if no update command is set. A change of
+// any input causes an update, even of the connection or the delete command. Only a change of
+// triggers replaces the resource.
 func (Command) Update(
 	ctx context.Context, req infer.UpdateRequest[CommandInputs, CommandOutputs],
 ) (infer.UpdateResponse[CommandOutputs], error) {
@@ -62,7 +63,8 @@ func (Command) Update(
 	return infer.UpdateResponse[CommandOutputs]{Output: state}, err
 }
 
-// Delete runs the delete command, if there is one, over the connection of the last create or update.
+// Delete runs the delete command, if one is set, using the connection settings that the last create
+// or update recorded in the Pulumi state.
 func (Command) Delete(ctx context.Context, req infer.DeleteRequest[CommandOutputs]) (infer.DeleteResponse, error) {
 	var err error
 	if command := req.State.Delete; command != nil {
@@ -71,8 +73,9 @@ func (Command) Delete(ctx context.Context, req infer.DeleteRequest[CommandOutput
 	return infer.DeleteResponse{}, err
 }
 
-// run replaces the outputs. Once the command has started it is not tied to ctx, as in the original: a cancelled
-// update waits for it and records what it did.
+// run executes the command over SSH and overwrites the outputs. As in the official provider, a
+// command that has started ignores ctx: a cancelled update waits for the command and records its
+// output.
 func (c *CommandOutputs) run(ctx context.Context, command string) error {
 	client, err := c.Connection.Dial(ctx)
 	if err != nil {
@@ -93,7 +96,7 @@ func (c *CommandOutputs) run(ctx context.Context, command string) error {
 	}
 	for name, value := range c.PreviousOutput(c.Outputs) {
 		if err := session.Setenv(name, value); err != nil {
-			p.GetLogger(ctx).Warning(refused(name)) // the user did not ask for it: carry on
+			p.GetLogger(ctx).Warning(refused(name)) // Only warn: the user did not set the variable.
 		}
 	}
 	if c.Stdin != nil {

@@ -36,7 +36,7 @@ type endpoint struct {
 	HostKey            *string  `pulumi:"hostKey,optional"`
 }
 
-// Annotate sets the defaults.
+// Annotate declares the default values of the SSH connection settings in the provider's schema.
 func (e *endpoint) Annotate(a infer.Annotator) {
 	a.SetDefault(&e.User, defaultUser)
 	a.SetDefault(&e.Port, defaultPort)
@@ -44,10 +44,10 @@ func (e *endpoint) Annotate(a infer.Annotator) {
 	a.SetDefault(&e.PerDialTimeout, defaultPerDialTimeout)
 }
 
-// ProxyConnection is the way to a bastion host.
+// ProxyConnection holds the SSH settings for a bastion host.
 type ProxyConnection struct{ endpoint }
 
-// Connection is the way to a host, through a bastion host or straight.
+// Connection holds the SSH settings for a host, which is reached directly or through a bastion.
 type Connection struct {
 	endpoint
 	Proxy *ProxyConnection `pulumi:"proxy,optional"`
@@ -64,7 +64,8 @@ func (e *endpoint) address() string {
 	return net.JoinHostPort(e.Host, strconv.Itoa(int(or(e.Port, defaultPort))))
 }
 
-// clientConfig may open a connection to an SSH agent, which done closes.
+// clientConfig builds the SSH client configuration. It may connect to an SSH agent, so the caller
+// must call done to close that connection.
 func (e *endpoint) clientConfig() (config *ssh.ClientConfig, done func(), err error) {
 	done = func() {}
 	config = &ssh.ClientConfig{
@@ -78,8 +79,9 @@ func (e *endpoint) clientConfig() (config *ssh.ClientConfig, done func(), err er
 			return nil, done, fmt.Errorf("failed to parse host key: %w", err)
 		}
 		config.HostKeyCallback = ssh.FixedHostKey(key)
-		// For an RSA key this offers ssh-rsa only, SHA-1, which no current sshd accepts. The original does the same;
-		// a pin that works here and not there would be worse than one that works in neither.
+		// For a pinned RSA host key this offers only ssh-rsa (SHA-1), which no current sshd
+		// accepts. The official provider has the same bug. Keep the bug, or a pinned key would work
+		// in our tests and fail for users.
 		config.HostKeyAlgorithms = []string{key.Type()}
 	}
 	if e.PrivateKey != nil {
@@ -115,7 +117,8 @@ func (e *endpoint) clientConfig() (config *ssh.ClientConfig, done func(), err er
 	return config, done, nil
 }
 
-// Dial connects, through the bastion host if there is one, and tries again as often as the limits allow.
+// Dial opens the SSH connection, through the bastion host if one is set. It retries a failed
+// attempt up to dialErrorLimit times.
 func (c *Connection) Dial(ctx context.Context) (*ssh.Client, error) {
 	config, done, err := c.clientConfig()
 	defer done()
@@ -140,7 +143,8 @@ func (c *Connection) Dial(ctx context.Context) (*ssh.Client, error) {
 		return nil, fmt.Errorf("proxy: %w", err)
 	}
 	client, err := retried(ctx, "Dial from proxy", c.DialErrorLimit, func() (*ssh.Client, error) {
-		// Like the original, without a time limit: it waits for as long as the kernel of the bastion host does, which is minutes.
+		// Like the official provider, dial without a timeout. An unreachable host therefore blocks
+		// for minutes, until the bastion host's kernel gives up.
 		conn, err := proxy.DialContext(ctx, "tcp", c.address())
 		if err != nil {
 			return nil, err
@@ -162,8 +166,9 @@ func (c *Connection) Dial(ctx context.Context) (*ssh.Client, error) {
 	return client, nil
 }
 
-// retried calls dial until it succeeds, or has failed more than limit times; a limit of -1 is none. The pauses are
-// those of retry.Until: 0.1 s at first, 5 s at most, 11 s altogether for ten.
+// retried calls dial until it succeeds or has failed more than limit times. A limit of -1 means
+// unlimited. retry.Until sets the pauses: they grow from 0.1 s to at most 5 s, and ten pauses take
+// 11 s in total.
 func retried(
 	ctx context.Context, what string, limit *int, dial func() (*ssh.Client, error),
 ) (*ssh.Client, error) {

@@ -18,10 +18,11 @@ import (
 	"github.com/pulumi/pulumi/sdk/v3/go/common/resource"
 )
 
-// CopyToRemote is the resource command:remote:CopyToRemote. It has no Delete: what it copied stays.
+// CopyToRemote is the resource command:remote:CopyToRemote. It has no Delete method, so the copied
+// files stay on the host when the resource is deleted.
 type CopyToRemote struct{}
 
-// CopyToRemoteInputs are its inputs.
+// CopyToRemoteInputs are the inputs of command:remote:CopyToRemote.
 type CopyToRemoteInputs struct {
 	Connection *Connection          `pulumi:"connection" provider:"secret"`
 	Triggers   *[]any               `pulumi:"triggers,optional" provider:"replaceOnChanges"`
@@ -29,7 +30,7 @@ type CopyToRemoteInputs struct {
 	RemotePath string               `pulumi:"remotePath"`
 }
 
-// CopyToRemoteOutputs are its outputs.
+// CopyToRemoteOutputs are the outputs of command:remote:CopyToRemote.
 type CopyToRemoteOutputs struct{ CopyToRemoteInputs }
 
 func (in CopyToRemoteInputs) hash() string {
@@ -39,7 +40,8 @@ func (in CopyToRemoteInputs) hash() string {
 	return in.Source.Asset.Hash
 }
 
-// Check accepts a file, a text, and a folder or archive file.
+// Check validates the source, which must be a file asset, a text asset, or an archive that is given
+// as the path of a folder or archive file.
 func (CopyToRemote) Check(
 	ctx context.Context, req infer.CheckRequest,
 ) (infer.CheckResponse[CopyToRemoteInputs], error) {
@@ -62,7 +64,7 @@ func (CopyToRemote) Check(
 	return infer.CheckResponse[CopyToRemoteInputs]{Inputs: inputs, Failures: failures}, err
 }
 
-// Create copies.
+// Create copies the source to the remote host, except during a preview.
 func (CopyToRemote) Create(
 	ctx context.Context, req infer.CreateRequest[CopyToRemoteInputs],
 ) (infer.CreateResponse[CopyToRemoteOutputs], error) {
@@ -77,7 +79,8 @@ func (CopyToRemote) Create(
 	return response, err
 }
 
-// Update copies again if the source or the destination changed; another connection alone is no reason to.
+// Update copies the source again if its content or the remote path changed. A change of only the
+// connection copies nothing.
 func (CopyToRemote) Update(
 	ctx context.Context, req infer.UpdateRequest[CopyToRemoteInputs, CopyToRemoteOutputs],
 ) (infer.UpdateResponse[CopyToRemoteOutputs], error) {
@@ -124,7 +127,7 @@ func copyText(remote *sftp.Client, text, dest string) error {
 	return write(remote, dest, strings.NewReader(text))
 }
 
-// copyPath copies what is at source:
+// copyPath copies a local file or folder to the remote host. The table shows where the copy lands:
 //
 //	source | dest is a folder     | dest does not exist  | dest is a file
 //	-------|----------------------|----------------------|---------------

@@ -57,7 +57,8 @@ func TestClientConfig(t *testing.T) {
 		t.Error(config, err)
 	}
 
-	// The trap that the original has: an RSA pin asks for a signature that sshd no longer makes.
+	// As in the official provider, pinning an RSA host key requests an ssh-rsa (SHA-1) signature,
+	// which current sshd versions refuse.
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
 	if err != nil {
 		t.Fatal(err)
@@ -85,7 +86,8 @@ func TestClientConfig(t *testing.T) {
 
 func ptr[T any](value T) *T { return &value }
 
-// TestCopyPath runs the table in copyPath's comment against an SFTP server that serves this machine's files.
+// TestCopyPath tests each cell of the table in copyPath's comment, against an in-process SFTP
+// server that serves local files.
 func TestCopyPath(t *testing.T) {
 	const replaced, kept = "new", "old"
 	cases := []struct{ source, dest, lands string }{

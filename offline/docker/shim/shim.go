@@ -1,5 +1,5 @@
-// Package shim is the door to the Terraform provider's internal package: its own path lies below the provider's, which
-// is what Go asks of an importer.
+// Package shim gives access to the Terraform provider's internal package. Go allows that import
+// because the shim's module path is below the provider's module path.
 package shim
 
 import (
@@ -9,14 +9,15 @@ import (
 	"github.com/terraform-providers/terraform-provider-docker/internal/provider"
 )
 
-// NewProvider returns a fresh copy of the Terraform provider; its maps may be changed.
+// NewProvider returns a new instance of the Terraform provider, which the caller may modify.
 func NewProvider(version string) *schema.Provider { return provider.New(version)() }
 
-// Client returns the engine's client from what the provider hands to its resources.
+// Client returns the Docker client from the meta value that the provider passes to its resources.
 func Client(meta any) *client.Client { return meta.(*provider.ProviderConfig).DockerClient }
 
-// RecordContainer writes an inspected container into its state (../../edits.ts).
+// RecordContainer copies the result of a container inspection into the resource's state. The
+// function is patched into the Terraform provider by offline/edits.ts.
 var RecordContainer = provider.RecordContainer
 
-// ErrUnhealthy is the error of a container that is not healthy in time.
+// ErrUnhealthy is the error for a container that does not become healthy before the timeout.
 var ErrUnhealthy = provider.ErrUnhealthy

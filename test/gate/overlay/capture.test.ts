@@ -13,7 +13,7 @@ import { runOn } from "../../support/environment/onNode.ts";
 import { sharedEnvironment } from "../../support/environment/overlay.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
-describe("lab capture, here and on practice nodes", function () {
+describe("lab capture on the workstation and on practice nodes", function () {
   this.timeout(400_000);
   const folder = scratchFolder();
   const file = join(folder, "ping.pcapng");
@@ -32,7 +32,7 @@ describe("lab capture, here and on practice nodes", function () {
       .map((line) => JSON.parse(line));
   }
 
-  it("follows a ping through the tunnel and back, into a file that tcpdump and lab graph read", async () => {
+  it("traces a ping and its reply through the VXLAN tunnel, and writes a file that tcpdump and lab graph can read", async () => {
     const packets = await captured("test12", "test13", "--ping", "--pcap", file);
     const way = ["container:test12@docker-node1", "network:demo@docker-node1", "host:docker-node1"];
     way.push("host:docker-node2", "network:demo@docker-node2", "container:test13@docker-node2");
@@ -55,7 +55,7 @@ describe("lab capture, here and on practice nodes", function () {
     assert.equal(stdout.match(/"packet":/g)?.length, packets.flatMap(({ hops }) => hops).length);
   });
 
-  it("shows the address before and after NAT, and where isolation ends a packet", async () => {
+  it("marks the hop where NAT changes a packet, and shows the last hop of a packet that isolation drops", async () => {
     const [request, ...more] = await captured(
       "test5",
       "outside",
@@ -73,7 +73,7 @@ describe("lab capture, here and on practice nodes", function () {
     );
   });
 
-  it("does not capture its own connection to a host", async () => {
+  it("captures etcd's traffic on a host, but not its own SSH connection", async () => {
     const ends = (await captured("host:docker-node1", "--seconds", "2")).flatMap(({ hops }) =>
       hops.map(({ source }) => source),
     );
@@ -83,7 +83,7 @@ describe("lab capture, here and on practice nodes", function () {
     );
   });
 
-  it("refuses a wrong filter, an existing file and a host without tcpdump, each in one line", async () => {
+  it("refuses an invalid filter, an existing output file and a host without tcpdump, each with a one-line error", async () => {
     const kept = readFileSync(file);
     await runOn(lab, 2, "mv", "/usr/bin/tcpdump", "/tmp/");
     try {
@@ -102,7 +102,7 @@ describe("lab capture, here and on practice nodes", function () {
   });
 
   for (const signal of ["SIGINT", "SIGKILL"] as const) {
-    it(`leaves no process after ${signal}`, async () => {
+    it(`leaves no tcpdump process running after ${signal}`, async () => {
       const running = () =>
         processes().filter(
           ({ program, command }) => program === "tcpdump" && /port (4789|9)\)/.test(command.join()),

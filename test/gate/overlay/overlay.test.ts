@@ -17,7 +17,7 @@ import { imagesFrom } from "../../support/images/origin.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
-/** An engine verifies a registry's certificate against this file. */
+/** The CA bundle that a Docker engine needs to verify a registry's TLS certificate. */
 const CA_BUNDLE = "/etc/ssl/certs/ca-certificates.crt";
 
 describe("an environment with the overlay lab, on practice nodes", function () {
@@ -51,12 +51,12 @@ describe("an environment with the overlay lab, on practice nodes", function () {
     );
   });
 
-  it("keeps a container that gets the name which a check is about to try", () =>
+  it("does not remove a user's container that takes the name which the duplicate-name check is about to use", () =>
     keepsLatecomer(lab, "duplicate"));
 
-  it("has no problem for lab doctor, except that two members tolerate no failure", async () => {
+  it("passes lab doctor, with one warning that two etcd members tolerate no failure", async () => {
     const findings = await runDoctor(lab.name, lab.env);
-    // Direct routing depends on this machine's engine.
+    // Ignore the direct-routing finding, which depends on the test machine's Docker engine.
     const [warning, ...others] = findings
       .filter(({ level, id }) => level !== "ok" && id !== "direct-routing")
       .map(({ on, what }) => `${on}: ${what}`);
@@ -65,7 +65,7 @@ describe("an environment with the overlay lab, on practice nodes", function () {
     for (const name of NODES) assert.ok(findings.some(({ on }) => on === name));
   });
 
-  it("is shown by lab inspect: hosts, members, networks, containers, and endpoints on the overlay", async () => {
+  it("lab inspect lists the hosts, etcd members, networks, containers and overlay endpoints", async () => {
     const found = await inspect(lab.name, await lab.outputs());
     const label = `label=dockernet.stack=${lab.name}`;
     const here = (await run("docker", ["ps", "--format", "{{.Names}}", "--filter", label]))
@@ -100,11 +100,11 @@ describe("an environment with the overlay lab, on practice nodes", function () {
     }
   });
 
-  it("has no fault for lab explain, whatever the object", async () => {
+  it("lab explain reports no fault for any object", async () => {
     assert.deepEqual(await accusations(lab.name, await lab.outputs()), []);
   });
 
-  it("is explained by lab explain: the route of its containers' packets", async () => {
+  it("lab explain shows that an overlay container's packets use VXLAN and a bridge container's use NAT", async () => {
     const { text } = await explain(lab.name, await lab.outputs(), "test12");
     assert.match(text, /^test12 .*container .*docker-node1\b.* overlay\b.* running$/m);
     assert.match(text, /vxlan0 .*VXLAN \d+.*\n.*\n.* in UDP to \S+:4789/);
@@ -112,7 +112,7 @@ describe("an environment with the overlay lab, on practice nodes", function () {
     assert.match(outsider.text, /NAT: -A POSTROUTING -s 172\.17\.0\.0\/16/);
   });
 
-  it("is explained by lab explain: a host, a member, the overlay and an interface", async () => {
+  it("lab explain describes a host, an etcd member, the overlay network and an interface", async () => {
     const outputs = await lab.outputs();
     const address = outputs.hosts[NODES[1]]?.address;
     for (const [object, row] of [
@@ -127,7 +127,7 @@ describe("an environment with the overlay lab, on practice nodes", function () {
     }
   });
 
-  it("tells its backup, and the plan to restore it, as JSON", async () => {
+  it("lab backup and lab restore --dry-run print their results as JSON with --json", async () => {
     const file = join(scratchFolder(), "etcd.tar");
     const taken = JSON.parse((await labCommand(lab, "backup", file, "--json")).stdout);
     assert.deepEqual(
@@ -146,11 +146,11 @@ describe("an environment with the overlay lab, on practice nodes", function () {
     assert.deepEqual(plan.manifest.keys, taken.keys);
   });
 
-  it("leaves nothing of a refused duplicate behind", async () => {
+  it("has no leftover container from the duplicate-name check", async () => {
     assert.equal(await runOn(lab, 2, "docker", "ps", "--all", "--format", "{{.Names}}"), "test13");
   });
 
-  it("keeps private keys out of its outputs, and encrypted in its state", async () => {
+  it("exports the public host keys but no private key in its outputs", async () => {
     const outputs = JSON.stringify(await lab.stack.outputs());
     assert.doesNotMatch(outputs, /PRIVATE KEY/);
     assert.match(outputs, /"hostKey":"ssh-ed25519 /);

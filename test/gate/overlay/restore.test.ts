@@ -20,7 +20,8 @@ describe("the overlay lab's etcd", function () {
     const before = await networkId();
     const folder = scratchFolder();
     const file = join(folder, "etcd.tar");
-    // Members do not run as root, and scratch members do: they must call nobody.
+    // The backup's temporary etcd member must not contact any peer. That member runs as root and
+    // the real members do not, so count root's connections to the peer port.
     const calls = "OUTPUT -p tcp --dport 2380 --syn -m owner --uid-owner 0".split(" ");
     for (const node of [1, 2]) await runOn(lab, node, "iptables", "-I", ...calls);
     const backup = await labCommand(lab, "backup", file);

@@ -6,7 +6,8 @@ import { undoesDrill } from "../../support/environment/drills.ts";
 import type { Environment } from "../../support/environment/environment.ts";
 import { sharedEnvironment } from "../../support/environment/overlay.ts";
 
-// Files run in the order of their names. This one destroys the environment, and must stay the last.
+// Test files run in alphabetical order. This file destroys the shared environment, so its name must
+// sort last.
 describe("an environment with a running drill", function () {
   this.timeout(600_000);
   let lab: Environment;
@@ -14,7 +15,7 @@ describe("an environment with a running drill", function () {
     lab = await sharedEnvironment();
   });
 
-  it("has it undone by destroy, which leaves no object and no key", async () => {
+  it("pulumi destroy undoes the drill, and leaves no Docker object or SSH key", async () => {
     await undoesDrill(lab, "pulumi destroy --yes --skip-preview -s");
     assert.deepEqual(await lab.objects(), []);
     assert.equal(existsSync(join(PROJECT, ".dockernet", "keys", lab.name)), false);

@@ -10,7 +10,7 @@ import { type Environment, failures, faultIn } from "../../support/environment/e
 import { mutationsOf } from "../../support/environment/mutations.ts";
 import { sharedEnvironment } from "../../support/environment/singleHost.ts";
 
-describe("the single-host labs, with each check broken on purpose: lab verify and lab explain", function () {
+describe("lab verify and lab explain on the single-host labs, with each check broken on purpose", function () {
   this.timeout(180_000);
   let lab: Environment;
   let outputs: Outputs;
@@ -38,14 +38,16 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
   const ready = async () => {
     lab = await sharedEnvironment();
     outputs = await lab.outputs();
-    // A lesson has paused containers, which the engine calls unhealthy until their next probe.
+    // The lesson test pauses containers, and Docker reports those containers as unhealthy until
+    // their next health check.
     await settled();
   };
   before(ready);
 
-  it("all checks pass before", async () => assert.deepEqual(failures(await lab.verify()), []));
+  it("all checks pass before anything is broken", async () =>
+    assert.deepEqual(failures(await lab.verify()), []));
 
-  it("lab explain reports no fault before", async () => {
+  it("lab explain reports no fault before anything is broken", async () => {
     for (const object of [
       "test1",
       "test5",
@@ -59,7 +61,7 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
     }
   });
 
-  it("lab explain reports no fault for any object, and no rule for other virtual machines", async () => {
+  it("lab explain reports no fault for any object when an unrelated VM bridge has firewall rules", async () => {
     const link = `vm-${lab.name.slice(-6)}`;
     const rules = ["-i", "-o"].map((way) => ["FORWARD", way, link, "-j", "ACCEPT"]);
     await run("ip", ["link", "add", link, "type", "bridge"]);
@@ -85,7 +87,7 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
         );
       });
 
-      it(`fails ${fails.length} checks, and no others`, async () => {
+      it(`fails exactly the ${fails.length} expected checks`, async () => {
         const results = await lab.verify();
         const found = results
           .filter(({ passed }) => !passed)
@@ -93,9 +95,9 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
         assert.deepEqual(failures(results).sort(), [...fails].sort(), found.join("\n"));
       });
 
-      it("has its cause named, and no other object is blamed", async () => {
+      it("lab explain reports the cause, and blames no unrelated object", async () => {
         const broken = outputs.checks.filter(({ id }) => fails.includes(id));
-        // Side by side, because most of the time goes to probes that wait for an answer.
+        // Run the explanations in parallel, because they mostly wait for probes to time out.
         const [answers, accused] = await Promise.all([
           Promise.all(Object.entries(causes).map(([objects, cause]) => names(objects, cause))),
           accusations(lab.name, outputs, broken),
@@ -108,13 +110,13 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
             isOfHost ||
             answers.some((each) => each.what === title) ||
             named.some((name) => title.includes(name));
-          assert.ok(isTrue, `${what}, and this has no part in it: ${title}`);
+          assert.ok(isTrue, `${what}: lab explain blames an unrelated object: ${title}`);
         }
       });
     });
   }
 
-  it("all checks pass after, and each was broken at least once", async () => {
+  it("all checks pass after the mutations are undone, and every check was broken at least once", async () => {
     const results = await lab.verify();
     assert.deepEqual(failures(results), []);
     const broken = new Set(mutations.flatMap(({ fails }) => fails));
@@ -124,7 +126,7 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
     );
   });
 
-  it("names a missing NAT rule, and the route that goes nowhere without it", async () => {
+  it("lab explain reports a missing MASQUERADE rule as the reason why a container cannot reach the outside", async () => {
     const subnet = await run("docker", [
       "network",
       "inspect",
@@ -147,7 +149,7 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
     }
   });
 
-  it("suggests similar names for an unknown one, and lists the kinds of objects", async () => {
+  it("lab explain suggests similar names for an unknown object, and lists the kinds of objects", async () => {
     await assert.rejects(tell("tets5"), / tets5\b.*test5.* address, /);
   });
 });

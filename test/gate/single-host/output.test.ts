@@ -3,7 +3,7 @@ import { type Environment, makeEnvironment } from "../../support/environment/env
 import { linesOf, plainPulumi } from "../../support/environment/plainPulumi.ts";
 import { LABS, sharedEnvironment } from "../../support/environment/singleHost.ts";
 
-describe("a preview with the user's own CLI", function () {
+describe("the output of a preview with the plain Pulumi CLI", function () {
   this.timeout(300_000);
   let lab: Environment;
 

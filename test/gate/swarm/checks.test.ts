@@ -18,14 +18,14 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
     lab = await sharedEnvironment();
   });
 
-  it("passes its checks, those of the lab overlay among them, and a second preview shows no change", async () => {
+  it("passes its checks, including those shared with the overlay lab, and a second preview shows no change", async () => {
     const results = await lab.verify();
     assert.deepEqual(failures(results), []);
     assert.equal(results.length, 21);
     await unchanged(lab, { refresh: true });
   });
 
-  it("passes a check from a task when no other is selected", async () => {
+  it("passes a check that runs inside a task when lab verify --only selects just that check", async () => {
     const { code, stdout, stderr } = await labCommand(
       lab,
       "verify",
@@ -35,7 +35,7 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
     assert.equal(code, 0, stdout + stderr);
   });
 
-  it("has no problem for lab doctor, which says what the kernel has not", async () => {
+  it("passes lab doctor, which reports on the kernel's ip_vs support", async () => {
     const findings = await runDoctor(lab.name, lab.env);
     assert.deepEqual(
       findings
@@ -46,7 +46,7 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
     assert.ok(findings.some(({ id, what }) => id === "kernel-feature" && /ip_vs/.test(what)));
   });
 
-  it("is shown by lab inspect, with the tasks of its services", async () => {
+  it("lab inspect lists the nodes, the overlay network and the services' tasks", async () => {
     const text = inspectTables(await inspect(lab.name, await lab.outputs()));
     for (const line of [
       /^docker-node1 .*26\.1\./m,
@@ -57,7 +57,7 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
     }
   });
 
-  it("is drawn by lab graph --live with everything up", async () => {
+  it("lab graph --live shows every node and link as up", async () => {
     const { nodes, links } = await liveModel(lab.name, await lab.outputs());
     assert.deepEqual(
       [...nodes, ...links].flatMap(({ id, state }) => (state === "up" ? [] : `${id} ${state}`)),
@@ -65,13 +65,13 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
     );
   });
 
-  it("has a way from one task to another, by the names of their services", async () => {
+  it("lab explain traces the path between two tasks that are given by their service names", async () => {
     const { code, stdout, stderr } = await labCommand(lab, "explain", `web@${NODES[1]}`, "redis");
     assert.equal(code, 0, stdout + stderr);
     assert.match(stdout, /vxlan0 .*reply from ([\d.]+)\n.* redis as \1$/ms);
   });
 
-  it("has no fault for lab explain, whatever the object", async () => {
+  it("lab explain reports no fault for any object", async () => {
     assert.deepEqual(await accusations(lab.name, await lab.outputs()), []);
   });
 });

@@ -35,12 +35,12 @@ describe("a running environment keeps its data", function () {
   after(async () => assert.deepEqual(failures(await lab.verify()), []));
 
   const unreadable = {
-    "a dangling link": () => symlinkSync(join(scratchFolder(), "gone.yaml"), file),
-    "a link to itself": () => symlinkSync(file, file),
+    "a dangling symlink": () => symlinkSync(join(scratchFolder(), "gone.yaml"), file),
+    "a symlink to itself": () => symlinkSync(file, file),
     "a folder": () => mkdirSync(file),
   };
   for (const [what, create] of Object.entries(unreadable)) {
-    it(`if its settings file is ${what}`, async () => {
+    it(`npm start fails if the settings file is ${what}`, async () => {
       create();
       assert.deepEqual(await problems(), ["settings"]);
       const start = run("npm", ["start", "--", lab.name], { cwd: PROJECT, env: lab.env });
@@ -52,14 +52,14 @@ describe("a running environment keeps its data", function () {
     missing: () => {},
     empty: () => writeFileSync(file, ""),
   })) {
-    it(`if its settings file is ${what}, with a plain Pulumi CLI`, async () => {
+    it(`a plain pulumi up fails if the settings file is ${what}`, async () => {
       create();
       await assert.rejects(lab.stack.up(), /dockernet:labs.* swarm\b/);
       assert.deepEqual(await problems(), ["settings-lost"]);
     });
   }
 
-  it("if the settings would downgrade the Docker of its nodes", async () => {
+  it("an update fails if the settings would downgrade Docker on the nodes", async () => {
     lab.settle({ labs: ["swarm"], swarm: { debian: 12 } });
     await assert.rejects(lab.stack.up(), /swarm\.debian.* 26\.1 /);
     assert.deepEqual(await problems(), ["settings"]);
@@ -67,7 +67,7 @@ describe("a running environment keeps its data", function () {
     assert.deepEqual(await problems(), []);
   });
 
-  it("if the lab counter would take the place of its hit counter", async () => {
+  it("an update fails if the counter lab would replace the swarm's hit counter", async () => {
     lab.settle({
       labs: ["swarm", "counter"],
       counter: { host: "docker-node1", redisHost: "docker-node2" },
@@ -76,7 +76,7 @@ describe("a running environment keeps its data", function () {
     assert.deepEqual(await problems(), ["settings"]);
   });
 
-  it("if the user at a terminal declines an update that would delete it", async () => {
+  it("npm start asks at a terminal before it deletes data, and stops if the user declines", async () => {
     lab.settle({ labs: ["swarm"], swarm: { services: false, pool: "10.21.0.0/16" } });
     const atTerminal = [
       "--quiet",

@@ -12,12 +12,12 @@ import { etcdctl, freshPair } from "../../support/hosts/freshPair.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
-describe("the overlay lab on two hosts of Debian 13 with an MTU of 1460, over the weeks", function () {
+describe("the life cycle of the overlay lab on two Debian 13 hosts with an MTU of 1460", function () {
   this.timeout(1_200_000);
   const pair = freshPair("trixie", 1460);
   const { hosts, lab } = pair;
-  // The programs of etcd's archive are linked in /usr/local/bin, which sudo's PATH lacks on these
-  // hosts.
+  // Install etcd from an archive. The archive's programs are symlinked into /usr/local/bin, which
+  // is not on sudo's PATH on these hosts.
   const settle = (overlay?: object) =>
     pair.settle(["overlay"], { archive: pair.etcd(), ...overlay });
   const inProject = (program: string, ...args: string[]) =>
@@ -28,13 +28,13 @@ describe("the overlay lab on two hosts of Debian 13 with an MTU of 1460, over th
   const mtu = () => hosts().on("h1", "docker exec test12 cat /sys/class/net/eth0/mtu");
   after(() => rmSync(backupsFolder(lab().name), { recursive: true, force: true }));
 
-  it("says where ping is missing", async () => {
+  it("lab doctor names the host on which ping is not installed", async () => {
     settle();
     const [found] = (await pair.doctor()).filter(({ id, on }) => id === "mtu" && on === "h1");
     assert.match(found?.what ?? "", /^ping is not installed on h1\b/);
   });
 
-  it("runs no engine from an archive with another checksum, and that start ends with its failure", async () => {
+  it("npm start installs no engine from an archive with a wrong checksum, and ends with the error", async () => {
     const sum = "0".repeat(64);
     settle({ engine: { ...pair.engine(), sha256: { amd64: sum, arm64: sum } } });
     const { stdout } = await start().then(
@@ -46,7 +46,7 @@ describe("the overlay lab on two hosts of Debian 13 with an MTU of 1460, over th
     assert.equal(await hosts().on("h1", "command -v dockerd || :"), "");
   });
 
-  it("passes all checks the first time, with an MTU that follows the hosts'", async () => {
+  it("passes all checks after the first update, with an overlay MTU 50 bytes below the hosts' MTU", async () => {
     settle();
     await pair.comesUp(21);
     assert.equal(await mtu(), "1410");
@@ -54,7 +54,7 @@ describe("the overlay lab on two hosts of Debian 13 with an MTU of 1460, over th
 
   it("passes all checks after both hosts have rebooted", () => pair.survivesReboot());
 
-  it("takes the MTU of the settings, and fails the same checks each time if that is too large", async () => {
+  it("applies the MTU from the settings, and consistently fails the full-size packet checks if it is too large", async () => {
     settle({ mtu: 1500 });
     await lab().stack.up();
     for (const _ of [1, 2])
@@ -64,12 +64,10 @@ describe("the overlay lab on two hosts of Debian 13 with an MTU of 1460, over th
     assert.equal(await mtu(), "1410");
   });
 
-  it("names the host that is off, and does not call the other one slow", async () => {
+  it("reports a powered-off host and the lost quorum, and does not report the other host as slow", async () => {
     await hosts().stop("h2");
-    const [problems, recovered] = [
-      await pair.problems(),
-      await labCommand(lab(), "recover", "--yes"),
-    ];
+    const problems = await pair.problems();
+    const recovered = await labCommand(lab(), "recover", "--yes");
     await hosts().start("h2");
     assert.deepEqual(
       problems.map(({ on, id }) => `${on} ${id}`),
@@ -79,7 +77,7 @@ describe("the overlay lab on two hosts of Debian 13 with an MTU of 1460, over th
     await recovers(lab(), 180_000);
   });
 
-  it("starts and refreshes with the login of the settings", async () => {
+  it("uses the new SSH login from the settings for npm start, refresh and up after a host's login changes", async () => {
     const container = () => hosts().on("h2", "docker ps --quiet");
     const before = await container();
     for (const command of [start, () => npxPulumi("refresh"), () => lab().stack.up()]) {
@@ -91,7 +89,7 @@ describe("the overlay lab on two hosts of Debian 13 with an MTU of 1460, over th
     await unchanged(lab());
   });
 
-  it("keeps all keys when a host is rebuilt, and names the command for that in each error", async () => {
+  it("suggests lab recover --from in every error after a host is rebuilt, and that command keeps etcd's keys", async () => {
     await hosts().on("h1", etcdctl("h1", "put kept yes"));
     await hosts().rebuild("h2");
     settle();
@@ -124,7 +122,7 @@ describe("the overlay lab on two hosts of Debian 13 with an MTU of 1460, over th
     assert.equal((await labCommand(lab(), "recover", "--from", "h1", "--yes")).code, 2);
   });
 
-  it("destroys with the login of the settings, and keeps an engine that has somebody's volume", async () => {
+  it("destroys with the new SSH login from the settings, and keeps an engine that holds a user's volume", async () => {
     await hosts().on("h2", "docker volume create theirs");
     await hosts().changeLogin("h1");
     settle();

@@ -6,7 +6,10 @@ import { ALL_IMAGES, itSharesImages } from "../../support/hosts/imageOwners.ts";
 import { INSTALL_DOCKER_26 } from "../../support/hosts/ownEngines.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 
-/** The root of a host that is a container cannot hold another overlay file system. */
+/**
+ * A script that enables containerd's image store. The store is bind-mounted from a volume, because
+ * the test host is a container whose root file system cannot hold a nested overlayfs.
+ */
 const CONTAINERD_STORE = `mkdir -p /etc/docker /var/lib/containerd /var/lib/docker/store
   mount --bind /var/lib/docker/store /var/lib/containerd
   echo '{"features": {"containerd-snapshotter": true}}' >/etc/docker/daemon.json`;
@@ -14,13 +17,13 @@ const CONTAINERD_STORE = `mkdir -p /etc/docker /var/lib/containerd /var/lib/dock
 describe("two hosts with only systemd, sshd and sudo", function () {
   this.timeout(1_200_000);
 
-  describe("Debian testing with uutils and sudo-rs, overlay, from an archive", () => {
+  describe("the overlay lab from an archive, on Debian testing with uutils and sudo-rs", () => {
     const pair = freshPair("testing");
     itComesUp(pair, ["overlay"], 21);
 
     it("restores a backup", () => pair.restoresBackup());
 
-    it("names the rule for a sudo that asks for a password", async () => {
+    it("suggests a NOPASSWD rule if sudo asks for a password", async () => {
       const allow = (what: string) =>
         pair.hosts().on("h2", `echo 'admin ALL=(ALL) ${what}' >/etc/sudoers.d/admin`);
       await allow("ALL");
@@ -31,12 +34,12 @@ describe("two hosts with only systemd, sshd and sudo", function () {
     itLeavesBare(pair);
   });
 
-  describe("Debian 13, etcd and swarm, from its packages", () => {
+  describe("the etcd and swarm labs from Debian 13's packages", () => {
     const pair = freshPair("trixie");
     itComesUp(pair, ["etcd", "swarm"], 25);
     itLeavesBare(pair);
 
-    describe("with their own engines, of which h2 has containerd's image store", () => {
+    describe("with preinstalled engines, where only h2 uses containerd's image store", () => {
       const { hosts, lab } = pair;
       const onBoth = (script: string) =>
         Promise.all(["h1", "h2"].map((name) => hosts().on(name, script)));
@@ -72,18 +75,18 @@ describe("two hosts with only systemd, sshd and sudo", function () {
         };
       });
 
-      it("runs the swarm with copied images", async () => {
+      it("runs the swarm with copied images, although the image IDs differ between the hosts", async () => {
         settle({ copy: true });
         await comesUpWithTwoIds();
       });
 
-      it("runs it with images that each host has built", async () => {
+      it("runs the swarm with images that each host builds itself", async () => {
         const { debian, redis } = hosts().registry.hostImages;
         settle({ debian, redis });
         await comesUpWithTwoIds();
       });
 
-      it("leaves no image", async () => {
+      it("leaves no image on either host after destroy", async () => {
         await lab().stack.destroy();
         assert.deepEqual(await onBoth(ALL_IMAGES), ["", ""]);
       });

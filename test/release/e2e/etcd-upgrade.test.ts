@@ -25,13 +25,19 @@ import { workshop } from "../../support/workshop.ts";
 
 const NODES = ["node1", "node2", "node3"] as const;
 const PACKAGE: EtcdPackage = { kind: "package" };
-/** Ports of the cluster that is no cluster store. The other one has etcd's own, as the lab has. */
+/**
+ * The ports of the "plain" etcd cluster. The "store" cluster runs on the same nodes and uses etcd's
+ * default ports, as the overlay lab does.
+ */
 const PORTS = { clientPort: 3379, peerPort: 3380 };
 
 interface Options {
-  /** Settings of the cluster without the v2 API; it has TLS. */
+  /** Settings of the "plain" etcd cluster, which has TLS and no v2 API. */
   readonly plain: Omit<Partial<EtcdClusterArgs>, "members">;
-  /** Settings of the cluster with the v2 API, and the flags of the overlay lab. */
+  /**
+   * Settings of the "store" etcd cluster, which is configured like the overlay lab's cluster store,
+   * with the v2 API.
+   */
   readonly store: Omit<Partial<EtcdClusterArgs>, "members">;
 }
 
@@ -113,7 +119,7 @@ describe("upgrades of a running etcd cluster", function () {
     await nodes?.remove();
   });
 
-  it("an upgrade that skips a minor version is refused, and changes no member", async () => {
+  it("refuses an upgrade that skips a minor version, and restarts no member", async () => {
     const before = await processes();
     assert.match(
       await failure({ plain: { source: v36 }, store: {} }),
@@ -122,13 +128,13 @@ describe("upgrades of a running etcd cluster", function () {
     assert.deepEqual(await processes(), before);
   });
 
-  it("3.6 is refused for a cluster store before anything is made", async () => {
+  it("refuses 3.6 for a cluster that needs the v2 API, before any member is changed", async () => {
     const said = await failure({ plain: { source: PACKAGE }, store: { source: v36 } });
     assert.match(said, /v2 API.* "3\.6\./);
     assert.doesNotMatch(said, /plain-node1/);
   });
 
-  it("an upgrade that fails on one member leaves the others as they were, and that one goes back", async () => {
+  it("rolls back a member whose upgrade fails, and leaves the other members unchanged", async () => {
     const flags = { "snapshot-counts": "5000" };
     const said = await failure({ plain: { source: v35, flags }, store: {} });
     assert.match(said, /member plain-node\d: .*stay up.*restored/s);
@@ -138,7 +144,7 @@ describe("upgrades of a running etcd cluster", function () {
     for (const each of await versions("plain")) assert.match(each, /^3\.4\.\d+ 3\.4\.0$/);
   });
 
-  it("3.4 becomes 3.5, with the v2 API and without", async () => {
+  it("upgrades 3.4 to 3.5 in place, with and without the v2 API", async () => {
     const options = { plain: { source: v35 }, store: { source: v35 } };
     const { stdout } = await stack.preview({ program: program(options) });
     assert.doesNotMatch(stdout, /replace|delete/);
@@ -160,7 +166,7 @@ describe("upgrades of a running etcd cluster", function () {
     await isUnchanged(options);
   });
 
-  it("a downgrade is refused, and 3.6 for a cluster that has served the v2 API, and neither changes a member", async () => {
+  it("refuses a downgrade, and 3.6 for a cluster that has served the v2 API, without restarting a member", async () => {
     const before = await processes();
     assert.match(
       await failure({ plain: { source: PACKAGE }, store: { source: v35 } }),
@@ -173,7 +179,7 @@ describe("upgrades of a running etcd cluster", function () {
     assert.deepEqual(await processes(), before);
   });
 
-  it("3.5 becomes 3.6, and no acknowledged write was lost on the way", async () => {
+  it("upgrades 3.5 to 3.6, and has lost no acknowledged write during any upgrade", async () => {
     const options = { plain: { source: v36 }, store: { source: v35 } };
     await up(options);
     assert.deepEqual(new Set(await versions("plain")), new Set([`${v36.version} 3.6.0`]));
@@ -211,7 +217,7 @@ describe("Debian 13's etcd", function () {
     await node?.remove();
   });
 
-  it("goes to 3.6 by a later patch release only, and keeps its keys", async () => {
+  it("upgrades to 3.6 only by way of 3.5.26 or later, and keeps its keys", async () => {
     const packed = await Promise.all(
       (["3.5", "3.6"] as const).map((minor) => packEtcd(minor, work)),
     );

@@ -1,7 +1,7 @@
 import { DRIFTS, itLeavesSilentHost, itRepairs } from "../../support/environment/drift.ts";
 import { packageFixture } from "../../support/package/driftFixture.ts";
 
-describe("more drift in a program that has only the package", function () {
+describe("further kinds of drift in a user's program that uses only the npm package", function () {
   this.timeout(900_000);
   const fixture = packageFixture();
 

@@ -85,7 +85,7 @@ describe("a virtual machine as a practice node", function () {
       ...command,
     ]);
   };
-  /** Its processes on this host: the supervisor and QEMU. */
+  /** Lists the VM's processes on the test machine: its supervisor script and QEMU. */
   const processes = async () =>
     (await runOrUndefined("pgrep", ["-af", folder]))?.split("\n").filter(Boolean) ?? [];
   const qemu = async () =>
@@ -103,7 +103,7 @@ describe("a virtual machine as a practice node", function () {
     assert.notEqual(await onVm("uname", "-r"), await run("uname", ["-r"]));
   });
 
-  it("keeps its host key out of arguments and the state, and its files readable only for root", async () => {
+  it("keeps its private host key out of process arguments and the state, and lets only root read its files", async () => {
     assert.equal((await processes()).length, 2);
     assert.doesNotMatch((await processes()).join("\n"), /PRIVATE KEY/);
     const state = readFileSync(join(work, ".pulumi", "stacks", "practice-vm", "test.json"), "utf8");
@@ -115,40 +115,43 @@ describe("a virtual machine as a practice node", function () {
     await unchanged({ stack }, { program });
   });
 
-  it("keeps an emulated kernel from cmpxchg16b, and restarts no running machine for that", async () => {
+  it("hides the cx16 CPU flag from an emulated kernel, but does not restart a running VM just to apply that", async () => {
     const file = join(folder, "arguments");
-    const [wanted, before] = [readFileSync(file, "utf8"), await qemu()];
+    const wanted = readFileSync(file, "utf8");
+    const before = await qemu();
     assert.equal(/\bcx16\b/.test(await onVm("cat", "/proc/cpuinfo")), /^kvm$/m.test(wanted));
 
     writeFileSync(file, wanted.replace(" clearcpuid=cx16", ""));
-    // Another spelling of the folder runs the machine's script again, as an upgrade does.
+    // Adding a slash to the disk's path changes an input, so the VM's script runs again, as it does
+    // after a dockernet upgrade.
     diskSuffix = "/";
     await stack.up({ program });
     assert.equal(await qemu(), before);
     assert.equal(readFileSync(file, "utf8"), wanted);
   });
 
-  it("starts again with its disk after a power cut", async () => {
+  it("restarts automatically and keeps its disk after QEMU is killed", async () => {
     await onVm("sync");
     const before = await qemu();
     await run("kill", ["-KILL", before ?? "none"]);
     const runsAgain = async () =>
       assert.ok(![undefined, before].includes(await qemu()), "QEMU is not started again");
     await eventually(runsAgain, 10_000);
-    // Waits for the machine, whose resources are unchanged.
+    // Replace the vm-ready command to wait until the VM has booted. No other resource has changed,
+    // so a plain update would not wait.
     await stack.up({ program, replace: ["**:Command::vm-ready"] });
     assert.equal(await onVm("cat", "/root/made"), "by lab");
     await unchanged({ stack }, { program });
   });
 
-  it("is started by an up if nothing else starts it", async () => {
+  it("is started by the next update after both QEMU and its supervisor are killed", async () => {
     const pids = (await processes()).map((line) => line.split(" ")[0] ?? "");
     await run("kill", ["-KILL", ...pids]);
     await stack.up({ program });
     assert.equal(await onVm("cat", "/root/made"), "by lab");
   });
 
-  it("leaves nothing behind: no process, no interface, no disk", async () => {
+  it("leaves no process, network interface or disk after destroy", async () => {
     await stack.destroy();
     assert.deepEqual(await processes(), []);
     assert.equal(existsSync(`/sys/class/net/${name}`), false);

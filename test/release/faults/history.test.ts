@@ -20,14 +20,14 @@ import {
 } from "../../support/etcd/historyClients.ts";
 
 const MEMBERS = [1, 2, 3] as const;
-/** Several election timeouts. */
+/** How long each disturbance lasts: long enough for several etcd election timeouts. */
 const HOLD_MS = 8_000;
 const SETTLING_MS = 120_000;
 const PEERS = "--protocol tcp --match multiport --ports 2380";
 const FOLDER = join(PROJECT, ".dockernet", "history");
 
-/** A picture of a history that is not linearizable is in .dockernet/history. */
-describe("what clients of an etcd cluster see while its members are lost, cut off and replaced", function () {
+/** To debug a history that is not linearizable, open its visualization in .dockernet/history. */
+describe("an etcd cluster that serves clients while its members are killed, partitioned and replaced", function () {
   this.timeout(1_200_000);
   let lab: Environment;
   let checker: string;
@@ -85,13 +85,14 @@ describe("what clients of an etcd cluster see while its members are lost, cut of
       );
       try {
         await setTimeout(HOLD_MS);
-        // Still cut off, it answers with what it has. The number is none of the clients'.
+        // The isolated member still serves local reads from its stale data. Record those reads
+        // under client number 100, which no real client uses.
         stale.push(...(await readLocally(100, urls[number - 1] ?? "")));
       } finally {
         await heal();
       }
     },
-    "a member hears 70 % of the others' packets": async () => {
+    "a member loses 30 % of the packets from its peers": async () => {
       const rule = `INPUT ${PEERS} --match statistic --mode random --probability 0.3 --jump DROP`;
       const heal = await firewall(lab, await another(), rule);
       await setTimeout(HOLD_MS);
@@ -112,7 +113,7 @@ describe("what clients of an etcd cluster see while its members are lost, cut of
     return JSON.parse(await run(checker, [join(FOLDER, `${name}.html`)], { input })).verdict;
   };
 
-  it("is answered by the cluster again after each", async () => {
+  it("serves requests on every member again after each disturbance", async () => {
     const clients = startClients(urls);
     operations = clients.operations;
     try {
@@ -133,10 +134,10 @@ describe("what clients of an etcd cluster see while its members are lost, cut of
     assert.deepEqual(failures(await lab.verify()), []);
   });
 
-  it("is linearizable", async () =>
+  it("gives its clients a linearizable history", async () =>
     assert.equal(await judge("history", operations), "linearizable"));
 
-  it("is not, if what a member read while it was cut off had been the cluster's answer", async () => {
+  it("fails the linearizability check if an isolated member's stale reads are added (control)", async () => {
     assert.ok(stale.length > 0);
     assert.equal(await judge("control", [...operations, ...stale]), "not linearizable");
   });

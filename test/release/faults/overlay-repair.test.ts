@@ -17,12 +17,12 @@ import { containerOf, NODES, runOn } from "../../support/environment/onNode.ts";
 import { PUT_ENDPOINT_BACK, TAKE_ENDPOINT } from "../../support/environment/storedEndpoint.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 
-/** Time for all checks to pass again. */
+/** How long all checks may take to pass again after a fault. */
 const RECOVERY_MS = 90_000;
 
 /**
- * Runs `pulumi up`, and sends it a signal as soon as a member of the cluster is being created.
- * Asserts that it got no quorum.
+ * Runs `pulumi up`, and sends the CLI a signal as soon as it starts to create an etcd member.
+ * Asserts that the update failed before it reached the quorum step.
  */
 async function interrupt(lab: Environment, signal: NodeJS.Signals): Promise<void> {
   const up = beginPulumi(lab, "up");
@@ -32,7 +32,7 @@ async function interrupt(lab: Environment, signal: NodeJS.Signals): Promise<void
   assert.ok(!up.has(/:Command::etcd-quorum@/));
 }
 
-describe("an environment with the overlay lab that breaks", function () {
+describe("faults in an environment with the overlay lab", function () {
   this.timeout(400_000);
   let lab: Environment;
   const networkId = () =>
@@ -47,7 +47,7 @@ describe("an environment with the overlay lab that breaks", function () {
       timeoutMs: 300_000,
     });
 
-  /** Checks that failed in some test. */
+  /** The ids of all checks that have failed in any test so far. */
   const broken = new Set<string>();
   const noted = (results: readonly CheckResult[]): string[] => {
     const failed = failures(results);
@@ -60,12 +60,12 @@ describe("an environment with the overlay lab that breaks", function () {
   });
   after(() => lab.remove());
 
-  it("comes up after SIGINT stopped the first up during the etcd step", async () => {
+  it("completes a second update after SIGINT stopped the first one during the etcd step", async () => {
     await interrupt(lab, "SIGINT");
     await lab.stack.up();
   });
 
-  it("recovers by itself when one node crashes, with the same network", async () => {
+  it("recovers automatically with the same network after one node crashes and restarts", async () => {
     const before = await networkId();
     await run("docker", ["kill", containerOf(lab, 2)]);
     const failed = noted(await lab.verify());
@@ -79,7 +79,7 @@ describe("an environment with the overlay lab that breaks", function () {
     assert.equal(await networkId(), before);
   });
 
-  it("recovers by itself when both nodes restart at once, with the same network and keys, and is unchanged", async () => {
+  it("recovers automatically with the same network and etcd keys after both nodes restart at once", async () => {
     await etcdctl(1, "put", "kept", "yes");
     const before = await networkId();
     await run("docker", ["stop", containerOf(lab, 1), containerOf(lab, 2)]);
@@ -93,7 +93,7 @@ describe("an environment with the overlay lab that breaks", function () {
     await unchanged(lab);
   });
 
-  it("is started again by npm start after both nodes were stopped and their LAN was pruned, with its keys", async () => {
+  it("npm start restarts both nodes with their etcd keys after they were stopped and their LAN was removed", async () => {
     const before = await networkId();
     await run("docker", ["stop", containerOf(lab, 1), containerOf(lab, 2)]);
     await run("docker", ["network", "rm", `dockernet-${lab.name}-overlay-lan`]);
@@ -102,11 +102,9 @@ describe("an environment with the overlay lab that breaks", function () {
     assert.equal(await etcdctl(2, "get", "--print-value-only", "kept"), "yes");
   });
 
-  it("comes back with its keys, network and containers by npm start after both nodes were removed by hand", async () => {
-    const [before, container] = [
-      await networkId(),
-      await runOn(lab, 2, "docker", "inspect", "--format", "{{.Id}}", "test13"),
-    ];
+  it("npm start restores the etcd keys, network and containers after both nodes were removed manually", async () => {
+    const before = await networkId();
+    const container = await runOn(lab, 2, "docker", "inspect", "--format", "{{.Id}}", "test13");
     await run("docker", ["rm", "--force", "--volumes", containerOf(lab, 1), containerOf(lab, 2)]);
     await start();
     assert.equal(await networkId(), before);
@@ -118,14 +116,14 @@ describe("an environment with the overlay lab that breaks", function () {
     await unchanged(lab, { refresh: true });
   });
 
-  it("is repaired by npm start after one node was stopped and the other one removed", async () => {
+  it("npm start repairs the environment after one node was stopped and the other was removed", async () => {
     await run("docker", ["stop", containerOf(lab, 1)]);
     await run("docker", ["rm", "--force", containerOf(lab, 2)]);
     await start();
     assert.equal(await etcdctl(2, "get", "--print-value-only", "kept"), "yes");
   });
 
-  it("starts the containers again that ran when the engine is restarted after an up, and no other", async () => {
+  it("restarts running containers but not stopped containers when a node's engine restarts", async () => {
     const create = "docker run --detach --restart unless-stopped --network none";
     const script = `image=$(docker inspect --format '{{.Image}}' test13)
       for each in on off; do ${create} --name $each $image sleep 1000; done
@@ -135,7 +133,7 @@ describe("an environment with the overlay lab that breaks", function () {
     assert.match(printed, /^off exited\non running\ntest13 running$/m);
   });
 
-  it("recovers by itself when a stop without a quorum has left a container's endpoint in the store", async () => {
+  it("recovers automatically when an engine's shutdown left a container's stale endpoint in the cluster store", async () => {
     const since = `--since=@${Math.floor(Date.now() / 1000)}`;
     const stop = "systemctl stop docker.socket docker.service";
     const script = `${TAKE_ENDPOINT}; ${stop}; ${PUT_ENDPOINT_BACK}; systemctl start docker.service`;
@@ -147,7 +145,7 @@ describe("an environment with the overlay lab that breaks", function () {
     );
   });
 
-  it("reports the lost quorum when a member stops, while containers still reach each other, and only starts it", async () => {
+  it("reports the lost quorum when an etcd member stops, keeps containers connected, and recovers by starting only that member", async () => {
     const containers = () => runOn(lab, 2, "docker", "ps", "--quiet");
     const before = await containers();
     const unit = `dockernet-etcd-${NODES[1]}`;
@@ -173,7 +171,7 @@ describe("an environment with the overlay lab that breaks", function () {
     }
   });
 
-  it("detects an engine without its store, and with it again", async () => {
+  it("detects an engine that lost its cluster store setting, and recovers once the setting is back", async () => {
     const dropIn = "/etc/systemd/system/docker.service.d/zz-dockernet-cluster-store.conf";
     const restart = "systemctl daemon-reload; systemctl restart docker";
     await runOn(lab, 2, "sh", "-c", `mv ${dropIn} /root/; ${restart}`);
@@ -194,7 +192,7 @@ describe("an environment with the overlay lab that breaks", function () {
     await recovers(lab, RECOVERY_MS);
   });
 
-  it("detects an outsider that was connected to the network, and nothing else", async () => {
+  it("fails only the isolation check when the outsider container is connected to the overlay network", async () => {
     await runOn(lab, 1, "docker", "network", "connect", "demo", "outsider");
     assert.deepEqual(noted(await lab.verify()), ["9.8-outsider"]);
     await explains(lab, "9.8-outsider", "container-network outsider demo");
@@ -202,7 +200,7 @@ describe("an environment with the overlay lab that breaks", function () {
     assert.deepEqual(failures(await lab.verify()), []);
   });
 
-  it("detects a network that etcd has lost", async () => {
+  it("detects that etcd no longer has the overlay network's record", async () => {
     const id = await networkId();
     const etcdctl = ["env", "ETCDCTL_API=2", "etcdctl"];
     const key = `/docker/network/v1.0/network/${id}/`;
@@ -216,7 +214,7 @@ describe("an environment with the overlay lab that breaks", function () {
     await recovers(lab, RECOVERY_MS);
   });
 
-  it("recreates a container beside a user's own, which got the first free addresses while it was gone", async () => {
+  it("recreates a removed container although a user's containers took the first free addresses meanwhile", async () => {
     const image = await runOn(lab, 2, "docker", "inspect", "--format", "{{.Image}}", "test13");
     const joins = (name: string) =>
       `docker run --detach --name ${name} --network demo ${image} sleep 1000`;
@@ -234,7 +232,7 @@ describe("an environment with the overlay lab that breaks", function () {
     }
   });
 
-  it("recreates a container that was removed by hand, once the engine has no thread in its network namespace", async () => {
+  it("lab recover first repairs the engine's gossip, then recreates a container that was removed manually", async () => {
     await runOn(lab, 1, "docker", "rm", "--force", "test12");
     const failed = noted(await lab.verify());
     assert.ok(
@@ -246,7 +244,7 @@ describe("an environment with the overlay lab that breaks", function () {
     await recovered(lab);
   });
 
-  it("had every check fail in at least one of these tests", async () => {
+  it("has seen every check fail in at least one of the tests above", async () => {
     const ids = (await lab.verify()).map(({ check }) => check.id);
     assert.deepEqual(
       ids.filter((id) => !broken.has(id)),
@@ -254,12 +252,12 @@ describe("an environment with the overlay lab that breaks", function () {
     );
   });
 
-  it("is repaired by lab recover after a node was removed by hand", async () => {
+  it("lab recover repairs the environment after a node was removed manually", async () => {
     await run("docker", ["rm", "--force", "--volumes", containerOf(lab, 2)]);
     await recovered(lab);
   });
 
-  it("refuses another LAN, on which the nodes would be empty", async () => {
+  it("refuses a new LAN subnet, which would replace the nodes and lose their data", async () => {
     lab.settle({
       labs: ["overlay"],
       overlay: { subnet: defaultSubnet({ project: "dockernet", stack: lab.name }, 9) },
@@ -269,15 +267,16 @@ describe("an environment with the overlay lab that breaks", function () {
     await unchanged(lab, { refresh: true });
   });
 
-  it("is destroyed without a node that was removed by hand", async () => {
+  it("destroy removes everything although a node was already removed manually", async () => {
     await run("docker", ["rm", "--force", "--volumes", containerOf(lab, 2)]);
     await lab.stack.destroy();
     assert.deepEqual(await lab.objects(), []);
   });
 
-  it("is brought up by lab recover after SIGKILL stopped an up during the etcd step, and then shows no change", async () => {
+  it("lab recover completes an update that SIGKILL stopped during the etcd step, and a preview then shows no change", async () => {
     await interrupt(lab, "SIGKILL");
-    // The killed run leaves its lock, pending operations, and once in many runs an empty state.
+    // A killed update leaves behind Pulumi's lock, pending operations and, rarely, an empty state
+    // file.
     await recovered(lab);
     await unchanged(lab);
   });

@@ -16,7 +16,7 @@ const unit = (number: number) => `dockernet-etcd-docker-node${number}`;
 const data = (number: number) => `/var/lib/private/${unit(number)}/data`;
 const health = (number: number) => `9.3-health-docker-node${number}`;
 
-/** Changes the data of a member while it is stopped. */
+/** Stops an etcd member, runs a script on its node, and starts the member again. */
 const changed = (lab: Environment, number: number, script: string) =>
   on(
     lab,
@@ -24,7 +24,10 @@ const changed = (lab: Environment, number: number, script: string) =>
     `systemctl stop ${unit(number)}; ${script}; systemctl start --no-block ${unit(number)}`,
   );
 
-/** Variables of a member's unit until it is removed. */
+/**
+ * Returns the systemd drop-in folder in which a test temporarily sets an etcd member's environment
+ * variables.
+ */
 const DROP_IN = (number: number) => `/run/systemd/system/${unit(number)}.service.d`;
 
 survives(
@@ -37,13 +40,13 @@ survives(
   },
   [
     {
-      title: "the data of a member of etcd is lost",
+      title: "pulumi up repairs an etcd member that has lost its data",
       cause: (lab) => changed(lab, 2, `rm -r ${data(2)}/member`),
       finds: [health(2), "etcd-replace"],
       repair: "pulumi up",
     },
     {
-      title: "the log of a member of etcd is damaged",
+      title: "lab recover repairs an etcd member whose write-ahead log is corrupt",
       cause: (lab) =>
         changed(
           lab,
@@ -54,7 +57,8 @@ survives(
       repair: "lab recover",
     },
     {
-      title: "the data of two members is away for a while, in which lab recover removes nothing",
+      title:
+        "lab recover removes nothing while two members' data is missing, and recovers once the data is back",
       cause: async (lab) => {
         const containers = () => on(lab, 1, "docker ps --quiet");
         const moved = (from: string, to: string) =>
@@ -72,7 +76,7 @@ survives(
       repair: "lab recover",
     },
     {
-      title: "the disk of a member of etcd is full",
+      title: "reports an etcd member's full disk, and recovers once space is free",
       cause: async (lab) => {
         await changed(lab, 2, `${SMALL_DISK}\nshrink ${data(2)} 16384; fill ${data(2)}`);
         return () => changed(lab, 2, `${SMALL_DISK}\nenlarge ${data(2)}`);
@@ -80,7 +84,7 @@ survives(
       finds: [health(2), "etcd-free"],
     },
     {
-      title: "the database of etcd is at its quota",
+      title: "lab recover repairs an etcd database that has reached its quota",
       cause: async (lab) => {
         const all = [1, 2, 3];
         const limit = (number: number) => `mkdir ${DROP_IN(number)}
@@ -101,7 +105,8 @@ survives(
       repair: "lab recover",
     },
     {
-      title: "a crash has left the endpoint of a stopped container in the cluster store",
+      title:
+        "lab recover repairs a stopped container whose stale endpoint is still in the cluster store",
       cause: (lab) =>
         on(
           lab,

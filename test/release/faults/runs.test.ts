@@ -19,7 +19,10 @@ const SMALL_DISK = new URL("../../support/hosts/small-disk.sh", import.meta.url)
 
 const backendOf = (lab: Environment) => fileURLToPath(lab.env.PULUMI_BACKEND_URL ?? "");
 
-/** Begins to create the environment, and does something as soon as it creates a container. */
+/**
+ * Returns a fault that destroys the environment, starts a new update, and calls `disturb` as soon
+ * as the update starts to create a container.
+ */
 const whileCreating =
   (disturb: (lab: Environment, pid: number) => Promise<unknown>): Fault["cause"] =>
   async (lab) => {
@@ -27,7 +30,7 @@ const whileCreating =
     const up = beginPulumi(lab, "up");
     await up.began("creating", CONTAINER);
     await disturb(lab, up.pid);
-    assert.notEqual(await up.ended, 0, "an up that was interrupted is no success");
+    assert.notEqual(await up.ended, 0, "an interrupted update must exit with an error");
   };
 
 const signals = (...names: readonly NodeJS.Signals[]) =>
@@ -39,8 +42,8 @@ const signals = (...names: readonly NodeJS.Signals[]) =>
   });
 
 /**
- * An `up` that fails at once. The CLI may then exit before it has stopped its language host, which
- * `lab recover` would report.
+ * Runs a `pulumi up` that must fail immediately, then ends its leftover processes. After an early
+ * failure the CLI may exit without stopping its language host, which `lab recover` would report.
  */
 async function refusedUp(lab: Environment) {
   const up = beginPulumi(lab, "up");
@@ -48,7 +51,7 @@ async function refusedUp(lab: Environment) {
   await end(processes().filter(({ session }) => session === up.pid));
 }
 
-/** An engine that answers pings, and fails all other requests. */
+/** Starts a fake Docker engine that responds to pings and fails all other requests. */
 async function failingEngine(socket: string) {
   const server = createServer(({ url = "" }, response) => {
     response.writeHead(url.endsWith("/_ping") ? 200 : 500, { "Api-Version": "1.41" });
@@ -59,8 +62,8 @@ async function failingEngine(socket: string) {
 }
 
 /**
- * Types of the resources that the state loses when a CLI runs `up` and `destroy` with a refresh, on
- * an engine that fails.
+ * Runs `up --refresh` and `destroy --refresh` with the given CLI against a failing engine. Returns
+ * the types of the resources that disappeared from the Pulumi state.
  */
 async function forgottenBy(cli: string, lab: Environment): Promise<string[]> {
   const socket = join(scratchFolder(), "docker.sock");
@@ -92,18 +95,26 @@ async function forgottenBy(cli: string, lab: Environment): Promise<string[]> {
 }
 
 survives(
-  "an environment whose runs are interrupted",
+  "an environment whose Pulumi runs are interrupted or fail",
   { settings: { labs: ["namespaces", "ports"] } },
   [
-    { title: "SIGINT", cause: signals("SIGINT"), repair: "pulumi up" },
-    { title: "SIGINT twice", cause: signals("SIGINT", "SIGINT"), repair: "lab recover" },
     {
-      title: "SIGTERM, as a CI system stops a job",
+      title: "pulumi up completes an update that SIGINT stopped",
+      cause: signals("SIGINT"),
+      repair: "pulumi up",
+    },
+    {
+      title: "lab recover completes an update that two SIGINTs stopped",
+      cause: signals("SIGINT", "SIGINT"),
+      repair: "lab recover",
+    },
+    {
+      title: "pulumi up completes an update that SIGTERM stopped, as when CI cancels a job",
       cause: signals("SIGTERM"),
       repair: "pulumi up",
     },
     {
-      title: "SIGHUP to all its processes, as a terminal that is closed",
+      title: "lab recover completes an npm start that SIGHUP stopped, as when its terminal closes",
       cause: async (lab) => {
         await lab.stack.destroy();
         const start = begin(lab, "sh", "toolchain/bootstrap.sh", "lab/start.ts", lab.name);
@@ -116,11 +127,12 @@ survives(
       repair: "lab recover",
     },
     {
-      title: "SIGKILL at any step, also while the state is written",
+      title: "lab recover completes an update that SIGKILL stopped at a random step",
       cause: async (lab) => {
         const made =
           parseExport(await lab.stack.exportStack())?.resources.filter(isMade) ?? assert.fail();
-        // After one of the last steps, the run could end before the signal.
+        // Choose from the first half of the resources, because at a late step the update could
+        // finish before the signal arrives.
         const early = urnsOf(made.slice(0, made.length / 2)).sort();
         const seed = Number(process.env.SEED_OF_KILL ?? 1);
         const [chosen = ""] = fc.sample(fc.noBias(fc.constantFrom(...early)), { seed, numRuns: 1 });
@@ -133,7 +145,7 @@ survives(
       repair: "lab recover",
     },
     {
-      title: "SIGKILL during a destroy",
+      title: "lab recover restores the environment after SIGKILL stopped a destroy",
       cause: async (lab) => {
         const destroy = beginPulumi(lab, "destroy");
         await destroy.began("deleting", CONTAINER);
@@ -143,7 +155,8 @@ survives(
       repair: "lab recover",
     },
     {
-      title: "SIGKILL to the docker provider, after it has made a container",
+      title:
+        "lab recover completes an update whose docker provider got SIGKILL after creating a container",
       cause: whileCreating(async ({ name, env }) => {
         await eventually(
           async () =>
@@ -162,7 +175,7 @@ survives(
       repair: "lab recover",
     },
     {
-      title: "a full disk under the state",
+      title: "lab recover completes an update that failed because the state's disk was full",
       cause: async (lab) => {
         const disk = (command: string) =>
           run("sh", ["-euc", `. "$0"; ${command}`, SMALL_DISK, backendOf(lab)]);
@@ -180,7 +193,7 @@ survives(
       repair: "lab recover",
     },
     {
-      title: "a container that exits before it is ready",
+      title: "pulumi up completes an update in which a container exited before it was ready",
       cause: whileCreating(async ({ name }) => {
         while (
           (await runOrUndefined("docker", ["kill", `dockernet-${name}-web-unpublished`])) ===
@@ -192,7 +205,7 @@ survives(
       repair: "pulumi up",
     },
     {
-      title: "a second up while one runs, and one with another passphrase",
+      title: "refuses a concurrent update and an update with a wrong passphrase, and stays healthy",
       cause: async (lab) => {
         await lab.stack.destroy();
         const first = beginPulumi(lab, "up");
@@ -204,15 +217,15 @@ survives(
       },
     },
     {
-      title: "an engine that fails all requests: npx pulumi counts nothing as deleted",
+      title: "npx pulumi keeps every resource in the state when the engine fails all requests",
       cause: async (lab) => assert.deepEqual(await forgottenBy(NPX_PULUMI, lab), []),
     },
     {
       title:
-        "an engine that fails all requests: the plain CLI forgets the network, and nothing else",
+        "the plain CLI drops only the network from the state when the engine fails all requests",
       cause: async (lab) => {
         assert.deepEqual(await forgottenBy("pulumi", lab), ["docker:index/network:Network"]);
-        // The remedy of docs/guides/known-issues.md.
+        // Apply the workaround that docs/guides/known-issues.md gives for a forgotten network.
         const script =
           'docker stop $(docker ps --quiet --filter "network=$0"); docker network rm "$0"';
         await run("sh", ["-euc", script, `dockernet-${lab.name}-ports-net`]);

@@ -14,7 +14,10 @@ import { unchanged } from "../../support/stacks/previews.ts";
 
 const NODES = [1, 2, 3] as const;
 type Node = (typeof NODES)[number];
-/** The end of an `up` that neither creates nor replaces nor deletes anything. */
+/**
+ * Matches the summary of a `pulumi up` that updated resources but created, replaced and deleted
+ * none.
+ */
 const ONLY_UPDATED = /^Resources:\n +~ \d+ updated\n +\d+ unchanged$/m;
 
 /** A certificate that expired in 2020, and its key. */
@@ -34,15 +37,15 @@ KU0m2pfVnIyDEEJH0AKOKa4D+oJSXWobX3J/+BKPLVFigpsqIufP0xXW
 -----END PRIVATE KEY-----`,
 };
 /**
- * Time in which the managers notice a loss. A new leader may call the lost node unknown for longer,
- * and not down.
+ * How long the swarm managers may take to notice a lost node. A newly elected leader may report
+ * that node as "unknown" instead of "down" for even longer.
  */
 const NOTICE_MS = 120_000;
 const CERTIFICATES = "/var/lib/docker/swarm/certificates";
 
 /**
- * How engines elect, and what they keep without a majority, no mock knows: so these are real
- * engines, with nothing on them.
+ * These tests use real engines, without the lab's services, because no mock can reproduce how swarm
+ * managers elect a leader or what they keep after losing the quorum.
  */
 describe("the managers of a swarm on three practice nodes", function () {
   this.timeout(400_000);
@@ -54,7 +57,7 @@ describe("the managers of a swarm on three practice nodes", function () {
   const settle = (managers: number) =>
     lab.settle({ labs: ["swarm"], swarm: { nodes: 3, managers, services: false } });
   const green = async () => assert.deepEqual(failures(await lab.verify()), []);
-  /** Removes hosts with all their data. */
+  /** Removes practice nodes together with their Docker data volumes. */
   const lose = async (...nodes: Node[]) => {
     await run("docker", ["rm", "--force", ...nodes.map(container)]);
     await run("docker", ["volume", "rm", ...nodes.map((node) => `${container(node)}-docker`)]);
@@ -71,7 +74,10 @@ describe("the managers of a swarm on three practice nodes", function () {
     return listed.replaceAll("Leader", "Reachable").split("\n").sort();
   };
   const ALL = NODES.map((node) => `docker-node${node} Ready Reachable`);
-  /** Ids of what the swarm keeps, the service of a user's own among it. */
+  /**
+   * Returns the IDs of the overlay network and of a user's service, which the swarm must keep
+   * through every fault.
+   */
   const keptBy = async (node: Node) => [
     await on(node, "docker", "network", "inspect", "--format", "{{.Id}}", "demo"),
     await on(node, "docker", "service", "inspect", "--format", "{{.ID}} {{.Spec.Labels}}", "mine"),
@@ -84,7 +90,7 @@ describe("the managers of a swarm on three practice nodes", function () {
   });
   after(() => lab.remove());
 
-  it("one becomes three in one up, in which nothing is replaced", async () => {
+  it("grows from one manager to three in one update, without replacing anything", async () => {
     settle(3);
     const { stdout } = await lab.stack.up();
     assert.match(stdout, ONLY_UPDATED);
@@ -106,7 +112,7 @@ describe("the managers of a swarm on three practice nodes", function () {
     kept = await keptBy(1);
   });
 
-  it("the first one is lost with its data: the others say so, and it joins them again", async () => {
+  it("reports the first manager as silent after it is lost with its data, and lab recover rejoins it", async () => {
     await lose(1);
     await explains(lab, "11.1-nodes", "swarm-silent docker-node1", NOTICE_MS);
     await recovered(lab, "first-manager-left");
@@ -114,7 +120,7 @@ describe("the managers of a swarm on three practice nodes", function () {
     assert.deepEqual(await keptBy(1), kept);
   });
 
-  it("two are lost with their data: the last one goes on alone, and they join it again", async () => {
+  it("lab recover restores the quorum from the last manager after two are lost with their data, and rejoins them", async () => {
     await lose(2, 3);
     await explains(lab, "11.1-nodes", "swarm-managers docker-node1", NOTICE_MS);
     const copies = () =>
@@ -127,7 +133,7 @@ describe("the managers of a swarm on three practice nodes", function () {
     assert.deepEqual(await keptBy(1), kept);
   });
 
-  it("three become one, and the others cannot come back as managers", async () => {
+  it("shrinks from three managers to one, and gives the demoted nodes worker certificates", async () => {
     settle(1);
     const { stdout } = await lab.stack.up();
     for (const node of [2, 3] as const) {
@@ -142,7 +148,7 @@ describe("the managers of a swarm on three practice nodes", function () {
     assert.deepEqual(await keptBy(1), kept);
   });
 
-  it("the certificate of the only one expired while its engine was off: nothing is left, created or planned", async () => {
+  it("neither leaves nor recreates the swarm when the only manager's certificate expired while its engine was off", async () => {
     const restart = (change: string) =>
       on(1, "sh", "-c", `systemctl stop docker docker.socket; ${change}; systemctl start docker`);
     const held = () =>
@@ -168,15 +174,17 @@ describe("the managers of a swarm on three practice nodes", function () {
     );
     const since = Number(await on(1, "date", "+%s"));
     await restart(`cp -a /root/valid/. ${CERTIFICATES}/`);
-    // At first the manager still lists what it knew before.
+    // Right after its restart the manager still lists stale node states, so wait until every node's
+    // state has been updated.
     const states = `docker node inspect --format '{{.Status.State}} {{ge .UpdatedAt.Unix ${since}}}' $(docker node ls --quiet) 2>&1 | sort -u`;
     await eventually(
       async () => assert.equal(await on(1, "sh", "-c", states), "ready true"),
       NOTICE_MS,
       1_000,
     );
-    // An engine that fails to attach a container at its start leaves the network later, and fails a
-    // start that comes in between.
+    // If an engine fails to attach a container at startup, it leaves the overlay network a little
+    // later, and starting the container in between fails. Wait until the container runs or the
+    // engine has left the network.
     const attached = `docker inspect --format '{{.State.Running}}' test12; docker network inspect --format '{{len .Peers}}' demo`;
     await eventually(
       async () => assert.match(await on(1, "sh", "-c", attached), /^true|\n0$/),
@@ -185,7 +193,8 @@ describe("the managers of a swarm on three practice nodes", function () {
     );
     settle(1);
     await lab.stack.up({ refresh: true });
-    // The other engines look for one that was away once a minute.
+    // Allow extra time, because the other engines try to reconnect to a lost peer only once a
+    // minute.
     await recovers(lab, 180_000);
     assert.equal(await held(), before);
   });

@@ -11,16 +11,18 @@ const SMALL_DISK = readFileSync(
   new URL("../../support/hosts/small-disk.sh", import.meta.url),
   "utf8",
 );
-/** Where an engine keeps what makes it a node of a swarm, and what it writes for each container. */
-const [DATA, CONTAINERS] = ["/var/lib/docker/swarm", "/var/lib/docker/containers"];
+/** The folder in which an engine stores its swarm membership: certificates and the Raft log. */
+const DATA = "/var/lib/docker/swarm";
+/** The folder in which an engine stores each container's configuration and logs. */
+const CONTAINERS = "/var/lib/docker/containers";
 const taskOf = (service: string) =>
   `$(docker ps --quiet --filter label=com.docker.swarm.service.name=${service})`;
 const STATE = "docker info --format '{{.Swarm.LocalNodeState}}'";
-/** What a manager says as long as there is no majority. */
+/** Matches the errors that a swarm manager reports while it has no quorum. */
 const NO_LEADER = "does not have a leader|deadline exceeded";
 const PAGE = "curl -fsS -m 5 http://127.0.0.1:5000/ >/dev/null";
 
-/** Waits until a command on a node prints this. */
+/** Waits until a command on a node prints a line that matches `pattern`. */
 const prints = (lab: Environment, node: number, command: string, pattern: string) => {
   const wait = 'until sh -c "$0" 2>&1 | grep -Eq -e "$1"; do sleep 0.5; done';
   return run("docker", [
@@ -35,9 +37,12 @@ const prints = (lab: Environment, node: number, command: string, pattern: string
     pattern,
   ]);
 };
-/** A new leader may call a lost node unknown for long. */
+/**
+ * The patterns for a node's state. A newly elected leader may report a lost node as "unknown" for a
+ * long time, so that also counts as down.
+ */
 const STATES = { ready: "ready", down: "down|unknown" };
-/** Waits until a manager says that a node is `ready` or `down`. */
+/** Waits until a swarm manager reports a node as `ready` or `down`. */
 const says = (lab: Environment, manager: number, node: number, state: "ready" | "down") =>
   prints(
     lab,
@@ -47,7 +52,7 @@ const says = (lab: Environment, manager: number, node: number, state: "ready" | 
   );
 
 const ENGINE = "docker.socket docker";
-/** Changes the data of a node's engine while it is stopped. */
+/** Stops a node's Docker engine, runs a script on the node, and starts the engine again. */
 const changed = (lab: Environment, node: number, script: string) =>
   on(lab, node, `systemctl stop ${ENGINE}; ${script}; systemctl start ${ENGINE}`);
 
@@ -60,7 +65,10 @@ const off = async (lab: Environment, ...nodes: number[]) => {
   };
 };
 
-/** Closes a port of the worker in both directions, and waits until a command prints this. */
+/**
+ * Returns a fault that blocks the worker's `ports` in both directions, then waits until `command`
+ * on `node` prints `pattern`.
+ */
 const closed =
   (
     ports: readonly (readonly [protocol: string, port: number])[],
@@ -82,8 +90,8 @@ const closed =
   };
 
 /**
- * Waits until a container on a manager has an address that the managers gave it, and not one that
- * its engine picked.
+ * Waits until a container on a manager node has the IP address that the swarm allocated to it,
+ * rather than an address that the local engine picked.
  */
 const hasManagedAddress = (lab: Environment, node: number, container: string) =>
   prints(
@@ -94,7 +102,10 @@ const hasManagedAddress = (lab: Environment, node: number, container: string) =>
     "NetworksAttachments",
   );
 
-/** Gives a node a task that is stopping, and will be for long. Returns a function that ends it. */
+/**
+ * Creates a task on a node that ignores SIGTERM and so hangs while stopping. Returns a function
+ * that kills the task.
+ */
 async function stoppingTask(lab: Environment, node: number) {
   await on(
     lab,
@@ -133,14 +144,16 @@ survives(
   },
   [
     {
-      title: "a manager is powered off: the application answers, and services can be changed",
+      title:
+        "keeps serving the application and accepts service updates while one manager is powered off",
       cause: async (lab) => {
         const powerOn = await off(lab, 3);
         await says(lab, 1, 3, "down");
         await on(lab, 1, `${PAGE}; docker service update --detach --env-add X=1 mine`);
         return async () => {
-          // A busy engine can miss a peer's answer as it joins the network, and then waits longer
-          // than its container does.
+          // Simulate a busy engine that misses a peer's gossip reply while joining the overlay
+          // network. The engine then waits for the reply for so long that its container's
+          // attachment times out.
           const { hosts } = await lab.outputs();
           const answers = `OUTPUT -d ${hosts["docker-node3"]?.address} --protocol tcp --dport 7946`;
           const open = await firewall(lab, 1, `${answers} --jump DROP`);
@@ -156,7 +169,7 @@ survives(
       },
     },
     {
-      title: "two managers are powered off: without a quorum the application answers",
+      title: "keeps serving the application without a quorum while two managers are powered off",
       cause: async (lab) => {
         const end = await off(lab, 2, 3);
         await prints(lab, 1, "timeout 60 docker node ls", NO_LEADER);
@@ -167,7 +180,7 @@ survives(
       repair: "lab recover",
     },
     {
-      title: "the log of a manager is damaged",
+      title: "lab recover repairs a manager whose Raft log is corrupt",
       cause: async (lab) => {
         const damage = `for log in ${DATA}/raft/wal-v3-encrypted/*.wal; do
           dd if=/dev/urandom of="$log" bs=1 seek=2000 count=4000 conv=notrunc 2>/dev/null; done`;
@@ -179,7 +192,7 @@ survives(
       repair: "lab recover",
     },
     {
-      title: "a manager is demoted by hand",
+      title: "pulumi up promotes a manager again that was demoted manually",
       cause: async (lab) => {
         await on(lab, 1, "docker node demote docker-node2");
         await prints(lab, 2, "docker info --format '{{.Swarm.ControlAvailable}}'", "false");
@@ -188,7 +201,7 @@ survives(
       repair: "pulumi up",
     },
     {
-      title: "the first manager is demoted by hand",
+      title: "lab recover repairs the swarm after the first manager was demoted manually",
       cause: async (lab) => {
         await on(lab, 2, "docker node demote docker-node1");
         await prints(lab, 1, "docker info --format '{{.Swarm.ControlAvailable}}'", "false");
@@ -196,7 +209,7 @@ survives(
       repair: "lab recover",
     },
     {
-      title: "a worker is promoted by hand",
+      title: "pulumi up demotes a worker again that was promoted manually",
       cause: async (lab) => {
         await on(lab, 1, "docker node promote docker-node4");
         await prints(lab, 4, "docker info --format '{{.Swarm.ControlAvailable}}'", "true");
@@ -210,7 +223,8 @@ survives(
         ),
     },
     {
-      title: "the engines of all nodes stop at once: the application comes back by itself",
+      title:
+        "serves the application again without a repair after all engines stop and start at once",
       cause: async (lab) => {
         const all = (verb: string) =>
           Promise.all([1, 2, 3, 4].map((node) => on(lab, node, `systemctl ${verb} ${ENGINE}`)));
@@ -222,12 +236,13 @@ survives(
         };
       },
       finds: ["11.4-web", "engine"],
-      // An engine tries only once to start a container that is no task, and its host retries only a
-      // failed attachment.
+      // Standalone containers still need `lab recover`: the engine tries to start each only once,
+      // and the node's reattach service retries only failed network attachments.
       repair: "lab recover",
     },
     {
-      title: "the first manager is cut off from the others",
+      title:
+        "reports the firewall rule that cuts the first manager off, and recovers once it is removed",
       cutsGossip: true,
       cause: async (lab) => {
         const { hosts } = await lab.outputs();
@@ -243,7 +258,8 @@ survives(
       finds: [NODES, "firewall-rule"],
     },
     {
-      title: "the worker leaves, and the token that the state has is rotated",
+      title:
+        "pulumi up rejoins a worker that left, although the join token in the state was rotated",
       cause: async (lab) => {
         await on(lab, 4, "docker swarm leave");
         await on(lab, 1, "docker swarm join-token --quiet --rotate worker");
@@ -253,17 +269,18 @@ survives(
       repair: "pulumi up",
     },
     {
-      title: "the worker is removed from the list of nodes",
+      title: "lab recover rejoins a worker that was removed with docker node rm",
       cause: (lab) => on(lab, 1, "docker node rm --force docker-node4"),
       finds: [NODES, "swarm-removed"],
       repair: "lab recover",
     },
     {
-      title: "a manager leaves while a container of it is on the network",
+      title:
+        "pulumi up rejoins a manager that left while one of its containers was on the overlay network",
       cause: async (lab) => {
         const endTask = await stoppingTask(lab, 2);
-        // An engine waits 15 s for a busy task, and then only stops its node. A second request has
-        // nothing to wait for.
+        // The first `docker swarm leave` waits 15 s for the hanging task, then stops the swarm node
+        // without leaving. The second attempt has nothing to wait for, and succeeds.
         await assert.rejects(on(lab, 2, "docker swarm leave --force"), /context deadline exceeded/);
         await on(lab, 2, "docker swarm leave --force");
         await endTask();
@@ -273,7 +290,7 @@ survives(
       repair: "pulumi up",
     },
     {
-      title: "the worker's disk is full: the application answers on the other nodes",
+      title: "keeps serving the application from the other nodes while the worker's disk is full",
       cause: async (lab) => {
         await changed(lab, 4, `${SMALL_DISK}\nshrink ${CONTAINERS} 4096`);
         await prints(lab, 4, `echo ${taskOf("web")}`, "^[0-9a-f]{12}$");
@@ -290,7 +307,7 @@ survives(
       finds: ["11.4-web", "service-task"],
     },
     {
-      title: "the image of a service is removed on the worker",
+      title: "pulumi up restores a service's image that was removed from the worker",
       cause: async (lab) => {
         await on(lab, 4, losingImageOf("web"));
         await prints(
@@ -304,7 +321,7 @@ survives(
       repair: "pulumi up",
     },
     {
-      title: "the label that places a service is removed",
+      title: "pulumi up restores a removed node label that a service's placement needs",
       cause: async (lab) => {
         await on(lab, 1, "docker node update --label-rm store docker-node1");
         await prints(
@@ -318,7 +335,8 @@ survives(
       repair: "pulumi up",
     },
     {
-      title: "the managers' port is closed for the worker",
+      title:
+        "reports a firewall rule that blocks the worker's management port 2377, and recovers without it",
       cause: closed(
         [["tcp", 2377]],
         1,
@@ -328,7 +346,8 @@ survives(
       finds: [NODES, "firewall-rule"],
     },
     {
-      title: "the port of the engines' gossip is closed for the worker",
+      title:
+        "reports a firewall rule that blocks the worker's gossip port 7946, and recovers without it",
       cutsGossip: true,
       cause: closed(
         [
@@ -342,7 +361,8 @@ survives(
       finds: ["11.5-dns-docker-node4", "firewall-rule"],
     },
     {
-      title: "the port of the containers' packets is closed for the worker",
+      title:
+        "reports a firewall rule that blocks the worker's VXLAN port 4789, and recovers without it",
       cause: closed(
         [["udp", 4789]],
         4,

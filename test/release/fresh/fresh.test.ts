@@ -1,15 +1,16 @@
 import assert from "node:assert/strict";
-import { type FreshMachine, freshMachine } from "./machine.ts";
+import { type FreshMachine, freshMachine, ORIGIN } from "./machine.ts";
+import { quickStartScript } from "./quickStart.ts";
 
 const MINUTE = 60_000;
 const USER = "learner";
 
 /**
- * README's commands on a fresh machine: first as root, who may install packages, then as an
- * ordinary user.
+ * Runs the README's commands on a newly installed machine: first as root, who may install packages,
+ * then as an ordinary user.
  */
 describe("a fresh machine", function () {
-  this.timeout(30 * MINUTE);
+  this.timeout(60 * MINUTE);
   let host: FreshMachine;
 
   before(async () => {
@@ -20,50 +21,44 @@ describe("a fresh machine", function () {
   const inClone = (user: string, commands: string) =>
     host.shell(user, `cd dockernet && ${commands}`, 25 * MINUTE);
 
-  /** Expected output of `npm start`: every check passed, and no row of the table says otherwise. */
-  const startsGreen = async (user: string) => {
-    const printed = await inClone(user, "npm start");
+  const assertStarted = (printed: string) => {
     assert.match(printed, /^91 passed, 0 failed$/m);
     assert.match(printed, /^ {4}\+ \d+ created$/m);
   };
-  const isClean = async (user: string) =>
-    assert.equal(
-      await inClone(user, "git status --porcelain"),
-      "",
-      "what the commands changed in the checkout",
-    );
-  const isGone = async (user: string) => {
-    await inClone(user, "npx pulumi destroy --yes --stack practice");
+  const assertCheckoutUnchanged = async (user: string) =>
+    assert.equal(await inClone(user, "git status --porcelain"), "");
+  const assertEngineEmpty = async () =>
     assert.equal(await host.shell("root", "docker ps --all --quiet; docker volume ls --quiet"), "");
-  };
 
-  it("has no engine and no Pulumi", async () => {
+  it("starts without Docker or Pulumi installed", async () => {
     await assert.rejects(
       host.shell("root", "command -v docker || command -v dockerd || command -v pulumi"),
     );
   });
 
-  it("npm start sets it up for root and passes all checks, on an engine that starts for the first time", async () => {
-    await host.cloneFor("root");
-    await startsGreen("root");
-    await isClean("root");
+  it("runs the README's quick start as root, from git clone to destroy, and leaves nothing behind", async () => {
+    await host.giveToolchain("root");
+    const printed = await host.shell("root", quickStartScript(), 50 * MINUTE);
+    assertStarted(printed);
+    assert.match(printed, /^\d{4,} passed, 0 failed$/m, "the summary of npm test");
+    assert.match(printed, /http:\/\/127\.0\.0\.1:8080\//, "the URL with the changed port");
+    await assertCheckoutUnchanged("root");
+    await assertEngineEmpty();
   });
 
-  it("npm test sets itself up there, and passes: lint, and the lesson of docker0 on that engine", async () => {
-    for (const stages of ["lint", "test/gate/single-host/lessons.test.ts"]) {
-      const printed = await inClone("root", `npm test -- ${stages}`);
-      assert.match(printed, /^[1-9]\d* passed, 0 failed$/m);
-    }
-    await isClean("root");
+  it("passes the docker0 lesson on an engine that has never been restarted", async () => {
+    const printed = await inClone("root", "npm test -- test/gate/single-host/lessons.test.ts");
+    assert.match(printed, /^[1-9]\d* passed, 0 failed$/m);
+    await assertCheckoutUnchanged("root");
   });
 
-  it("pulumi destroy leaves nothing behind", () => isGone("root"));
-
-  it("npm start passes all checks for a member of the group docker with umask 077", async () => {
+  it("passes all checks of npm start as a non-root user in the docker group, cloned with umask 077", async () => {
     await host.shell("root", `useradd --create-home --shell /bin/bash --groups docker ${USER}`);
-    await host.cloneFor(USER, "077");
-    await startsGreen(USER);
-    await isClean(USER);
-    await isGone(USER);
+    await host.giveToolchain(USER);
+    await host.shell(USER, `umask 077 && git clone --quiet ${ORIGIN} dockernet`);
+    assertStarted(await inClone(USER, "npm start"));
+    await assertCheckoutUnchanged(USER);
+    await inClone(USER, "npx pulumi destroy --yes --stack practice");
+    await assertEngineEmpty();
   });
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { realpathSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { run } from "../../../components/lib/util/run.ts";
 import { CAPABILITIES } from "../../../components/practice-node/PracticeNode.ts";
@@ -8,7 +8,8 @@ import { debianImage } from "../../../stacks/environment/images.ts";
 import { imageOrigin } from "../../../toolchain/baseImage.ts";
 import { cacheFolder } from "../../../toolchain/cache.ts";
 import { presentCli } from "../../../toolchain/cli.ts";
-import { PROJECT } from "../../../toolchain/environment.ts";
+import { composeDownloadPath } from "../../../toolchain/compose.ts";
+import { OWN_COMPOSE, PROJECT } from "../../../toolchain/environment.ts";
 import { pulumiHome } from "../../../toolchain/plugins.ts";
 import { runOrUndefined, which } from "../../../toolchain/run.ts";
 import { VERSIONS } from "../../../toolchain/versions.ts";
@@ -17,24 +18,21 @@ import { PACK } from "../../support/clone.ts";
 import { isPackageFolder } from "../../support/stock.ts";
 import { uniqueName } from "../../support/workshop.ts";
 
-/** Path of the project on the machine, for its users to clone. */
-const ORIGIN = "/srv/dockernet";
+/** The path of the git repository on the fresh machine from which its users clone the project. */
+export const ORIGIN = "/srv/dockernet";
 
 /**
- * A container like a newly installed machine: systemd, git, Node.js and npm, and no engine or
- * Pulumi.
+ * A container that simulates a newly installed machine. It has systemd, git, Node.js and npm, but
+ * neither Docker nor Pulumi.
  */
 export interface FreshMachine {
   /**
-   * Runs a command line in the user's login shell and returns its output; errors contain its last
-   * lines.
+   * Runs a command line in a user's login shell and returns its output. If the command fails, the
+   * error includes the last lines of output.
    */
   readonly shell: (user: string, commands: string, timeoutMs?: number) => Promise<string>;
-  /**
-   * Gives a user a clone of the project in `~/dockernet`, and the CLI and providers of this
-   * machine.
-   */
-  readonly cloneFor: (user: string, umask?: string) => Promise<void>;
+  /** Copies the Pulumi CLI, the providers and Compose of the test machine into a user's home. */
+  readonly giveToolchain: (user: string) => Promise<void>;
   readonly remove: () => Promise<void>;
 }
 
@@ -73,8 +71,7 @@ export async function freshMachine(): Promise<FreshMachine> {
   return {
     shell,
     remove,
-    cloneFor: async (user, umask = "022") => {
-      await shell(user, `umask ${umask} && git clone --quiet ${ORIGIN} dockernet`);
+    giveToolchain: async (user) => {
       await shell(
         "root",
         `home=$(echo ~${user}) && cp -r /srv/home/. $home && chown -R ${user}: $(ls -A /srv/home | sed "s|^|$home/|")`,
@@ -83,7 +80,10 @@ export async function freshMachine(): Promise<FreshMachine> {
   };
 }
 
-/** Like a practice node's, plus two volumes, because overlay file systems cannot be nested. */
+/**
+ * The `docker run` options of the fresh machine. They match a practice node's options, plus volumes
+ * for Docker's and containerd's data, because overlayfs cannot be nested.
+ */
 const OPTIONS = [
   ...CAPABILITIES.flatMap((capability) => ["--cap-add", capability]),
   "--cgroupns",
@@ -105,11 +105,15 @@ const OPTIONS = [
   ...programs().flatMap(([from, to]) => ["--volume", `${from}:${to}:ro`]),
 ];
 
-/** Node.js and npm of the machine that runs the tests, without the project's own Node.js. */
+/**
+ * Returns the bind mounts that give the fresh machine the test machine's Node.js, npm and CA
+ * certificates. The Node.js in the project's node_modules is skipped.
+ */
 function programs(): [string, string][] {
-  const [node, npm] = [which("node", isPackageFolder), which("npm", isPackageFolder)];
+  const node = which("node", isPackageFolder);
+  const npm = which("npm", isPackageFolder);
   if (!node || !npm)
-    throw new Error("node or npm is missing on PATH, apart from the project's own");
+    throw new Error("node or npm is not on PATH outside the project's node_modules");
   return [
     [realpathSync(node), "/usr/local/bin/node"],
     [dirname(dirname(realpathSync(npm))), "/usr/local/lib/node_modules/npm"],
@@ -118,19 +122,18 @@ function programs(): [string, string][] {
 }
 
 async function buildImage(): Promise<string> {
-  const [here, node] = ["test/support/images/machine", "images/node"].map((folder) =>
-    join(PROJECT, folder),
-  );
+  const machineFolder = join(PROJECT, "test/support/images/machine");
+  const nodeFolder = join(PROJECT, "images/node");
   const base = debianImage(await imageOrigin());
   const script =
     'tar -c -C "$1" Dockerfile -C "$2" entrypoint.sh | docker build --quiet --build-arg "BASE=$3" -';
-  return run("sh", ["-c", script, "sh", here ?? "", node ?? "", base]);
+  return run("sh", ["-c", script, "sh", machineFolder, nodeFolder, base]);
 }
 
 /**
- * The CLI and the providers of this machine, official or built from source, each with its place in
- * a home. They are copied so that a run takes minutes; test/gate/online.test.ts tests their
- * download.
+ * Lists the test machine's Pulumi CLI and providers, official or stand-ins, each with its
+ * destination in a home folder. Copying the toolchain keeps this test down to minutes;
+ * test/gate/online.test.ts covers the download.
  */
 async function toolchainFiles(): Promise<(readonly [from: string, to: string])[]> {
   const cli = (await presentCli()) ?? assert.fail("there is no CLI");
@@ -150,6 +153,7 @@ async function toolchainFiles(): Promise<(readonly [from: string, to: string])[]
       ? [...builds("cli", "language-nodejs"), ...programs.map(cached)]
       : programs.map(downloaded)),
     ...(built ? builds("docker", "command") : []),
+    ...(existsSync(OWN_COMPOSE) ? [[OWN_COMPOSE, cached(composeDownloadPath())[1]] as const] : []),
     ...plugins.map((each) =>
       built ? cached(join(home, each)) : ([join(home, each), join(".pulumi", each)] as const),
     ),
@@ -157,7 +161,8 @@ async function toolchainFiles(): Promise<(readonly [from: string, to: string])[]
 }
 
 /**
- * Copies the project from this checkout, as a repository to clone, and what each user's home gets.
+ * Copies this checkout into the fresh machine as a git repository, and prepares /srv/home with the
+ * toolchain files that each user's home folder receives.
  */
 async function handIn(name: string): Promise<void> {
   const registry = (await run("npm", ["config", "get", "registry"])).trim();

@@ -25,22 +25,21 @@ import { leftOf, scratchFolder, uniqueName } from "../../support/workshop.ts";
 
 const PROGRAM = fileURLToPath(new URL("../../support/package/python/__main__.py", import.meta.url));
 
-describe("a Python program that uses the provider of the npm package, with the last release's SDK", function () {
-  this.timeout(600_000); // the toolchain for Python is built at first
+describe("a Python program that uses the npm package's provider with the last release's SDK", function () {
+  this.timeout(600_000); // The first run builds the Python toolchain.
   const name = uniqueName("test");
   const identity = { project: "python", stack: name };
-  const [port, subnet] = [defaultPort(identity, 0), defaultSubnet(identity, 0)];
+  const port = defaultPort(identity, 0);
+  const subnet = defaultSubnet(identity, 0);
   const token = randomBytes(12).toString("hex");
   let scratch: string;
   let stack: TestStack;
 
   before(async () => {
     scratch = scratchFolder();
-    const [folder, sdk, state] = ["program", "sdk", "state"].map((each) => join(scratch, each)) as [
-      string,
-      string,
-      string,
-    ];
+    const folder = join(scratch, "program");
+    const sdk = join(scratch, "sdk");
+    const state = join(scratch, "state");
     for (const each of [folder, state]) mkdirSync(each);
     const [toolchain, { unpacked }] = await Promise.all([
       pythonToolchain(console.log),
@@ -59,7 +58,7 @@ describe("a Python program that uses the provider of the npm package, with the l
       join(unpacked, "dist", "provider", "schema.json"),
       join(scratch, "current"),
     );
-    // As npm links the programs of a package.
+    // Symlink the provider into a bin folder, as npm does for a package's executables.
     const bin = join(scratch, "bin");
     mkdirSync(bin);
     symlinkSync(
@@ -96,20 +95,20 @@ describe("a Python program that uses the provider of the npm package, with the l
     assert.deepEqual(await made(), []);
   });
 
-  /** Objects of the program on the engine, and the files of its key. */
+  /** Returns the Docker objects and SSH key files of the Python program that currently exist. */
   const made = async () => [
     ...(await leftOf(name)),
     ...["", ".pub"].map((end) => join(scratch, `id_ed25519${end}`)).filter(existsSync),
   ];
 
-  it("names the hosts of unfinished nodes in its first preview, which changes nothing", async () => {
+  it("shows the host names of nodes that do not exist yet in the first preview, and creates nothing", async () => {
     const { stdout, changeSummary } = await stack.preview();
     assert.deepEqual(Object.keys(changeSummary), ["create"], stdout);
     for (const node of ["node1", "node2"]) assert.match(stdout, new RegExp(`etcd-${node}@${node}`));
     assert.deepEqual(await made(), []);
   });
 
-  it("is told which argument is wrong, without the value if that is secret", async () => {
+  it("gets an error that names an invalid argument but hides its secret value", async () => {
     const { workspace } = stack;
     const { envVars } = workspace;
     workspace.envVars = { ...envVars, WRONG: "yes" };
@@ -148,7 +147,7 @@ describe("a Python program that uses the provider of the npm package, with the l
     await unchanged({ stack });
   });
 
-  it("keeps everything when its SDK is generated again", async () => {
+  it("changes nothing when its SDK is regenerated from the current schema", async () => {
     const before = await made();
     stack.workspace.envVars = { ...stack.workspace.envVars, PYTHONPATH: join(scratch, "current") };
     await unchanged({ stack });
@@ -156,7 +155,7 @@ describe("a Python program that uses the provider of the npm package, with the l
     assert.deepEqual(await made(), before);
   });
 
-  it("passes a secret label to the engine, and its state has it only encrypted, as that of the private key", async () => {
+  it("passes a secret label to the engine, and stores the label and the private key only encrypted", async () => {
     assert.equal(
       await run("docker", ["network", "inspect", "--format", "{{.Labels.token}}", name]),
       token,

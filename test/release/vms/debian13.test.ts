@@ -17,14 +17,14 @@ import { unchanged } from "../../support/stacks/previews.ts";
 import { workshop } from "../../support/workshop.ts";
 
 /**
- * What a container shares with its host and a machine has of its own: kernel modules that this
- * host's kernel may lack.
+ * Kernel modules that the test machine may lack. A practice node shares the test machine's kernel,
+ * so only a VM is sure to have these modules.
  */
 const MODULES = ["ip_vs", "ipvlan", "wireguard", "sch_netem", "dummy"];
 const TRACES =
   "ip netns list; ip -o link show | cut -d : -f 2; ls -d /run/dockernet* /var/lib/dockernet* 2>/dev/null || :";
 
-describe("a virtual machine of Debian 13 as a host of the user's", function () {
+describe("a Debian 13 virtual machine that is listed under `hosts` in the settings", function () {
   this.timeout(900_000);
   const shop = workshop("vt");
   const { keyFile } = shop;
@@ -53,7 +53,8 @@ describe("a virtual machine of Debian 13 as a host of the user's", function () {
     machines = await makePracticeVms(shop, { guest: "trixie" });
     guest = machines.hosts[0] ?? assert.fail("no machine");
     lab = await makeEnvironment();
-    // Before the traces are taken, since dummy makes an interface.
+    // Load the modules before recording the VM's clean state, because the dummy module creates a
+    // network interface.
     loaded = await onGuest(
       `for module in ${MODULES.join(" ")}; do modprobe "$module" && echo "$module"; done`,
     );
@@ -64,7 +65,7 @@ describe("a virtual machine of Debian 13 as a host of the user's", function () {
     await machines?.remove();
   });
 
-  it("has the kernel, the engine and the cgroups of its release, and the modules that this host may lack", async () => {
+  it("runs Linux 6.12, Docker 26.1 and cgroup v2, and loads the kernel modules that the test machine may lack", async () => {
     assert.match(guest.engineVersion, /^26\.1\./);
     assert.match(await onGuest("uname -r"), /^6\.12\./);
     assert.equal(await onGuest("stat --file-system --format %T /sys/fs/cgroup"), "cgroup2fs");
@@ -89,7 +90,7 @@ describe("a virtual machine of Debian 13 as a host of the user's", function () {
     await unchanged(lab);
   });
 
-  it("is as it was after the destroy", async () => {
+  it("has no leftover namespace, interface or dockernet folder after destroy", async () => {
     await lab.stack.destroy();
     assert.equal(await onGuest(TRACES), clean);
   });

@@ -14,10 +14,10 @@ import {
 import { labCommand, planned } from "../../support/environment/labCommand.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 
-/** Time that a machine may take to boot and its services to start. */
+/** How long a VM may take to reboot and start its services. */
 const REBOOT_MS = 600_000;
 const PAUSE_MS = 10_000;
-/** Time for a login and a short script on a machine in software emulation. */
+/** How long an SSH login and a short script may take on a VM without hardware acceleration. */
 const SCRIPT_MS = 120_000;
 
 describe("an environment with the overlay lab, on two virtual machines", function () {
@@ -45,7 +45,7 @@ describe("an environment with the overlay lab, on two virtual machines", functio
     assert.equal(all.length, 19);
   });
 
-  it("is on machines with kernels and ids of their own, which know each other's names", async () => {
+  it("gives each VM a separate kernel and machine ID, and each VM resolves both host names", async () => {
     const script =
       "cat /proc/sys/kernel/random/boot_id /etc/machine-id; getent hosts docker-node1 docker-node2 | wc -l";
     const [one, two] = await Promise.all(
@@ -61,7 +61,8 @@ describe("an environment with the overlay lab, on two virtual machines", functio
   it("passes its checks again after a machine is rebooted", async () => {
     const boot = await bootOf("docker-node2");
     await onNode("docker-node2", "systemd-run --quiet --on-active=1 systemctl reboot");
-    // Checks take processor time from a machine that boots: they begin when its engine answers.
+    // Running the checks would take CPU time from the booting VM, so wait until its Docker engine
+    // responds.
     const until = Date.now() + REBOOT_MS;
     for (let failed = ["not rebooted"]; failed.length > 0; await setTimeout(PAUSE_MS)) {
       assert.ok(Date.now() < until, `still failing: ${failed.join(", ")}`);
@@ -74,10 +75,10 @@ describe("an environment with the overlay lab, on two virtual machines", functio
     await unchanged(lab);
   });
 
-  it("is brought back by lab recover after a power cut of a machine that nothing starts again, with each acknowledged write", async () => {
+  it("lab recover restarts a VM whose QEMU and supervisor were killed, and etcd keeps an acknowledged write", async () => {
     await onNode("docker-node2", "ETCDCTL_API=3 etcdctl put kept yes");
     const folder = `/var/lib/dockernet-vms/${vmName(identityOf(lab.name), "docker-node2")}`;
-    // The supervisor first, which would start QEMU again.
+    // Kill the supervisor first, or it would restart QEMU.
     for (const process of ["supervise[.]sh", "disk[.]qcow2"]) {
       const pid = await run("pgrep", ["-f", `${folder}/${process}`]);
       await run("kill", ["-KILL", pid]);
@@ -102,7 +103,7 @@ describe("an environment with the overlay lab, on two virtual machines", functio
     await unchanged(lab);
   });
 
-  it("leaves nothing behind: no process, no interface, no disk", async () => {
+  it("leaves no process, network interface or disk after destroy", async () => {
     await lab.stack.destroy();
     const identity = identityOf(lab.name);
     for (const [index, node] of ["docker-node1", "docker-node2"].entries()) {

@@ -22,11 +22,15 @@ import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
 import { workshop } from "../../support/workshop.ts";
 
-/** Each task answers with its own hostname, which is the id of its container. */
+/**
+ * A web server that responds with its hostname, which is the container ID and so identifies the
+ * swarm task.
+ */
 const ANSWER = "mkdir /www && hostname >/www/index.html && exec httpd -f -p 8000 -h /www";
 const HEALTH = "wget -q -O /dev/null http://127.0.0.1:8000/";
-const [WEB_PORT, SINGLE_PORT] = [8080, 8081];
-/** Requests that a service with two tasks gets, so that both answer. */
+const WEB_PORT = 8080;
+const SINGLE_PORT = 8081;
+/** The number of requests to send to a service with two tasks, so that both tasks respond. */
 const REQUESTS = 6;
 
 describe("Swarm mode on kernels with ip_vs and ESP, on two virtual machines of Debian 13", function () {
@@ -45,7 +49,7 @@ describe("Swarm mode on kernels with ip_vs and ESP, on two virtual machines of D
     const access = { address, hostKey, port: 22, user: "lab", keyFile, sudo: true };
     return runOverSsh(access, script, { timeoutMs: 120_000 });
   };
-  /** Runs a command in a container on the encrypted network. */
+  /** Runs a script in a temporary container on the encrypted overlay network. */
   const inside = (index: 0 | 1, script: string): Promise<string> =>
     atIndex(index, `docker run --rm --network sealed ${image} sh -c '${script}'`);
   const hostOf = ({ name: host, address, hostKey }: PracticeVmHost): SshHost => {
@@ -134,7 +138,7 @@ describe("Swarm mode on kernels with ip_vs and ESP, on two virtual machines of D
     return names.size;
   };
 
-  it("a service has one virtual address, behind which the kernel distributes connections to both tasks", async () => {
+  it("gives a service one virtual IP, and balances its connections over both tasks", async () => {
     const addresses = (text: string) => text.match(/^Address: *(\d+\.){3}\d+$/gm)?.length;
     assert.equal(addresses(await inside(1, "nslookup -type=a web")), 1);
     assert.equal(addresses(await inside(1, "nslookup -type=a tasks.web")), 2);
@@ -145,7 +149,7 @@ describe("Swarm mode on kernels with ip_vs and ESP, on two virtual machines of D
     assert.equal(new Set(text.split("\n")).size, 2);
   });
 
-  it("every node answers for every task on a published port", async () => {
+  it("reaches every task through a published port on any node", async () => {
     for (const { address } of machines.hosts)
       assert.equal(await answers(() => fetched(address, WEB_PORT)), 2);
     assert.equal(
@@ -154,7 +158,7 @@ describe("Swarm mode on kernels with ip_vs and ESP, on two virtual machines of D
     );
   });
 
-  it("packets of an encrypted network are ESP between the hosts", async () => {
+  it("sends an encrypted network's traffic between the hosts as ESP packets", async () => {
     const sent = async () => {
       const states = await atIndex(0, `ip -s xfrm state list dst ${machine(1).address}`);
       return [...states.matchAll(/(\d+)\(bytes\)/g)].reduce(

@@ -1,11 +1,13 @@
 #!/bin/sh
-# The ENGINE of a world (../world.sh) from another system: it has the programs and libraries of that
-# system, and the processes, devices, sockets and data of the world. Variables: SYSTEM, the folder
-# of that system; PROGRAMS, a folder of programs that replace those of its /usr/sbin, may be empty;
-# FOLDER of the world.
+# Runs the dockerd of another Debian release as the ENGINE of test/support/world.sh, which provides
+# isolated namespaces for tests. dockerd uses that release's programs and libraries, and the
+# processes, devices, sockets and data of the isolated namespaces.
+#   SYSTEM    the root file system of the other Debian release
+#   PROGRAMS  a folder of programs that replace those in $SYSTEM/usr/sbin; may be empty
+#   FOLDER    the working folder of world.sh
 set -eu
-# Its folder becomes the root of the mount namespace, since a command in a container starts from
-# that root (setns(2)) and not from the root of chroot(2).
+# Use pivot_root instead of chroot. A command that enters a container starts from the root of the
+# mount namespace (setns(2)), so $SYSTEM must become that root.
 # shellcheck disable=SC2016 # the inner shell expands it
 exec unshare --mount sh -euc '
   mount --bind "$SYSTEM" "$SYSTEM"

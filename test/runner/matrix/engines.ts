@@ -9,18 +9,19 @@ import { PROJECT } from "../../../toolchain/environment.ts";
 import { SetupError } from "../../../toolchain/step.ts";
 
 /**
- * A generation of the engine, and the environment variables with which world.sh runs it; none for
- * this machine's own.
+ * A Docker version that the matrix tests. `prepare` installs it, and returns the environment
+ * variables that make world.sh run it. This machine's engine needs no variables.
  */
 export interface Engine {
-  /** Its source, for the table. */
+  /** Where the engine comes from, as `npm run matrix -- --list` prints it. */
   readonly from: string;
   readonly prepare: (log: (line: string) => void) => Promise<NodeJS.ProcessEnv>;
 }
 
 /**
- * Variables for such a system's engine and nft in a world: this machine's nft may be too old to
- * list newer rules.
+ * Returns the environment variables that make world.sh use the dockerd and nft of a Debian release.
+ * That release's nft is needed because this machine's nft may be too old to list a newer engine's
+ * rules.
  */
 async function systemOf(suite: string, log: (line: string) => void): Promise<NodeJS.ProcessEnv> {
   const system = await debian(suite, log);
@@ -34,8 +35,8 @@ async function systemOf(suite: string, log: (line: string) => void): Promise<Nod
 
 const DOCKERD = join(PROJECT, "test", "runner", "matrix", "dockerd.sh");
 /**
- * Newest version of the engine on the Go module proxy, and its two programs, which are from one
- * module.
+ * The newest Docker engine version on the Go module proxy. Both dockerd and docker-proxy are built
+ * from that Go module.
  */
 const VERSION_29 = "29.1.3";
 const PROGRAMS_29: readonly GoProgram[] = ["dockerd", "docker-proxy"].map((binary) => ({
@@ -69,19 +70,23 @@ export const ENGINES = {
 } satisfies Readonly<Record<string, Engine>>;
 export type EngineName = keyof typeof ENGINES;
 
-/** The engine needs procps for `docker top`. */
+/** The Debian packages for an engine's root file system. `docker top` needs procps. */
 const PACKAGES = ["docker.io", "iptables", "nftables", "procps", "ca-certificates"];
 
-/** Folder of a Debian system with an engine, built from its packages once. */
+/**
+ * Returns the folder of a Debian root file system with Docker installed. The first call creates it
+ * with mmdebstrap, and later calls use the cache.
+ */
 async function debian(suite: string, log: (line: string) => void): Promise<string> {
-  const made = createHash("sha256").update(PACKAGES.join()).digest("hex").slice(0, 12);
-  const folder = cacheFolder("engines", `${suite}-${made}`);
+  const packagesHash = createHash("sha256").update(PACKAGES.join()).digest("hex").slice(0, 12);
+  const folder = cacheFolder("engines", `${suite}-${packagesHash}`);
   if (existsSync(folder)) return folder;
   log(`making a system of Debian ${suite}`);
   mkdirSync(dirname(folder), { recursive: true });
   const scratch = mkdtempSync(`${folder}.`);
   try {
-    // A snapshot mirror serves expired lists of testing; their signatures are still verified.
+    // Accept expired package lists, because a snapshot mirror serves old lists for Debian testing.
+    // Their signatures are still verified.
     const options = ["--quiet", "--variant=minbase", '--aptopt=Acquire::Check-Valid-Until "false"'];
     await run("mmdebstrap", [
       ...options,

@@ -10,28 +10,31 @@ import { accusations } from "../../support/environment/accusations.ts";
 import { type Environment, makeEnvironment } from "../../support/environment/environment.ts";
 import { conclusive } from "../../support/stacks/previews.ts";
 
-/** Facts that the engine reports about itself. */
+/** A Docker engine's version and image store, as `docker info` reports them. */
 export const Self = z.object({ version: z.string(), store: z.string() });
 
-/** Result of all labs on an engine. */
+/** The result of running all labs together on one engine. */
 export const Whole = z.object({
   self: Self,
   passed: z.number(),
-  /** Problems, one per line; empty if there are none. */
+  /** One line for each problem on the engine. Empty if all labs passed. */
   wrong: z.array(z.string()),
 });
 
-/** Result of each lab alone on an engine with a setting that makes some fail. */
+/**
+ * The result of running each lab separately on an engine whose daemon.json makes some labs fail.
+ */
 export const Each = z.object({
   self: Self,
-  /** The labs that the doctor says cannot pass, and those that did not pass. */
+  /** The labs that `lab doctor` predicted would fail. */
   said: z.array(z.string()),
+  /** The labs that really failed. */
   seen: z.array(z.string()),
-  /** Problems of the labs that did not pass, one per line. */
+  /** One line for each error or failed check in the labs that failed. */
   wrong: z.array(z.string()),
 });
 
-async function self(): Promise<z.infer<typeof Self>> {
+async function engineInfo(): Promise<z.infer<typeof Self>> {
   const { ServerVersion, Driver, DriverStatus } = JSON.parse(
     await run("docker", ["info", "--format", "{{json .}}"]),
   );
@@ -40,10 +43,10 @@ async function self(): Promise<z.infer<typeof Self>> {
 }
 
 /**
- * Every lab in one environment, like `practice`: up, checks, a second preview, explanations,
- * destroy.
+ * Tests all labs in one environment with the `practice` preset. Runs `lab doctor`, an update, the
+ * checks, a second preview, `lab explain` and a destroy.
  */
-async function whole(): Promise<z.infer<typeof Whole>> {
+async function testAllLabsTogether(): Promise<z.infer<typeof Whole>> {
   const environment = await makeEnvironment(PRESETS.practice);
   const wrong: string[] = [];
   let passed = 0;
@@ -72,10 +75,13 @@ async function whole(): Promise<z.infer<typeof Whole>> {
     wrong.push(...errorsOf(error as Error));
   }
   await environment.remove().catch((error) => wrong.push(`destroy: ${errorTail(error, 2)}`));
-  return { self: await self(), passed, wrong };
+  return { self: await engineInfo(), passed, wrong };
 }
 
-/** Lines of Pulumi's output that contain errors, or the last ones if none does. */
+/**
+ * Returns the "error:" lines of a failed Pulumi run, or the last lines of its output if there are
+ * none.
+ */
 function errorsOf(error: Error): string[] {
   const lines = error.message.split("\n").filter((line) => /\berror: /.test(line));
   return lines.length > 0 ? [...new Set(lines.map((line) => line.trim()))] : [errorTail(error, 4)];
@@ -83,8 +89,10 @@ function errorsOf(error: Error): string[] {
 
 const SINGLE_HOST: readonly LabName[] = ["bridge", "links", "ports", "isolation", "counter"];
 
-async function each(): Promise<z.infer<typeof Each>> {
-  const [said, seen, wrong] = [[] as string[], [] as string[], [] as string[]];
+async function testEachLabSeparately(): Promise<z.infer<typeof Each>> {
+  const said: string[] = [];
+  const seen: string[] = [];
+  const wrong: string[] = [];
   for (const lab of [...SINGLE_HOST, "overlay"] as const) {
     const environment = await makeEnvironment({ labs: [lab] });
     const findings = await runDoctor(environment.name, environment.env);
@@ -94,14 +102,15 @@ async function each(): Promise<z.infer<typeof Each>> {
     wrong.push(...found.map((each) => `${lab}: ${each}`));
     await environment.remove();
   }
-  return { self: await self(), said, seen, wrong };
+  return { self: await engineInfo(), said, seen, wrong };
 }
 
 async function problemsOf({ stack, verify }: Environment): Promise<string[]> {
   try {
     await stack.up();
   } catch (error) {
-    return errorsOf(error as Error); // the engine refuses a container
+    // Some daemon.json settings make the engine refuse to create a container.
+    return errorsOf(error as Error);
   }
   return (await verify())
     .filter(({ passed }) => !passed)
@@ -109,13 +118,15 @@ async function problemsOf({ stack, verify }: Environment): Promise<string[]> {
 }
 
 /**
- * Tests the current engine in the mode of its first argument, and writes the result to the second.
+ * Usage: `look.ts whole|each FILE`. Tests the labs on the current engine, together (`whole`) or
+ * separately (`each`), and writes the result to FILE as JSON.
  */
 if (import.meta.main) {
   await main(async () => {
-    const [way, file = ""] = process.argv.slice(2);
+    const [mode, file = ""] = process.argv.slice(2);
     await setUp();
-    writeFileSync(file, JSON.stringify(await (way === "each" ? each() : whole())));
+    const result = mode === "each" ? await testEachLabSeparately() : await testAllLabsTogether();
+    writeFileSync(file, JSON.stringify(result));
     return 0;
   });
 }

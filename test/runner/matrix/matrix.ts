@@ -19,7 +19,7 @@ const LOOK = join(PROJECT, "test", "runner", "matrix", "look.ts");
 const LIMIT_MS = 15 * 60_000;
 
 /**
- * Runs the labs on engines of every generation, each in its own world, and writes
+ * Runs the labs on several Docker versions, each in isolated namespaces, and writes the results to
  * docs/reference/engines.md.
  */
 await main(async () => {
@@ -36,10 +36,13 @@ await main(async () => {
   await setUp(["mmdebstrap"]);
   if (!canMakeWorld())
     throw new SetupError("the matrix needs root, and the default engine of this machine");
-  // All that a row makes is in its world, which goes with this process.
+  // Exit on Ctrl-C without cleaning up. Everything that a matrix row creates is in isolated
+  // namespaces, which are removed when this process exits.
   interruption().addEventListener("abort", () => process.exit(INTERRUPTED));
   let passed = 0;
-  for (const row of rows) passed += (await ran(row)) ? 1 : 0;
+  for (const row of rows) {
+    if (await runRow(row)) passed += 1;
+  }
   writeDocs();
   console.log(`\n${passed} passed, ${rows.length - passed} failed`);
   return passed === rows.length ? 0 : 1;
@@ -47,9 +50,9 @@ await main(async () => {
 
 interface Arguments {
   readonly rows: readonly Row[];
-  /** Only lists the rows. */
+  /** True if the command should only list the matrix rows. */
   readonly list: boolean;
-  /** Only writes the page from known results. */
+  /** True if the command should only rewrite docs/reference/engines.md from the stored results. */
   readonly docs: boolean;
 }
 
@@ -73,8 +76,11 @@ function readArguments(): Arguments {
   };
 }
 
-/** Whether a row has the expected result. */
-async function ran(row: Row): Promise<boolean> {
+/**
+ * Runs one matrix row, then stores and prints its result. Returns true if the result is as
+ * expected.
+ */
+async function runRow(row: Row): Promise<boolean> {
   process.stdout.write(`${row.id.padEnd(16)}`);
   const began = performance.now();
   try {
@@ -102,7 +108,8 @@ async function verifyRow({ engine, settings, id }: Row) {
   const env: NodeJS.ProcessEnv = await ENGINES[engine].prepare((line) => console.log(line));
   const folder = join(PROJECT, ".dockernet", "matrix");
   mkdirSync(folder, { recursive: true });
-  const [daemon, seen] = [join(folder, `${id}.json`), join(folder, `${id}.seen.json`)];
+  const daemon = join(folder, `${id}.json`);
+  const seen = join(folder, `${id}.seen.json`);
   const cgroups = { "default-cgroupns-mode": "private" };
   writeFileSync(daemon, JSON.stringify({ ...cgroups, ...settings }));
   const world = await makeWorld({ ...env, ENGINE_SETTINGS: daemon });

@@ -5,30 +5,33 @@ import { PROJECT } from "../../../toolchain/environment.ts";
 import type { Each, Whole } from "./look.ts";
 import { FIT, type Row, UNFIT } from "./rows.ts";
 
-/** Result of a row, and its time. */
+/** The result of running one matrix row. */
 export interface Result extends Row {
-  /** ISO 8601. */
+  /** When the matrix row was run, in ISO 8601 format. */
   readonly at: string;
   readonly look: z.infer<typeof Whole> | z.infer<typeof Each>;
 }
 
 const DOCS = join(PROJECT, "docs/reference/engines.md");
-/** The last result of every row that was run in this checkout. */
+/** The file that stores the latest result of each matrix row that was run in this checkout. */
 const KEPT = join(PROJECT, ".dockernet", "matrix.json");
 const kept = (): Result[] => (existsSync(KEPT) ? JSON.parse(readFileSync(KEPT, "utf8")) : []);
 
-/** Stores a result in place of the row's last one. */
+/** Stores a matrix row's result, replacing the row's previous result. */
 export const keep = (result: Result): void =>
   writeFileSync(
     KEPT,
     JSON.stringify([...kept().filter(({ id }) => id !== result.id), result], undefined, 2),
   );
 
-/** Whether all checks pass on an engine, or exactly the labs that the doctor names fail. */
+/**
+ * True if a matrix row had the expected result: either all labs passed, or exactly the labs that
+ * `lab doctor` predicted have failed.
+ */
 export const isRight = ({ look }: Result): boolean =>
   "said" in look ? look.said.join() === look.seen.join() : look.wrong.length === 0;
 
-/** Writes docs/reference/engines.md from the last result of every row. */
+/** Writes docs/reference/engines.md from the latest result of each matrix row. */
 export function writeDocs(): void {
   const results = new Map(kept().map((result) => [result.id, result]));
   const days = [...new Set([...results.values()].map(({ at }) => at.slice(0, 10)))]

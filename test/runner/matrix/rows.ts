@@ -1,6 +1,6 @@
 import type { EngineName } from "./engines.ts";
 
-/** An engine and its daemon.json. */
+/** One row of the test matrix: a Docker version and its daemon.json settings. */
 export interface Row {
   readonly id: string;
   readonly engine: EngineName;
@@ -11,7 +11,7 @@ const IPV6 = { ipv6: true, "fixed-cidr-v6": "fd00:17::/64" };
 const PLAIN_STORE = { features: { "containerd-snapshotter": false } };
 const NFTABLES = { "firewall-backend": "nftables" };
 
-/** Rows on which all labs pass. */
+/** The matrix rows on which all labs must pass. */
 export const FIT: readonly Row[] = [
   { id: "20", engine: "own", settings: {} },
   {
@@ -47,7 +47,10 @@ export const FIT: readonly Row[] = [
   { id: "29-api", engine: "built29", settings: { ...PLAIN_STORE, "min-api-version": "1.44" } },
 ];
 
-/** Rows with settings that make some labs fail, which the doctor must report. */
+/**
+ * The matrix rows whose daemon.json makes some labs fail. `lab doctor` must predict which labs
+ * fail.
+ */
 export const UNFIT: readonly Row[] = [
   { id: "20-icc", engine: "own", settings: { icc: false } },
   { id: "20-bridge", engine: "own", settings: { bridge: "none" } },
