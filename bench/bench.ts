@@ -8,7 +8,7 @@ import { main } from "../toolchain/main.ts";
 import { SetupError } from "../toolchain/step.ts";
 import { type BenchmarkRun, report } from "./compare.ts";
 import { containers } from "./containers.ts";
-import { backup, members } from "./etcd.ts";
+import { benchmarkBackup, benchmarkMemberAdd } from "./etcd.ts";
 import { explain, explainAmongMany } from "./explain.ts";
 import { outages } from "./outages.ts";
 import { overlay } from "./overlay.ts";
@@ -35,7 +35,7 @@ const BENCHMARKS: Readonly<Record<string, (run: BenchmarkRun) => Promise<string>
   swarm,
   outages,
   etcd: async (run) =>
-    `${report("N members", await members(run))}\n\n${report("N megabytes of keys", await backup(run))}`,
+    `${report("N members", await benchmarkMemberAdd(run))}\n\n${report("N megabytes of keys", await benchmarkBackup(run))}`,
 };
 
 await main(async () => {

@@ -110,10 +110,13 @@ export function report(
   );
   const ratioHeadings = otherTools.map((other) => `${firstTool} / ${other}`);
   const head = ["N", "task", ...tools, ...ratioHeadings];
-  return `${title}; ${unit}, medians\n\n${markdown(head, rows)}`;
+  return `${title}; ${unit}, medians\n\n${markdownTable(head, rows)}`;
 }
 
-export const markdown = (head: readonly string[], rows: readonly (readonly unknown[])[]): string =>
+export const markdownTable = (
+  head: readonly string[],
+  rows: readonly (readonly unknown[])[],
+): string =>
   [head, head.map(() => "---"), ...rows].map((row) => `| ${row.join(" | ")} |`).join("\n");
 
 export function median(values: readonly number[]): number | undefined {

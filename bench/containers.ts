@@ -5,9 +5,9 @@ import { errorTail, run } from "../components/lib/util/run.ts";
 import { type ImageOrigin, imageSource } from "../stacks/environment/images.ts";
 import { compose, presentCompose } from "../toolchain/compose.ts";
 import { runOrUndefined } from "../toolchain/run.ts";
-import { bring } from "../toolchain/step.ts";
+import { runSetupSteps } from "../toolchain/step.ts";
 import { type BenchmarkRun, type ComparedTool, compare, type Timing } from "./compare.ts";
-import { project } from "./project.ts";
+import { benchmarkProject } from "./project.ts";
 import { BENCH_LABEL, COMMAND } from "./sleeper.ts";
 
 /**
@@ -26,7 +26,7 @@ export async function containers(
   sizes: readonly number[],
 ): Promise<Timing[]> {
   const image = await sleeperImage();
-  await bring([[compose]]);
+  await runSetupSteps([[compose]]);
   let counter = process.pid % 2048;
   const workload = (size: number): Workload => {
     const subnet = subBlock(SUBNETS, 24, counter % 4096);
@@ -64,7 +64,11 @@ function byPulumi(
   { work, signal }: BenchmarkRun,
 ): ComparedTool {
   const { id, size, image, subnet } = workload;
-  const { begin, call, end } = project(new URL("pulumi", import.meta.url), join(work, id), signal);
+  const { begin, call, end } = benchmarkProject(
+    new URL("pulumi", import.meta.url),
+    join(work, id),
+    signal,
+  );
   return {
     name: kind,
     before: () =>

@@ -4,16 +4,16 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import pMap from "p-map";
-import { readingInput } from "../components/host-script/hostShell.ts";
+import { stdinShellCommand } from "../components/host-script/hostShell.ts";
 import { run } from "../components/lib/util/run.ts";
 import { shellOn } from "../lab/hosts/overSsh.ts";
 import { type Environment, makeEnvironment } from "../test/support/environment/environment.ts";
 import { labCommand } from "../test/support/environment/labCommand.ts";
 import { SetupError } from "../toolchain/step.ts";
 import { type BenchmarkRun, type ComparedTool, compare, type Timing } from "./compare.ts";
-import { byHand, type EtcdHost } from "./etcd/byHand.ts";
+import { type EtcdHost, shellMemberCommands } from "./etcd/byHand.ts";
 import { makeNodes } from "./nodes.ts";
-import { project } from "./project.ts";
+import { benchmarkProject } from "./project.ts";
 
 /**
  * How long to wait before adding an etcd member. etcd refuses to add a member until the existing
@@ -21,7 +21,7 @@ import { project } from "./project.ts";
  */
 const CONNECTED_MS = 6_000;
 
-export async function members(benchmark: BenchmarkRun): Promise<Timing[]> {
+export async function benchmarkMemberAdd(benchmark: BenchmarkRun): Promise<Timing[]> {
   const { work, signal } = benchmark;
   const nodes = await makeNodes(3, "node");
   const hosts = nodes.addresses.map(
@@ -32,8 +32,8 @@ export async function members(benchmark: BenchmarkRun): Promise<Timing[]> {
     }),
   );
   const [first, , third] = hosts as [EtcdHost, EtcdHost, EtcdHost];
-  const member = byHand(first, third, nodes.keyFile, signal);
-  const { begin, call, end } = project(
+  const member = shellMemberCommands(first, third, nodes.keyFile, signal);
+  const { begin, call, end } = benchmarkProject(
     new URL("etcd/cluster", import.meta.url),
     join(work, "growth"),
     signal,
@@ -69,7 +69,7 @@ const MEGABYTES = 100;
 const VALUE_BYTES = 10_000;
 const NODE = "docker-node1";
 
-export async function backup(benchmark: BenchmarkRun): Promise<Timing[]> {
+export async function benchmarkBackup(benchmark: BenchmarkRun): Promise<Timing[]> {
   const environment = await makeEnvironment({ labs: ["overlay"] }, "bench");
   try {
     await environment.stack.up();
@@ -102,9 +102,13 @@ export async function backup(benchmark: BenchmarkRun): Promise<Timing[]> {
         until ss -Hltn sport = :12379 | grep -q .; do kill -0 $!; sleep 0.02; done
         ${list} --endpoints ${url}; kill -9 $!; cat ${plain}.db ${plain}/member/snap/db`;
       const fetch = '"$@" | tee "$0" | openssl sha256; sync "$0"; rm "$0"';
-      await run("bash", ["-euo", "pipefail", "-c", fetch, file, ...readingInput(shellOn(access))], {
-        input,
-      });
+      await run(
+        "bash",
+        ["-euo", "pipefail", "-c", fetch, file, ...stdinShellCommand(shellOn(access))],
+        {
+          input,
+        },
+      );
     };
     const etcdctl: ComparedTool = {
       name: "etcdctl",

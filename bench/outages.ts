@@ -3,7 +3,7 @@ import { makeEnvironment } from "../test/support/environment/environment.ts";
 import { plainClient, startWriter } from "../test/support/etcd/client.ts";
 import { counterOf, killEngine } from "../test/support/swarm/disturbances.ts";
 import { type Round, underLoad } from "../test/support/swarm/load.ts";
-import { type BenchmarkRun, markdown } from "./compare.ts";
+import { type BenchmarkRun, markdownTable } from "./compare.ts";
 
 const seconds = (ms: number): string => (ms / 1000).toFixed(1);
 
@@ -31,7 +31,7 @@ async function swarmOutages({ signal }: BenchmarkRun): Promise<string> {
       rows.push(...rowsOf(what, await underLoad(await counterOf(lab), disturb)));
     }
     const head = ["what happens", "seconds", "clients", "answered", "failed", "longest silence"];
-    return `The hit counter on a swarm\n\n${markdown(head, rows)}`;
+    return `The hit counter on a swarm\n\n${markdownTable(head, rows)}`;
   } finally {
     await lab.remove();
   }
@@ -67,7 +67,7 @@ async function etcdOutages({ signal }: BenchmarkRun): Promise<string> {
       const { acknowledged, longestMs } = await writer.stop();
       rows.push([what, acknowledged.length, seconds(longestMs)]);
     }
-    return `One writer to three etcd members\n\n${markdown(["what happens", "writes", "longest pause"], rows)}`;
+    return `One writer to three etcd members\n\n${markdownTable(["what happens", "writes", "longest pause"], rows)}`;
   } finally {
     await lab.remove();
   }

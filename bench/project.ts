@@ -20,7 +20,7 @@ export interface Project {
  * Returns functions that run the Pulumi project in `folder`, with the Pulumi state stored under
  * `work`. Aborting `signal` kills the running Pulumi command.
  */
-export function project(folder: URL, work: string, signal: AbortSignal): Project {
+export function benchmarkProject(folder: URL, work: string, signal: AbortSignal): Project {
   const state = join(work, "state");
   mkdirSync(state, { recursive: true });
   // Unset the performance variables that dockernet's setup adds, to measure a default Pulumi CLI.

@@ -4,7 +4,7 @@ import { assignments, readScript } from "../components/host-script/scriptText.ts
 import { runOverSsh } from "../lab/hosts/overSsh.ts";
 import { type BenchmarkRun, type ComparedTool, compare, report } from "./compare.ts";
 import { makeNodes } from "./nodes.ts";
-import { project } from "./project.ts";
+import { benchmarkProject } from "./project.ts";
 import { makeSwarm, type Swarm } from "./swarm/swarm.ts";
 import { REPLICAS, serviceNames, stackFile } from "./swarm/workload.ts";
 
@@ -67,7 +67,7 @@ function onManager(swarm: Swarm, services: number, signal: AbortSignal) {
  */
 function byPulumi(swarm: Swarm, services: number, { work, signal }: BenchmarkRun): ComparedTool {
   const { until } = onManager(swarm, services, signal);
-  const { begin, call, end } = project(
+  const { begin, call, end } = benchmarkProject(
     new URL("swarm/services", import.meta.url),
     mkdtempSync(join(work, "services-")),
     signal,

@@ -15,7 +15,7 @@ import { keepVolumes, pullImage } from "./container/volumes.ts";
 import { componentOptions } from "./lib/pulumi/childOptions.ts";
 import { ensureCommandProvider } from "./lib/pulumi/commandProvider.ts";
 import { gated } from "./lib/pulumi/gated.ts";
-import { declaredLater } from "./lib/pulumi/sdk.ts";
+import { declareChildrenAsync } from "./lib/pulumi/sdk.ts";
 import { quote } from "./lib/util/quote.ts";
 
 export type { ContainerArgs, Publish };
@@ -92,7 +92,7 @@ export class Container extends pulumi.ComponentResource {
     const announcedStart = new Promise<docker.Container>((resolve) => {
       announceStart = resolve;
     });
-    const children = declaredLater(this, async () => {
+    const children = declareChildrenAsync(this, async () => {
       const context = await containerContextOf({ component: this, name, inputs, opts });
       await pullImage(context);
       const volumes = await keepVolumes(context);

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { Container, type Publish } from "./Container.ts";
 import { type After, withAfter } from "./compat/firstRelease.ts";
-import { IN_A_LAB } from "./container/labDefaults.ts";
+import { LAB_CONTAINER_DEFAULTS } from "./container/labDefaults.ts";
 import { dataVolume } from "./data-volume/dataVolume.ts";
 import { REDIS, WEB } from "./hit-counter/services.ts";
 import { childOptions, componentOptions } from "./lib/pulumi/childOptions.ts";
@@ -112,7 +112,7 @@ export class HitCounter extends pulumi.ComponentResource {
         capabilities: [...REDIS.capabilities],
         volume: { name: hits.name, path: REDIS.data },
         labels,
-        ...IN_A_LAB,
+        ...LAB_CONTAINER_DEFAULTS,
       },
       childOptions(opts, { parent: this, dependsOn: acrossHosts?.redisAfter }),
     );
@@ -128,7 +128,7 @@ export class HitCounter extends pulumi.ComponentResource {
         healthcheck: WEB.healthcheck,
         environment: WEB.environment,
         labels: acrossHosts?.webLabels ?? labels,
-        ...IN_A_LAB,
+        ...LAB_CONTAINER_DEFAULTS,
       },
       acrossHosts
         ? pulumi.mergeOptions(acrossHosts.webOptions, {

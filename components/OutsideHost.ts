@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { Container } from "./Container.ts";
 import { type After, withAfter } from "./compat/firstRelease.ts";
-import { IN_A_LAB } from "./container/labDefaults.ts";
+import { LAB_CONTAINER_DEFAULTS } from "./container/labDefaults.ts";
 import { hostAddress, hostProblem, parseCidr } from "./lib/cidr.ts";
 import { checked } from "./lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "./lib/pulumi/childOptions.ts";
@@ -101,7 +101,7 @@ export class OutsideHost extends pulumi.ComponentResource {
         capabilities: ["NET_ADMIN", "SYS_ADMIN"],
         healthcheck: pulumi.interpolate`curl -fsS -o /dev/null http://${address}:${port}/`,
         labels: args.labels,
-        ...IN_A_LAB,
+        ...LAB_CONTAINER_DEFAULTS,
       },
       childOptions(opts, { parent: this }),
     );

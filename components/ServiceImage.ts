@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { childOptions, componentOptions } from "./lib/pulumi/childOptions.ts";
 import { asImageId } from "./lib/pulumi/imageIds.ts";
 import { isOnOtherEngine } from "./lib/pulumi/otherEngine.ts";
-import { type BuiltImage, tagOf } from "./service-image/builtImage.ts";
+import { type BuiltImage, builtImageTag } from "./service-image/builtImage.ts";
 
 /** An image from a registry. */
 export interface RegistryImage {
@@ -59,7 +59,7 @@ function imageArgs(
 ): docker.RemoteImageArgs {
   if ("reference" in source) return { name: source.reference, keepLocally: true };
   const { repository, context, dockerfile, target, buildArgs, base, release } = source;
-  const tag = tagOf(source);
+  const tag = builtImageTag(source);
   return {
     name: `${repository}:${tag}`,
     build: {

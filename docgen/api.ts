@@ -151,7 +151,7 @@ export const componentsOf = ({ names, checker }: PublicApi): PublicComponent[] =
   );
 
 /** Returns the npm package's exports other than components, such as interfaces and functions. */
-export const typesOf = ({ names, checker }: PublicApi): PublicItem[] =>
+export const nonComponentExportsOf = ({ names, checker }: PublicApi): PublicItem[] =>
   names.flatMap(({ declarations }) =>
     declarations
       .filter((each) => !ts.isClassDeclaration(each))

@@ -31,7 +31,7 @@ const PROMPT = "$ ";
  * command's output follows that line. An `sh` block shows no output, so every command in an `sh`
  * block must succeed.
  */
-export async function retell(page: string, terminal: Terminal): Promise<string> {
+export async function rerunLesson(page: string, terminal: Terminal): Promise<string> {
   const blocks: string[] = [];
   for (const [block, language] of page.matchAll(BLOCK)) {
     if (language === "sh") await terminal(`set -e\n${block}set +e`);

@@ -1,12 +1,16 @@
 import ts from "typescript";
 import { componentsOf, type PublicApi } from "./api.ts";
-import { SchemaTypes, token } from "./schemaTypes.ts";
+import { SchemaTypes, schemaToken } from "./schemaTypes.ts";
 
 /**
  * The components that are available only in TypeScript. Their arguments include files or resources
  * of the Node.js program, which a program in another language cannot pass.
  */
-export const NOT_OFFERED: readonly string[] = ["EndpointRelease", "HostScript", "RemoteEngine"];
+export const TYPESCRIPT_ONLY_COMPONENTS: readonly string[] = [
+  "EndpointRelease",
+  "HostScript",
+  "RemoteEngine",
+];
 
 /** The fields that the Pulumi package schema copies from the npm package's package.json. */
 export interface Manifest {
@@ -26,7 +30,9 @@ export function providerSchema(
   { name, version, description, license }: Manifest,
 ): object {
   const types = new SchemaTypes(api.checker);
-  const offered = componentsOf(api).filter((each) => !NOT_OFFERED.includes(each.name));
+  const offered = componentsOf(api).filter(
+    (each) => !TYPESCRIPT_ONLY_COMPONENTS.includes(each.name),
+  );
   const resources = offered.map((component) => {
     const declaration = api.names
       .find((each) => each.name === component.name)
@@ -44,7 +50,7 @@ export function providerSchema(
       properties: outputs,
       required: Object.keys(outputs),
     };
-    return [token(component.name), resource] as const;
+    return [schemaToken(component.name), resource] as const;
   });
   return {
     name,

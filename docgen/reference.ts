@@ -5,7 +5,7 @@ import { main } from "../toolchain/main.ts";
 import { buildPackage, PACKAGE } from "../toolchain/package/build.ts";
 import { publicApi } from "./api.ts";
 import { schemaText } from "./providerSchema.ts";
-import { GENERATED, referencePages } from "./referencePages.ts";
+import { GENERATED_HEADER, referencePages } from "./referencePages.ts";
 
 /**
  * Implements `npm run reference`: generates the files in docs/reference/ and the Pulumi provider's
@@ -15,7 +15,7 @@ await main(async () => {
   await buildPackage(PACKAGE);
   const folder = join(PROJECT, "docs", "reference");
   for (const file of readdirSync(folder).map((name) => join(folder, name))) {
-    if (readFileSync(file, "utf8").startsWith(GENERATED)) rmSync(file);
+    if (readFileSync(file, "utf8").startsWith(GENERATED_HEADER)) rmSync(file);
   }
   const api = publicApi(PACKAGE);
   for (const [file, text] of Object.entries(referencePages(api)))

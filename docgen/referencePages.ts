@@ -2,16 +2,16 @@ import { isDeepStrictEqual } from "node:util";
 import {
   apiReport,
   componentsOf,
+  nonComponentExportsOf,
   type PublicApi,
   type PublicComponent,
   type PublicItem,
   type PublicMember,
-  typesOf,
 } from "./api.ts";
 import { commandsPage } from "./commandsPage.ts";
 import { settingsPage } from "./settingsPage.ts";
 
-export const GENERATED = "<!-- Written by `npm run reference`. -->\n\n";
+export const GENERATED_HEADER = "<!-- Written by `npm run reference`. -->\n\n";
 
 /**
  * Returns the generated files of docs/reference/ by file name: the index, the commands page, the
@@ -19,7 +19,7 @@ export const GENERATED = "<!-- Written by `npm run reference`. -->\n\n";
  */
 export function referencePages(api: PublicApi): Record<string, string> {
   const components = componentsOf(api);
-  const types = typesOf(api);
+  const types = nonComponentExportsOf(api);
   const args = new Set(components.map(({ argsType }) => argsType));
   const shared = types.filter(
     (type) => !args.has(type.name) && !types.some((each) => isDocumentedBy(type, each)),
@@ -52,7 +52,9 @@ export function referencePages(api: PublicApi): Record<string, string> {
   };
   return {
     "api.txt": apiReport(api),
-    ...Object.fromEntries(Object.entries(pages).map(([file, text]) => [file, GENERATED + text])),
+    ...Object.fromEntries(
+      Object.entries(pages).map(([file, text]) => [file, GENERATED_HEADER + text]),
+    ),
   };
 }
 

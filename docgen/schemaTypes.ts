@@ -13,7 +13,7 @@ export interface Fields {
   readonly required: readonly string[];
 }
 
-export const token = (name: string): string => `dockernet:index:${name}`;
+export const schemaToken = (name: string): string => `dockernet:index:${name}`;
 
 /**
  * The fields to omit from the Pulumi package schema, by type name. These fields hold resources of
@@ -58,7 +58,7 @@ const SECRET = /^(content|password|privateKey|privateKeyPassword)$/;
  * A schema reference to the `Host` type. The reference is not marked `plain`, so a host argument
  * accepts a Pulumi output, which is how a practice node provides its host.
  */
-const HOST = { $ref: `#/types/${token("Host")}` };
+const HOST = { $ref: `#/types/${schemaToken("Host")}` };
 
 /**
  * Translates TypeScript types into Pulumi schema types, and collects the object types and enums
@@ -178,12 +178,12 @@ export class SchemaTypes {
     if (reference === "Host") return withoutPlain(this.object(node, reference));
     const { symbol } = this.checker.getTypeFromTypeNode(node);
     if (symbol?.declarations?.some(ts.isClassDeclaration))
-      return { $ref: `#/resources/${token(reference)}` };
+      return { $ref: `#/resources/${schemaToken(reference)}` };
     return this.object(node, first ? name : reference);
   }
 
   private object(node: ts.TypeNode, name: string): Property {
-    if (!this.types.has(token(name))) {
+    if (!this.types.has(schemaToken(name))) {
       const { properties, required } = this.fields(node, name);
       const description = ts.isTypeReferenceNode(node) ? this.commentOf(node) : "";
       const type = {
@@ -192,9 +192,9 @@ export class SchemaTypes {
         properties,
         required,
       };
-      this.types.set(token(name), type);
+      this.types.set(schemaToken(name), type);
     }
-    return { $ref: `#/types/${token(name)}`, plain: true };
+    return { $ref: `#/types/${schemaToken(name)}`, plain: true };
   }
 
   private values(nodes: readonly ts.LiteralTypeNode[], name: string): Property {
@@ -203,8 +203,8 @@ export class SchemaTypes {
         throw new Error(`${name} is ${literal.getText()}, not a string`);
       return { value: literal.text };
     });
-    this.types.set(token(name), { type: "string", enum: values });
-    return { $ref: `#/types/${token(name)}`, plain: true };
+    this.types.set(schemaToken(name), { type: "string", enum: values });
+    return { $ref: `#/types/${schemaToken(name)}`, plain: true };
   }
 
   private commentOf(node: ts.TypeReferenceNode): string {

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { PROJECT } from "../toolchain/environment.ts";
 import { main } from "../toolchain/main.ts";
-import { retell, withExamples } from "./lessons.ts";
+import { rerunLesson, withExamples } from "./lessons.ts";
 import { withTerminal } from "./terminal.ts";
 
 /**
@@ -18,7 +18,7 @@ await main(async () => {
   for (const page of pages) {
     const file = resolve(PROJECT, page);
     const updatedPage = await withTerminal({}, (terminal) =>
-      retell(withExamples(readFileSync(file, "utf8")), (code) => {
+      rerunLesson(withExamples(readFileSync(file, "utf8")), (code) => {
         console.log(`${page}: running ${code}`);
         return terminal(code);
       }),

@@ -1,16 +1,20 @@
-import { keepCopies } from "../toolchain/copies.ts";
+import { backUpStateFiles } from "../toolchain/copies.ts";
 import { main } from "../toolchain/main.ts";
 import { refuseDeniedEngines } from "./operate/doctor/engineAccess.ts";
 import { warnOfSshLimits } from "./operate/doctor/sshLimit.ts";
-import { prepareFor, refused, secondStateIfVisible } from "./operate/state/engineIdentity.ts";
+import {
+  errorFromFinding,
+  prepareForPulumiCommand,
+  secondStateIfVisible,
+} from "./operate/state/engineIdentity.ts";
 import { environments, isOtherProject } from "./operate/state/environments.ts";
 import { refuseMoved } from "./operate/state/logins.ts";
 import { refuseDamaged } from "./operate/state/lost.ts";
-import { forgetGoneEngines, hasStack, makeStack } from "./operate/state/pulumi.ts";
+import { createPulumiStack, forgetGoneEngines, hasStack } from "./operate/state/pulumi.ts";
 import { parsePulumiArguments, words } from "./operate/state/pulumiArguments.ts";
 import { adoptLogins } from "./operate/state/recordedLogins.ts";
 import { refuseBrokenSettings } from "./operate/state/settingsFile.ts";
-import { hostsIn, isMade, recordedResources } from "./operate/state/stackExport.ts";
+import { hostsIn, isCreatedByProvider, recordedResources } from "./operate/state/stackExport.ts";
 import { refuseUsedNetworks } from "./operate/state/usedNetworks.ts";
 
 /**
@@ -63,17 +67,17 @@ async function reportOtherState(
   isPreview: boolean,
 ): Promise<void> {
   const resources = await recordedResources({ stack });
-  if (resources.some(isMade)) return;
+  if (resources.some(isCreatedByProvider)) return;
   const exists = await hasStack(stack);
   // Skip the search for a second state, so that the first preview of a new environment does not
   // wait for the environment's hosts.
   if (exists && isPreview) return;
   const other = await secondStateIfVisible(environment);
   if (!other) return;
-  if (!exists) throw refused(other);
+  if (!exists) throw errorFromFinding(other);
   // Only warn if the stack exists, because `pulumi destroy --remove` is a valid way to delete an
   // empty stack.
-  console.error(`warning: ${refused(other).message}`);
+  console.error(`warning: ${errorFromFinding(other).message}`);
 }
 
 /**
@@ -99,17 +103,17 @@ await main(async () => {
   // stack, so create the stack now.
   const setsConfig = args.includes("config") && given(SET) && environments().includes(name);
   if (stack !== undefined && setsConfig && !(await hasStack(stack))) {
-    await prepareFor("up", { stack });
-    await makeStack(stack);
+    await prepareForPulumiCommand("up", { stack });
+    await createPulumiStack(stack);
   }
-  if (given(CHANGE_STATE)) keepCopies();
+  if (given(CHANGE_STATE)) backUpStateFiles();
   if (stack !== undefined && isCommandIn(READ_STATE)) refuseDamaged(stack);
   if (stack !== undefined && cwd === undefined && isCommandIn(NEED_RESOURCES)) {
     await reportOtherState(stack, name, isCommandIn(PREVIEW));
   }
   const previews = (refreshes && isCommandIn(PREVIEW)) || args.includes("--preview-only");
   const engineCommand = previews ? "refresh" : topLevelArgs.find((each) => USE_ENGINE.has(each));
-  if (engineCommand !== undefined) await prepareFor(engineCommand, { stack, cwd });
+  if (engineCommand !== undefined) await prepareForPulumiCommand(engineCommand, { stack, cwd });
   const destroysAll = isCommandIn(DESTROY) && !isPartial;
   if (stack !== undefined && cwd === undefined && destroysAll) await refuseUsedNetworks(stack);
   if (stack !== undefined && engineCommand !== undefined && !previews)

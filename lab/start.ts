@@ -1,7 +1,7 @@
 import { PROJECT } from "../toolchain/environment.ts";
 import { main } from "../toolchain/main.ts";
-import { agreed, isAtTerminal } from "./commands/terminal/confirm.ts";
-import { directions } from "./commands/terminal/directions.ts";
+import { askToProceed, isAtTerminal } from "./commands/terminal/confirm.ts";
+import { connectionInstructions } from "./commands/terminal/directions.ts";
 import {
   findingsBeforeUp,
   hasProblem,
@@ -9,7 +9,7 @@ import {
   withoutRepeats,
 } from "./commands/terminal/findings.ts";
 import { containerTable } from "./commands/terminal/inspectTables.ts";
-import { verifyInSight } from "./commands/terminal/progress.ts";
+import { verifyWithProgress } from "./commands/terminal/progress.ts";
 import { conclusion, labSummary, resultTable } from "./commands/terminal/results.ts";
 import { LabError } from "./hosts/errors.ts";
 import { runDoctor } from "./operate/doctor/doctor.ts";
@@ -20,7 +20,7 @@ import { environments } from "./operate/state/environments.ts";
 import { endDrill, readJournal } from "./operate/state/journal.ts";
 import { refuseDamaged } from "./operate/state/lost.ts";
 import { readOutputs } from "./operate/state/outputs.ts";
-import { hasStack, makeStack } from "./operate/state/pulumi.ts";
+import { createPulumiStack, hasStack } from "./operate/state/pulumi.ts";
 import { refuseBrokenSettings } from "./operate/state/settingsFile.ts";
 import { up } from "./operate/state/up.ts";
 import type { CheckResult } from "./verify/checks/verify.ts";
@@ -59,7 +59,7 @@ await main(async () => {
   const findings = await runDoctor(environment, {}, { quick: true });
   console.log(`\n${report(findingsBeforeUp(findings))}\n`);
   if (hasProblem(findings)) return 1;
-  if (!(await hasStack(environment))) await makeStack(environment);
+  if (!(await hasStack(environment))) await createPulumiStack(environment);
   if (isAtTerminal() && !words.includes(YES)) await confirmDataLoss(environment);
   const code = await up(environment);
   if (code !== 0) {
@@ -71,14 +71,14 @@ await main(async () => {
     return code;
   }
   const outputs = await readOutputs(environment);
-  return show(environment, outputs, await verifyInSight(outputs), words.includes(VERBOSE));
+  return show(environment, outputs, await verifyWithProgress(outputs), words.includes(VERBOSE));
 });
 
 async function confirmDataLoss(environment: string): Promise<void> {
   const warning = await dataLossWarning(environment);
   if (warning === undefined) return;
   console.log(warning);
-  if (!(await agreed()))
+  if (!(await askToProceed()))
     throw new LabError(`cancelled; environment ${environment} was not updated`);
 }
 
@@ -92,7 +92,11 @@ async function show(
     ? [containerTable(await inspect(environment, outputs)), resultTable(results)]
     : [labSummary(results)];
   // Skip empty sections: labs without containers have no container table and no URLs.
-  const sections = [...summary, await directions(outputs), conclusion(environment, results)];
+  const sections = [
+    ...summary,
+    await connectionInstructions(outputs),
+    conclusion(environment, results),
+  ];
   for (const section of sections.filter((each) => each !== "")) console.log(`\n${section}`);
   return results.every(({ passed }) => passed) ? 0 : 1;
 }

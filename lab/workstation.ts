@@ -1,6 +1,6 @@
 import { usesLocalEngine } from "../stacks/settings/hostNeeds.ts";
-import { usesThisHost } from "../stacks/settings/placement.ts";
-import { mayStillCopy, withRecordedImages } from "../stacks/settings/recordedImages.ts";
+import { usesWorkstation } from "../stacks/settings/placement.ts";
+import { isImageSourceFromState, withRecordedImages } from "../stacks/settings/recordedImages.ts";
 import type { Config } from "../stacks/settings/resolved.ts";
 import { compose } from "../toolchain/compose.ts";
 import { setUp, setUpClient } from "../toolchain/machine.ts";
@@ -14,7 +14,7 @@ import { readSettingsFile } from "./operate/state/settingsFile.ts";
 import { recordedResources } from "./operate/state/stackExport.ts";
 
 const needsMoreThanSsh = (config: Config): boolean =>
-  usesThisHost(config) || usesLocalEngine(config);
+  usesWorkstation(config) || usesLocalEngine(config);
 
 /**
  * Installs what an environment needs on the workstation. Invalid settings do not make the setup
@@ -58,7 +58,7 @@ export async function setUpFor(environment: string): Promise<void> {
  * after the setup.
  */
 async function stillCopies(stack: string, config: Config): Promise<boolean> {
-  if (!mayStillCopy(config)) return false;
+  if (!isImageSourceFromState(config)) return false;
   try {
     await useBackendOf(stack);
     return usesLocalEngine(withRecordedImages(config, await recordedResources({ stack })));

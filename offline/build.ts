@@ -38,7 +38,7 @@ const CLI_VERSION = `github.com/pulumi/pulumi/sdk/v3/go/common/version.Version=$
  * Go compiler flags that shorten the build. They omit debug information, which the linker strips
  * anyway, and allow inlining only in the standard library, where the programs spend their time.
  */
-export const COMPILER = ["'-gcflags=all=-dwarf=false -l'", "-gcflags=std=-dwarf=false"];
+export const GO_COMPILER_FLAGS = ["'-gcflags=all=-dwarf=false -l'", "-gcflags=std=-dwarf=false"];
 const SHARED = { folder: "offline", edits: EDITS };
 
 export const GO_PROGRAMS: readonly GoProgram[] = [
@@ -89,7 +89,7 @@ export function goProgramNamed(name: string): GoProgram {
  * Returns the path of the program's cached binary, or undefined if its current sources have not
  * been built.
  */
-export function isBuilt(program: GoProgram): string | undefined {
+export function builtBinaryPath(program: GoProgram): string | undefined {
   const path = pathOf(program);
   return existsSync(path) ? path : undefined;
 }
@@ -157,7 +157,7 @@ async function goEnvironment(): Promise<NodeJS.ProcessEnv> {
     GOMEMLIMIT: "768MiB",
     GONOSUMDB: unlisted.join(","),
     // Disable VCS stamping, which would make builds differ and fails if git distrusts the checkout.
-    GOFLAGS: [flags, "-mod=readonly", "-buildvcs=false", "-trimpath", ...COMPILER]
+    GOFLAGS: [flags, "-mod=readonly", "-buildvcs=false", "-trimpath", ...GO_COMPILER_FLAGS]
       .filter(Boolean)
       .join(" "),
   };

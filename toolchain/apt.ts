@@ -11,7 +11,7 @@ const LOCK_TIMEOUT_MS = 300_000;
  * Throws a {@link SetupError} unless this process can install Debian packages, which requires root
  * and apt-get. `what` names the missing software for the error message.
  */
-export async function canUseApt(what: string): Promise<void> {
+export async function requireAptAccess(what: string): Promise<void> {
   const lacks: string[] = [];
   const uid = process.getuid?.();
   if (uid !== 0) lacks.push(`root (this is user ${uid ?? "unknown"})`);

@@ -4,7 +4,7 @@ import { homedir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { satisfies } from "semver";
 import { errorTail, run } from "../components/lib/util/run.ts";
-import { build, goProgramNamed, isBuilt } from "../offline/build.ts";
+import { build, builtBinaryPath, goProgramNamed } from "../offline/build.ts";
 import { cacheFolder } from "./cache.ts";
 import {
   cliArchive,
@@ -65,8 +65,8 @@ function withLanguageHost(origin: CliOrigin, pulumi: string): Cli | undefined {
 }
 
 function builtCli(): Cli | undefined {
-  const pulumi = isBuilt(goProgramNamed("cli"));
-  const languageHost = isBuilt(goProgramNamed("language-nodejs"));
+  const pulumi = builtBinaryPath(goProgramNamed("cli"));
+  const languageHost = builtBinaryPath(goProgramNamed("language-nodejs"));
   return pulumi && languageHost
     ? withLanguageHost("source", join(pairFolder(pulumi, languageHost), "pulumi"))
     : undefined;

@@ -1,10 +1,10 @@
 import { chmodSync, copyFileSync, existsSync, mkdirSync, renameSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type ComposeCommand, findCompose } from "../components/compose/command.ts";
-import { build, goProgramNamed, isBuilt } from "../offline/build.ts";
+import { build, builtBinaryPath, goProgramNamed } from "../offline/build.ts";
 import { cacheFolder } from "./cache.ts";
 import { type Download, withArchive } from "./downloads.ts";
-import { OWN_COMPOSE } from "./environment.ts";
+import { CHECKOUT_COMPOSE } from "./environment.ts";
 import { statusOf } from "./network.ts";
 import { type Step, say } from "./step.ts";
 import { COMPOSE_VERSION } from "./versions.ts";
@@ -12,7 +12,7 @@ import { COMPOSE_VERSION } from "./versions.ts";
 const ARCHITECTURES: Readonly<Record<string, string>> = { x64: "x86_64", arm64: "aarch64" };
 
 /** Finds the machine's Docker Compose, or else the copy that dockernet's set-up installed. */
-export const presentCompose = (): ComposeCommand | undefined => findCompose([OWN_COMPOSE]);
+export const presentCompose = (): ComposeCommand | undefined => findCompose([CHECKOUT_COMPOSE]);
 
 /** Returns the path at which the cache keeps the official download of Docker Compose. */
 export const composeDownloadPath = (): string =>
@@ -33,7 +33,7 @@ export const compose: Step = {
     if (present) return { there: present.join(" ") };
     const program = goProgramNamed("compose");
     const downloaded = composeDownloadPath();
-    const cached = existsSync(downloaded) ? downloaded : isBuilt(program);
+    const cached = existsSync(downloaded) ? downloaded : builtBinaryPath(program);
     const what = `Docker Compose ${COMPOSE_VERSION}`;
     if (cached)
       return { missing: `${what} (from the cache)`, install: async () => install(cached) };
@@ -60,8 +60,8 @@ function releaseForThisMachine(): Download {
 }
 
 function install(program: string): string {
-  copyProgram(program, OWN_COMPOSE);
-  return OWN_COMPOSE;
+  copyProgram(program, CHECKOUT_COMPOSE);
+  return CHECKOUT_COMPOSE;
 }
 
 /** Copies an executable through a temporary file, so that no other process sees a partial copy. */

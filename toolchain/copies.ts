@@ -27,7 +27,7 @@ const MAX_COPIES = 20;
  * backed up. Each copy is named after the state file's modification time. A failed backup only
  * prints a warning, because the failure must not block the user's command.
  */
-export function keepCopies(backendUrl = process.env.PULUMI_BACKEND_URL ?? ""): void {
+export function backUpStateFiles(backendUrl = process.env.PULUMI_BACKEND_URL ?? ""): void {
   const backend = backendFolder(backendUrl);
   const copies = backend && copiesFolder(backend);
   if (!backend || !copies) return;

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { digestOf, listedChecksum } from "./checksums.ts";
-import { ENCODING_HINT, masked, save, statusOf } from "./network.ts";
+import { downloadToFile, ENCODING_HINT, maskUrlCredentials, statusOf } from "./network.ts";
 import { SetupError, say } from "./step.ts";
 
 /** A Pulumi release archive for this platform. Both GitHub and get.pulumi.com serve the archive. */
@@ -98,14 +98,14 @@ async function requireServed(mirror: string, path: string): Promise<string> {
   const setting = "environment variable DOCKERNET_PULUMI_MIRROR";
   if (!/^https?:\/\//.test(mirror) || !URL.canParse(mirror)) {
     throw new SetupError(
-      `${setting}: expected an http or https URL, got ${masked(mirror)}; ${ENCODING_HINT}`,
+      `${setting}: expected an http or https URL, got ${maskUrlCredentials(mirror)}; ${ENCODING_HINT}`,
     );
   }
   const url = `${mirror.replace(/\/+$/, "")}/${path}`;
   const status = await statusOf(url);
   if (status === 200) return url;
   const answer = status === undefined ? "does not answer" : `answers with HTTP status ${status}`;
-  throw new SetupError(`${masked(url)} ${answer}; correct or unset the ${setting}`);
+  throw new SetupError(`${maskUrlCredentials(url)} ${answer}; correct or unset the ${setting}`);
 }
 
 /**
@@ -119,7 +119,7 @@ export async function withArchive(
   const folder = mkdtempSync(join(tmpdir(), "dockernet-download-"));
   try {
     const file = join(folder, "archive.tar.gz");
-    await save(download.url, file);
+    await downloadToFile(download.url, file);
     await verify(download, file);
     await use(file);
   } finally {
@@ -133,9 +133,9 @@ export async function withArchive(
  */
 async function verify({ url, checksumsUrl, notFound }: Download, file: string): Promise<void> {
   const name = basename(url);
-  const source = masked(checksumsUrl);
+  const source = maskUrlCredentials(checksumsUrl);
   const list = `${file}.checksums`;
-  const status = await save(checksumsUrl, list, notFound);
+  const status = await downloadToFile(checksumsUrl, list, notFound);
   if (status !== 200)
     return say(
       `warning: installing ${name} unverified: ${source} answers with HTTP status ${status}`,

@@ -4,10 +4,10 @@ import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { DEFAULT_ENGINE } from "../components/lib/util/dockerNames.ts";
 import { errorTail, run } from "../components/lib/util/run.ts";
-import { aptInstall, canUseApt } from "./apt.ts";
+import { aptInstall, requireAptAccess } from "./apt.ts";
 import { engineRefusal } from "./engineRefusal.ts";
 import { askSocket } from "./engineSocket.ts";
-import { enter } from "./environment.ts";
+import { loadShellEnvironment } from "./environment.ts";
 import { runOrUndefined, which } from "./run.ts";
 import { SetupError, type Step } from "./step.ts";
 
@@ -27,7 +27,7 @@ const ANSWER_TIMEOUT_MS = 20_000;
  * Docker context's endpoint, otherwise the default socket.
  */
 export async function engineHost(): Promise<string> {
-  await enter("engine.sh");
+  await loadShellEnvironment("engine.sh");
   return process.env.DOCKER_HOST ?? DEFAULT_ENGINE;
 }
 
@@ -95,7 +95,7 @@ export const engine: Step = {
         "no Docker engine answers, and the set-up cannot install one without apt-get",
       );
     }
-    await canUseApt("Docker engine");
+    await requireAptAccess("Docker engine");
     return { missing: "a Docker engine (docker.io, by apt)", install: installAndStart };
   },
 };

@@ -24,10 +24,10 @@ export const PROJECT_NAME = "dockernet";
  * The folder for this checkout's local data: the Pulumi state, the passphrase, and the results of
  * the set-up.
  */
-export const OWN = join(PROJECT, ".dockernet");
-export const PASSPHRASE = join(OWN, "passphrase");
+export const CHECKOUT_DATA_FOLDER = join(PROJECT, ".dockernet");
+export const PASSPHRASE = join(CHECKOUT_DATA_FOLDER, "passphrase");
 /** The path at which the set-up installs Docker Compose if the machine does not have Compose. */
-export const OWN_COMPOSE = join(OWN, "bin", "docker-compose");
+export const CHECKOUT_COMPOSE = join(CHECKOUT_DATA_FOLDER, "bin", "docker-compose");
 
 /** The tools and image origin that the set-up chose, which the `lab` and `pulumi` wrappers need. */
 export interface Machine {
@@ -43,8 +43,8 @@ export interface Machine {
  * Throws unless this user can write to the checkout's .dockernet folder. The set-up checks this
  * before installing anything.
  */
-export function requireOwn(): void {
-  const folder = existsSync(OWN) ? OWN : PROJECT;
+export function requireWritableCheckout(): void {
+  const folder = existsSync(CHECKOUT_DATA_FOLDER) ? CHECKOUT_DATA_FOLDER : PROJECT;
   try {
     accessSync(folder, constants.R_OK | constants.W_OK | constants.X_OK);
   } catch (error) {
@@ -59,12 +59,13 @@ export function requireOwn(): void {
  * Records the set-up's results in .dockernet/machine, which commands/environment.sh reads. Also
  * creates the folder and the passphrase of the checkout's Pulumi backend.
  */
-export function settle({ cli, plugins, images }: Machine): void {
-  for (const folder of [OWN, join(OWN, "state")])
+export function recordSetup({ cli, plugins, images }: Machine): void {
+  for (const folder of [CHECKOUT_DATA_FOLDER, join(CHECKOUT_DATA_FOLDER, "state")])
     mkdirSync(folder, { recursive: true, mode: 0o700 });
   // The compiler or the tests may already have created .dockernet with default permissions, so
   // restrict the folder to its owner now.
-  if (statSync(OWN).uid === process.getuid?.()) chmodSync(OWN, 0o700);
+  if (statSync(CHECKOUT_DATA_FOLDER).uid === process.getuid?.())
+    chmodSync(CHECKOUT_DATA_FOLDER, 0o700);
   if (!existsSync(PASSPHRASE))
     writeFileSync(PASSPHRASE, randomBytes(24).toString("base64url"), { mode: 0o600 });
   const variables = {
@@ -74,7 +75,7 @@ export function settle({ cli, plugins, images }: Machine): void {
     DOCKERNET_HOME: plugins.built ? plugins.home : "",
   };
   const lines = Object.entries(variables).map(([key, value]) => `${key}=${quote(value)}\n`);
-  const file = join(OWN, "machine");
+  const file = join(CHECKOUT_DATA_FOLDER, "machine");
   const text = lines.join("");
   // Rewrite the machine file only if the content changes, because another command may be reading
   // it.
@@ -90,7 +91,7 @@ export const chosenOrigin = (): string | undefined =>
 
 export function recordedOrigin(): ImageOrigin | undefined {
   try {
-    const text = readFileSync(join(OWN, "machine"), "utf8");
+    const text = readFileSync(join(CHECKOUT_DATA_FOLDER, "machine"), "utf8");
     const origin = /^DOCKERNET_ORIGIN='?(\w+)'?$/m.exec(text)?.[1];
     return origin === "official" || origin === "debian" ? origin : undefined;
   } catch (error) {
@@ -108,7 +109,7 @@ export function recordedOrigin(): ImageOrigin | undefined {
  * Sources a shell script from toolchain/commands, and copies the resulting environment variables
  * into `process.env`. Variables that the script unsets are also removed from `process.env`.
  */
-export async function enter(script = "environment.sh"): Promise<void> {
+export async function loadShellEnvironment(script = "environment.sh"): Promise<void> {
   const body = `. "$root/toolchain/commands/${script}"; "$0" --print 'JSON.stringify(process.env)'`;
   const printed = await run("sh", ["-c", body, process.execPath], { env: { root: PROJECT } }).catch(
     (error) => {

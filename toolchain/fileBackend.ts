@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import { OWN, PROJECT, PROJECT_NAME } from "./environment.ts";
+import { CHECKOUT_DATA_FOLDER, PROJECT, PROJECT_NAME } from "./environment.ts";
 import { accountHome } from "./home.ts";
 
 /** The folder of the Pulumi file backend that lives inside this checkout. */
-export const CHECKOUT_BACKEND = join(OWN, "state");
+export const CHECKOUT_BACKEND = join(CHECKOUT_DATA_FOLDER, "state");
 /**
  * The URL of the checkout's Pulumi backend. The encoding must match commands/environment.sh, which
  * supplies the checkout's passphrase only for exactly this URL.

@@ -1,9 +1,15 @@
 import { debianBase, imageOrigin } from "./baseImage.ts";
 import { cli, presentCli } from "./cli.ts";
 import { engine } from "./engine.ts";
-import { enter, type Machine, recordedOrigin, requireOwn, settle } from "./environment.ts";
+import {
+  loadShellEnvironment,
+  type Machine,
+  recordedOrigin,
+  recordSetup,
+  requireWritableCheckout,
+} from "./environment.ts";
 import { plugins, pulumiHome } from "./plugins.ts";
-import { bring, SetupError, type Step } from "./step.ts";
+import { runSetupSteps, SetupError, type Step } from "./step.ts";
 import { type Tool, tools } from "./tools.ts";
 
 /**
@@ -14,7 +20,7 @@ export async function setUp(
   extraTools: readonly Tool[] = [],
   extraSteps: readonly Step[] = [],
 ): Promise<void> {
-  requireOwn();
+  requireWritableCheckout();
   const images = await imageOrigin();
   const fromDebian = images === "debian";
   const wanted: Tool[] = ["ping", "ip", "ssh"];
@@ -26,7 +32,7 @@ export async function setUp(
   const pulumiSteps = [cli, plugins, ...extraSteps];
   // Run the Docker steps and the Pulumi steps in parallel. Installing packages and images mostly
   // waits for the network, while building Pulumi from source uses the CPU.
-  await bring([dockerSteps, pulumiSteps]);
+  await runSetupSteps([dockerSteps, pulumiSteps]);
   await recordAndActivate(images);
 }
 
@@ -35,8 +41,8 @@ export async function setUp(
  * need a local Docker engine, root or Linux.
  */
 export async function setUpClient(extraSteps: readonly Step[] = []): Promise<void> {
-  requireOwn();
-  await bring([[tools(["ssh"])], [cli, plugins, ...extraSteps]]);
+  requireWritableCheckout();
+  await runSetupSteps([[tools(["ssh"])], [cli, plugins, ...extraSteps]]);
   // Keep the recorded image origin, because other environments of this checkout may use a local
   // Docker engine.
   await recordAndActivate(recordedOrigin());
@@ -47,6 +53,6 @@ async function recordAndActivate(images: Machine["images"]): Promise<void> {
   const home = pulumiHome();
   if (!found || !home)
     throw new SetupError("the Pulumi CLI or its providers are missing after the set-up");
-  settle({ cli: found, plugins: home, images });
-  await enter();
+  recordSetup({ cli: found, plugins: home, images });
+  await loadShellEnvironment();
 }

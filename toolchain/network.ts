@@ -15,7 +15,8 @@ export const ENCODING_HINT = "in a password, write / ? # % as %2F %3F %23 %25";
  * Hides the user name and password of a URL, for use in a message. The URL is deliberately not
  * parsed, because a parser could mistake an unencoded password for a port and a path.
  */
-export const masked = (url: string): string => url.replace(/^(https?:\/\/)?.*@/is, "$1***@");
+export const maskUrlCredentials = (url: string): string =>
+  url.replace(/^(https?:\/\/)?.*@/is, "$1***@");
 
 /**
  * Returns the HTTP status of a URL, or undefined if the server does not respond within 8 seconds.
@@ -32,12 +33,13 @@ export async function statusOf(url: string): Promise<number | undefined> {
  * Downloads a URL to a file, and returns the HTTP status. Throws unless the status is 200 or listed
  * in `tolerated`. A tolerated status creates no file.
  */
-export async function save(
+export async function downloadToFile(
   url: string,
   file: string,
   tolerated: readonly number[] = [],
 ): Promise<number> {
-  const failure = (why: string) => new SetupError(`could not download ${masked(url)}: ${why}`);
+  const failure = (why: string) =>
+    new SetupError(`could not download ${maskUrlCredentials(url)}: ${why}`);
   const status = await run(process.execPath, [REQUEST, file], requestFor(url)).then(
     Number,
     (error) => {
@@ -71,7 +73,7 @@ function proxyUrl(variable: string): string | undefined {
     return url;
   } catch {
     throw new SetupError(
-      `environment variable ${variable}: expected a URL, got ${masked(value)}; ${ENCODING_HINT}`,
+      `environment variable ${variable}: expected a URL, got ${maskUrlCredentials(value)}; ${ENCODING_HINT}`,
     );
   }
 }

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { errorTail, run } from "../components/lib/util/run.ts";
-import { build, goProgramNamed, isBuilt } from "../offline/build.ts";
+import { build, builtBinaryPath, goProgramNamed } from "../offline/build.ts";
 import { cacheFolder } from "./cache.ts";
 import { presentCli } from "./cli.ts";
 import {
@@ -52,7 +52,7 @@ const hasAllPlugins = (home: string) => PLUGINS.every((plugin) => isInstalled(ho
  * official providers.
  */
 function builtHome(): string | undefined {
-  const paths = PLUGINS.map(({ name }) => isBuilt(goProgramNamed(name)));
+  const paths = PLUGINS.map(({ name }) => builtBinaryPath(goProgramNamed(name)));
   if (paths.some((path) => path === undefined)) return undefined;
   const hash = createHash("sha256").update(paths.join("\n")).digest("hex");
   return cacheFolder("pulumi-home", hash.slice(0, 12));

@@ -37,7 +37,7 @@ export const elapsed = (since: number): string =>
  * Runs set-up steps. Each lane is a list of steps that run in sequence, and the lanes run in
  * parallel. Prints a summary of what will be installed, then the result and duration of each step.
  */
-export async function bring(lanes: readonly (readonly Step[])[]): Promise<void> {
+export async function runSetupSteps(lanes: readonly (readonly Step[])[]): Promise<void> {
   const began = performance.now();
   const planned = new Map(
     await Promise.all(lanes.flat().map(async (step) => [step, await step.look()] as const)),

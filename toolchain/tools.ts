@@ -1,4 +1,4 @@
-import { aptInstall, canUseApt } from "./apt.ts";
+import { aptInstall, requireAptAccess } from "./apt.ts";
 import { which } from "./run.ts";
 import type { Step } from "./step.ts";
 
@@ -32,7 +32,7 @@ export const tools = (wanted: readonly Tool[]): Step => ({
   async look() {
     const missing = wanted.filter((tool) => !which(tool));
     if (missing.length === 0) return { there: wanted.join(", ") };
-    await canUseApt(missing.join(", "));
+    await requireAptAccess(missing.join(", "));
     return {
       missing: `${missing.join(", ")} (by apt)`,
       install: async () => {

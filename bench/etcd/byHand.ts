@@ -14,7 +14,12 @@ const SCRIPT = new URL("member.sh", import.meta.url);
  * Returns functions that add and remove an etcd member with plain shell commands, as the baseline
  * for Pulumi. Each step opens one SSH connection.
  */
-export function byHand(first: EtcdHost, member: EtcdHost, keyFile: string, signal: AbortSignal) {
+export function shellMemberCommands(
+  first: EtcdHost,
+  member: EtcdHost,
+  keyFile: string,
+  signal: AbortSignal,
+) {
   const on = ({ address, hostKey }: EtcdHost, verb: string, INITIAL = "") => {
     const access = { address, port: 22, user: "root", sudo: false, hostKey, keyFile };
     const variables = { NAME: member.name, ADDRESS: member.address, FIRST: first.address, INITIAL };

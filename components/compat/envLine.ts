@@ -19,7 +19,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
  * Parses a line of an env file the way earlier releases did. Returns undefined if those releases
  * refused the line.
  */
-export function releasedReading(line: string): Variable | undefined {
+export function parseLineAsEarlierReleases(line: string): Variable | undefined {
   const [, name, given] = ASSIGNMENT.exec(line) ?? [];
   if (name === undefined) return undefined;
   if (given === undefined) return { name, value: undefined };

@@ -27,7 +27,7 @@ export const withAfter = <T extends pulumi.ResourceOptions>(
  * its last run is recorded in the Pulumi state. `keptTriggers` needs that record to prevent a
  * replacement, which would delete the member's data.
  */
-export const formerParent = (
+export const firstReleaseParentUrn = (
   name: string,
   parent: pulumi.Resource | undefined,
   record: Promise<object | undefined>,
@@ -47,7 +47,10 @@ export const formerParent = (
  * That release stored the token on the first member's host. Returns an empty string for any other
  * cluster.
  */
-export async function formerToken(name: string, prefix: pulumi.Input<string>): Promise<string> {
+export async function firstReleaseEtcdToken(
+  name: string,
+  prefix: pulumi.Input<string>,
+): Promise<string> {
   const scripts = await recordedOfType<{ readonly stdout: string }>("command:remote:Command");
   const urnSuffix = `EtcdCluster$dockernet:index:HostScript$command:remote:Command::${name}-creation`;
   const creation = scripts.find(

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
 import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
-import { type ContainerContext, survey } from "../container/context.ts";
+import { type ContainerContext, inspectRecordedContainer } from "../container/context.ts";
 import { probedCommand, secondsOf } from "../container/healthProbes.ts";
-import { normal } from "../container/mounts.ts";
+import { normalizeContainerPath } from "../container/mounts.ts";
 import { reportUnknown } from "../lib/pulumi/probing.ts";
 import { covers, isEmpty, sameItems } from "../lib/util/covers.ts";
 
@@ -24,7 +24,7 @@ export async function outdatedInputs(
   if (!engine || !old) return undefined;
   const reportUnreadable = (error: Error) =>
     reportUnknown(`cannot compare containers with the program: ${error.message}`, component);
-  const found = await survey(engine, old.id).catch(reportUnreadable);
+  const found = await inspectRecordedContainer(engine, old.id).catch(reportUnreadable);
   const image = found && (await engine.image(found.Image).catch(reportUnreadable));
   if (!found || !image) return undefined;
   const { Config: config, HostConfig: host } = found;
@@ -80,7 +80,9 @@ export async function outdatedInputs(
     securityOpts: wanted.securityOpts?.length || !old.securityOpts?.includes("no-new-privileges"),
     stopSignal: wanted.stopSignal || isDefault(config.StopSignal, image.StopSignal),
     user: wanted.user || isDefault(config.User, image.User),
-    workingDir: wanted.workingDir || normal(config.WorkingDir) === normal(image.WorkingDir),
+    workingDir:
+      wanted.workingDir ||
+      normalizeContainerPath(config.WorkingDir) === normalizeContainerPath(image.WorkingDir),
   };
   return Object.entries(isUpToDate)
     .filter(([, isSame]) => !isSame)

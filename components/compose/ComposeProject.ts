@@ -3,7 +3,7 @@ import type { Container } from "../Container.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { ensureCommandProvider } from "../lib/pulumi/commandProvider.ts";
 import { dockerProviderOf, providerHosts } from "../lib/pulumi/engineShell.ts";
-import { declaredLater, refusal } from "../lib/pulumi/sdk.ts";
+import { declareChildrenAsync, refusal } from "../lib/pulumi/sdk.ts";
 import { ComposeError, findCompose, HOW_TO_GET_COMPOSE } from "./command.ts";
 import { ProjectResources } from "./declare.ts";
 import { preflight } from "./preflight.ts";
@@ -84,7 +84,7 @@ export class ComposeProject extends pulumi.ComponentResource {
     const { model, warnings } = placement.project;
     for (const warning of warnings) void pulumi.log.warn(warning, this);
 
-    const outputs = declaredLater(this, async () => {
+    const outputs = declareChildrenAsync(this, async () => {
       const checked = await preflight(this, placement).catch((error) =>
         Promise.reject(withoutStack(error, this)),
       );

@@ -3,7 +3,7 @@ import type { ContainerArgs } from "../container/args.ts";
 import { secondsOf } from "../container/healthProbes.ts";
 import type { Mount, Publish, Ulimit } from "../container/parts.ts";
 import { COMPOSE_PROJECT, COMPOSE_SERVICE } from "../lib/util/dockerNames.ts";
-import { listed } from "../lib/util/lists.ts";
+import { nonEmptyOrUndefined } from "../lib/util/lists.ts";
 import type { Service } from "./model.ts";
 import { bindsOf, type Project } from "./readProject.ts";
 import {
@@ -15,7 +15,7 @@ import {
   MIB,
   networkKeysOf,
   publishedPortsOf,
-  restartOf,
+  restartPolicyOf,
   sizesOf,
 } from "./services.ts";
 
@@ -84,7 +84,7 @@ export function containerArgs(
 
     mounts: mountsOf(project, name, service, resources),
     tmpfs: tmpfsOf(service),
-    files: listed(project.files.get(name)?.written),
+    files: nonEmptyOrUndefined(project.files.get(name)?.written),
     readOnly: service.read_only,
     devices: service.devices,
     shmSize: inMib(sizes.shm_size),
@@ -127,7 +127,8 @@ function processArgs(
   resources: ServiceResources,
 ): Partial<ContainerArgs> {
   const isRefused = entrypoint?.length === 0 || command?.includes("");
-  if (!isRefused) return { entrypoint: entrypoint ?? undefined, command: listed(command ?? []) };
+  if (!isRefused)
+    return { entrypoint: entrypoint ?? undefined, command: nonEmptyOrUndefined(command ?? []) };
   const start = pulumi.output(entrypoint ?? resources.imageEntrypoint());
   return { entrypoint: start.apply((words) => [...words, ...(command ?? [])]) };
 }
@@ -142,7 +143,7 @@ function environmentOf({ environment = {} }: Service): ContainerArgs["environmen
 
 function lifecycleArgs({ model }: Project, name: string, service: Service): Partial<ContainerArgs> {
   if (isJob(model, name)) return { job: true };
-  const { policy, retries } = restartOf(service);
+  const { policy, retries } = restartPolicyOf(service);
   const common = {
     restart: policy as ContainerArgs["restart"],
     restartRetries: retries,
@@ -187,7 +188,7 @@ function networkArgs(name: string, service: Service, resources: ServiceResources
     network: first.name,
     address: first.address,
     aliases: first.aliases,
-    networks: listed(others),
+    networks: nonEmptyOrUndefined(others),
   };
 }
 

@@ -12,10 +12,10 @@ import { declareCopies, type HostFileCopies } from "./copies.ts";
 import { projectImages } from "./images.ts";
 import type { ComposeModel, Dependency, Service } from "./model.ts";
 import type { Preflight } from "./preflight.ts";
-import { containerResource, hostSuffix, recordName } from "./record.ts";
+import { containerResourceName, hostSuffix, recordName } from "./record.ts";
 import { containerNames, runningServices } from "./services.ts";
 import { type ComposeSite, type Placement, placesByNetwork } from "./sites.ts";
-import { blocksOf } from "./subnets.ts";
+import { composeSubnetsOf } from "./subnets.ts";
 
 /**
  * A container label with a digest of the copied files that the container mounts. When a file
@@ -104,7 +104,7 @@ export class ProjectResources {
     }
     const args = {
       networkName: network.name,
-      ...blocksOf(network),
+      ...composeSubnetsOf(network),
       internal: network.internal,
       options: network.driver_opts,
       labels: { ...network.labels, ...site?.labels },
@@ -182,7 +182,7 @@ export class ProjectResources {
     const options = pulumi.mergeOptions(this.optionsOn(site), { dependsOn });
     const declare = (containerName: string, replica: number) =>
       new Container(
-        containerResource(this.name, name, replica, site.host),
+        containerResourceName(this.name, name, replica, site.host),
         { ...args, containerName },
         options,
       );

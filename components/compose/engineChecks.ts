@@ -3,7 +3,7 @@ import type { Engine } from "../lib/pulumi/engine.ts";
 import { covers } from "../lib/util/covers.ts";
 import { COMPOSE_PROJECT, COMPOSE_SERVICE } from "../lib/util/dockerNames.ts";
 import type { InspectedContainer } from "../lib/util/inspected.ts";
-import { word } from "../lib/util/quote.ts";
+import { quoteIfNeeded } from "../lib/util/quote.ts";
 import type { ComposeModel, Service } from "./model.ts";
 import { namedVolumesOf, networkKeysOf } from "./services.ts";
 
@@ -17,7 +17,7 @@ import { namedVolumesOf, networkKeysOf } from "./services.ts";
 const COMPOSE_HASH = "com.docker.compose.config-hash";
 
 /** The part of a Compose project that runs on one engine. */
-export interface OnEngine {
+export interface ProjectOnEngine {
   readonly engine: Engine;
   readonly model: ComposeModel;
   readonly services: readonly (readonly [string, Service])[];
@@ -33,7 +33,7 @@ export interface OnEngine {
  * Returns a message for each conflict between a Compose project and an engine. Throws if the engine
  * does not respond.
  */
-export async function engineProblems(part: OnEngine): Promise<string[]> {
+export async function engineProblems(part: ProjectOnEngine): Promise<string[]> {
   const [ofCompose, ...others] = await Promise.all([
     composeProblems(part),
     volumeProblems(part),
@@ -45,7 +45,7 @@ export async function engineProblems(part: OnEngine): Promise<string[]> {
   return ofCompose.length > 0 ? ofCompose : others.flat();
 }
 
-async function composeProblems({ engine, model }: OnEngine): Promise<string[]> {
+async function composeProblems({ engine, model }: ProjectOnEngine): Promise<string[]> {
   const containers = await engine.labelled([`${COMPOSE_PROJECT}=${model.name}`, COMPOSE_HASH]);
   if (containers.length === 0) return [];
   const names = containers.map(({ Name }) => Name.slice(1)).sort();
@@ -53,7 +53,7 @@ async function composeProblems({ engine, model }: OnEngine): Promise<string[]> {
   const lines = [
     `Compose still has containers of the project ${model.name}: ${names.join(", ")}. ` +
       "Remove the containers, which keeps all " +
-      `named volumes: docker compose --project-name ${word(model.name)} down`,
+      `named volumes: docker compose --project-name ${quoteIfNeeded(model.name)} down`,
   ];
   if (anonymous.length > 0) {
     lines.push(
@@ -90,7 +90,7 @@ async function volumeProblems({
   model,
   services,
   usedVolumes,
-}: OnEngine): Promise<string[]> {
+}: ProjectOnEngine): Promise<string[]> {
   const names = new Map(services.flatMap(([, service]) => [...namedVolumesOf(model, service)]));
   const existing = await engine.volumes([...new Set(names.values())]);
   return [...names].flatMap(([key, name]) => {
@@ -100,7 +100,7 @@ async function volumeProblems({
       .filter(([, service]) => namedVolumesOf(model, service).has(key))
       .map(([user]) => user);
     const subject = `services.${users[0]}.volumes`;
-    const create = `docker volume create ${word(name)}`;
+    const create = `docker volume create ${quoteIfNeeded(name)}`;
     if (!found && external)
       return (
         `${subject}: the external volume ${name} does not exist. ` +
@@ -128,7 +128,7 @@ async function networkProblems({
   services,
   bridges,
   ownNetworks,
-}: OnEngine): Promise<string[]> {
+}: ProjectOnEngine): Promise<string[]> {
   const existing = await engine.networks();
   // A swarm worker lists an overlay network only while a local container is attached to it, so in a
   // swarm an unlisted network may still exist.
@@ -140,13 +140,13 @@ async function networkProblems({
     if (!found && external && isListComplete) {
       return (
         `networks.${key}: the external network ${name} does not exist. ` +
-        `Correct its name, or run docker network create ${word(name)}`
+        `Correct its name, or run docker network create ${quoteIfNeeded(name)}`
       );
     }
     if (found && bridges.includes(key) && !ownNetworks.includes(found.ID)) {
       return (
         `networks.${key}: the network ${name} exists, and does not belong to this stack. ` +
-        `Mark the network external: true, or remove it: docker network rm ${word(name)}`
+        `Mark the network external: true, or remove it: docker network rm ${quoteIfNeeded(name)}`
       );
     }
     return [];
@@ -167,7 +167,7 @@ const ARCHITECTURES: Readonly<Record<string, string>> = {
  * Returns a problem for each service whose `platform` differs from the engine's platform. Images
  * are always pulled and built for the engine's platform.
  */
-async function platformProblems({ engine, services }: OnEngine): Promise<string[]> {
+async function platformProblems({ engine, services }: ProjectOnEngine): Promise<string[]> {
   const withPlatform = services.filter(([, { platform }]) => platform?.includes("/"));
   if (withPlatform.length === 0) return [];
   const own = await engine.platform();

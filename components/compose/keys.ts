@@ -97,7 +97,7 @@ const SERVICE: SupportedKeys = {
   },
 };
 
-export const SUPPORTED: SupportedKeys = {
+export const SUPPORTED_COMPOSE_KEYS: SupportedKeys = {
   name: ANY,
   services: { [EACH]: SERVICE },
   networks: {
@@ -164,7 +164,7 @@ const USUAL_ADVICE = "Remove the key, or run this part with Compose";
 
 /** Returns a message, with advice, for each unsupported key in a Compose project. */
 export const unsupportedKeys = (model: ComposeModel): string[] =>
-  unknownPaths(model, SUPPORTED, []).map((path) => {
+  unknownPaths(model, SUPPORTED_COMPOSE_KEYS, []).map((path) => {
     const advice = ADVICE.find(([pattern]) => pattern.test(path))?.[1] ?? USUAL_ADVICE;
     return `${path}: not supported. ${advice}`;
   });

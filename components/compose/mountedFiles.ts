@@ -8,8 +8,8 @@ import { MIB } from "./services.ts";
 // Reads the workstation's files that Compose services on another host mount. The contents are sent
 // as an input of a Pulumi resource and end up in the state, so the files must be small.
 
-export const MOST_COPIED_MIB = 2;
-export const MOST_COPIED_FILES = 1000;
+export const MAX_COPIED_MIB = 2;
+export const MAX_COPIED_FILES = 1000;
 
 export interface MountedFile {
   /** The file's path, relative to the Compose project's folder. */
@@ -56,9 +56,9 @@ export function readMountedFiles(project: Project, services: readonly string[]):
   const add = (path: string, stats: Stats): void => {
     if (files.has(path)) return;
     bytes += stats.size;
-    if (bytes > MOST_COPIED_MIB * MIB || files.size === MOST_COPIED_FILES) {
+    if (bytes > MAX_COPIED_MIB * MIB || files.size === MAX_COPIED_FILES) {
       throw new Error(
-        `at most ${MOST_COPIED_MIB} MiB and ${MOST_COPIED_FILES} files can be copied to a host. ` +
+        `at most ${MAX_COPIED_MIB} MiB and ${MAX_COPIED_FILES} files can be copied to a host. ` +
           "Put the files into the image, or mount an absolute path of the host",
       );
     }

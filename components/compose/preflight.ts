@@ -6,8 +6,8 @@ import { possibleUrns } from "../lib/pulumi/sdk.ts";
 import { NETWORK_TYPE } from "../network/declareNetwork.ts";
 import { engineProblems } from "./engineChecks.ts";
 import { type MountedFiles, mountedPaths, readMountedFiles } from "./mountedFiles.ts";
-import { refuse } from "./readProject.ts";
-import { changeProblems, lastUpOf, type ProjectRecord, recordOf } from "./record.ts";
+import { throwIfComposeProblems } from "./readProject.ts";
+import { changeProblems, type ProjectRecord, previousProjectStateOf, recordOf } from "./record.ts";
 import { runningServices } from "./services.ts";
 import { type ComposeSite, type Placement, placesByNetwork } from "./sites.ts";
 
@@ -43,8 +43,8 @@ export async function preflight(
 ): Promise<Preflight> {
   const { project, siteOf } = placement;
   const record = recordOf(project, siteOf);
-  const last = lastUpOf(await possibleUrns(component), await recordedState());
-  refuse(changeProblems(project, record, last));
+  const last = previousProjectStateOf(await possibleUrns(component), await recordedState());
+  throwIfComposeProblems(changeProblems(project, record, last));
 
   const sites = new Set(runningServices(project.model).map(([name]) => siteOf(name)));
   const checks = [...sites].map(
@@ -73,7 +73,7 @@ async function checkSite(
     );
   const engine = await engineOf(component, site.options.provider);
   if (!engine) return { engine, mounted };
-  if (engine.shell.isRemote && !site.ssh) refuse(mounting.map(uncopiedProblem));
+  if (engine.shell.isRemote && !site.ssh) throwIfComposeProblems(mounting.map(uncopiedProblem));
 
   const networks = [...placesByNetwork(model, siteOf)];
   const bridges = networks
@@ -99,7 +99,9 @@ async function checkSite(
     await reportUnknown(reason, component);
     return [];
   });
-  refuse(problems.map((problem) => (problem.startsWith(where) ? problem : `${where}${problem}`)));
+  throwIfComposeProblems(
+    problems.map((problem) => (problem.startsWith(where) ? problem : `${where}${problem}`)),
+  );
   return { engine, mounted };
 }
 

@@ -6,9 +6,9 @@ import type { ComposeModel } from "./model.ts";
 import { type Bind, type ServiceFiles, serviceFiles } from "./serviceFiles.ts";
 import { replicasOf, runningServices } from "./services.ts";
 import { unsupportedValues } from "./values.ts";
-import { isAboutUnsetVariable, unsetVariables, variablesOfFiles } from "./variables.ts";
+import { isAboutUnsetVariable, secretAndConfigVariables, unsetVariables } from "./variables.ts";
 
-export const MOST_CONTAINERS = 500;
+export const MAX_COMPOSE_CONTAINERS = 500;
 const MAX_SHOWN_PROBLEMS = 20;
 
 /**
@@ -74,17 +74,17 @@ export function readProject(source: ComposeSource, command: ComposeCommand, base
   const call: ComposeCall = { command, options, folder };
   const { json, warnings } = composeConfig(call);
   const model: ComposeModel = { services: {}, ...JSON.parse(json) };
-  refuse(sizeProblems(model));
-  refuse([...unsetVariables(call, warnings), ...unsupportedKeys(model)]);
+  throwIfComposeProblems(sizeProblems(model));
+  throwIfComposeProblems([...unsetVariables(call, warnings), ...unsupportedKeys(model)]);
 
-  const variables = variablesOfFiles(call, model);
+  const variables = secretAndConfigVariables(call, model);
   const ofServices = runningServices(model).map(
     ([name, service]) => [name, serviceFiles(model, service, variables)] as const,
   );
   const fileProblems = ofServices.flatMap(([name, { problems }]) =>
     problems.map((problem) => `services.${name}.${problem}`),
   );
-  refuse([...unsupportedValues(model), ...fileProblems]);
+  throwIfComposeProblems([...unsupportedValues(model), ...fileProblems]);
   return {
     model,
     folder,
@@ -98,7 +98,7 @@ export function readProject(source: ComposeSource, command: ComposeCommand, base
 }
 
 /** Throws a ComposeError that lists the given problems. Does nothing if the list is empty. */
-export function refuse(problems: readonly string[]): void {
+export function throwIfComposeProblems(problems: readonly string[]): void {
   if (problems.length === 0) return;
   const shown = problems
     .slice(0, MAX_SHOWN_PROBLEMS)
@@ -114,15 +114,15 @@ export function refuse(problems: readonly string[]): void {
  */
 function regularFile(argument: string, path: string): string {
   if (!statSync(path, { throwIfNoEntry: false })?.isFile())
-    refuse([`${argument}: there is no file ${path}`]);
+    throwIfComposeProblems([`${argument}: there is no file ${path}`]);
   return path;
 }
 
 function sizeProblems(model: ComposeModel): string[] {
   const count = runningServices(model).reduce((sum, [, service]) => sum + replicasOf(service), 0);
-  if (count <= MOST_CONTAINERS) return [];
+  if (count <= MAX_COMPOSE_CONTAINERS) return [];
   return [
-    `services: expected at most ${MOST_CONTAINERS} containers, got ${count}. ` +
+    `services: expected at most ${MAX_COMPOSE_CONTAINERS} containers, got ${count}. ` +
       "Split the project, or lower its replicas",
   ];
 }

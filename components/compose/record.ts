@@ -55,7 +55,7 @@ export const recordName = (component: string): string => `${component}-record`;
  * service that moves to another host is a new resource, and starts on the new host before it stops
  * on the old host.
  */
-export const containerResource = (
+export const containerResourceName = (
   component: string,
   service: string,
   replica: number,
@@ -89,7 +89,7 @@ export function recordOf(project: Project, placeOf: PlaceOf): ProjectRecord {
 }
 
 /** What the Pulumi state records about a Compose project from the previous update. */
-export interface LastUp {
+export interface PreviousProjectState {
   readonly record: ProjectRecord;
   /** Returns true if the service's containers have anonymous volumes. */
   hasAnonymousVolumes(service: string): boolean;
@@ -105,7 +105,10 @@ export interface LastUp {
  * may have in the state. Returns undefined before the first `up`, and throws if the record is
  * unreadable.
  */
-export function lastUpOf(urns: readonly string[], state: readonly Stored[]): LastUp | undefined {
+export function previousProjectStateOf(
+  urns: readonly string[],
+  state: readonly Stored[],
+): PreviousProjectState | undefined {
   const variablesOf = (urn: string) =>
     state.find((resource) => resource.urn === urn)?.outputs?.environment as
       | Record<string, unknown>
@@ -118,7 +121,12 @@ export function lastUpOf(urns: readonly string[], state: readonly Stored[]): Las
   // Look up the container's helper steps (`ready`, `volumes`) instead of the container. If a
   // container is removed by hand, a refresh drops the container from the state but keeps its steps.
   const stepOf = (service: string, step: string): string => {
-    const name = containerResource(nameIn(component), service, 0, record.services[service]?.host);
+    const name = containerResourceName(
+      nameIn(component),
+      service,
+      0,
+      record.services[service]?.host,
+    );
     return childUrn(
       childUrn(component, "dockernet:index:Container", name),
       COMMAND_TYPE,
@@ -165,7 +173,7 @@ function parseRecord(text: unknown): ProjectRecord {
 export function changeProblems(
   project: Project,
   now: ProjectRecord,
-  last: LastUp | undefined,
+  last: PreviousProjectState | undefined,
 ): string[] {
   if (!last) return [];
   const was = last.record.projectName;
@@ -182,7 +190,11 @@ export function changeProblems(
   ]);
 }
 
-function moveProblems(name: string, service: RecordedService, last: LastUp): string[] {
+function moveProblems(
+  name: string,
+  service: RecordedService,
+  last: PreviousProjectState,
+): string[] {
   const elsewhere = Object.entries(last.record.services).filter(
     ([, { machine }]) => machine !== service.machine,
   );

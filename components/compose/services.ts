@@ -74,7 +74,7 @@ const POLICIES: Readonly<Record<string, string>> = { none: "no", any: "always" }
  * Returns a service's restart policy under the name that the engine uses. `retries` is undefined if
  * the number of restarts is unlimited.
  */
-export function restartOf({ restart = "no", deploy }: Service): {
+export function restartPolicyOf({ restart = "no", deploy }: Service): {
   policy: string;
   retries: number | undefined;
 } {

@@ -2,7 +2,7 @@ import type { NetworkSubnets } from "../network/pools.ts";
 import type { Network } from "./model.ts";
 
 /** Returns the subnets of a Compose network as arguments for `BridgeNetwork`. */
-export function blocksOf({ ipam }: Network): NetworkSubnets {
+export function composeSubnetsOf({ ipam }: Network): NetworkSubnets {
   const pools = ipam?.config ?? [];
   const ipv4 = pools.find(({ subnet }) => !subnet?.includes(":"));
   const ipv6 = pools.find(({ subnet }) => subnet?.includes(":"));

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import { isAbsolute, resolve } from "node:path";
 import { healthcheckProblem } from "../container/healthProbes.ts";
-import { repeated } from "../lib/util/lists.ts";
+import { firstDuplicate } from "../lib/util/lists.ts";
 import { poolProblem } from "../network/pools.ts";
 import type { ComposeModel, Network, Service } from "./model.ts";
 import {
@@ -12,11 +12,11 @@ import {
   MIB,
   NAMESPACE_KEYS,
   replicasOf,
-  restartOf,
+  restartPolicyOf,
   runningServices,
   sizesOf,
 } from "./services.ts";
-import { blocksOf } from "./subnets.ts";
+import { composeSubnetsOf } from "./subnets.ts";
 
 // Finds values of supported Compose keys that dockernet cannot apply the way Compose does. Each
 // problem message begins with the path of the key.
@@ -85,7 +85,7 @@ const processProblems: Rule = ({ entrypoint, command, security_opt = [] }) => {
 
 const lifecycleProblems: Rule = (service, name, model) => {
   const { healthcheck, deploy } = service;
-  const { policy, retries } = restartOf(service);
+  const { policy, retries } = restartPolicyOf(service);
   const problems: string[] = [];
   if (!["no", "always", "on-failure", "unless-stopped"].includes(policy)) {
     problems.push(`restart: expected no, always, on-failure or unless-stopped, got ${policy}`);
@@ -147,7 +147,7 @@ const nameProblems: Rule = (service) => {
         `links: an alias is not supported. Add ${alias} to the aliases of ${target}'s network`,
       );
   }
-  const twice = repeated(extraHostsOf(service).map(([name]) => name));
+  const twice = firstDuplicate(extraHostsOf(service).map(([name]) => name));
   if (twice !== undefined)
     problems.push(
       `extra_hosts: several addresses for ${twice} are not supported. Keep one address`,
@@ -211,7 +211,7 @@ function networkProblems(network: Network): string[] {
   }
   if ((ipam?.driver ?? "default") !== "default")
     return ["ipam.driver: only default is supported. Remove the key"];
-  const blocks = blocksOf(network);
+  const blocks = composeSubnetsOf(network);
   const pools = ipam?.config ?? [];
   const usedPools = [blocks.subnet, blocks.ipv6].filter((subnet) => subnet !== undefined).length;
   const hasIpv6Options = pools.some(

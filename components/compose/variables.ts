@@ -57,7 +57,7 @@ const LOOKUP_KEY = "x-dockernet-variables";
  * Returns the values of the environment variables that secrets and configs refer to. Compose does
  * the lookup, because a variable may be defined in an env file.
  */
-export function variablesOfFiles(
+export function secretAndConfigVariables(
   call: ComposeCall,
   { secrets = {}, configs = {} }: ComposeModel,
 ): Record<string, string> {

@@ -12,20 +12,20 @@ import {
   COMPONENT_TYPES,
   CONTAINER_TYPE,
   type ContainerContext,
+  inspectRecordedContainer,
   type RecordedContainer,
   recordedContainers,
-  survey,
 } from "./context.ts";
 import {
-  anonymous,
-  declared,
-  isCovered,
+  type AnonymousVolume,
+  anonymousVolumesIn,
+  declaredAnonymousPaths,
+  hasOtherMountAt,
   type Mounts,
   mountsOf,
-  normal,
-  type Volume,
+  normalizeContainerPath,
 } from "./mounts.ts";
-import { recordedStep, repair } from "./steps.ts";
+import { recordedStep, runRepairStep } from "./steps.ts";
 
 // Protects containers whose anonymous volumes are not recorded in the Pulumi state yet: containers
 // of earlier releases, containers that no `Container` component created (takeOver.ts), and
@@ -36,20 +36,20 @@ import { recordedStep, repair } from "./steps.ts";
  * Throws if the volumes cannot all be identified and the Pulumi state has no complete record of the
  * volumes.
  */
-export async function adopted(
+export async function existingAnonymousVolumes(
   context: ContainerContext,
   hasRecord: boolean,
   wanted: Mounts | undefined,
-): Promise<Volume[]> {
+): Promise<AnonymousVolume[]> {
   const { engine, old, component, name } = context;
-  const recorded = anonymous(old?.mounts ?? [], old);
+  const recorded = anonymousVolumesIn(old?.mounts ?? [], old);
   const isComplete = hasRecord && !old?.removeVolumes;
   try {
-    const found = old && engine && (await survey(engine, old.id));
-    if (found) return anonymous(mountsOf(found), old);
+    const found = old && engine && (await inspectRecordedContainer(engine, old.id));
+    if (found) return anonymousVolumesIn(mountsOf(found), old);
     if (hasRecord || !engine) return recorded;
     const held = (await holderOf(context))?.Config.Labels?.["dockernet.volumes"];
-    if (held !== undefined) return anonymous(JSON.parse(held), old);
+    if (held !== undefined) return anonymousVolumesIn(JSON.parse(held), old);
     if (!old || !wanted) return recorded;
     const image = await engine.image(`${old.image}`);
     if (!image) {
@@ -58,8 +58,13 @@ export async function adopted(
         "then run pulumi refresh";
       throw new Error(`its container and its image are gone. ${advice}`);
     }
-    const paths = [...Object.keys(image.Volumes ?? {}).map(normal), ...declared(old)];
-    const lost = paths.find((path) => !isCovered(old, path) && !isCovered(wanted, path));
+    const paths = [
+      ...Object.keys(image.Volumes ?? {}).map(normalizeContainerPath),
+      ...declaredAnonymousPaths(old),
+    ];
+    const lost = paths.find(
+      (path) => !hasOtherMountAt(old, path) && !hasOtherMountAt(wanted, path),
+    );
     if (lost === undefined) return recorded;
     throw new Error(
       "its container is gone. " +
@@ -108,7 +113,7 @@ export async function removeHolder(
   record: pulumi.Resource | undefined,
 ): Promise<void> {
   const holder = record && !(await recordedStep(context, "ready")) && (await holderOf(context));
-  await repair(
+  await runRepairStep(
     context,
     "holder",
     holder ? [`docker rm --volumes ${quote(holder.Id)}`] : [],
@@ -126,7 +131,7 @@ const needsTwoUpdatesMessage = ({ name }: RecordedContainer): string =>
  * volumes are not recorded in the Pulumi state, or the provider would delete the volumes although
  * the program never set `removeVolumes`.
  */
-export const unprotected = perRun(async () => {
+export const unprotectedContainers = perRun(async () => {
   const all = (await recordedContainers()).map(async (old) => {
     const parent = parentUrn(old.urn);
     if (!COMPONENT_TYPES.includes(typeIn(parent))) return [];
@@ -139,15 +144,15 @@ export const unprotected = perRun(async () => {
   return (await Promise.all(all)).flat();
 });
 
-export async function volumesAtStake(
+export async function volumeLossProblem(
   engine: Engine,
   containers: readonly RecordedContainer[],
 ): Promise<string | undefined> {
   for (const old of containers) {
-    const found = await survey(engine, old.id).catch((error: Error) => error);
+    const found = await inspectRecordedContainer(engine, old.id).catch((error: Error) => error);
     if (found instanceof Error)
       return `cannot tell whether the container ${old.name} has volumes: ${found.message}`;
-    if (anonymous(mountsOf(found), old).length > 0) return needsTwoUpdatesMessage(old);
+    if (anonymousVolumesIn(mountsOf(found), old).length > 0) return needsTwoUpdatesMessage(old);
   }
   return undefined;
 }
@@ -169,12 +174,12 @@ export async function replacementProblem({
   const isLabContainer =
     inputs.removeVolumes && old.labels?.some(({ label }) => label === LAB_LABEL);
   if (isLabContainer) return undefined;
-  const others = (await unprotected()).filter(({ id }) => id !== old.id);
-  if (old.removeVolumes === false || inputs.removeVolumes) return volumesAtStake(engine, others);
-  const found = await survey(engine, old.id);
+  const others = (await unprotectedContainers()).filter(({ id }) => id !== old.id);
+  if (old.removeVolumes === false || inputs.removeVolumes) return volumeLossProblem(engine, others);
+  const found = await inspectRecordedContainer(engine, old.id);
   const isKilled =
     !old.destroyGraceSeconds &&
     found?.State.Status === "running" &&
     found.Mounts.some(({ RW }) => RW);
-  return isKilled ? needsTwoUpdatesMessage(old) : volumesAtStake(engine, [old, ...others]);
+  return isKilled ? needsTwoUpdatesMessage(old) : volumeLossProblem(engine, [old, ...others]);
 }

@@ -18,7 +18,7 @@ import { recordedStep } from "./steps.ts";
  * engine, the image or an earlier release. Pulumi is told to ignore each of these inputs while its
  * digest is unchanged.
  */
-export const MISREAD = [
+export const MISREAD_INPUTS = [
   "capabilities",
   "cpus",
   "healthcheck",
@@ -51,7 +51,7 @@ const STICKY = [
  * and the digests of those programs' containers must not change.
  */
 const STICKY_ARGUMENTS = ["ipcMode", "runtime", "shmSize"] as const;
-const TRACKED = [...MISREAD, ...STICKY, ...STICKY_ARGUMENTS];
+const TRACKED = [...MISREAD_INPUTS, ...STICKY, ...STICKY_ARGUMENTS];
 
 type Values = Partial<pulumi.Unwrap<Pick<docker.ContainerArgs, (typeof TRACKED)[number]>>>;
 
@@ -62,7 +62,8 @@ type Values = Partial<pulumi.Unwrap<Pick<docker.ContainerArgs, (typeof TRACKED)[
 export function digestsOf(values: Values): URLSearchParams {
   const present = (key: keyof Values) => !isEmpty(values[key]);
   const digests = new URLSearchParams();
-  for (const key of MISREAD.filter(present)) digests.append(key, digest(values[key], ["tests"]));
+  for (const key of MISREAD_INPUTS.filter(present))
+    digests.append(key, digest(values[key], ["tests"]));
   for (const key of [...STICKY, ...STICKY_ARGUMENTS].filter(present)) digests.append(key, "set");
   return digests;
 }
@@ -127,9 +128,9 @@ export async function findChanges(
   const isForced = changed.some(
     (key) => key in values && !isIgnored(key) && !isSeenByProvider(key),
   );
-  const ignoreChanges = [...ignored, ...MISREAD.filter((key) => !changed.includes(key))];
+  const ignoreChanges = [...ignored, ...MISREAD_INPUTS.filter((key) => !changed.includes(key))];
 
-  const isSecret = await pulumi.isSecret(pulumi.all(MISREAD.map((key) => inputs[key])));
+  const isSecret = await pulumi.isSecret(pulumi.all(MISREAD_INPUTS.map((key) => inputs[key])));
   const stored = (text: string) => (isSecret ? pulumi.secret(text) : pulumi.output(text));
   return {
     digests: stored(entries.includes(undefined) ? (unknown as string) : `${wanted}`),

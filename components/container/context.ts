@@ -2,7 +2,7 @@ import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { type Engine, engineOf } from "../lib/pulumi/engine.ts";
 import { recordedUnderAlias } from "../lib/pulumi/plainAliases.ts";
-import { progress } from "../lib/pulumi/probing.ts";
+import { probeRunState } from "../lib/pulumi/probing.ts";
 import { type RecordedResource, recordedChild, recordedOfType } from "../lib/pulumi/recorded.ts";
 import { perRun, possibleUrns, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import type { InspectedContainer } from "../lib/util/inspected.ts";
@@ -46,7 +46,7 @@ export async function containerContextOf(
   // Start inspecting the recorded containers right away. By the time this component's steps run,
   // the replacement of a dependency may already have removed the container. An error is ignored for
   // now, because later calls of `survey` report it.
-  if (engine) survey(engine, "").catch(() => undefined);
+  if (engine) inspectRecordedContainer(engine, "").catch(() => undefined);
   const urns = await possibleUrns(component);
   const old =
     (await recordedChild(urns, CONTAINER_TYPE)) ??
@@ -73,9 +73,12 @@ const surveys = perRun(
  * undefined if the container no longer exists. All recorded containers are inspected in one request
  * per engine, and the result is cached until a host script runs.
  */
-export async function survey(engine: Engine, id: string): Promise<InspectedContainer | undefined> {
+export async function inspectRecordedContainer(
+  engine: Engine,
+  id: string,
+): Promise<InspectedContainer | undefined> {
   const last = surveys().get(engine);
-  const { changes } = progress();
+  const { changes } = probeRunState();
   const all =
     last?.changes === changes
       ? last.all
@@ -100,7 +103,7 @@ export async function warnIfRenamed({
   for (const { id, urn } of (await recordedContainers()).filter(({ name }) => name === wanted)) {
     // If the engine cannot be inspected, skip the warning: creating the container will fail with
     // the engine's error anyway.
-    if (!(await survey(engine, id).catch(() => undefined))) continue;
+    if (!(await inspectRecordedContainer(engine, id).catch(() => undefined))) continue;
     await pulumi.log.warn(
       `the container ${wanted} belongs to the resource ${nameIn(urn)}. ` +
         "If you renamed or moved that resource, give it the option aliases, " +

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { releasedReading } from "../compat/envLine.ts";
+import { parseLineAsEarlierReleases } from "../compat/envLine.ts";
 import { firstStatement, type Statement, type Variable } from "./envSyntax.ts";
 
 // Messages about an env file give only the line number and never quote the line, because any part
@@ -61,7 +61,7 @@ export function readEnvFile(file: string): EnvFile {
 function firstEntry(text: string): Entry | undefined {
   const [line = ""] = text.split("\n", 1);
   if (line.startsWith("#")) return { length: line.length };
-  const released = releasedReading(line.trimEnd());
+  const released = parseLineAsEarlierReleases(line.trimEnd());
   if (released)
     return {
       length: line.length,

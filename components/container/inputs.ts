@@ -7,11 +7,11 @@ import { engineShellOf } from "../lib/pulumi/engineShell.ts";
 import { labelInputs } from "../lib/pulumi/labels.ts";
 import { refusal } from "../lib/pulumi/sdk.ts";
 import { isEngineNetwork } from "../lib/util/dockerNames.ts";
-import { listed } from "../lib/util/lists.ts";
+import { nonEmptyOrUndefined } from "../lib/util/lists.ts";
 import type { ContainerArgs } from "./args.ts";
 import { readEnvFile } from "./envFile.ts";
 import { healthcheckProblem, healthProbe } from "./healthProbes.ts";
-import { normal } from "./mounts.ts";
+import { normalizeContainerPath } from "./mounts.ts";
 import {
   capabilitySet,
   type Device,
@@ -62,7 +62,7 @@ export function containerInputs(
     // Normalize the working directory the way the engine stores it, or every update would see a
     // difference and replace the container.
     workingDir: checked(component, args.workingDir, workingDirProblem).apply(
-      (path) => path && normal(path),
+      (path) => path && normalizeContainerPath(path),
     ),
     envs: environmentList(component, args),
     ...networking(args),
@@ -86,13 +86,13 @@ export function containerInputs(
       }),
     securityOpts: args.securityOpts ?? ["no-new-privileges"],
     privileged: args.privileged,
-    devices: listed(args.devices?.map(deviceInput)),
+    devices: nonEmptyOrUndefined(args.devices?.map(deviceInput)),
     pidMode: args.pidMode,
     ipcMode: args.ipcMode,
     runtime: args.runtime,
     shmSize: args.shmSize,
     sysctls: args.sysctls,
-    ulimits: listed(args.ulimits),
+    ulimits: nonEmptyOrUndefined(args.ulimits),
     memory: args.memory,
     memoryReservation: args.memoryReservation,
     cpuShares: args.cpuShares,
@@ -212,7 +212,7 @@ const portsProblem = (ports: readonly pulumi.Unwrap<Publish>[]): string | undefi
  * reads ports back. Returns undefined if no port is published.
  */
 const portList = (ports: readonly pulumi.Unwrap<Publish>[]) =>
-  listed(
+  nonEmptyOrUndefined(
     ports
       .flatMap(
         ({ address = "127.0.0.1", port, containerPort, lastPort = port, protocol = "tcp" }) =>
@@ -259,7 +259,7 @@ async function resolveBindSources(
  * defaults, which then count as changes.
  */
 const volumeList = (mounts: readonly pulumi.Unwrap<Mount>[]) =>
-  listed(
+  nonEmptyOrUndefined(
     mounts
       .filter(({ type }) => type !== "tmpfs")
       .map(({ type, source, target, readOnly }) => ({

@@ -6,7 +6,7 @@ import type { ContainerArgs } from "./args.ts";
  * expect the interface name eth0. The health probe's timeout is short, because a probe may hang
  * until the container's network exists.
  */
-export const IN_A_LAB = {
+export const LAB_CONTAINER_DEFAULTS = {
   removeVolumes: true,
   restartOnReconnect: true,
   probeTimeoutSec: 5,

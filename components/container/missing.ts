@@ -4,8 +4,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { probesOn, reportDrift } from "../lib/pulumi/probing.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { veto } from "../lib/pulumi/veto.ts";
-import { type ContainerContext, survey } from "./context.ts";
-import { step } from "./steps.ts";
+import { type ContainerContext, inspectRecordedContainer } from "./context.ts";
+import { declareContainerStep } from "./steps.ts";
 
 // Handles a container that was removed outside Pulumi, for example by `docker system prune`. The
 // container's image and networks may be gone too, and Pulumi recreates those only after a refresh.
@@ -19,7 +19,7 @@ import { step } from "./steps.ts";
  */
 async function isGone({ engine, old, inputs }: ContainerContext): Promise<boolean> {
   if (!engine || !old || inputs.attach || !probesOn()) return false;
-  return survey(engine, old.id).then(
+  return inspectRecordedContainer(engine, old.id).then(
     (found) => found === undefined,
     () => false,
   );
@@ -64,5 +64,5 @@ export async function refuseMissing(
   // Do not fail a preview for a missing container, so that the preview can show all other drift
   // too.
   const refusal = veto(`${urns[0]} missing`, pulumi.runtime.isDryRun() ? undefined : reason);
-  await valueIfKnown(step(context, "missing", local.Command, {}, refusal).urn);
+  await valueIfKnown(declareContainerStep(context, "missing", local.Command, {}, refusal).urn);
 }

@@ -7,7 +7,7 @@ import type { InspectedContainer } from "../lib/util/inspected.ts";
  * An anonymous volume of a container: `source` is the volume's name, and `target` is its path in
  * the container.
  */
-export interface Volume {
+export interface AnonymousVolume {
   readonly source: string;
   readonly target: string;
   /**
@@ -21,35 +21,39 @@ export type Mounts = Partial<
   pulumi.Unwrap<Pick<docker.ContainerArgs, "volumes" | "tmpfs" | "mounts">>
 >;
 
-export const normal = (path = ""): string => posix.resolve("/", path);
+export const normalizeContainerPath = (path = ""): string => posix.resolve("/", path);
 
 /**
  * Returns the container paths at which the program asks for an anonymous volume, which is a mount
  * without a source.
  */
-export const declared = ({ volumes }: Mounts): string[] =>
+export const declaredAnonymousPaths = ({ volumes }: Mounts): string[] =>
   (volumes ?? [])
     .filter((each) => each.containerPath && !each.volumeName && !each.hostPath)
-    .map(({ containerPath }) => normal(containerPath));
+    .map(({ containerPath }) => normalizeContainerPath(containerPath));
 
 /**
  * Returns true if the program mounts something other than an anonymous volume at `path`, such as a
  * named volume, a bind mount or a tmpfs.
  */
-export function isCovered({ volumes, tmpfs, mounts }: Mounts, path: string): boolean {
+export function hasOtherMountAt({ volumes, tmpfs, mounts }: Mounts, path: string): boolean {
   const withSource = (volumes ?? []).filter((each) => each.volumeName || each.hostPath);
   const targets = [
     ...withSource.map(({ containerPath }) => containerPath),
     ...Object.keys(tmpfs ?? {}),
     ...(mounts ?? []).map(({ target }) => target),
   ];
-  return targets.some((each) => normal(each) === path);
+  return targets.some((each) => normalizeContainerPath(each) === path);
 }
 
-export const mounted = (all: readonly Volume[], wanted: Mounts): Volume[] =>
+export const anonymousVolumesToMount = (
+  all: readonly AnonymousVolume[],
+  wanted: Mounts,
+): AnonymousVolume[] =>
   all.filter(
     ({ target, ofImage }) =>
-      !isCovered(wanted, target) && (ofImage || declared(wanted).includes(target)),
+      !hasOtherMountAt(wanted, target) &&
+      (ofImage || declaredAnonymousPaths(wanted).includes(target)),
   );
 
 type Mounted = readonly { readonly source?: string; readonly target: string }[];
@@ -66,11 +70,16 @@ export const isAnonymous = (volume: string): boolean => /^[0-9a-f]{64}$/.test(vo
  * Returns the anonymous volumes among a container's mounts. The second argument holds the mounts
  * that the Pulumi program declared for that container.
  */
-export const anonymous = (mounts: Mounted, { volumes, tmpfs }: Mounts = {}): Volume[] =>
+export const anonymousVolumesIn = (
+  mounts: Mounted,
+  { volumes, tmpfs }: Mounts = {},
+): AnonymousVolume[] =>
   mounts
     .map(({ source = "", target }) => ({
       source,
-      target: normal(target),
-      ofImage: !declared({ volumes }).includes(normal(target)),
+      target: normalizeContainerPath(target),
+      ofImage: !declaredAnonymousPaths({ volumes }).includes(normalizeContainerPath(target)),
     }))
-    .filter(({ source, target }) => isAnonymous(source) && !isCovered({ volumes, tmpfs }, target));
+    .filter(
+      ({ source, target }) => isAnonymous(source) && !hasOtherMountAt({ volumes, tmpfs }, target),
+    );

@@ -4,9 +4,13 @@ import type { Engine } from "../lib/pulumi/engine.ts";
 import { probesOn, reportDrift, reportUnknown } from "../lib/pulumi/probing.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import type { InspectedContainer } from "../lib/util/inspected.ts";
-import { word } from "../lib/util/quote.ts";
-import { type ContainerContext, type RecordedContainer, survey } from "./context.ts";
-import { repair } from "./steps.ts";
+import { quoteIfNeeded } from "../lib/util/quote.ts";
+import {
+  type ContainerContext,
+  inspectRecordedContainer,
+  type RecordedContainer,
+} from "./context.ts";
+import { runRepairStep } from "./steps.ts";
 
 type Membership = pulumi.Unwrap<docker.types.input.ContainerNetworksAdvanced>;
 
@@ -18,7 +22,7 @@ type Membership = pulumi.Unwrap<docker.types.input.ContainerNetworksAdvanced>;
  */
 export async function reconnect(context: ContainerContext, restarts = false): Promise<boolean> {
   const drift = await repairableDrift(context, restarts);
-  await repair(
+  await runRepairStep(
     context,
     "reconnect",
     drift ? reconnectCommands(drift.found, drift.lost, restarts) : [],
@@ -66,7 +70,7 @@ async function findDrift(engine: Engine, inputs: docker.ContainerArgs, old: Reco
     networkMode: inputs.networkMode,
     networksAdvanced: inputs.networksAdvanced,
   });
-  const first = await survey(engine, old.id);
+  const first = await inspectRecordedContainer(engine, old.id);
   // A container that has never started needs no reconnect, because Pulumi replaces that container.
   if (!first || first.State.Status === "created") return undefined;
   if (isRunning(first) && recorded.every(({ name }) => networksOf(first)[name])) return undefined;
@@ -114,13 +118,13 @@ function reconnectCommands(
   lost: readonly Membership[],
   restarts: boolean,
 ): string[] {
-  const id = word(found.Id);
+  const id = quoteIfNeeded(found.Id);
   const commands = lost.flatMap(({ name, aliases = [], ipv4Address }) => {
     const options = aliases.map((alias) => `--alias=${alias}`);
     if (ipv4Address) options.push(`--ip=${ipv4Address}`);
-    const connect = `attach network connect ${[...options, "--", name].map(word).join(" ")} ${id}`;
+    const connect = `attach network connect ${[...options, "--", name].map(quoteIfNeeded).join(" ")} ${id}`;
     return networksOf(found)[name]
-      ? [`docker network disconnect --force -- ${word(name)} ${id}`, connect]
+      ? [`docker network disconnect --force -- ${quoteIfNeeded(name)} ${id}`, connect]
       : [connect];
   });
   // Stop the container before connecting it, instead of restarting it afterwards. A restart would

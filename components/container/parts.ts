@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { repeated } from "../lib/util/lists.ts";
+import { firstDuplicate } from "../lib/util/lists.ts";
 
 /** A published port, or a range of ports, like `docker run -p ADDRESS:PORT:CONTAINERPORT`. */
 export interface Publish {
@@ -212,7 +212,7 @@ export function secretProblem(secrets: readonly SecretFile[]): string | undefine
   const wrong = names.find((name) => !/^[A-Za-z0-9][\w.-]*$/.test(name));
   if (wrong !== undefined)
     return `expected a name of letters, digits and _.- for a secret, got ${JSON.stringify(wrong)}`;
-  const twice = repeated(names);
+  const twice = firstDuplicate(names);
   return twice && `two secrets cannot both be ${twice}`;
 }
 

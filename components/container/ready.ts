@@ -6,7 +6,7 @@ import { quote } from "../lib/util/quote.ts";
 import type { ContainerArgs } from "./args.ts";
 import type { ContainerContext } from "./context.ts";
 import type { DeclaredContainer } from "./resource.ts";
-import { recordedStep, repair, step } from "./steps.ts";
+import { declareContainerStep, recordedStep, runRepairStep } from "./steps.ts";
 import { needsRestart, startProblem } from "./wait.ts";
 
 /**
@@ -30,7 +30,12 @@ export async function becomeReady(
   const isOld = Boolean(id) && (isTakenOver || id === context.old?.id);
   const wasReady = isOld && (isUpgrade || isTakenOver || last?.triggers?.[0] === id);
   const restarts = id && isOld && !wasReady && (await needsRestart(context, args, id));
-  await repair(context, "restart", restarts ? [`attach restart ${quote(id)}`] : [], container);
+  await runRepairStep(
+    context,
+    "restart",
+    restarts ? [`attach restart ${quote(id)}`] : [],
+    container,
+  );
   const waits = !wasReady || (wasDisconnected && args.restartOnReconnect);
   const problem = id && waits ? await startProblem(context, args, id) : undefined;
   if (problem && wasReady) await pulumi.log.warn(problem, context.component);
@@ -41,7 +46,7 @@ export async function becomeReady(
     environment: isOld && unlabelled ? { DIGESTS: unlabelled } : undefined,
     triggers: [container.id],
   };
-  const ready = step(context, "ready", local.Command, inputs, {
+  const ready = declareContainerStep(context, "ready", local.Command, inputs, {
     // Never protect the step `ready`: the step is replaced with its container, and one update can
     // both unprotect and replace the container.
     protect: false,

@@ -2,7 +2,7 @@ import type { InspectedContainer } from "../lib/util/inspected.ts";
 import type { ContainerArgs } from "./args.ts";
 
 /** The number of lines of a container's output that an error message shows. */
-export const LINES = 10;
+export const SHOWN_OUTPUT_LINES = 10;
 
 /** Returns the last lines of a program's output, without control characters. */
 export const lastLines = (output: string): string =>
@@ -10,7 +10,7 @@ export const lastLines = (output: string): string =>
     .replace(/(?![\n\t])\p{Cc}/gu, "")
     .trim()
     .split("\n")
-    .slice(-LINES)
+    .slice(-SHOWN_OUTPUT_LINES)
     .join("\n");
 
 export interface FailedStart {

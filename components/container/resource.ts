@@ -1,23 +1,23 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { warnIfLacksKill } from "../compat/killCapability.ts";
-import { connection, lateList, transformedLast } from "../lib/pulumi/sdk.ts";
+import { connection, deferredIgnoreChanges, withFinalTransformation } from "../lib/pulumi/sdk.ts";
 import { veto } from "../lib/pulumi/veto.ts";
 import { DIGESTS_LABEL } from "../lib/util/digest.ts";
 import { replacementProblem } from "./adoption.ts";
-import { type ChangeDetection, findChanges, labelledDigests, MISREAD } from "./changes.ts";
+import { type ChangeDetection, findChanges, labelledDigests, MISREAD_INPUTS } from "./changes.ts";
 import { type ContainerContext, warnIfRenamed } from "./context.ts";
 import { containerOptions } from "./options.ts";
 import { recordedStep } from "./steps.ts";
 import {
   announceTakeOver,
-  arrivingContainer,
-  forgottenMount,
-  leftAsItIs,
-  plainPredecessor,
+  containerBeingTakenOver,
+  missingMountProblem,
+  plainContainerProblem,
   refuseEarlyReplacement,
-  type TakeOver,
-  takeOverOf,
+  type TakeOverPhase,
+  takeOverPhaseOf,
+  unchangedDuringTakeOver,
 } from "./takeOver.ts";
 import { type KeptVolumes, withVolumes } from "./volumes.ts";
 
@@ -52,7 +52,7 @@ export async function declareContainer(
   volumes: KeptVolumes,
 ): Promise<DeclaredContainer> {
   const { component, name, inputs, opts, old, urns } = context;
-  const takeOver = await takeOverOf(context);
+  const takeOver = await takeOverPhaseOf(context);
   const isUpgrade =
     old !== undefined &&
     labelledDigests(old) === undefined &&
@@ -65,7 +65,7 @@ export async function declareContainer(
   const reservesMemory = inputs.memoryReservation !== undefined || Boolean(old?.memoryReservation);
   const options = pulumi.mergeOptions(containerOptions(component, opts), {
     dependsOn: volumes.record,
-    replaceOnChanges: [...MISREAD, ...(reservesMemory ? ["memoryReservation"] : [])],
+    replaceOnChanges: [...MISREAD_INPUTS, ...(reservesMemory ? ["memoryReservation"] : [])],
     // The first update of a take-over must not delete the container. If the preview was skipped, a
     // replacement in that update fails on the duplicate container name before anything is deleted.
     ...(takeOver === "record" && { deleteBeforeReplace: false }),
@@ -82,19 +82,19 @@ export async function declareContainer(
     given: docker.ContainerArgs,
     opts: pulumi.CustomResourceOptions,
   ): Promise<ChangeDetection> => {
-    const arriving = await arrivingContainer(context, opts);
+    const arriving = await containerBeingTakenOver(context, opts);
     if (!arriving) return findChanges(context, given, opts.ignoreChanges ?? []);
     isTakenOver = true;
     await announceTakeOver(context);
-    return leftAsItIs(arriving, given);
+    return unchangedDuringTakeOver(arriving, given);
   };
   const complete: pulumi.ResourceTransformation = ({ props, opts }) => {
     // Under Pulumi's test mocks, add no digests label: there is no existing container to compare
     // with, and a user's test expects exactly the labels that the program set.
     if (!connection())
-      return { props, opts: pulumi.mergeOptions(opts, { ignoreChanges: [...MISREAD] }) };
+      return { props, opts: pulumi.mergeOptions(opts, { ignoreChanges: [...MISREAD_INPUTS] }) };
     const given = props as docker.ContainerArgs;
-    const ignored = lateList();
+    const ignored = deferredIgnoreChanges();
     changes = compare(given, opts);
     const labels = changes.then(({ digests, ignoreChanges }) => {
       ignored.fill([...ignoreChanges, ...NEVER_COMPARED]);
@@ -115,7 +115,7 @@ export async function declareContainer(
       },
     };
   };
-  const container = transformedLast(
+  const container = withFinalTransformation(
     component,
     complete,
     () => new docker.Container(name, inputs, options),
@@ -131,11 +131,13 @@ export async function declareContainer(
  */
 async function creationProblem(
   context: ContainerContext,
-  takeOver: TakeOver,
+  takeOver: TakeOverPhase,
 ): Promise<string | undefined> {
   if (takeOver === "record") return undefined;
   const lostData =
-    takeOver === "replace" ? await forgottenMount(context) : await plainPredecessor(context);
+    takeOver === "replace"
+      ? await missingMountProblem(context)
+      : await plainContainerProblem(context);
   if (lostData !== undefined) return lostData;
   await warnIfRenamed(context);
   return replacementProblem(context);

@@ -1,9 +1,9 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { bareScript } from "../host-script/scriptText.ts";
+import { readScriptWithoutComments } from "../host-script/scriptText.ts";
 import { commandOptions } from "../lib/pulumi/commandProvider.ts";
 import { recordedChild } from "../lib/pulumi/recorded.ts";
-import { transformedLast, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { valueIfKnown, withFinalTransformation } from "../lib/pulumi/sdk.ts";
 import type { ContainerContext } from "./context.ts";
 
 // Declares the helper steps of a `Container`: child resources that run before or after the
@@ -17,7 +17,7 @@ export const recordedStep = ({ urns }: Pick<ContainerContext, "urns">, suffix: s
  * options, but changes to the step's inputs are undone, because programs use transformations to add
  * inputs that are meant for the container.
  */
-export function step<Args extends object, Made>(
+export function declareContainerStep<Args extends object, Made>(
   { component, name, opts }: ContainerContext,
   suffix: string,
   Kind: new (name: string, args: Args, opts: pulumi.CustomResourceOptions) => Made,
@@ -41,7 +41,11 @@ export function step<Args extends object, Made>(
     props,
     opts: { ...opts, protect: own.protect ?? opts.protect },
   });
-  return transformedLast(component, restore, () => new Kind(`${name}-${suffix}`, args, options));
+  return withFinalTransformation(
+    component,
+    restore,
+    () => new Kind(`${name}-${suffix}`, args, options),
+  );
 }
 
 /**
@@ -51,14 +55,14 @@ export function step<Args extends object, Made>(
 const asSecretAsEngine = <T>({ engine }: ContainerContext, value: T): pulumi.Input<T> =>
   engine?.shell.isSecret ? (pulumi.secret(value) as pulumi.Input<T>) : value;
 
-const FUNCTIONS = bareScript(new URL("repair.sh", import.meta.url));
+const FUNCTIONS = readScriptWithoutComments(new URL("repair.sh", import.meta.url));
 
 /**
  * Runs docker commands as a repair step, and waits for the step. Most containers never need a
  * repair, so the step is first declared when there are commands to run. From then on the step is
  * always declared, or the next update would show the step's deletion as a change.
  */
-export async function repair(
+export async function runRepairStep(
   context: ContainerContext,
   suffix: string,
   commands: readonly string[],
@@ -79,7 +83,13 @@ export async function repair(
   };
   const repairStep =
     commands.length > 0
-      ? step(context, suffix, local.Command, inputs, { dependsOn })
-      : step(context, suffix, local.Command, {}, { ignoreChanges: Object.keys(inputs) });
+      ? declareContainerStep(context, suffix, local.Command, inputs, { dependsOn })
+      : declareContainerStep(
+          context,
+          suffix,
+          local.Command,
+          {},
+          { ignoreChanges: Object.keys(inputs) },
+        );
   await valueIfKnown(repairStep.urn);
 }

@@ -9,11 +9,18 @@ import {
   COMPONENT_TYPES,
   CONTAINER_TYPE,
   type ContainerContext,
+  inspectRecordedContainer,
   type RecordedContainer,
   recordedContainers,
-  survey,
 } from "./context.ts";
-import { anonymous, isCovered, type Mounts, mounted, mountsOf, normal } from "./mounts.ts";
+import {
+  anonymousVolumesIn,
+  anonymousVolumesToMount,
+  hasOtherMountAt,
+  type Mounts,
+  mountsOf,
+  normalizeContainerPath,
+} from "./mounts.ts";
 import { recordedStep } from "./steps.ts";
 
 // Takes over a foreign container, which is a container that no `Container` component created: a
@@ -41,9 +48,9 @@ const REMOVAL_INPUTS = ["removeVolumes", "destroyGraceSeconds"];
  * The phase of a container take-over that is due: `record` in the first update, and `replace` in
  * the second update. Undefined if the container needs no take-over.
  */
-export type TakeOver = "record" | "replace" | undefined;
+export type TakeOverPhase = "record" | "replace" | undefined;
 
-export async function takeOverOf(context: ContainerContext): Promise<TakeOver> {
+export async function takeOverPhaseOf(context: ContainerContext): Promise<TakeOverPhase> {
   const { old, urns, inputs } = context;
   if (!old || labelledDigests(old) !== undefined) return undefined;
   const ready = await recordedStep(context, "ready");
@@ -76,12 +83,12 @@ const isImported = ({ removeVolumes }: RecordedContainer): boolean =>
  * undefined if the update takes over no container. `opts` are the options of the component's
  * `docker.Container`, to which a transformation may have added `import` or an alias.
  */
-export async function arrivingContainer(
+export async function containerBeingTakenOver(
   context: ContainerContext,
   opts: pulumi.CustomResourceOptions,
 ): Promise<Partial<RecordedContainer> | undefined> {
   const { old, name, component } = context;
-  if (old) return (await takeOverOf(context)) === "record" ? old : undefined;
+  if (old) return (await takeOverPhaseOf(context)) === "record" ? old : undefined;
   if (opts.import !== undefined) return {};
   return recordedUnderAlias(CONTAINER_TYPE, opts.aliases, {
     name,
@@ -94,7 +101,7 @@ export async function arrivingContainer(
  * Returns the digests and `ignoreChanges` list with which the first update of a take-over leaves
  * the container unchanged. `given` are the inputs that the program wants.
  */
-export function leftAsItIs(
+export function unchangedDuringTakeOver(
   arriving: Partial<RecordedContainer>,
   given: docker.ContainerArgs,
 ): ChangeDetection {
@@ -125,7 +132,7 @@ export async function refuseEarlyReplacement(
 ): Promise<void> {
   // Allow a container that no longer exists: a preview with a refresh shows the container being
   // created again, which loses no data.
-  const isGone = engine && old && (await survey(engine, old.id)) === undefined;
+  const isGone = engine && old && (await inspectRecordedContainer(engine, old.id)) === undefined;
   if (isGone) return;
   await refuseInPreviewIfReplaced(
     container,
@@ -140,7 +147,7 @@ export async function refuseEarlyReplacement(
  * lack. The mounts are read from the engine, because the Pulumi state does not record the mounts of
  * an imported container.
  */
-export async function forgottenMount({
+export async function missingMountProblem({
   engine,
   old,
   inputs,
@@ -150,12 +157,16 @@ export async function forgottenMount({
     tmpfs: inputs.tmpfs,
   });
   if (!engine || !old || !wanted) return undefined;
-  const found = await survey(engine, old.id);
-  const hadAnonymous = anonymous(mountsOf(found), old);
-  const handedOver = inputs.removeVolumes ? hadAnonymous : mounted(hadAnonymous, wanted);
+  const found = await inspectRecordedContainer(engine, old.id);
+  const hadAnonymous = anonymousVolumesIn(mountsOf(found), old);
+  const handedOver = inputs.removeVolumes
+    ? hadAnonymous
+    : anonymousVolumesToMount(hadAnonymous, wanted);
   const forgotten = found?.Mounts.find(({ RW, Destination }) => {
-    const path = normal(Destination);
-    return RW && !isCovered(wanted, path) && !handedOver.some(({ target }) => target === path);
+    const path = normalizeContainerPath(Destination);
+    return (
+      RW && !hasOtherMountAt(wanted, path) && !handedOver.some(({ target }) => target === path)
+    );
   });
   if (!forgotten) return undefined;
   const { Type, Name, Source, Destination } = forgotten;
@@ -176,7 +187,9 @@ export async function forgottenMount({
  * duplicate name, or Pulumi would delete the plain container with its volumes. An alias that is set
  * in `transforms` also gets this error, because the component cannot see such an alias.
  */
-export async function plainPredecessor(context: ContainerContext): Promise<string | undefined> {
+export async function plainContainerProblem(
+  context: ContainerContext,
+): Promise<string | undefined> {
   const { engine, old, inputs, name } = context;
   if (old || !engine) return undefined;
   const containerName = await valueIfKnown(inputs.name);
@@ -185,10 +198,10 @@ export async function plainPredecessor(context: ContainerContext): Promise<strin
     const hasContainerName = plain.name === containerName;
     const hasResourceName = nameIn(plain.urn) === name && !hasBeenReady;
     if (!hasContainerName && !hasResourceName) continue;
-    const found = await survey(engine, plain.id).catch((error: Error) => error);
+    const found = await inspectRecordedContainer(engine, plain.id).catch((error: Error) => error);
     if (found instanceof Error)
       return `cannot tell whether the container ${plain.name} has volumes: ${found.message}`;
-    const hasVolumes = anonymous(mountsOf(found), plain).length > 0;
+    const hasVolumes = anonymousVolumesIn(mountsOf(found), plain).length > 0;
     if (!found || !(hasContainerName || hasVolumes)) continue;
     return (
       `this stack has the plain container ${plain.name}. ` +

@@ -4,13 +4,20 @@ import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { isImageId } from "../lib/pulumi/imageIds.ts";
 import { unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
-import { listed } from "../lib/util/lists.ts";
-import { word } from "../lib/util/quote.ts";
-import { adopted } from "./adoption.ts";
+import { nonEmptyOrUndefined } from "../lib/util/lists.ts";
+import { quoteIfNeeded } from "../lib/util/quote.ts";
+import { existingAnonymousVolumes } from "./adoption.ts";
 import type { ContainerContext } from "./context.ts";
-import { declared, isCovered, type Mounts, mounted, normal, type Volume } from "./mounts.ts";
-import { recordedStep, step } from "./steps.ts";
-import { takeOverOf } from "./takeOver.ts";
+import {
+  type AnonymousVolume,
+  anonymousVolumesToMount,
+  declaredAnonymousPaths,
+  hasOtherMountAt,
+  type Mounts,
+  normalizeContainerPath,
+} from "./mounts.ts";
+import { declareContainerStep, recordedStep } from "./steps.ts";
+import { takeOverPhaseOf } from "./takeOver.ts";
 
 // Keeps a container's anonymous volumes across replacements. The engine would give each new
 // container new, empty anonymous volumes. So this module generates the volume names, and records
@@ -22,9 +29,9 @@ export interface KeptVolumes {
    * All recorded anonymous volumes of the component. The value is unknown in a preview that cannot
    * determine the volume names yet.
    */
-  readonly all: pulumi.Input<readonly Volume[]>;
+  readonly all: pulumi.Input<readonly AnonymousVolume[]>;
   /** The anonymous volumes that the existing container has. */
-  readonly found?: readonly Volume[];
+  readonly found?: readonly AnonymousVolume[];
   readonly record?: pulumi.Resource;
   /** An error message if a newly created container could start without its data. */
   readonly problem?: string;
@@ -44,7 +51,13 @@ export async function pullImage(context: ContainerContext): Promise<void> {
     protect: false,
   };
   await valueIfKnown(
-    step(context, "image", docker.RemoteImage, { name: image, keepLocally: true }, options).urn,
+    declareContainerStep(
+      context,
+      "image",
+      docker.RemoteImage,
+      { name: image, keepLocally: true },
+      options,
+    ).urn,
   );
 }
 
@@ -62,14 +75,18 @@ export async function keepVolumes(context: ContainerContext): Promise<KeptVolume
   ]);
   // During a take-over, do not trust the recorded volumes. If a transformation imported or aliased
   // the foreign container, the record was written before that container's volumes were known.
-  const isForeign = (await takeOverOf(context)) !== undefined;
-  const existing = await adopted(context, last !== undefined && !isForeign, wanted);
+  const isForeign = (await takeOverPhaseOf(context)) !== undefined;
+  const existing = await existingAnonymousVolumes(
+    context,
+    last !== undefined && !isForeign,
+    wanted,
+  );
   const found = isForeign ? asDeclared(existing, wanted) : existing;
-  const known: Volume[] = [...JSON.parse(last ?? "[]"), ...found];
+  const known: AnonymousVolume[] = [...JSON.parse(last ?? "[]"), ...found];
   const byPath = new Map(known.map((each) => [each.target, each]));
   const { paths, problem } = await imageVolumes(context, image);
-  const added = [...(paths ?? []), ...declared(wanted ?? {})].filter(
-    (path) => !byPath.has(path) && !isCovered(wanted ?? {}, path),
+  const added = [...(paths ?? []), ...declaredAnonymousPaths(wanted ?? {})].filter(
+    (path) => !byPath.has(path) && !hasOtherMountAt(wanted ?? {}, path),
   );
   for (const target of added)
     byPath.set(target, { source: randomBytes(32).toString("hex"), target, ofImage: false });
@@ -86,10 +103,10 @@ export async function keepVolumes(context: ContainerContext): Promise<KeptVolume
   const isSettled =
     wanted && added.length === 0 && (paths || (last !== undefined && image === context.old?.image));
   const allIfKnown = pulumi.output(
-    isSettled || !pulumi.runtime.isDryRun() ? all : (unknown as Volume[]),
+    isSettled || !pulumi.runtime.isDryRun() ? all : (unknown as AnonymousVolume[]),
   );
   if (wanted) await warnOfUnmounted(context, all, wanted);
-  const record = step(context, "volumes", local.Command, {
+  const record = declareContainerStep(context, "volumes", local.Command, {
     environment: { VOLUMES: pulumi.jsonStringify(allIfKnown) },
   });
   return { all: allIfKnown, found, problem, record };
@@ -99,9 +116,9 @@ export async function keepVolumes(context: ContainerContext): Promise<KeptVolume
  * Marks each volume at a path that the program mounts as declared by the program, not by the image.
  * An imported container does not show which of its anonymous volumes came from the image.
  */
-function asDeclared(volumes: readonly Volume[], wanted: Mounts = {}): Volume[] {
+function asDeclared(volumes: readonly AnonymousVolume[], wanted: Mounts = {}): AnonymousVolume[] {
   return volumes.map((volume) =>
-    declared(wanted).includes(volume.target) ? { ...volume, ofImage: false } : volume,
+    declaredAnonymousPaths(wanted).includes(volume.target) ? { ...volume, ofImage: false } : volume,
   );
 }
 
@@ -118,7 +135,7 @@ async function imageVolumes(
     const found = await engine.image(image);
     if (!found)
       throw new Error("the image is not on the engine. Run pulumi up --refresh, without --target");
-    return { paths: Object.keys(found.Volumes ?? {}).map(normal) };
+    return { paths: Object.keys(found.Volumes ?? {}).map(normalizeContainerPath) };
   } catch (error) {
     return pulumi.runtime.isDryRun()
       ? {}
@@ -128,19 +145,19 @@ async function imageVolumes(
 
 async function warnOfUnmounted(
   { old, component }: ContainerContext,
-  all: readonly Volume[],
+  all: readonly AnonymousVolume[],
   wanted: Mounts,
 ): Promise<void> {
   const sources = ({ volumes, tmpfs }: Mounts) => [
     ...(volumes ?? []).flatMap(({ volumeName }) => volumeName || []),
-    ...mounted(all, { volumes, tmpfs }).map(({ source }) => source),
+    ...anonymousVolumesToMount(all, { volumes, tmpfs }).map(({ source }) => source),
   ];
   if (!old) return;
   const unmounted = sources(old).filter((each) => !sources(wanted).includes(each));
   for (const source of unmounted) {
     const advice =
       "The volume stays on the engine: mount it again, " +
-      `or remove it with docker volume rm ${word(source)}`;
+      `or remove it with docker volume rm ${quoteIfNeeded(source)}`;
     await pulumi.log.warn(
       `the new container does not mount the volume ${source}. ${advice}`,
       component,
@@ -159,8 +176,8 @@ export const withVolumes = (
 ): docker.ContainerArgs["mounts"] =>
   pulumi.output({ volumes, tmpfs, mounts, all }).apply(({ all, ...wanted }) => {
     const usesVolumesFrom = wanted.volumes?.some(({ fromContainer }) => fromContainer);
-    const kept = mounted(usesVolumesFrom ? found : all, wanted);
-    return listed([
+    const kept = anonymousVolumesToMount(usesVolumesFrom ? found : all, wanted);
+    return nonEmptyOrUndefined([
       ...(wanted.mounts ?? []),
       ...kept.map(({ source, target }) => ({ type: "volume", source, target })),
     ]);

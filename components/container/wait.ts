@@ -5,7 +5,7 @@ import type { InspectedContainer } from "../lib/util/inspected.ts";
 import type { ContainerArgs } from "./args.ts";
 import type { ContainerContext } from "./context.ts";
 import { retryTimeSec } from "./healthProbes.ts";
-import { LINES, startReport } from "./report.ts";
+import { SHOWN_OUTPUT_LINES, startReport } from "./report.ts";
 
 const STAY_UP_SEC = 3;
 const READY_SEC = 60;
@@ -76,7 +76,7 @@ export async function startProblem(
   const end = Date.now() + 1000 * (await timeLimitSec(args));
   const report = async (found: InspectedContainer) => {
     // Reading the logs can fail, because some logging drivers store no logs.
-    const output = await engine.logs(id, LINES).catch(() => undefined);
+    const output = await engine.logs(id, SHOWN_OUTPUT_LINES).catch(() => undefined);
     return startReport({
       found,
       output,

@@ -2,7 +2,11 @@ import { local } from "@pulumi/command";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { HostScript } from "../host-script/HostScript.ts";
-import { assignments, bareScript, LOCAL_PREAMBLE } from "../host-script/scriptText.ts";
+import {
+  assignments,
+  LOCAL_PREAMBLE,
+  readScriptWithoutComments,
+} from "../host-script/scriptText.ts";
 import { childOptions } from "../lib/pulumi/childOptions.ts";
 import { commandOptions, ensureCommandProvider } from "../lib/pulumi/commandProvider.ts";
 import { engineOf } from "../lib/pulumi/engine.ts";
@@ -68,7 +72,7 @@ function checkOnEngineOf(
     interpreter: guarded.apply((known) => [...(known?.interpreter ?? ["true"])]),
     environment: guarded.apply((known) => ({ ...known?.environment })),
     create: "sh -eus",
-    stdin: pulumi.interpolate`${assigned}\n${LOCAL_PREAMBLE}${bareScript(FREE)}check\n`,
+    stdin: pulumi.interpolate`${assigned}\n${LOCAL_PREAMBLE}${readScriptWithoutComments(FREE)}check\n`,
     logging: "stderr",
   };
 }

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
-import { type After, formerToken, withAfter } from "../compat/firstRelease.ts";
+import { type After, firstReleaseEtcdToken, withAfter } from "../compat/firstRelease.ts";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { isGone } from "../host-script/host.ts";
 import { checked } from "../lib/pulumi/checked.ts";
@@ -12,10 +12,11 @@ import { PORTS } from "../lib/util/ports.ts";
 import { certificatesProblem, issueCertificates } from "./certificates.ts";
 import { EtcdMember, type EtcdMemberPlace, type EtcdSettings } from "./EtcdMember.ts";
 import { readHostClocks } from "./hostClocks.ts";
-import { keepRoster } from "./roster.ts";
+import { recordEtcdRoster } from "./roster.ts";
 import { type RosterMember, readRoster } from "./rosterRules.ts";
 import {
   clientUrl,
+  etcdClusterSizeProblem,
   evenSizeWarning,
   flagsProblem,
   initialCluster,
@@ -24,7 +25,6 @@ import {
   membersProblem,
   peerUrl,
   quorumText,
-  sizeProblem,
   sourceProblem,
   sourceVariables,
   timingFlags,
@@ -171,7 +171,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
     const url = source?.kind === "archive" ? source.url : undefined;
     const [first] = members;
     const problem =
-      sizeProblem(members.length) ??
+      etcdClusterSizeProblem(members.length) ??
       sourceProblem(release, enableV2) ??
       survivorProblem(continueFrom, members);
     if (problem || !first)
@@ -204,7 +204,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
           childOpts,
         )
       : undefined;
-    const rosterText = keepRoster(
+    const rosterText = recordEtcdRoster(
       name,
       pulumi.output({ members: withHosts(known, members), token, continueFrom }),
       childOpts,
@@ -328,7 +328,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
     prefix: pulumi.Output<string>,
     opts?: pulumi.ComponentResourceOptions,
   ): pulumi.Output<string> {
-    const former = formerToken(name, prefix);
+    const former = firstReleaseEtcdToken(name, prefix);
     const { stdout } = new HostScript(
       `${name}-creation`,
       {

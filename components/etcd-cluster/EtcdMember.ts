@@ -6,7 +6,7 @@ import type { Roster } from "./rosterRules.ts";
 import {
   type EtcdArchive,
   type EtcdPackage,
-  flagList,
+  formatEtcdFlags,
   type MemberIdentity,
   memberLine,
 } from "./settings.ts";
@@ -148,7 +148,7 @@ export class EtcdMember extends pulumi.ComponentResource {
             .apply(([own, peers]) => memberLines([own, ...peers])),
           EXISTS: args.exists,
           ALONE: args.alone,
-          FLAGS: pulumi.output(args.flags ?? {}).apply(flagList),
+          FLAGS: pulumi.output(args.flags ?? {}).apply(formatEtcdFlags),
           SUPERVISOR: args.supervisor ?? "systemd",
           OWNER: args.owner ?? "",
           CA: issued?.caCertificate ?? "",

@@ -1,12 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import { unframed } from "../host-script/frame.ts";
 import { HostScript } from "../host-script/HostScript.ts";
-import { lastRunOf, unchanged, type Variables } from "../host-script/lastRun.ts";
-import { assignedIn } from "../host-script/scriptText.ts";
+import { lastRunOf, type Variables, variablesUnchanged } from "../host-script/lastRun.ts";
+import { parseAssignments } from "../host-script/scriptText.ts";
 import { reportDrift } from "../lib/pulumi/probing.ts";
 import { refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { type KeyPair, readCertificates, serialsNotValidYet } from "./certificateText.ts";
-import { CLOCK_FIX, nowSec, offsetText, rejectsNewCertificates } from "./clocks.ts";
+import { CLOCK_FIX, describeClockOffset, nowSec, rejectsNewCertificates } from "./clocks.ts";
 import type { HostClock } from "./hostClocks.ts";
 import type { MemberIdentity } from "./settings.ts";
 
@@ -93,9 +93,9 @@ async function checkClocks(
   const printed = unframed(last?.stdout) ?? "";
   // Keep the previous value of DISCARDED after the certificates have been replaced. Clearing the
   // variable would make the next update run the script again.
-  const discardedBefore = assignedIn(last?.stdin ?? "").DISCARDED ?? "";
+  const discardedBefore = parseAssignments(last?.stdin ?? "").DISCARDED ?? "";
   const hasSameSettings =
-    last !== undefined && (await unchanged(last, Object.keys(settings), settings));
+    last !== undefined && (await variablesUnchanged(last, Object.keys(settings), settings));
   if (hasSameSettings && serialsNotValidYet(printed, nowSec(), []).length === 0)
     return discardedBefore;
 
@@ -122,7 +122,7 @@ export function clocksProblem(clocks: readonly HostClock[], validDays: number): 
   const wrong: string[] = [];
   for (const { hostName, offsetSec } of clocks) {
     if (offsetSec === undefined || !rejectsNewCertificates(offsetSec, validDays)) continue;
-    wrong.push(`the clock of ${hostName} is ${offsetText(offsetSec)} this machine's`);
+    wrong.push(`the clock of ${hostName} is ${describeClockOffset(offsetSec)} this machine's`);
   }
   if (wrong.length === 0) return undefined;
   return `etcd would reject new certificates, so none was issued: ${wrong.join(", and ")}.\nFix: ${CLOCK_FIX}`;

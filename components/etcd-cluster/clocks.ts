@@ -29,7 +29,7 @@ export function clockOffset(
  * Formats a clock offset as "7200 s behind" or "7200 s ahead of". The caller appends the clock that
  * it compares with.
  */
-export const offsetText = (offsetSec: number): string =>
+export const describeClockOffset = (offsetSec: number): string =>
   `${Math.abs(offsetSec)} s ${offsetSec < 0 ? "behind" : "ahead of"}`;
 
 /**

@@ -3,7 +3,7 @@ import { type Host, isGone, type SshHost } from "../host-script/host.ts";
 import { runScript, textOf } from "../host-script/hostShell.ts";
 import type { Login } from "../host-script/lastRun.ts";
 import { withLogin } from "../host-script/login.ts";
-import { printable } from "../host-script/probe.ts";
+import { stripControlCharacters } from "../host-script/probe.ts";
 import { probesOn } from "../lib/pulumi/probing.ts";
 import { connection, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { errorTail } from "../lib/util/run.ts";
@@ -43,7 +43,7 @@ export function readHostClocks(
         return { hostName, offsetSec: await readOffset(host) };
       } catch (error) {
         await pulumi.log.warn(
-          `cannot read the clock of ${hostName}: ${printable(errorTail(error, 1))}`,
+          `cannot read the clock of ${hostName}: ${stripControlCharacters(errorTail(error, 1))}`,
           cluster,
         );
         return { hostName, offsetSec: undefined };

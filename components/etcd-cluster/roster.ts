@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { unframed } from "../host-script/frame.ts";
 import { HostScript } from "../host-script/HostScript.ts";
-import { assignedIn } from "../host-script/scriptText.ts";
+import { parseAssignments } from "../host-script/scriptText.ts";
 import { recordedOfType } from "../lib/pulumi/recorded.ts";
 import { unknown } from "../lib/pulumi/sdk.ts";
 import {
@@ -18,7 +18,7 @@ import {
  * Pulumi state, and returns the roster's text. The output resolves only after the roster is
  * recorded, so no member acts on an unrecorded decision.
  */
-export function keepRoster(
+export function recordEtcdRoster(
   cluster: string,
   settings: pulumi.Output<RosterSettings>,
   opts: pulumi.CustomResourceOptions,
@@ -66,6 +66,6 @@ async function recordedRoster(token: string): Promise<RecordedRoster | undefined
   const { stdin = "", stdout = "" } = found;
   return {
     ...readRoster(unframed(stdout) ?? stdout),
-    isOfEarlierRelease: assignedIn(stdin).TEXT === undefined,
+    isOfEarlierRelease: parseAssignments(stdin).TEXT === undefined,
   };
 }

@@ -6,7 +6,7 @@ import {
   archiveVariables,
   type Checksums,
 } from "../lib/util/archives.ts";
-import { counted, repeated } from "../lib/util/lists.ts";
+import { counted, firstDuplicate } from "../lib/util/lists.ts";
 import { PORTS } from "../lib/util/ports.ts";
 
 /** Name, address and ports of an etcd member. */
@@ -47,7 +47,7 @@ export const clientUrl = (member: MemberIdentity): string =>
 export const peerUrl = (member: MemberIdentity): string =>
   `${scheme(member)}://${member.address}:${member.peerPort ?? PORTS.etcdPeer}`;
 /** Returns the member's client URL on 127.0.0.1, for clients on the member's own host. */
-export const ownUrl = (member: MemberIdentity): string =>
+export const loopbackClientUrl = (member: MemberIdentity): string =>
   clientUrl({ ...member, address: "127.0.0.1" });
 
 /** Returns the value of etcd's `--initial-cluster`, with the members in the given order. */
@@ -87,7 +87,7 @@ export function evenSizeWarning(size: number): string | undefined {
 }
 
 /** Returns an error message if the number of etcd members is out of range. */
-export const sizeProblem = (size: number): string | undefined =>
+export const etcdClusterSizeProblem = (size: number): string | undefined =>
   size < 1 || size > MAX_MEMBERS
     ? `expected 1 to ${MAX_MEMBERS} etcd members, got ${size}`
     : undefined;
@@ -97,11 +97,11 @@ export const sizeProblem = (size: number): string | undefined =>
  * members share a name or URL.
  */
 export function membersProblem(members: readonly MemberIdentity[]): string | undefined {
-  const problem = sizeProblem(members.length);
+  const problem = etcdClusterSizeProblem(members.length);
   if (problem) return problem;
   const names = members.map(({ memberName }) => memberName);
   const sockets = members.flatMap((member) => [clientUrl(member), peerUrl(member)]);
-  const twice = repeated(names) ?? repeated(sockets);
+  const twice = firstDuplicate(names) ?? firstDuplicate(sockets);
   return (
     members.map(memberProblem).find(Boolean) ??
     (twice && `two etcd members cannot both be ${twice}`)
@@ -281,7 +281,7 @@ export const timingFlags = (slowness: number): Record<string, string> =>
       };
 
 /** Formats additional flags for etcd's command line, sorted by name. */
-export const flagList = (flags: Readonly<Record<string, string>>): string =>
+export const formatEtcdFlags = (flags: Readonly<Record<string, string>>): string =>
   Object.entries(flags)
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([flag, value]) => `--${flag}=${value}`)

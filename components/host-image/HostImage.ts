@@ -6,7 +6,7 @@ import { gated } from "../lib/pulumi/gated.ts";
 import { asImageId } from "../lib/pulumi/imageIds.ts";
 import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
 import { ownerOf } from "../lib/util/identity.ts";
-import { ownName } from "./ownName.ts";
+import { stackImageName } from "./ownName.ts";
 
 export interface HostImageArgs {
   /** The host whose engine pulls or builds the image. */
@@ -45,7 +45,7 @@ export class HostImage extends pulumi.ComponentResource {
   constructor(name: string, args: HostImageArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:HostImage", name, {}, componentOptions(opts));
     const { host, repository, pulled, files = {}, advice } = args;
-    const reference = ownName(repository, { pulled, files });
+    const reference = stackImageName(repository, { pulled, files });
     const script = new HostScript(
       `${name}-image`,
       {

@@ -6,7 +6,7 @@ import { digest } from "../lib/util/digest.ts";
  * registry is `localhost` for safety: swarm nodes try to pull an image before they use their local
  * copy, and anybody could register the name on Docker Hub.
  */
-export function ownName(repository: string, content: unknown): string {
+export function stackImageName(repository: string, content: unknown): string {
   const identity = ownIdentity();
   const words = `${identity.project} ${identity.stack}`.toLowerCase().match(/[a-z0-9]+/g) ?? [];
   return `localhost/${[...words, digest(identity)].join("-")}/${repository}:${digest(content)}`;

@@ -6,7 +6,7 @@ import type { HostScriptArgs } from "./args.ts";
 import { declareCommand } from "./command.ts";
 import { type Host, isGone, type JumpHost, type PinnedConnection, type SshHost } from "./host.ts";
 import { outputOf, withPreviewValue } from "./output.ts";
-import { describeStep, lookForDrift, reportWhenRegistered } from "./step.ts";
+import { assessStepDrift, describeStep, reportWhenRegistered } from "./step.ts";
 
 export type { Host, HostScriptArgs, JumpHost, PinnedConnection, SshHost };
 
@@ -56,7 +56,7 @@ export class HostScript {
   constructor(name: string, args: HostScriptArgs, opts?: pulumi.CustomResourceOptions) {
     const options = withAfter(opts, args.after);
     const step = describeStep(name, args, options?.parent);
-    const assessed = lookForDrift(step);
+    const assessed = assessStepDrift(step);
     this.repairs = assessed.then(({ repairs }) => (isGone(step.host) ? 0 : repairs));
     this.command = declareCommand(step, this.repairs, options);
     const reported = reportWhenRegistered(step, assessed, this.command);

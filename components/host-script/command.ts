@@ -1,9 +1,9 @@
 import { local, remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { formerParent } from "../compat/firstRelease.ts";
+import { firstReleaseParentUrn } from "../compat/firstRelease.ts";
 import { dialLimits } from "./dialLimits.ts";
 import type { Host, JumpHost, PinnedConnection, SshHost } from "./host.ts";
-import { keptTriggers } from "./lastRun.ts";
+import { stableTriggers } from "./lastRun.ts";
 import { LOCAL_PREAMBLE } from "./scriptText.ts";
 import { loginProblem } from "./sshOptions.ts";
 import type { Step } from "./step.ts";
@@ -71,7 +71,7 @@ function inputsOf({ args, host, stdin, hasExisted }: Step, repairs: Promise<numb
 async function triggersOf({ args, host, lastRun }: Step): Promise<unknown[]> {
   const { identity = [], variables = {} } = args;
   const identifying = [...hostIdentity(host), ...identity.map((key) => variables[key] ?? "")];
-  return keptTriggers(await lastRun, identifying, identity, variables);
+  return stableTriggers(await lastRun, identifying, identity, variables);
 }
 
 function optionsOf(
@@ -84,7 +84,7 @@ function optionsOf(
     // A change of `hasExisted` alters the `create` command but must not cause an update. A
     // replacement still uses the new `create` command, despite `ignoreChanges`.
     ...(args.hasExisted !== undefined && { ignoreChanges: ["create"] }),
-    aliases: [{ parent: formerParent(name, parent, lastRun) }],
+    aliases: [{ parent: firstReleaseParentUrn(name, parent, lastRun) }],
     ...(args.secretOutput && { additionalSecretOutputs: ["stdout", "stderr"] }),
     ...(args.once && { ignoreChanges: inputNames }),
   };

@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
-import { probesOn, progress, reportDrift, reportUnknown } from "../lib/pulumi/probing.ts";
+import { probeRunState, probesOn, reportDrift, reportUnknown } from "../lib/pulumi/probing.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import type { Host, SshHost } from "./host.ts";
 import type { LastRun } from "./lastRun.ts";
-import { masked } from "./masking.ts";
-import { ask, type DriftProbeAnswer, PROBE_MARK, type ProbeTarget } from "./probe.ts";
+import { maskProbeSecrets } from "./masking.ts";
+import { type DriftProbeAnswer, PROBE_MARK, type ProbeTarget, runDriftProbe } from "./probe.ts";
 import { assignments } from "./scriptText.ts";
 
 // A drift probe runs a script with the text, variables and SSH login that are recorded in the
@@ -50,7 +50,7 @@ export const isDrift = (answer: DriftProbeAnswer | undefined): boolean =>
   answer?.kind === "drifted" || answer?.kind === "lost";
 
 /** Decides whether a script must run again although nothing in the program has changed. */
-export async function assess(script: Script): Promise<DriftAssessment> {
+export async function assessDrift(script: Script): Promise<DriftAssessment> {
   const { host, subject, last, stdin, isProbed, hasExisted, secretsIn } = script;
   if (!last) return { isChanged: true, repairs: Number(await hasExisted) };
   const shouldProbe = isProbed && probesOn() && last.stdin?.includes(PROBE_MARK);
@@ -68,7 +68,7 @@ export async function assess(script: Script): Promise<DriftAssessment> {
     const runsAnyway = isChanged && !pulumi.runtime.isDryRun();
     let answer = runsAnyway ? undefined : await probe?.latest();
     if (answer && "reason" in answer) {
-      answer = { ...answer, reason: masked(answer.reason, await secretsIn(last)) };
+      answer = { ...answer, reason: maskProbeSecrets(answer.reason, await secretsIn(last)) };
     }
     const earlierRepairs = Number(/ update (\d+)$/.exec(last.update ?? "")?.[1] ?? 0);
     const newRepairs = isDrift(answer) ? 1 : 0;
@@ -98,14 +98,14 @@ const probeTargetOf = async (
  */
 function beginProbe(place: ProbeTarget, { stdin, stdout = "" }: LastRun) {
   const question = { place, script: `${assignments({ PULUMI_COMMAND_STDOUT: stdout })}\n${stdin}` };
-  const { changes } = progress();
-  const first = ask(question);
+  const { changes } = probeRunState();
+  const first = runDriftProbe(question);
   return {
     withdraw: first.withdraw,
     latest: async (): Promise<DriftProbeAnswer> => {
-      if (progress().changes === changes) return first.answer;
+      if (probeRunState().changes === changes) return first.answer;
       first.withdraw();
-      return isDrift(await first.answer) ? first.answer : ask(question).answer;
+      return isDrift(await first.answer) ? first.answer : runDriftProbe(question).answer;
     },
   };
 }

@@ -60,7 +60,7 @@ export function sshShell(
  * Returns the command that starts `sh` on a host and makes `sh` read a script from standard input.
  * The command is simple enough that every login shell parses it the same way.
  */
-export const readingInput = ({ interpreter, sudo }: HostShell): string[] => [
+export const stdinShellCommand = ({ interpreter, sudo }: HostShell): string[] => [
   ...interpreter,
   `exec ${sudo ? "sudo -n " : ""}sh -s`,
 ];
@@ -70,7 +70,7 @@ export function openShell(
   shell: HostShell,
   { detached = false } = {},
 ): ChildProcessWithoutNullStreams {
-  const [program = "", ...args] = readingInput(shell);
+  const [program = "", ...args] = stdinShellCommand(shell);
   const child = spawn(program, args, { env: { ...process.env, ...shell.environment }, detached });
   // Ignore a broken pipe. If the shell exits before reading its input, the shell's own error
   // explains why.
@@ -100,7 +100,7 @@ export async function runScript(
   script: string,
   limits: Limits = {},
 ): Promise<ShellOutput> {
-  const [program = "", ...args] = readingInput(shell);
+  const [program = "", ...args] = stdinShellCommand(shell);
   const exportLine = `export LC_ALL=C SLOWNESS=${Math.ceil(shell.slowness ?? 1)}`;
   const input = `${exportLine}\n${PREAMBLE}\nbody() {\n${script}\n}\nrun_framed body\n`;
   const printed = await runForBytes(program, args, {

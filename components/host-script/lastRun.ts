@@ -39,7 +39,7 @@ export const lastRunOf = (
  * Returns true if the named variables still have the values of the script's last run. A value that
  * is unknown in a preview counts as changed.
  */
-export async function unchanged(
+export async function variablesUnchanged(
   { stdin = "" }: LastRun,
   names: readonly string[],
   variables: Variables,
@@ -60,7 +60,7 @@ export async function unchanged(
  * still manages the same object, and a different trigger list would delete and recreate that
  * object.
  */
-export async function keptTriggers(
+export async function stableTriggers(
   last: LastRun | undefined,
   triggers: readonly pulumi.Input<string>[],
   identity: readonly string[],
@@ -68,7 +68,9 @@ export async function keptTriggers(
 ): Promise<unknown[]> {
   const recorded = last?.triggers ?? triggers;
   const keepsRecordedLength =
-    last && recorded.length !== triggers.length && (await unchanged(last, identity, variables));
+    last &&
+    recorded.length !== triggers.length &&
+    (await variablesUnchanged(last, identity, variables));
   if (!keepsRecordedLength) return [...triggers];
   return recorded.map((value, index) => triggers[index] ?? value);
 }
@@ -101,7 +103,7 @@ export function predictedOutput(
     ]);
     if (output !== undefined || id === undefined || last?.stdout === undefined || (await isLost))
       return undefined;
-    if (!(await unchanged(last, determinedBy, variables))) return undefined;
+    if (!(await variablesUnchanged(last, determinedBy, variables))) return undefined;
     return unframed(last.stdout) ?? last.stdout;
   };
   return pulumi

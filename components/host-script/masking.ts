@@ -2,8 +2,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { unframed } from "./frame.ts";
 import type { LastRun, Variables } from "./lastRun.ts";
-import { printable } from "./probe.ts";
-import { assignedIn } from "./scriptText.ts";
+import { stripControlCharacters } from "./probe.ts";
+import { parseAssignments } from "./scriptText.ts";
 
 // Masks secrets in the messages of drift probes. Pulumi's own masking is not enough: it covers only
 // the secrets in the stack's configuration, and only where a message contains the whole secret.
@@ -29,13 +29,16 @@ export async function secretsOf(
   variables: Variables,
   secretOutput: boolean,
 ): Promise<string[]> {
-  const perVariable = Object.entries(assignedIn(last.stdin ?? "")).map(async ([name, recorded]) => {
-    const current = pulumi.output(variables[name]);
-    // The program reads the Pulumi state without its secret flags, so treat any recorded value that
-    // has since changed as a secret.
-    const isSecret = (await pulumi.isSecret(current)) || (await valueIfKnown(current)) !== recorded;
-    return isSecret ? [recorded] : [];
-  });
+  const perVariable = Object.entries(parseAssignments(last.stdin ?? "")).map(
+    async ([name, recorded]) => {
+      const current = pulumi.output(variables[name]);
+      // The program reads the Pulumi state without its secret flags, so treat any recorded value that
+      // has since changed as a secret.
+      const isSecret =
+        (await pulumi.isSecret(current)) || (await valueIfKnown(current)) !== recorded;
+      return isSecret ? [recorded] : [];
+    },
+  );
   const output = secretOutput ? [unframed(last.stdout) ?? last.stdout ?? ""] : [];
   return [...(await Promise.all(perVariable)).flat(), ...output];
 }
@@ -44,7 +47,7 @@ export async function secretsOf(
  * Masks the given secrets in the message of a drift probe. The message is a single line that
  * probes.sh may have truncated, so it may contain only part of a secret.
  */
-export function masked(reason: string, secrets: readonly string[]): string {
+export function maskProbeSecrets(reason: string, secrets: readonly string[]): string {
   // Truncating the message may have split a UTF-8 character, so drop trailing replacement
   // characters.
   const text = reason.replace(/\ufffd+$/, "");
@@ -68,7 +71,7 @@ const partsOf = (secret: string): string[] =>
     ...secret.split(/\s+/).filter((word) => word.length >= LONG_WORD),
     ...(secret.match(/(?<=:\/\/)[^\s/]+(?=@)/g) ?? []),
   ]
-    .map(printable)
+    .map(stripControlCharacters)
     .filter((part) => part !== "");
 
 function beginsAt(text: string, at: number, part: string): boolean {

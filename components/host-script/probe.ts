@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import * as pulumi from "@pulumi/pulumi";
-import { ANSWER_MS, progress } from "../lib/pulumi/probing.ts";
+import { FIRST_RESPONSE_TIMEOUT_MS, probeRunState } from "../lib/pulumi/probing.ts";
 import { perRun } from "../lib/pulumi/sdk.ts";
 import { quote } from "../lib/util/quote.ts";
 import { type HostShell, LOCAL_SHELL, openShell } from "./hostShell.ts";
@@ -51,7 +51,13 @@ const batches = perRun(() => new Map<string, Question[]>());
  * Runs a script's drift probe, the verb `holds`. The probes of one host share a connection and run
  * in parallel.
  */
-export function ask({ script, place }: { readonly script: string; readonly place: ProbeTarget }) {
+export function runDriftProbe({
+  script,
+  place,
+}: {
+  readonly script: string;
+  readonly place: ProbeTarget;
+}) {
   let settle: Question["settle"] = () => undefined;
   const answer = new Promise<DriftProbeAnswer>((resolve) => {
     settle = resolve;
@@ -78,16 +84,16 @@ async function askAll(place: ProbeTarget, questions: readonly Question[]): Promi
   const address = login && `${login.host}:${login.port ?? 22}`;
   const run = async (): Promise<string> => {
     if (!login || !address) return (await runProbes(LOCAL_SHELL, place, questions)).problem;
-    const known = progress().silent.get(address);
+    const known = probeRunState().silent.get(address);
     if (known !== undefined) return known;
     const { problem, isSilent } = await withLogin(login, place.slowness, (shell, onAnswer) =>
       runProbes({ ...shell, sudo }, place, questions, onAnswer),
     );
-    if (isSilent) progress().silent.set(address, problem);
+    if (isSilent) probeRunState().silent.set(address, problem);
     return problem;
   };
   const problem = await run().catch((error: Error) => error.message);
-  const reason = `cannot check for drift on ${name ?? login?.host ?? "this host"}: ${printable(problem)}`;
+  const reason = `cannot check for drift on ${name ?? login?.host ?? "this host"}: ${stripControlCharacters(problem)}`;
   for (const { settle } of questions) settle({ kind: "unknown", reason });
 }
 
@@ -101,7 +107,7 @@ async function runProbes(
   questions: readonly Question[],
   onAnswer?: () => void,
 ): Promise<{ readonly problem: string; readonly isSilent: boolean }> {
-  const firstMs = ANSWER_MS * slowness;
+  const firstMs = FIRST_RESPONSE_TIMEOUT_MS * slowness;
   const allMs = pulumi.runtime.isDryRun() ? firstMs : UPDATE_MS * slowness;
   const child = openShell(shell);
   let hasAnswered = false;
@@ -114,7 +120,7 @@ async function runProbes(
     if (mark !== PROBE_MARK) return;
     if (!hasAnswered) onAnswer?.();
     hasAnswered = true;
-    questions[Number(index)]?.settle(readAnswer(kind, printable(words.join(" "))));
+    questions[Number(index)]?.settle(readAnswer(kind, stripControlCharacters(words.join(" "))));
   });
   const asked = questions.map(
     ({ script }, index) => `printf '%s' ${quote(script)} | answer ${index} &`,
@@ -156,4 +162,5 @@ function readAnswer(kind: string | undefined, reason: string): DriftProbeAnswer 
 }
 
 /** Strips control characters from a text, and the sequence that starts Pulumi's color codes. */
-export const printable = (text: string): string => text.replaceAll(/\p{Cc}|<\{%/gu, "").trim();
+export const stripControlCharacters = (text: string): string =>
+  text.replaceAll(/\p{Cc}|<\{%/gu, "").trim();

@@ -40,13 +40,15 @@ const withoutComments = (script: string): string =>
   script.replaceAll(COMMENT, (text) => (text.startsWith("<<") ? text : ""));
 
 /** Reads a .sh file without its comments, for a script that the Pulumi state stores many times. */
-export const bareScript = (script: URL): string => withoutComments(included(script));
+export const readScriptWithoutComments = (script: URL): string => withoutComments(included(script));
 
 /**
  * Shell code that is prepended to every script that runs on the workstation, which may lack GNU's
  * `timeout` program.
  */
-export const LOCAL_PREAMBLE: string = bareScript(new URL("timeout.sh", import.meta.url));
+export const LOCAL_PREAMBLE: string = readScriptWithoutComments(
+  new URL("timeout.sh", import.meta.url),
+);
 
 const VERBS = included(new URL("verbs.sh", import.meta.url));
 
@@ -65,7 +67,7 @@ export const assignments = (variables: Readonly<Record<string, string>>): string
     .join("\n");
 
 /** Parses the variables that {@link assignments} wrote at the beginning of a script. */
-export const assignedIn = (script: string): Record<string, string> =>
+export const parseAssignments = (script: string): Record<string, string> =>
   Object.fromEntries(
     [...script.matchAll(/(\w+)='([^']*(?:'\\''[^']*)*)'\n/gy)].map(([, name, value = ""]) => [
       name,

@@ -53,7 +53,7 @@ export function loginProblem(login: {
 export const isHostKey = (text: string): boolean => /^ssh-ed25519[ \t]+[^\s%'"\\]+/.test(text);
 
 /** Returns a jump host without `privateKey`, which only the command provider uses. */
-export function withoutKey<T extends { readonly privateKey?: unknown }>(
+export function withoutPrivateKey<T extends { readonly privateKey?: unknown }>(
   jump: T,
 ): Omit<T, "privateKey"> {
   const { privateKey: _, ...rest } = jump;
@@ -61,7 +61,7 @@ export function withoutKey<T extends { readonly privateKey?: unknown }>(
 }
 
 /** How long ssh keeps an idle connection open for reuse, in seconds. */
-export const KEPT_SEC = 10;
+export const SSH_CONTROL_PERSIST_SEC = 10;
 
 /**
  * Returns the ssh options for a host. With these options ssh never prompts, trusts only the pinned
@@ -79,7 +79,7 @@ export function sshOptions(target: SshTarget): string[] {
     ...options({
       ControlMaster: "auto",
       ControlPath: `${socket}-%r`,
-      ControlPersist: String(KEPT_SEC),
+      ControlPersist: String(SSH_CONTROL_PERSIST_SEC),
     }),
     ...(jump ? options({ ProxyCommand: proxyCommand(jump) }) : []),
   ];

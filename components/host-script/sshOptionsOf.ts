@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { SshHost } from "./HostScript.ts";
-import { loginProblem, sshOptions, withoutKey } from "./sshOptions.ts";
+import { loginProblem, sshOptions, withoutPrivateKey } from "./sshOptions.ts";
 
 /** Returns the ssh options for a host (see {@link sshOptions}), which contain no private keys. */
 export function sshOptionsOf({
@@ -16,7 +16,7 @@ export function sshOptionsOf({
     port,
     hostKey,
     keyFile,
-    jump: jump && withoutKey(jump),
+    jump: jump && withoutPrivateKey(jump),
     slowness,
   };
   return pulumi.output(target).apply((known) => {

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { noteChange } from "../lib/pulumi/probing.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import type { HostScriptArgs } from "./args.ts";
-import { assess, type DriftAssessment, hasProbe, isDrift, reportAssessment } from "./drift.ts";
+import { assessDrift, type DriftAssessment, hasProbe, isDrift, reportAssessment } from "./drift.ts";
 import { type Host, isGone } from "./host.ts";
 import { type LastRun, lastRunOf, type Variables } from "./lastRun.ts";
 import { secretsOf } from "./masking.ts";
@@ -85,11 +85,11 @@ function builtInVariables(
 }
 
 /** Decides whether the script must run again although nothing in the program has changed. */
-export async function lookForDrift(step: Step): Promise<DriftAssessment> {
+export async function assessStepDrift(step: Step): Promise<DriftAssessment> {
   const { args, host, stdin, isProbed, hasExisted } = step;
   const subject = args.reaches ?? (host.kind === "ssh" ? host : undefined);
   const secretsIn = (last: LastRun) => secretsOf(last, step.variables, args.secretOutput === true);
-  return assess({
+  return assessDrift({
     host,
     subject,
     last: await step.lastRun,

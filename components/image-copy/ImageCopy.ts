@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { ownName } from "../host-image/ownName.ts";
+import { stackImageName } from "../host-image/ownName.ts";
 import { HostScript, type SshHost } from "../host-script/HostScript.ts";
 import { sshOptionsOf } from "../host-script/sshOptionsOf.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
@@ -82,7 +82,7 @@ export class ImageCopy extends pulumi.ComponentResource {
     );
     const { repository } = args;
     const named =
-      repository === undefined ? undefined : image.apply((id) => ownName(repository, id));
+      repository === undefined ? undefined : image.apply((id) => stackImageName(repository, id));
     const kept = new HostScript(
       `${name}-kept`,
       {

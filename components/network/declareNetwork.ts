@@ -1,11 +1,11 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { unprotected, volumesAtStake } from "../container/adoption.ts";
+import { unprotectedContainers, volumeLossProblem } from "../container/adoption.ts";
 import { childOptions } from "../lib/pulumi/childOptions.ts";
 import { engineOf } from "../lib/pulumi/engine.ts";
 import { recordedUnderAlias } from "../lib/pulumi/plainAliases.ts";
 import { type RecordedResource, recordedChild } from "../lib/pulumi/recorded.ts";
-import { declaredLater, possibleUrns, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { declareChildrenAsync, possibleUrns, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { refuseInPreviewIfReplaced, veto } from "../lib/pulumi/veto.ts";
 import { type NetworkSettings, spelledOutDefaults } from "./defaults.ts";
 
@@ -28,7 +28,7 @@ export function declareNetwork(
   opts: pulumi.ComponentResourceOptions | undefined,
   ignoreChanges: readonly string[] = [],
 ): pulumi.Output<docker.Network> {
-  const network = declaredLater(component, async () => {
+  const network = declareChildrenAsync(component, async () => {
     const own = await recordedChild<NetworkSettings>(await possibleUrns(component), NETWORK_TYPE);
     const plain = own
       ? undefined
@@ -91,7 +91,7 @@ const mismatch = ({ name }: RecordedResource<{ name: string }>): string =>
  * the Pulumi state yet.
  */
 async function replacementProblem(component: pulumi.Resource): Promise<string | undefined> {
-  const containers = await unprotected();
+  const containers = await unprotectedContainers();
   const engine = containers.length > 0 && (await engineOf(component));
-  return engine ? volumesAtStake(engine, containers) : undefined;
+  return engine ? volumeLossProblem(engine, containers) : undefined;
 }

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { isUnknown, unknown, valueWithUnknowns } from "../lib/pulumi/sdk.ts";
 import { argumentProblem } from "./argumentProblem.ts";
-import { type ComponentsByUrn, REFINED } from "./refine.ts";
+import { type ComponentsByUrn, SCHEMA_TYPE_CONVERTERS } from "./refine.ts";
 import { isComponent, type NamedType, nameOf, type Property, typeOf } from "./schema.ts";
 
 /** The schema of an object's fields, or of a component's arguments. */
@@ -93,7 +93,7 @@ async function readValue(
       path,
       built,
     );
-    return REFINED[nameOf(property) ?? ""]?.(fields, path, built) ?? fields;
+    return SCHEMA_TYPE_CONVERTERS[nameOf(property) ?? ""]?.(fields, path, built) ?? fields;
   }
   const { items, additionalProperties } = property;
   const readPart = async (part: unknown, partType: Property, partPath: string) =>

@@ -13,7 +13,7 @@ type Fields = Readonly<Record<string, unknown>>;
  * Converters, by type name, for the schema's object types that differ from the TypeScript types
  * that the component classes expect.
  */
-export const REFINED: Readonly<
+export const SCHEMA_TYPE_CONVERTERS: Readonly<
   Record<string, (fields: Fields, path: string, built: ComponentsByUrn) => unknown>
 > = {
   Host: hostOf,

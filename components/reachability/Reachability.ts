@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { ensureCommandProvider } from "../lib/pulumi/commandProvider.ts";
-import { declaredLater, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { declareChildrenAsync, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { packagedImage } from "../packagedImage.ts";
 import { ServiceImage } from "../ServiceImage.ts";
 import { declareProbe, type Inputs, judge, planProbe } from "./probeStep.ts";
@@ -77,7 +77,7 @@ export class Reachability extends pulumi.ComponentResource {
       .all([valid, args.image ?? ownImage()])
       .apply(([known, image]): Inputs => ({ ...known, image }));
 
-    const verdict = declaredLater(this, async () => {
+    const verdict = declareChildrenAsync(this, async () => {
       const plan = await planProbe(this, await valueIfKnown(inputs));
       const step = declareProbe(this, name, plan, inputs, opts);
       return { holds: step.stdout.apply((printed) => judge(this, plan, printed)) };

@@ -1,11 +1,11 @@
-import { bareScript } from "../host-script/scriptText.ts";
+import { readScriptWithoutComments } from "../host-script/scriptText.ts";
 import { quote } from "../lib/util/quote.ts";
 
 // The TCP probe that the component `Reachability` and the checks of labs share. This file does not
 // import Pulumi.
 
-const CONNECT_SCRIPT = bareScript(new URL("connect.sh", import.meta.url));
-const ROUTE_SCRIPT = bareScript(new URL("route.sh", import.meta.url));
+const CONNECT_SCRIPT = readScriptWithoutComments(new URL("connect.sh", import.meta.url));
+const ROUTE_SCRIPT = readScriptWithoutComments(new URL("route.sh", import.meta.url));
 
 /** Seconds without a response after which a connection counts as silent. */
 const PATIENCE_SEC = 3;

@@ -1,4 +1,4 @@
-import { word } from "../lib/util/quote.ts";
+import { quoteIfNeeded } from "../lib/util/quote.ts";
 import {
   connectCommand,
   connectIfRouted,
@@ -177,7 +177,7 @@ function listenerViolation(
   return {
     id: "listener-missing",
     what,
-    fix: `correct the port, or see why the service does not listen: docker logs ${word(to.name)}`,
+    fix: `correct the port, or see why the service does not listen: docker logs ${quoteIfNeeded(to.name)}`,
   };
 }
 
@@ -199,7 +199,7 @@ function leaks({ from, to }: ReachabilityQuestion, open: readonly Route[]): Viol
     found.push({
       id: "leak-route",
       what: `${from.name} reaches ${to.name} at ${shown(routed)}, although they share no network`,
-      fix: `see which route or rule lets the packets pass: npx dockernet explain ${word(from.name)} ${word(shown(routed))}`,
+      fix: `see which route or rule lets the packets pass: npx dockernet explain ${quoteIfNeeded(from.name)} ${quoteIfNeeded(shown(routed))}`,
     });
   }
   const published = open.find(({ network }) => network === undefined);
@@ -222,7 +222,7 @@ function unreachableViolation(
     return {
       id: "packet-lost",
       what: `${from.name} does not reach ${to.name}, although both are on the network ${shared.network}: ${shown(shared)} is ${shared.outcome}`,
-      fix: `find the cause as root on the engine's host: npx dockernet explain ${word(from.name)} ${word(`${to.name}:${port}`)}`,
+      fix: `find the cause as root on the engine's host: npx dockernet explain ${quoteIfNeeded(from.name)} ${quoteIfNeeded(`${to.name}:${port}`)}`,
     };
   }
   const networksOf = ({ addresses }: ContainerEndpoint) =>

@@ -44,7 +44,7 @@ export interface BuiltImage {
 }
 
 /** Returns the tag of a built image, which is a hash of the build context and the build options. */
-export function tagOf({
+export function builtImageTag({
   context,
   dockerfile,
   target,

@@ -1,6 +1,6 @@
 import { failureTolerance } from "../etcd-cluster/settings.ts";
 import { isAddress } from "../lib/cidr.ts";
-import { counted, repeated } from "../lib/util/lists.ts";
+import { counted, firstDuplicate } from "../lib/util/lists.ts";
 import { reservedProblem } from "../lib/util/ranges.ts";
 
 /** Name, address and role of a node of a swarm. */
@@ -53,8 +53,8 @@ export function swarmProblem(nodes: readonly SwarmPlace[]): string | undefined {
     return `expected 1 to ${MOST_MANAGERS} managers of a swarm, got ${managers.length}`;
   }
   const duplicate =
-    repeated(nodes.map(({ nodeName }) => nodeName)) ??
-    repeated(nodes.map(({ address }) => address));
+    firstDuplicate(nodes.map(({ nodeName }) => nodeName)) ??
+    firstDuplicate(nodes.map(({ address }) => address));
   const nodeProblem = nodes.map(placeProblem).find(Boolean);
   return nodeProblem ?? (duplicate && `two nodes of a swarm cannot both be ${duplicate}`);
 }

@@ -6,7 +6,7 @@ import { gated } from "../lib/pulumi/gated.ts";
 import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
 import { ownerOf, stackLabels } from "../lib/util/identity.ts";
 import type { ServiceFile, SwarmServiceArgs } from "./args.ts";
-import { type ServiceShape, serviceParts, serviceProblem, updateDelaySec } from "./spec.ts";
+import { type ResolvedServiceArgs, serviceParts, serviceProblem, updateDelaySec } from "./spec.ts";
 
 export type { ServiceFile, SwarmServiceArgs };
 
@@ -46,7 +46,7 @@ export class SwarmService extends pulumi.ComponentResource {
     super("dockernet:index:SwarmService", name, {}, componentOptions(opts));
     const { manager, clusterId, healthTimeoutSec = 120, ...given } = args;
     const own = ownIdentity();
-    const known = checked(this, given, (shape) => serviceProblem(shape as ServiceShape));
+    const known = checked(this, given, (shape) => serviceProblem(shape as ResolvedServiceArgs));
     const parts = pulumi
       .all([
         given.secrets?.length || given.configs?.length ? pulumi.secret(known) : known,
@@ -54,7 +54,7 @@ export class SwarmService extends pulumi.ComponentResource {
       ])
       .apply(([shape, id]) =>
         serviceParts(
-          { ...(shape as ServiceShape), labels: { ...shape.labels, ...stackLabels(own) } },
+          { ...(shape as ResolvedServiceArgs), labels: { ...shape.labels, ...stackLabels(own) } },
           id,
         ),
       );

@@ -1,5 +1,5 @@
 import { scryptSync } from "node:crypto";
-import { repeated } from "../lib/util/lists.ts";
+import { firstDuplicate } from "../lib/util/lists.ts";
 
 /**
  * The kind of a file that a swarm provides to a service's containers: a secret or a config.
@@ -39,7 +39,7 @@ export interface ServiceFilePlace {
 }
 
 /** A secret or a config whose Pulumi inputs have been resolved to plain values. */
-export interface KnownFile extends ServiceFilePlace {
+export interface ResolvedServiceFile extends ServiceFilePlace {
   readonly content?: string | undefined;
   /** The name of a secret or config that already exists in the swarm. */
   readonly existing?: string | undefined;
@@ -61,10 +61,11 @@ const NAME = /^[A-Za-z0-9]([A-Za-z0-9_.-]{0,62}[A-Za-z0-9])?$/;
  */
 export function filesProblem(
   kind: ServiceFileKind,
-  files: readonly KnownFile[],
+  files: readonly ResolvedServiceFile[],
 ): string | undefined {
   const names = files.map(({ name }) => name);
-  const duplicate = repeated(names) ?? repeated(files.map((file) => targetOf(kind, file)));
+  const duplicate =
+    firstDuplicate(names) ?? firstDuplicate(files.map((file) => targetOf(kind, file)));
   const problems = files.map((file) => {
     const problem = fileProblem(kind, file);
     return problem && `${kind} ${file.name}: ${problem}`;
@@ -73,7 +74,7 @@ export function filesProblem(
   return firstProblem ?? (duplicate && `two ${kind}s of a service cannot both be ${duplicate}`);
 }
 
-function fileProblem(kind: ServiceFileKind, file: KnownFile): string | undefined {
+function fileProblem(kind: ServiceFileKind, file: ResolvedServiceFile): string | undefined {
   const { name, content, existing, mode = "0444", uid = 0, gid = 0 } = file;
   const badName = [name, existing].find((each) => each !== undefined && !NAME.test(each));
   if (badName !== undefined)
@@ -95,7 +96,7 @@ function fileProblem(kind: ServiceFileKind, file: KnownFile): string | undefined
 
 const targetOf = (
   kind: ServiceFileKind,
-  { name, target = kind === "secret" ? name : `/${name}` }: KnownFile,
+  { name, target = kind === "secret" ? name : `/${name}` }: ResolvedServiceFile,
 ): string => target;
 
 /** The service that a secret or config belongs to, and the service's swarm. */
@@ -112,7 +113,7 @@ interface OwningService {
  */
 export function nameInSwarm(
   kind: ServiceFileKind,
-  file: KnownFile,
+  file: ResolvedServiceFile,
   { serviceName, clusterId }: OwningService,
 ): string {
   if (file.existing !== undefined) return file.existing;
@@ -127,7 +128,11 @@ export function nameInSwarm(
  * ServiceSpec. The id is not known yet, so the reference has the placeholder `@KIND:NAME@`, which
  * files.sh replaces.
  */
-export function fileReference(kind: ServiceFileKind, file: KnownFile, name: string): object {
+export function fileReference(
+  kind: ServiceFileKind,
+  file: ResolvedServiceFile,
+  name: string,
+): object {
   const { uid = 0, gid = 0, mode = "0444" } = file;
   const idKey = kind === "secret" ? "SecretID" : "ConfigID";
   const nameKey = kind === "secret" ? "SecretName" : "ConfigName";
@@ -149,7 +154,7 @@ export function fileReference(kind: ServiceFileKind, file: KnownFile, name: stri
  */
 export function fileLine(
   kind: ServiceFileKind,
-  { content }: KnownFile,
+  { content }: ResolvedServiceFile,
   name: string,
   { serviceName, labels }: OwningService,
 ): string {

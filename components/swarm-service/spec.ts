@@ -7,19 +7,19 @@ import {
   publishProblem,
   stopGraceProblem,
 } from "../container/parts.ts";
-import { listed } from "../lib/util/lists.ts";
+import { nonEmptyOrUndefined } from "../lib/util/lists.ts";
 import type { ServicePolicy, SwarmServiceArgs } from "./args.ts";
 import {
   fileLine,
   fileReference,
   filesProblem,
-  type KnownFile,
   nameInSwarm,
+  type ResolvedServiceFile,
   type ServiceFileKind,
 } from "./files.ts";
 
 /** The arguments that define a swarm service, with their Pulumi inputs resolved to plain values. */
-export type ServiceShape = pulumi.Unwrap<
+export type ResolvedServiceArgs = pulumi.Unwrap<
   Omit<SwarmServiceArgs, "manager" | "clusterId" | "healthTimeoutSec">
 >;
 
@@ -38,13 +38,13 @@ export function updateDelaySec({
   update = {},
   publish = [],
   replicas,
-}: Pick<ServiceShape, "update" | "publish" | "replicas">): number {
+}: Pick<ResolvedServiceArgs, "update" | "publish" | "replicas">): number {
   const needsDelay = () => replicas !== 1 && publish.some(({ mode = "host" }) => mode === "host");
   return update.delaySec ?? (needsDelay() ? NGINX_FAIL_TIMEOUT_SEC : 0);
 }
 
 /** Returns an error message if a service's arguments are invalid, otherwise undefined. */
-export function serviceProblem(shape: ServiceShape): string | undefined {
+export function serviceProblem(shape: ResolvedServiceArgs): string | undefined {
   const { serviceName, publish = [], secrets = [], configs = [] } = shape;
   if (!/^[A-Za-z0-9][A-Za-z0-9_-]{0,62}$/.test(serviceName)) {
     return `expected a service name of 1 to 63 letters, digits, hyphens and underscores, got ${JSON.stringify(serviceName)}`;
@@ -69,7 +69,7 @@ function settingsProblem({
   job,
   restart,
   healthcheck,
-}: ServiceShape): string | undefined {
+}: ResolvedServiceArgs): string | undefined {
   if (replicas !== undefined && !(Number.isInteger(replicas) && replicas >= 1)) {
     return `expected 1 replica or more, got ${replicas}`;
   }
@@ -88,7 +88,7 @@ function settingsProblem({
   );
 }
 
-function mountsOf({ volume, mounts = [] }: ServiceShape): readonly pulumi.Unwrap<Mount>[] {
+function mountsOf({ volume, mounts = [] }: ResolvedServiceArgs): readonly pulumi.Unwrap<Mount>[] {
   if (!volume) return [...mounts];
   return [{ source: volume.name, target: volume.path }, ...mounts];
 }
@@ -98,11 +98,11 @@ function mountsOf({ volume, mounts = [] }: ServiceShape): readonly pulumi.Unwrap
  * (ServiceSpec), and `files` has one line for each secret and config.
  */
 export function serviceParts(
-  shape: ServiceShape,
+  shape: ResolvedServiceArgs,
   clusterId: string,
 ): { readonly spec: string; readonly files: string } {
   const service = { serviceName: shape.serviceName, labels: shape.labels ?? {}, clusterId };
-  const filesOf = (kind: ServiceFileKind, files: readonly KnownFile[] = []) =>
+  const filesOf = (kind: ServiceFileKind, files: readonly ResolvedServiceFile[] = []) =>
     files.map((file) => {
       const name = nameInSwarm(kind, file, service);
       return {
@@ -112,7 +112,8 @@ export function serviceParts(
     });
   const secrets = filesOf("secret", shape.secrets);
   const configs = filesOf("config", shape.configs);
-  const references = (files: typeof secrets) => listed(files.map(({ reference }) => reference));
+  const references = (files: typeof secrets) =>
+    nonEmptyOrUndefined(files.map(({ reference }) => reference));
   return {
     spec: JSON.stringify(
       serviceSpec(shape, { Secrets: references(secrets), Configs: references(configs) }),
@@ -125,14 +126,14 @@ export function serviceParts(
  * Builds the Docker API's ServiceSpec. Keys whose value is undefined are left out of the JSON. Do
  * not reorder the keys, because an unchanged service must serialize to the same text.
  */
-const serviceSpec = (shape: ServiceShape, files: object) => ({
+const serviceSpec = (shape: ResolvedServiceArgs, files: object) => ({
   Name: shape.serviceName,
   Labels: shape.labels ?? {},
   TaskTemplate: {
     ContainerSpec: {
       Image: shape.image,
       Command: shape.entrypoint,
-      Args: listed(shape.command),
+      Args: nonEmptyOrUndefined(shape.command),
       Dir: shape.workingDir,
       User: shape.user,
       Env: Object.entries(shape.environment ?? {})
@@ -149,7 +150,7 @@ const serviceSpec = (shape: ServiceShape, files: object) => ({
         shape.extraHosts &&
         Object.entries(shape.extraHosts).map(([host, address]) => `${address} ${host}`),
       DNSConfig: shape.dns && { Nameservers: shape.dns },
-      Mounts: listed(
+      Mounts: nonEmptyOrUndefined(
         mountsOf(shape).map(({ type = "volume", source, target, readOnly }) => ({
           Type: type,
           Source: source,
@@ -196,26 +197,26 @@ const serviceSpec = (shape: ServiceShape, files: object) => ({
   },
 });
 
-const modeOf = ({ job, replicas = job ? 1 : undefined }: ServiceShape) =>
+const modeOf = ({ job, replicas = job ? 1 : undefined }: ResolvedServiceArgs) =>
   replicas === undefined ? { Global: {} } : { Replicated: { Replicas: replicas } };
 
 const CONDITIONS = { no: "none", "on-failure": "on-failure", always: "any" } as const;
 
-function resourcesOf({ memory, cpus, reservation }: ServiceShape) {
+function resourcesOf({ memory, cpus, reservation }: ResolvedServiceArgs) {
   if ([memory, cpus, reservation].every((each) => each === undefined)) return undefined;
-  const amounts = (of: ServiceShape["reservation"]) => ({
+  const amounts = (of: ResolvedServiceArgs["reservation"]) => ({
     MemoryBytes: of?.memory && of.memory * MEBIBYTE,
     NanoCPUs: of?.cpus && Math.round(of.cpus * NANOSECONDS),
   });
   return { Limits: amounts({ memory, cpus }), Reservations: amounts(reservation) };
 }
 
-function capabilitiesOf({ capabilities, dropCapabilities, init }: ServiceShape) {
+function capabilitiesOf({ capabilities, dropCapabilities, init }: ResolvedServiceArgs) {
   const { drops, adds } = capabilitySet(capabilities, dropCapabilities, init);
   return { CapabilityDrop: drops, CapabilityAdd: adds };
 }
 
-function healthOf(check: NonNullable<ServiceShape["healthcheck"]>) {
+function healthOf(check: NonNullable<ResolvedServiceArgs["healthcheck"]>) {
   const { tests, interval, timeout, retries, startPeriod }: Exclude<typeof check, string> =
     typeof check === "string" ? healthProbe(check, PROBE_LIMIT_SEC) : check;
   const time = (duration: string | undefined) =>

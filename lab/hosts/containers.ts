@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import * as z from "zod";
 import { COMPOSE_SERVICE } from "../../components/lib/util/dockerNames.ts";
-import { labelled } from "./labels.ts";
+import { filterByLabels } from "./labels.ts";
 import { readJson } from "./readJson.ts";
 
 export interface Container {
@@ -226,7 +226,7 @@ export function serviceName(container: Container): string {
 /**
  * True if the container shares another container's network namespace (`--network container:OWNER`).
  */
-export const hasJoined = ({ details }: Container): boolean =>
+export const sharesContainerNetwork = ({ details }: Container): boolean =>
   details.networkMode.startsWith("container:");
 
 /**
@@ -237,7 +237,7 @@ export function networkOwner(
   container: Container,
   all: readonly Container[],
 ): Container | undefined {
-  if (!hasJoined(container)) return container;
+  if (!sharesContainerNetwork(container)) return container;
   const named = container.details.networkMode.slice("container:".length);
   return all.find(({ name }) => name === named) ?? all.find(({ id }) => id.startsWith(named));
 }
@@ -270,12 +270,12 @@ export const nameInTopology = ({ name, labels }: Container): string =>
  * Returns the containers that have all these labels, each renamed to its key in `all`. Leaves out
  * swarm tasks that have ended and been replaced.
  */
-export const ownContainers = (
+export const containersWithLabels = (
   all: ReadonlyMap<string, Container>,
   labels: Container["labels"],
 ): Container[] => {
   const current = [...all].filter(([name, each]) => each.running || nameInTopology(each) === name);
-  return labelled(new Map(current.map(([name, each]) => [name, { ...each, name }])), labels);
+  return filterByLabels(new Map(current.map(([name, each]) => [name, { ...each, name }])), labels);
 };
 
 /**

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { type FactScript, type Facts, shellScript } from "./facts.ts";
-import { parsed } from "./readJson.ts";
+import { parseJsonOrUndefined } from "./readJson.ts";
 import type { HostSession } from "./session.ts";
 
 const Info = z.object({
@@ -19,7 +19,7 @@ const Info = z.object({
 export type EngineInfo = z.infer<typeof Info>;
 
 const read = (facts: Facts): EngineInfo | undefined =>
-  Info.safeParse(parsed(facts.get("engine"))).data;
+  Info.safeParse(parseJsonOrUndefined(facts.get("engine"))).data;
 
 /**
  * Parses the `docker info` result that facts.sh printed. Returns undefined if the engine is down.
@@ -36,7 +36,7 @@ export const engineErrors = (facts: Facts): readonly string[] => read(facts)?.Se
  * Returns the product name of an engine that is not Docker, such as `Podman Engine`. Returns
  * undefined for Docker.
  */
-export function otherEngine(facts: Facts): string | undefined {
+export function nonDockerEngineName(facts: Facts): string | undefined {
   const name = facts.get("engine.part");
   return name === "Engine" ? undefined : name;
 }

@@ -2,7 +2,7 @@ import * as z from "zod";
 import { type FactScript, type Facts, factsOn } from "./facts.ts";
 import type { Advice } from "./finding.ts";
 import { type Network, readNetworks } from "./networks.ts";
-import { parsed } from "./readJson.ts";
+import { parseJsonOrUndefined } from "./readJson.ts";
 import type { HostSession } from "./session.ts";
 import { chainedWithAnd, sh } from "./shell.ts";
 
@@ -62,7 +62,7 @@ export function readEngineSettings(facts: Facts): EngineSettings {
 }
 
 const readDaemon = (text: string | undefined): z.infer<typeof Daemon> =>
-  Daemon.catch({}).parse(parsed(text));
+  Daemon.catch({}).parse(parseJsonOrUndefined(text));
 
 /**
  * Reads the configuration that a host's engine was started with. Returns undefined if the host
@@ -77,7 +77,7 @@ export async function engineSettingsOf(session: HostSession): Promise<EngineSett
  * Reads the engine settings of several hosts and returns the settings by host name. Hosts that
  * cannot be inspected are left out.
  */
-export async function enginesOf(
+export async function engineSettingsByHost(
   hosts: readonly { readonly name: string; readonly session: HostSession }[],
 ): Promise<ReadonlyMap<string, EngineSettings>> {
   const found = await Promise.all(
@@ -109,7 +109,7 @@ export function settingOf(
  * True if the engine has live-restore enabled, so containers keep running while the engine
  * restarts.
  */
-export const isLive = (settings: EngineSettings): boolean =>
+export const hasLiveRestore = (settings: EngineSettings): boolean =>
   settingOf(settings, "live-restore") === "true";
 
 const strayThreadsMessage = (host: string): string =>
@@ -125,7 +125,7 @@ const advertisedBy = (settings: EngineSettings): string | undefined =>
  * cluster store. Separate gossip groups exchange no information, so containers on an overlay
  * network cannot reach each other across groups.
  */
-export function apartFrom(engines: ReadonlyMap<string, EngineSettings>): string[] {
+export function hostsInOtherGossipGroups(engines: ReadonlyMap<string, EngineSettings>): string[] {
   const [first, ...others] = [...engines].filter(([, { met }]) => met.length > 0);
   if (!first) return [];
   const [, firstEngine] = first;
@@ -149,7 +149,7 @@ const splitGossipMessage = (host: string): string =>
 export function gossipProblems(
   engines: ReadonlyMap<string, EngineSettings>,
 ): ReadonlyMap<string, readonly string[]> {
-  const separatedHosts = apartFrom(engines);
+  const separatedHosts = hostsInOtherGossipGroups(engines);
   const problemsByHost = new Map<string, readonly string[]>();
   for (const [host, settings] of engines) {
     const problems: string[] = [];
@@ -164,12 +164,12 @@ export function gossipProblems(
  * Returns the fix that restarts an engine, with a caution about what the restart does to
  * containers. `needed` names the containers that must be running again after the restart.
  */
-export function restartOf(
+export function engineRestartAdvice(
   settings: EngineSettings | undefined,
   needed: readonly string[] = [],
 ): Advice {
   const { isUnit = false, pid, command } = settings ?? {};
-  const keepsContainers = settings !== undefined && isLive(settings);
+  const keepsContainers = settings !== undefined && hasLiveRestore(settings);
   const caution = keepsContainers
     ? "containers keep running, because live-restore is on"
     : "the restart stops all containers, including other people's, and removes those with --rm; those with a restart policy start again";

@@ -1,10 +1,10 @@
 import type { EngineSetting } from "../../components/lib/util/dockerNames.ts";
 import { privateRange } from "./addresses.ts";
-import { type EngineInfo, engineInfo, otherEngine } from "./engineInfo.ts";
+import { type EngineInfo, engineInfo, nonDockerEngineName } from "./engineInfo.ts";
 import {
   type EngineSettings,
+  engineRestartAdvice,
   readEngineSettings,
-  restartOf,
   SETTINGS_FACTS,
   settingOf,
 } from "./engineSettings.ts";
@@ -74,7 +74,7 @@ function incompatibleSettingFindings(
     const details = {
       why,
       fix: fixOf(settings, name, value),
-      caution: restartOf(settings).caution,
+      caution: engineRestartAdvice(settings).caution,
     };
     if (applies) unfit.set(name, problem("engine-setting", what, details));
   }
@@ -91,13 +91,13 @@ function fixOf(settings: EngineSettings, name: string, value: string): string {
       settingOf(settings, name) === undefined
         ? ""
         : `take "bip" out of ${file} or off the command line, `;
-    return `${set}stop the engine, remove its bridge (ip link delete docker0), and start it: ${restartOf(settings).fix}`;
+    return `${set}stop the engine, remove its bridge (ip link delete docker0), and start it: ${engineRestartAdvice(settings).fix}`;
   }
   const onCommandLine = command.some((word) => word.split("=")[0] === `--${name}`);
   const where = onCommandLine
     ? `--${name} off the command line of dockerd`
     : `"${name}": ${JSON.stringify(daemon[name] ?? value)} out of ${file}`;
-  return `take ${where}, then restart the engine: ${restartOf(settings).fix}`;
+  return `take ${where}, then restart the engine: ${engineRestartAdvice(settings).fix}`;
 }
 
 /**
@@ -105,8 +105,8 @@ function fixOf(settings: EngineSettings, name: string, value: string): string {
  * Returns no findings for a non-Docker engine such as Podman, which does not have Docker's
  * settings.
  */
-export const unfitIn = (facts: Facts): Map<EngineSetting, Finding> =>
-  otherEngine(facts) === undefined
+export const incompatibleSettingsIn = (facts: Facts): Map<EngineSetting, Finding> =>
+  nonDockerEngineName(facts) === undefined
     ? incompatibleSettingFindings(engineInfo(facts), readEngineSettings(facts))
     : new Map();
 
@@ -114,12 +114,12 @@ export const unfitIn = (facts: Facts): Map<EngineSetting, Finding> =>
  * Checks the given settings on a host's engine. Returns a finding for each setting whose value
  * breaks labs, with the effect appended to the message.
  */
-export async function unfitOn(
+export async function incompatibleSettingsOn(
   session: HostSession,
   settings: readonly EngineSetting[],
 ): Promise<Finding[]> {
   const facts = await factsOn(session, ENGINE_FACTS, SETTINGS_FACTS);
-  const allUnfit = facts ? [...unfitIn(facts)] : [];
+  const allUnfit = facts ? [...incompatibleSettingsIn(facts)] : [];
   const unfit = allUnfit.filter(([setting]) => settings.includes(setting));
   return unfit.map(([, each]) => ({ ...each, what: `${each.what}: ${each.why}` }));
 }

@@ -1,8 +1,8 @@
 import * as z from "zod";
 import { readScript } from "../../components/host-script/scriptText.ts";
-import { leaves, Node } from "./etcd/keys.ts";
+import { leafKeys, Node } from "./etcd/keys.ts";
 import { ProbeError } from "./probeError.ts";
-import { parsed } from "./readJson.ts";
+import { parseJsonOrUndefined } from "./readJson.ts";
 import type { HostSession } from "./session.ts";
 
 const ASK = `${readScript(new URL("etcd/ask.sh", import.meta.url))}\nask_member "$@"`;
@@ -79,7 +79,7 @@ export async function etcdMember(session: HostSession) {
  */
 export async function storedNetwork(session: HostSession, id: string) {
   const found = await readKey(session, `${NETWORKS}/${id}/`, Value);
-  return Stored.safeParse(parsed(found?.node.value)).data;
+  return Stored.safeParse(parseJsonOrUndefined(found?.node.value)).data;
 }
 
 /**
@@ -90,10 +90,10 @@ export async function storeKeys(
   session: HostSession,
 ): Promise<{ readonly key: string; readonly meaning: string }[]> {
   const found = await readKey(session, `/docker?recursive=true`, z.object({ node: Node }));
-  return leaves(found?.node ?? {})
+  return leafKeys(found?.node ?? {})
     .flatMap(({ key }) => key ?? [])
     .sort()
-    .map((key) => ({ key, meaning: meaningOf(key) }));
+    .map((key) => ({ key, meaning: describeStoreKey(key) }));
 }
 
 /**
@@ -107,7 +107,7 @@ export async function engineKeys(session: HostSession): Promise<string | undefin
     z.object({ node: Node }),
   );
   if (!found) return undefined;
-  const permanentKeys = leaves(found.node, ({ expiration }) => expiration === undefined);
+  const permanentKeys = leafKeys(found.node, ({ expiration }) => expiration === undefined);
   const lines = permanentKeys.map(({ key = "", value = "" }) => {
     const encodedKey = key.split("/").map(encodeURIComponent).join("/");
     return `${encodedKey} ${encodeURIComponent(value)}`;
@@ -135,7 +135,7 @@ const MEANINGS: readonly (readonly [prefix: string, meaning: string])[] = [
   ["/docker/network/v1.0/", "the engines' own record of their store"],
 ];
 
-export const meaningOf = (key: string): string =>
+export const describeStoreKey = (key: string): string =>
   MEANINGS.find(([prefix]) => key.startsWith(prefix))?.[1] ?? "not the engine's";
 
 /**
@@ -164,6 +164,8 @@ async function askOrUndefined<T extends z.ZodType>(
   as: T,
 ): Promise<z.infer<T> | undefined> {
   return as.safeParse(
-    parsed(await session.runOrUndefined(["sh", "-c", ASK, "sh", String(PATIENCE_SEC), url])),
+    parseJsonOrUndefined(
+      await session.runOrUndefined(["sh", "-c", ASK, "sh", String(PATIENCE_SEC), url]),
+    ),
   ).data;
 }

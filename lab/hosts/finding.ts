@@ -102,7 +102,7 @@ export const ok = finding("ok");
  * Marks a finding whose cause looks like an intentional protection, such as a firewall rule. The
  * finding's caution must already say what the fix would expose.
  */
-export const deliberate = (found: Finding): Finding => ({
+export const markAsDeliberate = (found: Finding): Finding => ({
   ...found,
   caution: `this looks deliberate: ${found.caution}`,
 });
@@ -110,7 +110,7 @@ export const deliberate = (found: Finding): Finding => ({
 /**
  * Marks a finding as a guess about what the user wants, by adding `doubt` to the finding's caution.
  */
-export const guessed = (found: Finding, doubt: string): Finding => ({
+export const markAsGuess = (found: Finding, doubt: string): Finding => ({
   ...found,
   caution: [`this is a guess: ${doubt}`, found.caution].filter(Boolean).join("; "),
 });
@@ -120,7 +120,7 @@ export const withRemark = (found: Finding, remark: string): Finding => ({
   caution: [found.caution, remark].filter(Boolean).join("; "),
 });
 
-export const distinct = (findings: readonly Finding[]): Finding[] => [
+export const distinctFindings = (findings: readonly Finding[]): Finding[] => [
   ...new Map(findings.map((each) => [each.what, each])).values(),
 ];
 
@@ -128,7 +128,7 @@ export const distinct = (findings: readonly Finding[]): Finding[] => [
  * Prefixes the fix of each finding with `on HOST:`, so the user knows where to run the fix. Skips
  * fixes that already say where they run, and changes nothing if `on` is undefined.
  */
-export const onHost = (on: string | undefined, findings: readonly Finding[]): Finding[] =>
+export const withHostInFixes = (on: string | undefined, findings: readonly Finding[]): Finding[] =>
   findings.map((each) => {
     if (on === undefined || !each.fix || each.isPlaced) return each;
     return { ...each, fix: [sh`on ${on}:`, each.fix].join(" "), isPlaced: true };

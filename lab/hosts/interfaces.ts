@@ -95,7 +95,7 @@ export interface Link {
  * True if the interface kind or network driver is macvlan or ipvlan. Such an interface has a parent
  * interface on the host instead of a veth peer.
  */
-export const isOnParent = (kind: string | undefined): boolean =>
+export const usesParentInterface = (kind: string | undefined): boolean =>
   PARENT_DRIVERS.some((each) => each === kind);
 
 function stateFromFlags(flags: readonly string[]): Interface["state"] {
@@ -118,7 +118,7 @@ export function parseInterfaces(json: string, command = "ip address"): Interface
     ({ ifindex = 0, ifname, link_index, link, ifalias, master, flags, linkinfo, ...found }) => ({
       name: ifname,
       index: ifindex,
-      ...(isOnParent(linkinfo?.info_kind)
+      ...(usesParentInterface(linkinfo?.info_kind)
         ? { peer: undefined, parent: link_index ?? byName(link) }
         : { peer: link_index ?? vethPeerIndex(link, ifname), parent: undefined }),
       alias: ifalias,
@@ -132,7 +132,7 @@ export function parseInterfaces(json: string, command = "ip address"): Interface
         mac: found.address,
         mtu: found.mtu,
         vni: linkinfo?.info_kind === "vxlan" ? linkinfo.info_data?.id : undefined,
-        mode: isOnParent(linkinfo?.info_kind) ? linkinfo?.info_data?.mode : undefined,
+        mode: usesParentInterface(linkinfo?.info_kind) ? linkinfo?.info_data?.mode : undefined,
         rx: found.stats64?.rx.packets,
         tx: found.stats64?.tx.packets,
       },
@@ -163,7 +163,14 @@ export const readInterfaces = (json: string): ReadonlyMap<string, string> =>
  * The command that lists a network namespace's interfaces with all the details that
  * `parseInterfaces` reads.
  */
-export const LIST: readonly string[] = ["ip", "-j", "-d", "-s", "address", "show"];
+export const LIST_INTERFACES_COMMAND: readonly string[] = [
+  "ip",
+  "-j",
+  "-d",
+  "-s",
+  "address",
+  "show",
+];
 
 /**
  * Lists the interfaces of the host, or of the network namespace that the command prefix `enter`
@@ -174,7 +181,7 @@ export async function interfacesOf(
   enter: readonly string[] = [],
   what = enter.length === 0 ? "the host" : "a network namespace",
 ): Promise<Interface[]> {
-  const printed = await session.readOrUndefined([...enter, ...LIST]);
+  const printed = await session.readOrUndefined([...enter, ...LIST_INTERFACES_COMMAND]);
   if (printed !== undefined) return parseInterfaces(printed);
   const why =
     enter.length > 0 && needsRoot(session) ? "that needs root" : "ip address failed there";
@@ -197,7 +204,7 @@ export async function namespacesOn(session: HostSession): Promise<string[]> {
  * namespace's name, or its number if it has no name. Parses text output, because `ip` omits
  * namespace names from JSON output.
  */
-export async function farNamespaces(
+export async function vethPeerNamespaces(
   session: HostSession,
   enter: readonly string[],
 ): Promise<ReadonlyMap<string, string>> {
@@ -213,15 +220,15 @@ export async function farNamespaces(
 }
 
 /** Formats an interface's name, state and addresses, for example `eth0 up 10.0.0.2/24`. */
-export const stateInWords = ({ name, state, addresses }: Interface): string =>
+export const formatInterfaceState = ({ name, state, addresses }: Interface): string =>
   [name, state, ...addresses].join(" ");
 
 /**
  * Formats an interface's name, state, addresses, kind and bridge, for example
  * `veth1 up, veth, a port of docker0`.
  */
-export const inWords = (each: Interface): string => {
-  const parts = [stateInWords(each)];
+export const formatInterface = (each: Interface): string => {
+  const parts = [formatInterfaceState(each)];
   if (each.kind) parts.push(each.kind);
   if (each.master) parts.push(`a port of ${each.master}`);
   return parts.join(", ");

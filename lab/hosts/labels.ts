@@ -3,16 +3,16 @@ interface Labelled {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-export const carries = (object: Labelled, labels: Readonly<Record<string, string>>): boolean =>
+export const hasAllLabels = (object: Labelled, labels: Readonly<Record<string, string>>): boolean =>
   Object.entries(labels).every(([key, value]) => object.labels[key] === value);
 
 /** Returns the Docker objects that have all of the given labels, sorted by name. */
-export const labelled = <T extends Labelled>(
+export const filterByLabels = <T extends Labelled>(
   objects: ReadonlyMap<string, T>,
   labels: Readonly<Record<string, string>>,
 ): T[] =>
   [...objects.values()]
-    .filter((object) => carries(object, labels))
+    .filter((object) => hasAllLabels(object, labels))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 
 /**

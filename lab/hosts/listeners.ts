@@ -101,16 +101,16 @@ export async function socketsOfContainers(
 function addressInProc(hex: string): string {
   const bytes = Buffer.from(hex, "hex").swap32();
   if (bytes.length === 4 || /^0{16}FFFF0000/.test(hex)) return bytes.subarray(-4).join(".");
-  return /^0+$/.test(hex) ? "*" : bracketed(bytes.toString("hex").replace(/.{4}(?!$)/g, "$&:"));
+  return /^0+$/.test(hex) ? "*" : bracketedIpv6(bytes.toString("hex").replace(/.{4}(?!$)/g, "$&:"));
 }
 
 /** Formats an IPv6 address in its shortest form, enclosed in brackets. */
-export const bracketed = (address: string): string =>
+export const bracketedIpv6 = (address: string): string =>
   `[${new SocketAddress({ address, family: "ipv6" }).address}]`;
 
-export const accepts = (socket: Socket, address: string): boolean => {
+export const listensOnAddress = (socket: Socket, address: string): boolean => {
   const matchingAddresses = isIPv6(address)
-    ? ["*", "[::]", bracketed(address)]
+    ? ["*", "[::]", bracketedIpv6(address)]
     : ["*", "0.0.0.0", address];
   return matchingAddresses.includes(socket.address);
 };

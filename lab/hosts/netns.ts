@@ -1,10 +1,10 @@
 import { basename } from "node:path";
-import { type Container, hasJoined, nameInTopology } from "./containers.ts";
+import { type Container, nameInTopology, sharesContainerNetwork } from "./containers.ts";
 import { factsOn } from "./facts.ts";
 import { type Interface, interfacesOf, parseInterfaces } from "./interfaces.ts";
 import { needsRoot, netnsExec, netnsExecOfContainer, netnsExecOfProcess } from "./netnsExec.ts";
 import type { Network } from "./networks.ts";
-import { ifSeen, ProbeError } from "./probeError.ts";
+import { ignoreProbeError, ProbeError } from "./probeError.ts";
 import type { ObservedHost } from "./session.ts";
 import { outsideQuotes, runOn, type Shell, sh } from "./shell.ts";
 
@@ -60,8 +60,8 @@ export async function readHostNamespaces(
 ): Promise<HostNamespaces> {
   const { session, name } = host;
   const [listed, known] = await Promise.all([
-    ifSeen(session.containers()),
-    ifSeen(session.networks()),
+    ignoreProbeError(session.containers()),
+    ignoreProbeError(session.networks()),
   ]);
   const networks = [...(known?.values() ?? [])];
   const running = [...(listed?.values() ?? [])].filter((each) => each.running);
@@ -87,7 +87,7 @@ export async function readHostNamespaces(
     const [, inode = "", file = "", json = ""] = /^(\d+) (\S+) (.*)$/.exec(line) ?? [];
     const containers = running
       .filter(({ pid }) => processes.has(`${pid} ${inode}`))
-      .sort((a, b) => Number(hasJoined(a)) - Number(hasJoined(b)));
+      .sort((a, b) => Number(sharesContainerNetwork(a)) - Number(sharesContainerNetwork(b)));
     const owner = file.startsWith("/proc/self/")
       ? hostOwner
       : ownerOf(file, containers[0], networks);

@@ -6,7 +6,7 @@ import { type Interface, interfacesOf, namespacesOn } from "./interfaces.ts";
 import { netnsExec, netnsExecOfProcess } from "./netnsExec.ts";
 import type { Network } from "./networks.ts";
 import { overlayFacts } from "./overlayFacts.ts";
-import { ifSeen, ProbeError } from "./probeError.ts";
+import { ignoreProbeError, ProbeError } from "./probeError.ts";
 import type { HostSession } from "./session.ts";
 
 /** A veth pair: an interface inside a container, and the peer interface on the host. */
@@ -49,7 +49,7 @@ export function observe(session: HostSession) {
         },
       );
     }
-    const seen = await ifSeen(interfacesOf(session, netnsExecOfProcess(place.pid)));
+    const seen = await ignoreProbeError(interfacesOf(session, netnsExecOfProcess(place.pid)));
     return (
       seen ?? interfacesOf(session, ["docker", "exec", place.name], `the container ${place.name}`)
     );

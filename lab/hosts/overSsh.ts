@@ -8,7 +8,11 @@ import {
   sshShell,
   textOf,
 } from "../../components/host-script/hostShell.ts";
-import { KEPT_SEC, type SshTarget, sshOptions } from "../../components/host-script/sshOptions.ts";
+import {
+  SSH_CONTROL_PERSIST_SEC,
+  type SshTarget,
+  sshOptions,
+} from "../../components/host-script/sshOptions.ts";
 import { type CommandFailure, run, TimeoutError } from "../../components/lib/util/run.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
@@ -21,7 +25,10 @@ import { runOrUndefined } from "../../toolchain/run.ts";
  */
 export function shellOn(access: HostAccess, first: readonly string[] = []): HostShell {
   const { jump, sudo, slowness } = access;
-  const options = sshOptions({ ...inCheckout(access), jump: jump && inCheckout(jump) });
+  const options = sshOptions({
+    ...withAbsoluteKeyFile(access),
+    jump: jump && withAbsoluteKeyFile(jump),
+  });
   return { ...sshShell(access, [...first, ...options]), sudo, slowness };
 }
 
@@ -78,7 +85,8 @@ async function awaitSharedConnection(
 ): Promise<void> {
   const key = login.join(" ");
   const known = openings.get(key);
-  const isShared = known !== undefined && Date.now() - known.at < (KEPT_SEC * 1_000) / 2;
+  const isShared =
+    known !== undefined && Date.now() - known.at < (SSH_CONTROL_PERSIST_SEC * 1_000) / 2;
   const opening = isShared
     ? known
     : { done: run(ssh, [...login, "true"], { ...options, input: "" }), at: Date.now() };
@@ -99,7 +107,7 @@ async function awaitSharedConnection(
  * Stops sharing the SSH connection to a host, so that later commands log in again, even in other
  * processes. Commands that are already using the shared connection keep running.
  */
-export async function stopSharing(access: HostAccess): Promise<void> {
+export async function stopSharingSshConnection(access: HostAccess): Promise<void> {
   const [ssh = "", ...login] = shellOn(access).interpreter;
   openings.delete(login.join(" "));
   // `ssh -O stop` fails if no shared connection exists. Ignore the failure, because that is the
@@ -113,7 +121,7 @@ const STOP_MS = 5_000;
  * Returns the host with an absolute path for its SSH key file. The configured path may be relative
  * to the checkout or start with `~/`.
  */
-export const inCheckout = <T extends Pick<SshTarget, "keyFile">>(host: T): T =>
+export const withAbsoluteKeyFile = <T extends Pick<SshTarget, "keyFile">>(host: T): T =>
   host.keyFile === undefined
     ? host
     : { ...host, keyFile: resolve(PROJECT, host.keyFile.replace(/^~(?=\/)/, accountHome)) };

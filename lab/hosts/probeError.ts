@@ -10,7 +10,7 @@ export class ProbeError extends LabError {}
  * Awaits an optional inspection, such as a detail for a diagram, and returns undefined if the
  * inspection throws a ProbeError. Never treat that undefined as proof that an object is missing.
  */
-export const ifSeen = <T>(observation: Promise<T>): Promise<T | undefined> =>
+export const ignoreProbeError = <T>(observation: Promise<T>): Promise<T | undefined> =>
   observation.catch((error) => {
     if (error instanceof ProbeError) return undefined;
     throw error;

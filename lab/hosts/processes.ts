@@ -86,7 +86,7 @@ function readOrDefault<T>(fallback: T, read: () => T): T {
   }
 }
 
-export const isRun = ({ program }: Process): boolean => program === "pulumi";
+export const isPulumiCli = ({ program }: Process): boolean => program === "pulumi";
 
 /** True if the process is a Pulumi plugin: a resource provider or a language host. */
 const isPlugin = ({ program }: Process): boolean => /^pulumi-(resource|language)-/.test(program);
@@ -126,7 +126,7 @@ export function orphans(all: readonly Process[], { checkout, backendUrl }: RunOw
  * Terminates exactly the given processes, first with SIGTERM and then with SIGKILL. Returns the
  * processes that are still running afterwards.
  */
-export async function end(targets: readonly Process[]): Promise<Process[]> {
+export async function terminateProcesses(targets: readonly Process[]): Promise<Process[]> {
   signal(targets, "SIGTERM");
   const left = await waitForExit(targets);
   signal(left, "SIGKILL");

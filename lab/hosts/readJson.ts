@@ -10,7 +10,7 @@ export function readJson<T extends z.ZodType>(
   printed: string,
   command: string,
 ): z.infer<T> {
-  const { success, data } = schema.safeParse(parsed(printed));
+  const { success, data } = schema.safeParse(parseJsonOrUndefined(printed));
   if (success) return data;
   throw new ProbeError(
     `${command} printed unexpected output: ${JSON.stringify(printed.trim().slice(0, 100))}`,
@@ -18,7 +18,7 @@ export function readJson<T extends z.ZodType>(
 }
 
 /** Parses JSON text, or returns undefined if the text is not valid JSON. */
-export function parsed(text: string | undefined): unknown {
+export function parseJsonOrUndefined(text: string | undefined): unknown {
   try {
     return JSON.parse(text ?? "");
   } catch {

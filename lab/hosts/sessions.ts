@@ -27,7 +27,7 @@ export type Runner = (
   input?: string,
 ) => Promise<string>;
 
-export interface LookOptions {
+export interface HostSessionOptions {
   /**
    * The names of the containers to inspect. Limiting the list saves time, because an engine may
    * have hundreds of containers.
@@ -45,7 +45,7 @@ export interface LookOptions {
 export function openSession(
   name: string,
   runner: Runner,
-  { containers, local = false }: LookOptions = {},
+  { containers, local = false }: HostSessionOptions = {},
 ): HostSession {
   const listed = async (command: readonly string[]) => {
     const printed = await runner(command, TIMEOUT_MS).catch((error) => {
@@ -85,12 +85,12 @@ export function openSession(
     run: (command, timeoutMs = TIMEOUT_MS, input) => runner(command, timeoutMs, undefined, input),
     local,
     containers: once(async () => {
-      const json = await inspected(name, runner, "container", await containersToInspect());
+      const json = await inspectAsJson(name, runner, "container", await containersToInspect());
       return containersByName(readContainers(json));
     }),
     networks: once(async () => {
       const ids = await listed(["docker", "network", "ls", "--quiet"]);
-      const networks = readNetworks(await inspected(name, runner, "network", ids));
+      const networks = readNetworks(await inspectAsJson(name, runner, "network", ids));
       return byName(await Promise.all(networks.map((network) => withGateway(network, runner))));
     }),
   };
@@ -118,7 +118,7 @@ async function withGateway(network: Network, runner: Runner): Promise<Network> {
  * Creates a session for the local machine. Docker commands in the session go to whichever engine
  * the local `docker` CLI is configured for, which may be remote.
  */
-export const here = (containers?: readonly string[]): HostSession =>
+export const localHostSession = (containers?: readonly string[]): HostSession =>
   openSession("this host", runHere, { containers, local: true });
 
 const runHere: Runner = (command, timeoutMs, signal, input) => {
@@ -132,7 +132,7 @@ const runHere: Runner = (command, timeoutMs, signal, input) => {
 };
 
 export async function engineAnswers(): Promise<boolean> {
-  const version = await here().runOrUndefined([
+  const version = await localHostSession().runOrUndefined([
     "docker",
     "version",
     "--format",
@@ -145,7 +145,7 @@ export async function engineAnswers(): Promise<boolean> {
  * Returns the `docker inspect` JSON of the requested objects, leaving out objects that do not
  * exist. Throws a ProbeError if the engine fails to respond.
  */
-export function inspected(
+export function inspectAsJson(
   name: string,
   run: (command: readonly string[], timeoutMs: number) => Promise<string>,
   kind: ObjectKind,
@@ -176,7 +176,7 @@ function once<T>(make: () => Promise<T>): () => Promise<T> {
  * Wraps host sessions so that `signal` aborts the commands started with `runOrUndefined` or
  * `outcome`.
  */
-export const bounded =
+export const sessionsWithAbortSignal =
   (all: HostSessions, signal: AbortSignal): HostSessions =>
   (name) => {
     const session = all(name);

@@ -1,4 +1,4 @@
-import { word } from "../../components/lib/util/quote.ts";
+import { quoteIfNeeded } from "../../components/lib/util/quote.ts";
 
 /**
  * Shell code that is safe to paste, because all values in the code are quoted. Only this module can
@@ -36,7 +36,7 @@ const isPlaced = (words: ShellWords): boolean => isShell(words) && words.isPlace
 
 function codeOf(words: ShellWords): string {
   if (isShell(words)) return String(words);
-  return typeof words === "object" ? words.map(codeOf).join(" ") : word(String(words));
+  return typeof words === "object" ? words.map(codeOf).join(" ") : quoteIfNeeded(String(words));
 }
 
 /**
@@ -65,13 +65,13 @@ export const operands = (...names: readonly string[]): readonly string[] =>
  * the local machine, where `on` is undefined.
  */
 export const runOn = (on: string | undefined, command: Shell): Shell =>
-  on === undefined ? command : placed(sh`on ${on}: ${command}`);
+  on === undefined ? command : markAsPlaced(sh`on ${on}: ${command}`);
 
 /**
  * Marks a command as needing no `on HOST:` prefix, because the command already names its host or
  * must run in this checkout.
  */
-export const placed = (command: Shell): Shell => new Shell(String(command), true);
+export const markAsPlaced = (command: Shell): Shell => new Shell(String(command), true);
 
 /**
  * Removes the single-quoted parts of shell code, so that a search for shell syntax such as `&&`

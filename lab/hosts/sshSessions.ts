@@ -3,7 +3,7 @@ import type { HostAccess } from "../../stacks/settings/access.ts";
 import { LabError } from "./errors.ts";
 import { runOverSsh } from "./overSsh.ts";
 import type { HostSessions } from "./session.ts";
-import { here, type LookOptions, openSession, type Runner } from "./sessions.ts";
+import { type HostSessionOptions, localHostSession, openSession, type Runner } from "./sessions.ts";
 
 /**
  * Creates the sessions for an environment: one session for the local machine, and one SSH session
@@ -11,13 +11,13 @@ import { here, type LookOptions, openSession, type Runner } from "./sessions.ts"
  */
 export function hostSessions(
   hosts: Readonly<Record<string, HostAccess>> = {},
-  options: Pick<LookOptions, "containers"> = {},
+  options: Pick<HostSessionOptions, "containers"> = {},
 ): HostSessions {
-  const localSession = here(options.containers);
+  const localSession = localHostSession(options.containers);
   const known = Object.fromEntries(
     Object.entries(hosts).map(([name, access]) => [
       name,
-      openSession(name, overSsh(access), options),
+      openSession(name, sshRunner(access), options),
     ]),
   );
   return (name) => (name === undefined ? localSession : hostNamed(known, name));
@@ -28,7 +28,7 @@ export function hostNamed<T>(hosts: Readonly<Record<string, T>>, name: string): 
   throw new LabError(`there is no host ${name} in this environment`);
 }
 
-export const overSsh =
+export const sshRunner =
   (access: HostAccess): Runner =>
   (command, timeoutMs, signal, input) =>
     runOverSsh(access, scriptOf(command, input), {

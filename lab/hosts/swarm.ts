@@ -5,7 +5,7 @@ import { errorTail } from "../../components/lib/util/run.ts";
 import { ProbeError } from "./probeError.ts";
 import { readJson } from "./readJson.ts";
 import type { HostSession, HostSessions } from "./session.ts";
-import { inspected } from "./sessions.ts";
+import { inspectAsJson } from "./sessions.ts";
 
 export interface SwarmNode {
   readonly id: string;
@@ -228,7 +228,12 @@ export async function swarmTasks(
     });
   // Managers can delete the old tasks of a failing service at any moment, so use an inspection that
   // tolerates listed tasks that no longer exist.
-  const printed = await inspected("the manager", session.run, "task", listed.match(/\w+/g) ?? []);
+  const printed = await inspectAsJson(
+    "the manager",
+    session.run,
+    "task",
+    listed.match(/\w+/g) ?? [],
+  );
   const all = readJson(z.array(Task), printed, "docker inspect --type task");
   const ended = all
     .filter((task) => !isWanted(task))

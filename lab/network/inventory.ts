@@ -1,7 +1,7 @@
 import type { HostShell } from "../../components/host-script/hostShell.ts";
 import type { Finding } from "../hosts/finding.ts";
 import type { ObservedHost } from "../hosts/session.ts";
-import { here } from "../hosts/sessions.ts";
+import { localHostSession } from "../hosts/sessions.ts";
 
 // Defines everything that lab/network needs from its caller. The code in lab/network traces, probes
 // and captures packets, and does not depend on labs, settings or the Pulumi state.
@@ -71,7 +71,7 @@ export interface NamespaceBehind {
  * Returns an inventory of only the local host, for diagnosing containers without an environment.
  */
 export function localInventory(): Inventory {
-  const host = { name: "this host", on: undefined, session: here() };
+  const host = { name: "this host", on: undefined, session: localHostSession() };
   return {
     here: host,
     hosts: [host],

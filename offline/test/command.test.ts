@@ -11,8 +11,8 @@ import { type SshServer, startSshServer } from "../../test/support/hosts/sshServ
 import { uniqueName } from "../../test/support/workshop.ts";
 import { runOrUndefined } from "../../toolchain/run.ts";
 import { VERSIONS } from "../../toolchain/versions.ts";
-import { declared, type Schema, specified } from "./commandShape.ts";
-import { bringProvider, type TestedProvider } from "./harness.ts";
+import { type Schema, shapeFromSchema, shapeFromSdk } from "./commandShape.ts";
+import { installTestedProvider, type TestedProvider } from "./harness.ts";
 
 /** An IP address that is reserved for documentation (RFC 5737), so no real host has it. */
 const NOBODY = "192.0.2.1";
@@ -28,7 +28,7 @@ describe("the command provider", function () {
 
   before(async function () {
     this.timeout(600_000);
-    provider = await bringProvider("command", container);
+    provider = await installTestedProvider("command", container);
     server = await startSshServer(container, work, password);
   });
 
@@ -78,19 +78,22 @@ describe("the command provider", function () {
       it(`${token} has the SDK's names, types and optionality for inputs and outputs`, () => {
         const spec = schema.resources[token];
         assert.deepEqual(
-          specified(spec?.inputProperties, spec?.requiredInputs),
-          declared(file, `${name}Args`),
+          shapeFromSchema(spec?.inputProperties, spec?.requiredInputs),
+          shapeFromSdk(file, `${name}Args`),
         );
-        assert.deepEqual(specified(spec?.properties, spec?.required), declared(file, name));
+        assert.deepEqual(
+          shapeFromSchema(spec?.properties, spec?.required),
+          shapeFromSdk(file, name),
+        );
       });
     }
 
     for (const name of ["Connection", "ProxyConnection"] as const) {
       it(`command:remote:${name} has the SDK's names, types, optionality and defaults`, () => {
         const spec = schema.types[`command:remote:${name}`];
-        const shape = specified(spec?.properties, spec?.required);
-        assert.deepEqual(shape, declared("types/input.d.ts", `${name}Args`));
-        assert.deepEqual(shape, declared("types/output.d.ts", name));
+        const shape = shapeFromSchema(spec?.properties, spec?.required);
+        assert.deepEqual(shape, shapeFromSdk("types/input.d.ts", `${name}Args`));
+        assert.deepEqual(shape, shapeFromSdk("types/output.d.ts", name));
 
         const { connectionArgsProvideDefaults, proxyConnectionArgsProvideDefaults } =
           types.input.remote;
@@ -117,16 +120,16 @@ describe("the command provider", function () {
       const spec = schema.functions["command:local:run"];
       const { inputs, outputs } = spec ?? {};
       assert.deepEqual(
-        specified(inputs?.properties, inputs?.required),
-        declared("local/run.d.ts", "RunArgs"),
+        shapeFromSchema(inputs?.properties, inputs?.required),
+        shapeFromSdk("local/run.d.ts", "RunArgs"),
       );
       assert.deepEqual(
-        specified(inputs?.properties, inputs?.required),
-        declared("local/run.d.ts", "RunOutputArgs"),
+        shapeFromSchema(inputs?.properties, inputs?.required),
+        shapeFromSdk("local/run.d.ts", "RunOutputArgs"),
       );
       assert.deepEqual(
-        specified(outputs?.properties, outputs?.required),
-        declared("local/run.d.ts", "RunResult"),
+        shapeFromSchema(outputs?.properties, outputs?.required),
+        shapeFromSdk("local/run.d.ts", "RunResult"),
       );
     });
 

@@ -48,7 +48,10 @@ type Shape = readonly (readonly [name: string, type: string])[];
 const sorted = (shape: [string, string][]): Shape => shape.sort(([a], [b]) => (a < b ? -1 : 1));
 
 /** Converts properties from the provider's schema to a `Shape`. */
-export function specified(properties: Properties = {}, required: readonly string[] = []): Shape {
+export function shapeFromSchema(
+  properties: Properties = {},
+  required: readonly string[] = [],
+): Shape {
   const entries = Object.entries(properties);
   return sorted(
     entries.map(([name, property]) => [
@@ -78,7 +81,7 @@ function specifiedType({ type, $ref, items, additionalProperties }: Property): s
 }
 
 /** Reads the `Shape` of the interface or class `name` from a declaration file of the SDK. */
-export function declared(file: string, name: string): Shape {
+export function shapeFromSdk(file: string, name: string): Shape {
   const source = ts.createSourceFile(
     file,
     readFileSync(join(SDK, file), "utf8"),

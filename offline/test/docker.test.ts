@@ -12,8 +12,8 @@ import { uniqueName } from "../../test/support/workshop.ts";
 import { engineHost } from "../../toolchain/engine.ts";
 import { runOrUndefined } from "../../toolchain/run.ts";
 import { VERSIONS } from "../../toolchain/versions.ts";
-import { conforms, declared, type Schema, specified } from "./dockerShape.ts";
-import { bringProvider, type TestedProvider } from "./harness.ts";
+import { assertMatchesSdk, type Schema, shapeFromSchema, shapeFromSdk } from "./dockerShape.ts";
+import { installTestedProvider, type TestedProvider } from "./harness.ts";
 
 describe("the docker provider", function () {
   this.timeout(120_000);
@@ -26,7 +26,7 @@ describe("the docker provider", function () {
 
   before(async function () {
     this.timeout(900_000);
-    provider = await bringProvider("docker", prefix);
+    provider = await installTestedProvider("docker", prefix);
     await makeImage(work, image);
   });
 
@@ -66,24 +66,24 @@ describe("the docker provider", function () {
       it(`${name} has only properties that the SDK declares, with the same types`, () => {
         const module = name.charAt(0).toLowerCase() + name.slice(1);
         const spec = schema.resources[`docker:index/${module}:${name}`];
-        conforms(
-          specified(schema, spec?.inputProperties, spec?.requiredInputs),
-          declared(`${module}.d.ts`, `${name}Args`, "types/input.d.ts"),
+        assertMatchesSdk(
+          shapeFromSchema(schema, spec?.inputProperties, spec?.requiredInputs),
+          shapeFromSdk(`${module}.d.ts`, `${name}Args`, "types/input.d.ts"),
         );
-        conforms(
+        assertMatchesSdk(
           // The schema uses one type for a nested value in both inputs and outputs, so compare
           // optionality only for top-level outputs.
-          specified(schema, spec?.properties, spec?.required),
-          declared(`${module}.d.ts`, name, "types/output.d.ts"),
+          shapeFromSchema(schema, spec?.properties, spec?.required),
+          shapeFromSdk(`${module}.d.ts`, name, "types/output.d.ts"),
           (key) => !key.includes("."),
         );
       });
     }
 
     it("Provider has only properties that the SDK declares, with the same types", () => {
-      conforms(
-        specified(schema, schema.provider.inputProperties),
-        declared("provider.d.ts", "ProviderArgs", "types/input.d.ts"),
+      assertMatchesSdk(
+        shapeFromSchema(schema, schema.provider.inputProperties),
+        shapeFromSdk("provider.d.ts", "ProviderArgs", "types/input.d.ts"),
       );
     });
 
@@ -91,13 +91,13 @@ describe("the docker provider", function () {
       it(`${name} has only properties that the SDK declares, with the same types`, () => {
         const { inputs, outputs } = schema.functions[`docker:index/${name}:${name}`] ?? {};
         const type = name.charAt(0).toUpperCase() + name.slice(1);
-        conforms(
-          specified(schema, inputs?.properties, inputs?.required),
-          declared(`${name}.d.ts`, `${type}Args`, "types/input.d.ts"),
+        assertMatchesSdk(
+          shapeFromSchema(schema, inputs?.properties, inputs?.required),
+          shapeFromSdk(`${name}.d.ts`, `${type}Args`, "types/input.d.ts"),
         );
-        conforms(
-          specified(schema, outputs?.properties, outputs?.required),
-          declared(`${name}.d.ts`, `${type}Result`, "types/output.d.ts"),
+        assertMatchesSdk(
+          shapeFromSchema(schema, outputs?.properties, outputs?.required),
+          shapeFromSdk(`${name}.d.ts`, `${type}Result`, "types/output.d.ts"),
           (key) => !key.includes("."),
         );
       });
@@ -440,7 +440,7 @@ describe("the docker provider built from source", function () {
   this.timeout(900_000);
   let provider: TestedProvider;
   before(async () => {
-    provider = await bringProvider("docker", uniqueName("dockernet-docker"), true);
+    provider = await installTestedProvider("docker", uniqueName("dockernet-docker"), true);
   });
   after(() => provider.close());
 

@@ -48,7 +48,7 @@ type Shape = ReadonlyMap<string, { readonly type: string; readonly optional: boo
  * Asserts that the SDK (`theirs`) declares every property of the provider (`ours`) with the same
  * type. Optionality must also match for the paths that `comparesOptional` selects.
  */
-export function conforms(
+export function assertMatchesSdk(
   ours: Shape,
   theirs: Shape,
   comparesOptional: (key: string) => boolean = () => true,
@@ -66,7 +66,7 @@ export function conforms(
 }
 
 /** Converts properties from the provider's schema to a `Shape`. */
-export function specified(
+export function shapeFromSchema(
   schema: Schema,
   properties: Properties = {},
   required: readonly string[] = [],
@@ -76,7 +76,9 @@ export function specified(
     const { type, nested } = specifiedType(property);
     shape.set(name, { type, optional: !required.includes(name) });
     const inner = nested && schema.types[nested];
-    for (const [key, value] of inner ? specified(schema, inner.properties, inner.required) : []) {
+    for (const [key, value] of inner
+      ? shapeFromSchema(schema, inner.properties, inner.required)
+      : []) {
       shape.set(`${name}${type.endsWith("[]") ? "[]" : ""}.${key}`, value);
     }
   }
@@ -100,7 +102,7 @@ function specifiedType({ type = "", $ref, items, additionalProperties }: Propert
  * Reads the `Shape` of the interface or class `name` from a declaration file of the SDK. The types
  * of nested values are read from `nestedFile`.
  */
-export function declared(file: string, name: string, nestedFile: string): Shape {
+export function shapeFromSdk(file: string, name: string, nestedFile: string): Shape {
   const source = ts.createSourceFile(
     file,
     readFileSync(join(SDK, file), "utf8"),
@@ -117,7 +119,7 @@ export function declared(file: string, name: string, nestedFile: string): Shape 
       const property = member.name.getText();
       const { type, nested, optional } = declaredType(member.type);
       shape.set(property, { type, optional: optional || member.questionToken !== undefined });
-      for (const [key, value] of nested ? declared(nestedFile, nested, nestedFile) : []) {
+      for (const [key, value] of nested ? shapeFromSdk(nestedFile, nested, nestedFile) : []) {
         shape.set(`${property}${type.endsWith("[]") ? "[]" : ""}.${key}`, value);
       }
     }

@@ -28,7 +28,7 @@ export interface TestedProvider {
  * uses, official or stand-in, so that the same tests cover both. With `fromSource`, the stand-in is
  * always used.
  */
-export async function bringProvider(
+export async function installTestedProvider(
   name: "docker" | "command",
   scratch: string,
   fromSource = false,

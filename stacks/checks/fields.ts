@@ -10,10 +10,10 @@ export const InContainer = z.strictObject({ container: z.string(), on });
  * A container in whose network namespace a probe runs. If the container shares the network
  * namespace of another container on the same host, `owner` names that other container.
  */
-export const Probed = InContainer.extend({
+export const ProbedContainer = InContainer.extend({
   owner: z.strictObject({ container: z.string() }).optional(),
 });
-export type Probed = z.infer<typeof Probed>;
+export type ProbedContainer = z.infer<typeof ProbedContainer>;
 
 /**
  * Maps each host name to the id of the image that the probes' temporary containers run on that

@@ -9,7 +9,12 @@ export const GREETING =
 const VISITS = 200;
 
 /** Returns a check that the hit counter counts every request sent to a published port. */
-export function counts(id: string, through: string, address: string, port: number): LabCheck {
+export function hitCountCheck(
+  id: string,
+  through: string,
+  address: string,
+  port: number,
+): LabCheck {
   const title = `${VISITS} concurrent visits through ${through} raise the hit count by exactly ${VISITS}`;
   return { id, title, kind: "counts", to: { address }, port, requests: VISITS };
 }

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { InContainer, on, Probed, ProbeImages, Source, Target } from "./fields.ts";
+import { InContainer, on, ProbedContainer, ProbeImages, Source, Target } from "./fields.ts";
 
 const kind = <K extends string, F extends z.ZodRawShape>(name: K, fields: F) =>
   z.strictObject({
@@ -200,9 +200,9 @@ export const Check = z.discriminatedUnion("kind", [
     members: z.record(z.string(), z.string()),
   }),
   kind("reach", {
-    from: Probed,
+    from: ProbedContainer,
     /** The connection's target: a container, or an address or DNS name from the user's settings. */
-    to: z.union([Probed, z.strictObject({ address: z.string() })]),
+    to: z.union([ProbedContainer, z.strictObject({ address: z.string() })]),
     port: z.int(),
     expect: z.enum(["open", "blocked"]),
     /** The DNS name that programs in the sending container use for the target container. */

@@ -31,7 +31,7 @@ export function ping(id: string, title: string, from: From, to: To, size: PingSi
 }
 
 /** Returns a check that a ping gets no reply. */
-export function silence(id: string, title: string, from: From, to: To): LabCheck {
+export function noPingReplyCheck(id: string, title: string, from: From, to: To): LabCheck {
   return { id, title, kind: "ping", from: source(from), to: container(to), expect: "silence" };
 }
 
@@ -47,7 +47,7 @@ export function tcp(
 }
 
 /** Returns a check that the body of an HTTP response matches the regular expression `expect`. */
-export function page(
+export function httpBodyCheck(
   id: string,
   title: string,
   from: From,
@@ -59,7 +59,7 @@ export function page(
 }
 
 /** Returns a check that a DNS name resolves to the address of the container `expect`. */
-export function knows(
+export function resolvesCheck(
   id: string,
   title: string,
   from: In | string,
@@ -69,7 +69,12 @@ export function knows(
   return { id, title, kind: "dns", from: container(from), name, expect: container(expect) };
 }
 
-export function knowsNot(id: string, title: string, from: string, name: string): LabCheck {
+export function doesNotResolveCheck(
+  id: string,
+  title: string,
+  from: string,
+  name: string,
+): LabCheck {
   return { id, title, kind: "dns", from: { container: from }, name, expect: "unknown" };
 }
 
@@ -91,7 +96,12 @@ export function driver(id: string, title: string, at: In | string, expect: strin
 }
 
 /** Returns a check that a container has a separate network namespace (`own`) or uses the host's. */
-export function stack(id: string, title: string, name: string, expect: "own" | "host"): LabCheck {
+export function networkNamespaceCheck(
+  id: string,
+  title: string,
+  name: string,
+  expect: "own" | "host",
+): LabCheck {
   return { id, title, kind: "stack", at: { container: name }, expect };
 }
 
@@ -109,7 +119,13 @@ export function interfaces(
 }
 
 /** Returns a check that an interface is up and has the address `expect`. */
-export function up(id: string, title: string, at: From, name: string, expect: string): LabCheck {
+export function interfaceUpCheck(
+  id: string,
+  title: string,
+  at: From,
+  name: string,
+  expect: string,
+): LabCheck {
   return {
     id,
     title,
@@ -121,7 +137,7 @@ export function up(id: string, title: string, at: From, name: string, expect: st
 }
 
 /** Returns a check that no interface with the given name exists. */
-export function absent(id: string, title: string, at: From, name: string): LabCheck {
+export function interfaceAbsentCheck(id: string, title: string, at: From, name: string): LabCheck {
   return {
     id,
     title,

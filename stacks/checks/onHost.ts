@@ -7,7 +7,7 @@ import type { LabCheck } from "./schema.ts";
  * checks as if the lab ran on the workstation, so the real host is filled in afterwards. An
  * endpoint that already names a host is left unchanged.
  */
-export function checkOn(on: HostName, check: LabCheck): LabCheck {
+export function placeCheckOnHost(on: HostName, check: LabCheck): LabCheck {
   if (on === undefined) return check;
   const moved = {
     ...("container" in check && { on }),

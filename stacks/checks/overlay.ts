@@ -1,4 +1,4 @@
-import { driver, ping, silence } from "./lines.ts";
+import { driver, noPingReplyCheck, ping } from "./lines.ts";
 import { type ContainerOnHost, DEMO } from "./overlayNames.ts";
 import type { LabCheck } from "./schema.ts";
 
@@ -58,7 +58,7 @@ const pairChecks = (
 ): LabCheck[] => [
   ...pings(first, second, between),
   ...pings(second, first, between),
-  silence(
+  noPingReplyCheck(
     "9.8-outsider",
     `${outsider} on ${first.on}, which is not on ${DEMO}, does not reach ${second.container}`,
     { container: outsider, on: first.on },

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { hostOf, nodeId, parseNodeId } from "../../components/lib/util/nodeId.ts";
 import { OUTSIDER, overlayContainer } from "../checks/overlayNames.ts";
-import { MOST_HOSTS } from "../settings/fields.ts";
+import { MAX_HOSTS } from "../settings/fields.ts";
 import type { HostRecord, RecordedHost } from "../settings/hostRecord.ts";
 
 // Needed by: Pulumi states written by 1.0.0 and by all 0.1.0 releases. These states have no
@@ -58,7 +58,7 @@ function hostNameOf({ id }: Node): string | undefined {
 
 /** Infers a host's number from the name of the host's overlay container (test12 means number 0). */
 function numberOf(host: string, nodes: readonly Node[]): number | undefined {
-  const numbers = Array.from({ length: MOST_HOSTS }, (_, number) => number);
+  const numbers = Array.from({ length: MAX_HOSTS }, (_, number) => number);
   return numbers.find((number) =>
     nodes.some(({ id }) => id === nodeId("container", overlayContainer(number), host)),
   );

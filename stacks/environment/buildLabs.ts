@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Check } from "../checks/kinds.ts";
-import { checkOn } from "../checks/onHost.ts";
+import { placeCheckOnHost } from "../checks/onHost.ts";
 import { checksOf, type LabOutputs } from "../checks/schema.ts";
 import { buildApp } from "../labs/app/build.ts";
 import { buildBridge } from "../labs/bridge/build.ts";
@@ -15,15 +15,21 @@ import { buildOverlay } from "../labs/overlay/build.ts";
 import { buildPorts } from "../labs/ports/build.ts";
 import { buildSwarm } from "../labs/swarm/build.ts";
 import type { HostAccess } from "../settings/access.ts";
-import { homeOf, hostsOf, isLost, labsOn, usesHosts } from "../settings/placement.ts";
-import { publicAddresses } from "../settings/publicAddresses.ts";
+import {
+  hostsOf,
+  isLabOnGoneHost,
+  labsOn,
+  primaryHostOf,
+  usesHosts,
+} from "../settings/placement.ts";
+import { publicAddressWarnings } from "../settings/publicAddresses.ts";
 import type { Config } from "../settings/resolved.ts";
 import type { TopologyPart } from "../topology/parts.ts";
 import { joinParts, type Topology } from "../topology/topology.ts";
 import type { Directions } from "./directions.ts";
 import { Lab } from "./lab.ts";
 import { accessToAll, isAlive } from "./labHosts.ts";
-import { type SharedResources, share } from "./shared.ts";
+import { createSharedResources, type SharedResources } from "./shared.ts";
 
 type Build<L extends LabName> = (
   lab: Lab,
@@ -51,14 +57,14 @@ interface BuiltLab extends LabOutputs {
 }
 
 function build<L extends LabName>(name: L, config: Config, shared: SharedResources): BuiltLab {
-  const on = homeOf(config, name);
+  const on = primaryHostOf(config, name);
   const lab = new Lab(name, name, shared, shared.siteOf(on));
   const outputs = BUILDS[name](lab, config.settings[name], shared);
   return {
     ...outputs,
     name,
     parts: lab.parts,
-    checks: outputs.checks.map((check) => checkOn(on, check)),
+    checks: outputs.checks.map((check) => placeCheckOnHost(on, check)),
   };
 }
 
@@ -72,7 +78,7 @@ function buildAll(config: Config, shared: SharedResources): BuiltLab[] {
   const multiHost = labs.filter(isMultiHost).map((name) => build(name, config, shared));
   const [overlay] = multiHost.flatMap((each) => each.overlay ?? []);
   const singleHost = labs
-    .filter((name) => !isMultiHost(name) && !isLost(config, name))
+    .filter((name) => !isMultiHost(name) && !isLabOnGoneHost(config, name))
     .map((name) => build(name, config, { ...shared, overlay }));
   return [...multiHost, ...singleHost].sort((a, b) => labs.indexOf(a.name) - labs.indexOf(b.name));
 }
@@ -82,7 +88,7 @@ function buildAll(config: Config, shared: SharedResources): BuiltLab[] {
  * host. Otherwise Pulumi would try to delete the images on a host that no longer exists.
  */
 function keepLostImages(config: Config, shared: SharedResources): void {
-  const placed = config.labs.filter((name) => homeOf(config, name) !== undefined);
+  const placed = config.labs.filter((name) => primaryHostOf(config, name) !== undefined);
   const images = placed.flatMap((name) => describedLab(name).needs.images);
   if (placed.includes("app") && config.settings.app.expect.length > 0) images.push("tiny");
   for (const service of images) {
@@ -100,8 +106,8 @@ export interface Outputs extends Directions {
 
 /** Builds the configured labs and merges their outputs. */
 export function buildLabs(config: Config): Outputs {
-  for (const warning of publicAddresses(config)) pulumi.log.warn(warning);
-  const shared = share(config);
+  for (const warning of publicAddressWarnings(config)) pulumi.log.warn(warning);
+  const shared = createSharedResources(config);
   const built = buildAll(config, shared);
   keepLostImages(config, shared);
   const hosts = usesHosts(config)

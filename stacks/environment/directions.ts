@@ -1,5 +1,5 @@
 import { isAddress, isInside } from "../../components/lib/cidr.ts";
-import { word } from "../../components/lib/util/quote.ts";
+import { quoteIfNeeded } from "../../components/lib/util/quote.ts";
 import { LOOPBACK } from "../../components/lib/util/ranges.ts";
 import { reachableAddress } from "../settings/config.ts";
 import { EVERY_ADDRESS } from "../settings/fields.ts";
@@ -81,5 +81,5 @@ function sshDestination({ ssh: { user, address, port }, jump }: OwnHost): string
   if (jump) args.push("-J", `${jump.user}@${bracketed(jump.address)}:${jump.port}`);
   if (port !== 22) args.push("-p", String(port));
   args.push(`${user}@${address}`);
-  return args.map(word).join(" ");
+  return args.map(quoteIfNeeded).join(" ");
 }

@@ -3,7 +3,7 @@ import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { HostImageArgs } from "../../components/host-image/HostImage.ts";
 import { DEBIAN } from "../../components/packagedImage.ts";
-import { type BuiltImage, tagOf } from "../../components/service-image/builtImage.ts";
+import { type BuiltImage, builtImageTag } from "../../components/service-image/builtImage.ts";
 import { contentHash } from "../../components/service-image/contentHash.ts";
 
 /** The short names of the Docker images that the labs use. */
@@ -78,7 +78,7 @@ export function builtImage(service: ServiceName, origin: ImageOrigin): string | 
   const source = imageSource(service, origin);
   if ("reference" in source) return undefined;
   const { repository, context } = source;
-  return `${repository}:${tagOf({ ...source, context: folderOf(basename(context)) })}`;
+  return `${repository}:${builtImageTag({ ...source, context: folderOf(basename(context)) })}`;
 }
 
 /** Image references that replace the default sources, from the setting `hostImages`. */

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { BridgeNetwork, type BridgeNetworkArgs } from "../../components/BridgeNetwork.ts";
 import { Container, type ContainerArgs } from "../../components/Container.ts";
-import { IN_A_LAB } from "../../components/container/labDefaults.ts";
+import { LAB_CONTAINER_DEFAULTS } from "../../components/container/labDefaults.ts";
 import type { NetworkPlace } from "../../components/container/parts.ts";
 import { isEngineNetwork } from "../../components/lib/util/dockerNames.ts";
 import { objectName, ownerLabels } from "../../components/lib/util/identity.ts";
@@ -73,7 +73,7 @@ export const attachedNames = ({ name, beside }: Network): string[] =>
   beside === undefined ? [name] : [name, beside];
 
 /** The built-in networks of every Docker engine. */
-export const ENGINE = {
+export const BUILT_IN_NETWORKS = {
   bridge: { name: "bridge", networkName: "bridge" },
   none: { name: "none", networkName: "none" },
   host: { name: "host", networkName: "host" },
@@ -247,7 +247,7 @@ export class Lab extends pulumi.ComponentResource {
         ...(address !== undefined && { address }),
         publish: publish && { ...publish, containerPort: listens ?? publish.port },
         labels: this.labels,
-        ...IN_A_LAB,
+        ...LAB_CONTAINER_DEFAULTS,
       },
       pulumi.mergeOptions(options, { dependsOn: previous }),
     );

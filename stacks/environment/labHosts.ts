@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { SshHost } from "../../components/host-script/HostScript.ts";
-import { withoutKey } from "../../components/host-script/sshOptions.ts";
+import { withoutPrivateKey } from "../../components/host-script/sshOptions.ts";
 import { hostAddress } from "../../components/lib/cidr.ts";
 import { gated } from "../../components/lib/pulumi/gated.ts";
 import { type Identity, ownerOf } from "../../components/lib/util/identity.ts";
@@ -49,7 +49,7 @@ const accessTo = ({ ssh: host }: LabHost): pulumi.Output<HostAccess> =>
       host.connection.user,
       host.keyFile,
       host.connection.hostKey,
-      host.jump && withoutKey(host.jump),
+      host.jump && withoutPrivateKey(host.jump),
       host.slowness,
     ])
     .apply(([address, port = 22, user = "root", keyFile, hostKey, jump, slowness = 1]) => ({

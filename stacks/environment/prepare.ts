@@ -4,7 +4,7 @@ import { DockerEngine } from "../../components/docker-engine/DockerEngine.ts";
 import type { Host } from "../../components/host-script/HostScript.ts";
 import { ownerOf } from "../../components/lib/util/identity.ts";
 import { hostEngine, peersOf } from "../settings/hostNeeds.ts";
-import { publishAddressOn, usesThisHost } from "../settings/placement.ts";
+import { publishAddressOn, usesWorkstation } from "../settings/placement.ts";
 import { reservationsOn } from "../settings/reservations.ts";
 import type { Config } from "../settings/resolved.ts";
 import { archiveInput } from "../settings/secrets.ts";
@@ -27,7 +27,7 @@ export interface Prerequisites {
  * Declares the resources that install Docker on the user's hosts where needed, and that reject
  * names, subnets and ports already in use on those hosts or on the workstation.
  */
-export function prepare(config: Config, after: pulumi.Resource[]): Prerequisites {
+export function declarePrerequisites(config: Config, after: pulumi.Resource[]): Prerequisites {
   const engines = new Map<string, DockerEngine>();
   const onHosts = config.hosts.map(ownLabHost).flatMap(({ name, ssh: host }) => {
     // A host marked `gone` may have run labs that have since moved elsewhere. Keep declaring the
@@ -49,7 +49,7 @@ export function prepare(config: Config, after: pulumi.Resource[]): Prerequisites
     return [...installed, reserve(config, name, host, [...after, ...installed])];
   });
   const before = [...after, ...onHosts];
-  const onWorkstation = usesThisHost(config)
+  const onWorkstation = usesWorkstation(config)
     ? [reserve(config, undefined, { kind: "local" }, before)]
     : after;
   return { engines, resources: [...onWorkstation, ...onHosts] };

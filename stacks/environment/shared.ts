@@ -9,7 +9,7 @@ import { imageSource, type ServiceName } from "./images.ts";
 import type { Overlay } from "./lab.ts";
 import type { LabDependencies, LabHost, Site } from "./labDependencies.ts";
 import { type LabHosts, labHosts } from "./labHosts.ts";
-import { prepare } from "./prepare.ts";
+import { declarePrerequisites } from "./prepare.ts";
 import { localSite, remoteSite } from "./sites.ts";
 
 /** The resources and settings that all labs of an environment share. */
@@ -41,12 +41,12 @@ export interface SharedResources
 }
 
 /** Creates the resources that all labs of an environment share. */
-export function share(config: Config): SharedResources {
+export function createSharedResources(config: Config): SharedResources {
   const { identity, images, publishAddress, secret = false, continueFrom } = config;
   const engine = usesLocalEngine(config)
     ? new EngineIdentity("engine", { identity, address: config.engine })
     : undefined;
-  const { engines, resources: reservation } = prepare(config, engine ? [engine] : []);
+  const { engines, resources: reservation } = declarePrerequisites(config, engine ? [engine] : []);
   const declaredImages = new Map<ServiceName, ServiceImage>();
   const imageResource = (service: ServiceName): ServiceImage => {
     const known = declaredImages.get(service);

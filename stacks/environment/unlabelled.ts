@@ -14,7 +14,7 @@ export const namespaceNames = (identity: Identity): readonly [string, string] =>
  * The interface names of the veth pair in the lab `namespaces`. The interfaces are inside the
  * namespaces, so the names cannot collide between environments and need no prefix.
  */
-export const CABLE_ENDS: readonly [string, string] = ["veth-test1", "veth-test2"];
+export const VETH_END_NAMES: readonly [string, string] = ["veth-test1", "veth-test2"];
 
 /** Returns the names of all host interfaces that any lab may create in this environment. */
 export const hostInterfaces = (identity: Identity): string[] =>

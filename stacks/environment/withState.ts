@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { recordedState } from "../../components/lib/pulumi/recorded.ts";
-import { displacementProblem, type StackConfig } from "../settings/displaced.ts";
+import { lostSettingsProblem, type StackConfig } from "../settings/displaced.ts";
 import { fitToState } from "../settings/fitToState.ts";
 import { renameProblem } from "../settings/renamed.ts";
 import type { Config } from "../settings/resolved.ts";
@@ -16,7 +16,7 @@ export async function withState(given: StackConfig): Promise<Config> {
   const state = await recordedState();
   const renamed = renameProblem(given.identity, state);
   refuse(renamed && `${renamed.what}: ${renamed.fix}`);
-  refuse(displacementProblem(given, state));
+  refuse(lostSettingsProblem(given, state));
   return fitToState(given, state);
 }
 

@@ -45,7 +45,7 @@ export interface HostRequirements {
 }
 
 /** The host requirements common to all labs that use a bridge network. */
-export const BRIDGED = { modules: ["veth", "bridge", "br_netfilter"], engine: true };
+export const BRIDGE_LAB_NEEDS = { modules: ["veth", "bridge", "br_netfilter"], engine: true };
 
 /** The default subnet and host port that an environment allocates to one lab. */
 export interface LabAllocation {

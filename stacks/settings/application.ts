@@ -1,18 +1,22 @@
 import { RunError } from "@pulumi/pulumi/errors.js";
 import { ComposeError, findCompose } from "../../components/compose/command.ts";
 import { readMountedFiles } from "../../components/compose/mountedFiles.ts";
-import { type Project, readProject, refuse } from "../../components/compose/readProject.ts";
+import {
+  type Project,
+  readProject,
+  throwIfComposeProblems,
+} from "../../components/compose/readProject.ts";
 import {
   changeProblems,
-  lastUpOf,
   PROJECT_TYPE,
+  previousProjectStateOf,
   recordOf,
 } from "../../components/compose/record.ts";
 import { runningServices } from "../../components/compose/services.ts";
-import { OWN_COMPOSE, PROJECT } from "../../toolchain/environment.ts";
+import { CHECKOUT_COMPOSE, PROJECT } from "../../toolchain/environment.ts";
 import { expectationProblems } from "../labs/app/expectations.ts";
 import { hostOfService } from "../labs/app/networks.ts";
-import { spreadProblems } from "../labs/app/problems.ts";
+import { servicePlacementProblems } from "../labs/app/problems.ts";
 import type { ExistingResource } from "./lastOutputs.ts";
 import { hostsOf, machineOf } from "./placement.ts";
 import type { Config } from "./resolved.ts";
@@ -33,15 +37,17 @@ export function withApplication(config: Config, state: readonly ExistingResource
 
 function checkedProject(config: Config, state: readonly ExistingResource[]): Project {
   const settings = config.settings.app;
-  const command = findCompose([OWN_COMPOSE]);
+  const command = findCompose([CHECKOUT_COMPOSE]);
   if (!command) {
     throw new ComposeError(
       `Docker Compose 2 or newer was not found. Install it: npm run setup -- ${config.identity.stack}`,
     );
   }
   const project = readProject(settings, command, PROJECT);
-  refuse(spreadProblems(project, settings, config.labs.includes("swarm")));
-  refuse(expectationProblems(project.model, settings.expect));
+  throwIfComposeProblems(
+    servicePlacementProblems(project, settings, config.labs.includes("swarm")),
+  );
+  throwIfComposeProblems(expectationProblems(project.model, settings.expect));
 
   const services = runningServices(project.model).map(([name]) => name);
   for (const host of hostsOf(config, "app") ?? []) {
@@ -58,6 +64,8 @@ function checkedProject(config: Config, state: readonly ExistingResource[]): Pro
     return { host, machine: host && machineOf(config, host) };
   };
   const urns = state.filter(({ type }) => type === PROJECT_TYPE).map(({ urn }) => urn);
-  refuse(changeProblems(project, recordOf(project, placeOf), lastUpOf(urns, state)));
+  throwIfComposeProblems(
+    changeProblems(project, recordOf(project, placeOf), previousProjectStateOf(urns, state)),
+  );
   return project;
 }

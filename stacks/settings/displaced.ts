@@ -24,7 +24,7 @@ const reliesOnDefaults = ({ given }: StackConfig): boolean => !given.includes("l
  * Returns an error message if the settings file may be lost and the default settings would delete
  * parts of a running environment. Returns undefined otherwise.
  */
-export function displacementProblem(
+export function lostSettingsProblem(
   config: StackConfig,
   state: readonly ExistingResource[],
 ): string | undefined {

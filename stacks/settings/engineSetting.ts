@@ -1,5 +1,5 @@
 import { existsSync, realpathSync } from "node:fs";
-import { word } from "../../components/lib/util/quote.ts";
+import { quoteIfNeeded } from "../../components/lib/util/quote.ts";
 
 /**
  * Returns an error message if the Docker provider's settings select a different engine from
@@ -12,10 +12,10 @@ export function engineSettingProblem(
 ): string | undefined {
   const { "docker:host": host = engine, "docker:context": context = "default" } = settings;
   if (canonicalAddress(host) !== canonicalAddress(engine)) {
-    return `docker:host: expected ${engine}, the engine of DOCKER_HOST, got ${host}; set DOCKER_HOST=${word(host)}, or npx pulumi config rm docker:host`;
+    return `docker:host: expected ${engine}, the engine of DOCKER_HOST, got ${host}; set DOCKER_HOST=${quoteIfNeeded(host)}, or npx pulumi config rm docker:host`;
   }
   if (context === "default") return undefined;
-  return `docker:context: expected no context, got ${context}; run npx pulumi config rm docker:context, then docker context use ${word(context)}`;
+  return `docker:context: expected no context, got ${context}; run npx pulumi config rm docker:context, then docker context use ${quoteIfNeeded(context)}`;
 }
 
 /**

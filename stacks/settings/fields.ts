@@ -13,13 +13,13 @@ import { LOOPBACK, reservedProblem } from "../../components/lib/util/ranges.ts";
 import { expected } from "./words.ts";
 
 /** The maximum number of hosts in an environment, whether practice nodes or the user's hosts. */
-export const MOST_HOSTS = 7;
+export const MAX_HOSTS = 7;
 /** The wildcard address, which listens on all of a host's IPv4 addresses. */
 export const EVERY_ADDRESS = "0.0.0.0";
 /** The host name that stands for the workstation in the settings. */
 export const LOCAL = "local";
 
-export const block = (least: number, most: number) =>
+export const subnetSchema = (least: number, most: number) =>
   z.string(expected("an IPv4 subnet such as 172.20.8.0/24")).superRefine((value, context) => {
     try {
       const { subnetMask: prefix } = parseCidr(value);
@@ -41,7 +41,7 @@ export const block = (least: number, most: number) =>
 export const hostAddressProblem = (address: string): string | undefined =>
   isAddress(address) && !isInside(LOOPBACK, address) ? reservedProblem(address) : undefined;
 
-export const usable =
+export const addressRefinement =
   (problemOf: (address: string) => string | undefined) =>
   (address: string, context: z.RefinementCtx) => {
     const problem = problemOf(address);
@@ -53,7 +53,7 @@ export const usable =
  * addresses for the bridge and a few containers.
  */
 export const network = {
-  subnet: block(8, 28).optional().describe("Subnet of the lab's network"),
+  subnet: subnetSchema(8, 28).optional().describe("Subnet of the lab's network"),
   gateway: z
     .ipv4(expected("an IPv4 address"))
     .optional()
@@ -88,7 +88,7 @@ export const port = z
 
 const addressWithPrefix = z.string(expected("an IPv4 address with prefix length"));
 
-export const cable = z
+export const vethAddressesSchema = z
   .tuple([addressWithPrefix, addressWithPrefix], expected("two IPv4 addresses with prefix length"))
   .superRefine((addresses, context) => {
     const problem =
@@ -195,7 +195,7 @@ export const host = z.strictObject({
         "an IPv4 address of one of its interfaces (to log in by DNS name, set HostName in sshConfig)",
       ),
     )
-    .superRefine(usable(hostAddressProblem))
+    .superRefine(addressRefinement(hostAddressProblem))
     .describe("Address at which the other hosts reach this host"),
   hostKey: hostKey("host")
     .optional()

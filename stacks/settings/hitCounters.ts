@@ -1,7 +1,7 @@
 import { REDIS } from "../../components/hit-counter/services.ts";
 import { nameIn } from "../../components/lib/util/urn.ts";
 import type { LabSettings } from "../labs/index.ts";
-import { HITS } from "../labs/swarm/description.ts";
+import { HITS_VOLUME } from "../labs/swarm/description.ts";
 import type { ExistingResource } from "./lastOutputs.ts";
 import { isCounterAcrossHosts, type Labs } from "./placement.ts";
 
@@ -58,12 +58,12 @@ export function swarmCounterProblem(
   if (successor === undefined || !state.some(isOfSwarmCounter)) return undefined;
   const keep = successor === "counter" ? "remove counter.redisHost" : "set swarm.services: true";
   return (
-    `swarm.services: the lab ${successor} would replace the swarm's own hit counter, and the volume ${HITS} would be deleted. ` +
+    `swarm.services: the lab ${successor} would replace the swarm's own hit counter, and the volume ${HITS_VOLUME} would be deleted. ` +
     `Set swarm.services: false to delete that counter, or ${keep} to keep it`
   );
 }
 
 function isOfSwarmCounter({ type, urn }: ExistingResource): boolean {
-  if (type === "docker:index/volume:Volume") return nameIn(urn) === HITS;
+  if (type === "docker:index/volume:Volume") return nameIn(urn) === HITS_VOLUME;
   return type === "dockernet:index:SwarmService" && nameIn(urn) === REDIS.host;
 }

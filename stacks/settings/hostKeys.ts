@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { word } from "../../components/lib/util/quote.ts";
-import { pathOf, SSH_MS, type SshConfig } from "./sshConfig.ts";
-import { fileProblem, isRegular } from "./userFile.ts";
+import { quoteIfNeeded } from "../../components/lib/util/quote.ts";
+import { pathOf, SSH_TOOL_TIMEOUT_MS, type SshConfig } from "./sshConfig.ts";
+import { fileProblem, isRegularFile } from "./userFile.ts";
 
 const DEFAULT_PORT = 22;
 /**
@@ -54,7 +54,7 @@ export function knownHostKey(
     .map(({ complaint }) => (complaint ? ` (${JSON.stringify(complaint)})` : ""))
     .join("");
   throw new Error(
-    `${setting}: expected one ed25519 host key of ${name} in known_hosts, got ${keys.length}${complaints}; set ${setting} to what ssh-keyscan -t ed25519 -p ${port} ${word(address)} shows, after verifying it on that host: cat /etc/ssh/ssh_host_ed25519_key.pub`,
+    `${setting}: expected one ed25519 host key of ${name} in known_hosts, got ${keys.length}${complaints}; set ${setting} to what ssh-keyscan -t ed25519 -p ${port} ${quoteIfNeeded(address)} shows, after verifying it on that host: cat /etc/ssh/ssh_host_ed25519_key.pub`,
   );
 }
 
@@ -81,7 +81,7 @@ function search(name: string, file: string): Search {
   const args = ["-F", name.toLowerCase(), "-f", file];
   const { error, stdout, stderr } = spawnSync("ssh-keygen", args, {
     encoding: "utf8",
-    timeout: SSH_MS,
+    timeout: SSH_TOOL_TIMEOUT_MS,
   });
   if (error) throw new Error(`cannot search ${file} for the host key of ${name}: ${error.message}`);
   return { lines: stdout.split("\n"), complaint: /.+/.exec(stderr)?.[0] };
@@ -96,5 +96,5 @@ function filesIn(config: SshConfig, list: string): string[] {
   const runs = words.flatMap((_, from) =>
     words.slice(from).map((_, more) => words.slice(from, from + more + 1)),
   );
-  return runs.map((run) => pathOf(config, run.join(" "))).filter(isRegular);
+  return runs.map((run) => pathOf(config, run.join(" "))).filter(isRegularFile);
 }

@@ -1,4 +1,4 @@
-import { MOST_HOSTS } from "./fields.ts";
+import { MAX_HOSTS } from "./fields.ts";
 import type { HostRecord } from "./hostRecord.ts";
 import type { OwnHost } from "./hosts.ts";
 import type { Config } from "./resolved.ts";
@@ -7,7 +7,7 @@ import type { Config } from "./resolved.ts";
 // swarm's managers. Known hosts therefore keep the order recorded in the Pulumi state, and the
 // order in the setting `hosts` applies only to new hosts.
 
-const NUMBERS = Array.from({ length: MOST_HOSTS }, (_, number) => number);
+const NUMBERS = Array.from({ length: MAX_HOSTS }, (_, number) => number);
 
 /**
  * Returns the hosts in the order of the previous update, each with its recorded number. New hosts

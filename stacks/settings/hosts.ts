@@ -1,13 +1,13 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { JumpHost } from "../../components/host-script/HostScript.ts";
-import { withoutKey } from "../../components/host-script/sshOptions.ts";
+import { withoutPrivateKey } from "../../components/host-script/sshOptions.ts";
 import { printable } from "../../toolchain/printable.ts";
 import type { HostAccess } from "./access.ts";
 import { expectedHostKey, type HostSettings } from "./fields.ts";
 import { knownHostKey, USUAL_FILES } from "./hostKeys.ts";
 import { hostLoginAdvice, type LoginStep } from "./loginAdvice.ts";
 import {
-  inHome,
+  expandHomePath,
   namedJump,
   readJumpConfig,
   readSshConfig,
@@ -65,7 +65,9 @@ export type OwnJump = pulumi.Unwrap<JumpHost>;
 export function ownHost(settings: HostSettings, number = 0): OwnHost {
   const { name, address, sudo, slowness, gone } = settings;
   const config =
-    settings.sshConfig === undefined ? undefined : readSshConfig(inHome(settings.sshConfig), name);
+    settings.sshConfig === undefined
+      ? undefined
+      : readSshConfig(expandHomePath(settings.sshConfig), name);
   refuseUnsupported(config ?? {}, name);
   const ssh = {
     address: config?.hostname?.[0] ?? address,
@@ -108,10 +110,10 @@ function withAdvice<T>(settings: HostSettings, step: LoginStep, run: () => T): T
 }
 
 /** Returns the SSH login that the `lab` command uses for one of the user's hosts. */
-export const accessToOwn = ({ ssh, hostKey, jump, sudo, slowness }: OwnHost): HostAccess => ({
+export const accessToOwnHost = ({ ssh, hostKey, jump, sudo, slowness }: OwnHost): HostAccess => ({
   ...ssh,
   hostKey,
-  ...(jump && { jump: withoutKey(jump) }),
+  ...(jump && { jump: withoutPrivateKey(jump) }),
   sudo,
   ...(slowness !== 1 && { slowness }),
 });
@@ -137,7 +139,7 @@ function jumpHost(
 ): OwnJump | undefined {
   const named = jump?.address === undefined && config ? namedJump(config, host) : undefined;
   if (!jump && !named) return undefined;
-  const jumpConfig = named && readJumpConfig(inHome(sshConfig), named, host);
+  const jumpConfig = named && readJumpConfig(expandHomePath(sshConfig), named, host);
   const address = jump?.address ?? jumpConfig?.hostname?.[0];
   if (address === undefined) {
     throw new Error(

@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { word } from "../../components/lib/util/quote.ts";
+import { quoteIfNeeded } from "../../components/lib/util/quote.ts";
 import { readUserFile } from "./userFile.ts";
 
 /**
@@ -17,14 +17,14 @@ export function keyFileProblem(
     const { code, message } = error as NodeJS.ErrnoException;
     return { what: code === "ENOENT" ? `${path} does not exist` : message, fix: chooseAnotherKey };
   }
-  if (isPublic(key))
+  if (isPublicKey(key))
     return {
       what: `${path} is a public key`,
       fix: `use the private key, usually ${path.replace(/\.pub$/, "")}`,
     };
-  if (isLocked(key)) {
+  if (hasPassphrase(key)) {
     const fix =
-      `load the key into an ssh agent (ssh-add ${word(path)}) and leave keyFile out, ` +
+      `load the key into an ssh agent (ssh-add ${quoteIfNeeded(path)}) and leave keyFile out, ` +
       "or use a key without a passphrase";
     return { what: `${path} is protected by a passphrase`, fix };
   }
@@ -33,19 +33,19 @@ export function keyFileProblem(
   // failed.
   if (uid === process.getuid?.() && (mode & 0o077) !== 0) {
     const what = `${path} is accessible to other users (mode ${(mode & 0o777).toString(8).padStart(4, "0")})`;
-    return { what, fix: `chmod 600 ${word(path)}` };
+    return { what, fix: `chmod 600 ${quoteIfNeeded(path)}` };
   }
   return undefined;
 }
 
-export const isPublic = (key: string): boolean =>
+export const isPublicKey = (key: string): boolean =>
   /^(ssh-|ecdsa-|sk-|-----BEGIN PUBLIC KEY)/.test(key);
 
 /**
  * True if a private key is protected by a passphrase. An unencrypted key in OpenSSH's format starts
  * with the cipher name `none` (see PROTOCOL.key); an encrypted PEM key has a header that says so.
  */
-export function isLocked(key: string): boolean {
+export function hasPassphrase(key: string): boolean {
   const body = /-----BEGIN OPENSSH PRIVATE KEY-----([^-]+)/.exec(key)?.[1];
   if (body === undefined) return /^Proc-Type: 4,ENCRYPTED|BEGIN ENCRYPTED PRIVATE KEY/m.test(key);
   return !Buffer.from(body, "base64")

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import type { HostSettings } from "./fields.ts";
 import { keyFileProblem } from "./keyFile.ts";
-import { inHome, pathOf, readSshConfig, sshDefaults } from "./sshConfig.ts";
+import { expandHomePath, pathOf, readSshConfig, sshDefaults } from "./sshConfig.ts";
 import { readUserFile } from "./userFile.ts";
 import { isInAgent } from "./userKey.ts";
 
@@ -148,7 +148,7 @@ const unusedEntry = (file: string, host: string, values: Values): string =>
  * aliases whose HostName is one of the given hosts.
  */
 function readEntries(file: string, hosts: readonly string[]): Entry[] {
-  const path = inHome(file);
+  const path = expandHomePath(file);
   try {
     const aliases = aliasesOf(hosts, readUserFile(path).toString());
     return [...new Set([...hosts, ...aliases])].map((host) => readEntry(path, host));

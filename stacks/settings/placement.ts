@@ -20,7 +20,7 @@ export const hostsOf = ({ settings }: Labs, lab: LabName): "all" | readonly stri
  * Returns the host on which a single-host lab has its networks and ports. Returns undefined for the
  * workstation, and for a lab that runs on all hosts.
  */
-export function homeOf(config: Labs, lab: LabName): HostName {
+export function primaryHostOf(config: Labs, lab: LabName): HostName {
   const hosts = hostsOf(config, lab);
   return hosts === "all" ? undefined : hosts?.[0];
 }
@@ -49,7 +49,7 @@ export const hasPracticeNodes = (config: Labs & Pick<Config, "hosts">): boolean 
   config.hosts.length === 0 && usesHosts(config);
 
 /** True if a lab or a practice node runs on the workstation. */
-export const usesThisHost = (config: Config): boolean =>
+export const usesWorkstation = (config: Config): boolean =>
   hasPracticeNodes(config) || labsOn(config, undefined).length > 0;
 
 /**
@@ -80,9 +80,9 @@ export function machineOf({ hosts }: Config, host: string): string {
  * True if a single-host lab needs Docker and the lab's host is marked `gone`, so that the lab's
  * containers no longer exist. The program then skips the lab.
  */
-export const isLost = (config: Config, lab: LabName): boolean =>
+export const isLabOnGoneHost = (config: Config, lab: LabName): boolean =>
   describedLab(lab).needs.engine &&
-  config.hosts.some(({ name, gone }) => gone && name === homeOf(config, lab));
+  config.hosts.some(({ name, gone }) => gone && name === primaryHostOf(config, lab));
 
 interface NamedHost {
   readonly name: string;
@@ -97,7 +97,7 @@ export function placementProblems({ labs, settings }: Labs, hosts: readonly Name
   const names = hosts.map(({ name }) => name);
   const unknown: string[] = [];
   for (const lab of labs) {
-    const home = homeOf({ labs, settings }, lab);
+    const home = primaryHostOf({ labs, settings }, lab);
     if (home === undefined || names.includes(home)) continue;
     unknown.push(`${lab}.host: expected ${[LOCAL, ...names].join(", ")}, got ${home.slice(0, 63)}`);
   }

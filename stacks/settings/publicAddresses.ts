@@ -9,7 +9,7 @@ import type { Config } from "./resolved.ts";
  * Returns a one-sentence warning for each setting that uses a public IP address or subnet, and for
  * a swarm port that is left unpublished.
  */
-export function publicAddresses(config: Config): string[] {
+export function publicAddressWarnings(config: Config): string[] {
   const { labs, settings, hosts, publishAddress } = config;
   const reservations = allReservations(config);
   const used = labs.flatMap((lab) =>

@@ -5,7 +5,7 @@ import type { Config } from "./resolved.ts";
  * True if the user has hosts but has not set `hostImages`. The Pulumi state then decides whether
  * images are copied to the hosts.
  */
-export const mayStillCopy = ({ hosts, hostImages }: Config): boolean =>
+export const isImageSourceFromState = ({ hosts, hostImages }: Config): boolean =>
   hosts.length > 0 && Object.keys(hostImages).length === 0;
 
 /**
@@ -17,7 +17,7 @@ export function withRecordedImages<C extends Config>(
   config: C,
   state: readonly ExistingResource[],
 ): C {
-  if (!mayStillCopy(config)) return config;
+  if (!isImageSourceFromState(config)) return config;
   const has = (component: string) =>
     state.some(({ type }) => type === `dockernet:index:${component}`);
   return {

@@ -1,6 +1,6 @@
-import { assignedIn } from "../../components/host-script/scriptText.ts";
+import { parseAssignments } from "../../components/host-script/scriptText.ts";
 import { type Identity, ownerOf } from "../../components/lib/util/identity.ts";
-import { word } from "../../components/lib/util/quote.ts";
+import { quoteIfNeeded } from "../../components/lib/util/quote.ts";
 import type { ExistingResource } from "./lastOutputs.ts";
 
 /**
@@ -9,7 +9,7 @@ import type { ExistingResource } from "./lastOutputs.ts";
  */
 export const recordedOwner = (state: readonly ExistingResource[]): string | undefined =>
   state
-    .map(({ outputs }) => assignedIn(String(outputs?.stdin)).OWNER)
+    .map(({ outputs }) => parseAssignments(String(outputs?.stdin)).OWNER)
     .find((owner) => owner?.includes("/"));
 
 /**
@@ -27,6 +27,6 @@ export function renameProblem(
     what:
       `environment ${ownerOf(identity)}: the stack was renamed, but its objects still belong to ${owner}, ` +
       "so an update would replace all objects and lose their data",
-    fix: `undo the rename: npx pulumi stack rename ${word(owner.replace(/.*\//, ""))} --stack ${identity.stack}`,
+    fix: `undo the rename: npx pulumi stack rename ${quoteIfNeeded(owner.replace(/.*\//, ""))} --stack ${identity.stack}`,
   };
 }

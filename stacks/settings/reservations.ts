@@ -3,7 +3,7 @@ import { type Identity, interfaceName, objectName } from "../../components/lib/u
 import type { HostObjects } from "../labs/describe.ts";
 import { describedLab, LAB_NAMES, type LabName } from "../labs/index.ts";
 import type { HostName } from "../topology/parts.ts";
-import { hasPracticeNodes, homeOf, labsOn } from "./placement.ts";
+import { hasPracticeNodes, labsOn, primaryHostOf } from "./placement.ts";
 import { practiceObjects } from "./practiceNodes.ts";
 import type { Config } from "./resolved.ts";
 
@@ -25,7 +25,7 @@ export function reservationsOn(config: Config, on: HostName): Reservations {
   const { identity, settings, nodes } = config;
   const present = labsOn(config, on);
   const labs = LAB_NAMES.filter((lab) => present.includes(lab));
-  const atHome = labs.filter((lab) => homeOf(config, lab) === on);
+  const atHome = labs.filter((lab) => primaryHostOf(config, lab) === on);
   const reservedBy = (lab: LabName) => describedLab(lab).reserves?.(settings[lab]);
   const hasNodes = on === undefined && hasPracticeNodes(config);
   const objects = labs.map((lab) => describedLab(lab).objects);
@@ -44,7 +44,7 @@ export function reservationsOn(config: Config, on: HostName): Reservations {
 
 /** Returns the reservations of the workstation and of each host that runs a single-host lab. */
 export function allReservations(config: Config): Reservations[] {
-  const homes = config.labs.map((lab) => homeOf(config, lab));
+  const homes = config.labs.map((lab) => primaryHostOf(config, lab));
   const hosts = new Set<HostName>([undefined, ...homes]);
   return [...hosts].map((on) => reservationsOn(config, on));
 }

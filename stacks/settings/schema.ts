@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { describedLab, LAB_NAMES, type LABS, LABS_BY_ROW, type LabName } from "../labs/index.ts";
-import { EVERY_ADDRESS, host, hostAddressProblem, MOST_HOSTS, usable } from "./fields.ts";
+import { addressRefinement, EVERY_ADDRESS, host, hostAddressProblem, MAX_HOSTS } from "./fields.ts";
 import { hostImages } from "./hostImages.ts";
 import { expected, valueProblem } from "./words.ts";
 
@@ -31,7 +31,9 @@ export const Settings = z.strictObject({
   publishAddress: z
     .ipv4(expected("an IPv4 address of this host"))
     .superRefine(
-      usable((address) => (address === EVERY_ADDRESS ? undefined : hostAddressProblem(address))),
+      addressRefinement((address) =>
+        address === EVERY_ADDRESS ? undefined : hostAddressProblem(address),
+      ),
     )
     .default("127.0.0.1")
     .describe(
@@ -47,7 +49,7 @@ export const Settings = z.strictObject({
   ...LAB_SHAPE,
   hosts: z
     .array(host, expected("a list of hosts"))
-    .max(MOST_HOSTS, { error: "expected at most 7 hosts" })
+    .max(MAX_HOSTS, { error: "expected at most 7 hosts" })
     .refine((hosts) => new Set(hosts.map(({ name }) => name)).size === hosts.length, {
       error: "expected each name once",
     })

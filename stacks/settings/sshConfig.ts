@@ -20,7 +20,7 @@ export interface NamedJump {
  * The timeout for ssh, ssh-add and ssh-keygen, in milliseconds. Even reading an SSH configuration
  * can hang, because the configuration may include a pipe or run a command.
  */
-export const SSH_MS = 5_000;
+export const SSH_TOOL_TIMEOUT_MS = 5_000;
 /**
  * The ssh_config keywords that Pulumi's command provider does not support, with the words for the
  * error message. The provider can only connect to an address, and authenticate with a private key
@@ -66,7 +66,7 @@ function evaluate(file: string, name: string): SshConfig {
   const printed = execFileSync("ssh", ["-G", "-F", file, "--", name], {
     encoding: "utf8",
     stdio: ["ignore", "pipe", "pipe"],
-    timeout: SSH_MS,
+    timeout: SSH_TOOL_TIMEOUT_MS,
   });
   const config: Record<string, string[]> = {};
   for (const [, keyword = "", value = ""] of printed.matchAll(/^(\S+) (.*)$/gm)) {
@@ -132,9 +132,9 @@ function settingOf(config: SshConfig, keyword: string): string | undefined {
 export function pathOf(config: SshConfig, path: string): string {
   const { hostname: h, host: n, port: p, user: r } = config;
   const tokens: SshConfig = { "%": ["%"], d: [homedir()], h, n, p, r };
-  return inHome(path.replaceAll(/%(.)/g, (token, letter) => tokens[letter]?.[0] ?? token));
+  return expandHomePath(path.replaceAll(/%(.)/g, (token, letter) => tokens[letter]?.[0] ?? token));
 }
 
 /** Returns an absolute path, with a leading `~` expanded to the home folder, as ssh does. */
-export const inHome = (path: string): string =>
+export const expandHomePath = (path: string): string =>
   resolve(path.replace(/^~(?=\/)/, homedir()).replaceAll('"', ""));

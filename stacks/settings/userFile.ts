@@ -23,5 +23,5 @@ export function fileProblem(path: string, mostKiB: number): string | undefined {
 }
 
 /** True if a regular file exists at the path. */
-export const isRegular = (path: string): boolean =>
+export const isRegularFile = (path: string): boolean =>
   statSync(path, { throwIfNoEntry: false })?.isFile() ?? false;

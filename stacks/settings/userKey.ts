@@ -2,8 +2,8 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { relative } from "node:path";
 import { accountHome } from "../../toolchain/home.ts";
-import { isLocked, isPublic, keyFileProblem } from "./keyFile.ts";
-import { inHome, pathOf, SSH_MS, type SshConfig } from "./sshConfig.ts";
+import { hasPassphrase, isPublicKey, keyFileProblem } from "./keyFile.ts";
+import { expandHomePath, pathOf, SSH_TOOL_TIMEOUT_MS, type SshConfig } from "./sshConfig.ts";
 import { readUserFile } from "./userFile.ts";
 
 /**
@@ -20,7 +20,7 @@ export interface UserKey {
  * without prompting.
  */
 export const keyOfFile = (file: string): UserKey => ({
-  ...keyAt(inHome(file)),
+  ...keyAt(expandHomePath(file)),
   keyFile: portable(file),
 });
 
@@ -39,7 +39,7 @@ export function configuredKey(config: SshConfig, who: string): UserKey | undefin
   const files = filesOf(config).filter((file) => existsSync(file));
   const usable = files.find((file) => {
     const key = read(file);
-    return !isPublic(key) && !isLocked(key);
+    return !isPublicKey(key) && !hasPassphrase(key);
   });
   if (usable !== undefined) return keyAt(usable);
   return files.length > 0 ? keyOfAgent(who, config) : undefined;
@@ -77,7 +77,8 @@ export function agentProblem(): string | undefined {
   return message.replace(/\.$/, "");
 }
 
-const listAgentKeys = () => spawnSync("ssh-add", ["-l"], { encoding: "utf8", timeout: SSH_MS });
+const listAgentKeys = () =>
+  spawnSync("ssh-add", ["-l"], { encoding: "utf8", timeout: SSH_TOOL_TIMEOUT_MS });
 
 const fingerprintsIn = (printed: string | null): string[] =>
   printed?.match(/(?<=^\d+ )SHA256:\S+/gm) ?? [];
@@ -92,7 +93,7 @@ export const agentKeys = (): string[] => fingerprintsIn(listAgentKeys().stdout);
 export function isInAgent(file: string): boolean {
   const { stdout } = spawnSync("ssh-keygen", ["-l", "-f", file], {
     encoding: "utf8",
-    timeout: SSH_MS,
+    timeout: SSH_TOOL_TIMEOUT_MS,
   });
   const [fingerprint] = fingerprintsIn(stdout);
   return fingerprint !== undefined && agentKeys().includes(fingerprint);
@@ -125,7 +126,7 @@ function read(path: string): string {
  * that folder and ignores HOME.
  */
 function portable(file: string): string {
-  const path = inProject(inHome(file));
+  const path = inProject(expandHomePath(file));
   return file.startsWith("~/") && path === `${accountHome()}${file.slice(1)}` ? file : path;
 }
 

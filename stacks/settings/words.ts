@@ -15,19 +15,20 @@ const TYPES: Readonly<Record<string, string>> = {
 const SHOWN = 60;
 
 /** Formats a value as JSON for an error message, and truncates long values. */
-export function shown(value: unknown): string {
+export function formatSettingValue(value: unknown): string {
   const text = JSON.stringify(value) ?? "nothing";
   return text.length > SHOWN ? `${text.slice(0, SHOWN)}…` : text;
 }
 
 /** Returns the zod `error` option that produces the message "expected WHAT, got VALUE". */
 export const expected = (what: string) => ({
-  error: ({ input }: { readonly input?: unknown }) => `expected ${what}, got ${shown(input)}`,
+  error: ({ input }: { readonly input?: unknown }) =>
+    `expected ${what}, got ${formatSettingValue(input)}`,
 });
 
 /** Returns the error message for an invalid value whose schema defines no message. */
 export function valueProblem(issue: z.core.$ZodRawIssue): string {
-  const got = shown(issue.input);
+  const got = formatSettingValue(issue.input);
   if (issue.code === "invalid_type")
     return `expected ${TYPES[issue.expected] ?? issue.expected}, got ${got}`;
   if (issue.code === "invalid_value")

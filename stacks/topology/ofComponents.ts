@@ -3,8 +3,6 @@ import { hostAddress, parseCidr } from "../../components/lib/cidr.ts";
 import { hostId, nodeId } from "../../components/lib/util/nodeId.ts";
 import { PORTS } from "../../components/lib/util/ports.ts";
 import {
-  type CableEnd,
-  cable,
   containerPart,
   type HostName,
   hostPart,
@@ -12,10 +10,12 @@ import {
   networkPart,
   node,
   type TopologyPart,
+  type VethEndpoint,
+  vethPairLink,
 } from "./parts.ts";
 
 /** One end of a veth pair, with the name of the network namespace that contains that end. */
-export interface NamespaceEnd extends CableEnd {
+export interface NamespaceEnd extends VethEndpoint {
   readonly namespace: string;
 }
 
@@ -28,7 +28,7 @@ export function vethPairPart(
 ): TopologyPart {
   const fromNode = node("namespace", from.namespace, on, {});
   const toNode = node("namespace", to.namespace, on, {});
-  return { nodes: [fromNode, toNode], links: [cable(fromNode.id, from, toNode.id, to)] };
+  return { nodes: [fromNode, toNode], links: [vethPairLink(fromNode.id, from, toNode.id, to)] };
 }
 
 /**
@@ -49,7 +49,7 @@ export function outsideHostParts(
   const outsideEnd = { interface: "eth0", address: `${hostAddress(subnet, 2)}/${prefix}` };
   return [
     containerPart({ name: keeper, image, networks: ["host"], on }),
-    { nodes: [outside], links: [cable(hostId(on), hostEnd, outside.id, outsideEnd)] },
+    { nodes: [outside], links: [vethPairLink(hostId(on), hostEnd, outside.id, outsideEnd)] },
   ];
 }
 

@@ -73,7 +73,12 @@ export const node = (
   facts,
 });
 
-export const HERE: PartNode = { id: hostId(undefined), kind: "host", name: "this host", facts: {} };
+export const WORKSTATION_NODE: PartNode = {
+  id: hostId(undefined),
+  kind: "host",
+  name: "this host",
+  facts: {},
+};
 
 /** The container or VM on the workstation that runs a practice node. */
 type PracticeNodeRuntime = { readonly container: string } | { readonly machine: string };
@@ -225,12 +230,17 @@ export function publishPart(
 }
 
 /** One end of a veth pair: the interface's name, and the interface's address with prefix length. */
-export interface CableEnd {
+export interface VethEndpoint {
   readonly interface: string;
   readonly address: string;
 }
 
-export const cable = (from: string, a: CableEnd, to: string, b: CableEnd): PartLink => ({
+export const vethPairLink = (
+  from: string,
+  a: VethEndpoint,
+  to: string,
+  b: VethEndpoint,
+): PartLink => ({
   kind: "veth",
   from,
   to,

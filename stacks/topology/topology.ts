@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { HERE, LINK_KINDS, NODE_KINDS, type TopologyPart } from "./parts.ts";
+import { LINK_KINDS, NODE_KINDS, type TopologyPart, WORKSTATION_NODE } from "./parts.ts";
 
 /**
  * The displayed properties of a topology node or link, as names and values, such as `subnet` and
@@ -118,7 +118,7 @@ export function joinParts(
 ): Topology {
   const all = labs.flatMap(({ name, parts }) => parts.map((part) => ({ lab: name, ...part })));
   const shared = new Map(
-    [HERE, ...all.flatMap((part) => part.shared ?? [])].map((each) => [each.id, each]),
+    [WORKSTATION_NODE, ...all.flatMap((part) => part.shared ?? [])].map((each) => [each.id, each]),
   );
   return Topology.parse({
     nodes: [

@@ -14,7 +14,7 @@ import { sourceHere } from "../support/package/examples.ts";
 import { inlineStack } from "../support/stacks/inlineStack.ts";
 import { unchanged } from "../support/stacks/previews.ts";
 import type { TestStack } from "../support/stacks/stack.ts";
-import { leftOf, scratchFolder, uniqueName } from "../support/workshop.ts";
+import { objectsNamedLike, scratchFolder, uniqueName } from "../support/workshop.ts";
 
 describe("the Container component", function () {
   this.timeout(180_000);
@@ -29,7 +29,7 @@ describe("the Container component", function () {
   });
   after(async () => {
     await stack.destroy();
-    assert.deepEqual(await leftOf(name), []);
+    assert.deepEqual(await objectsNamedLike(name), []);
   });
 
   /** Returns a Pulumi program that declares a single container. */

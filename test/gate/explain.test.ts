@@ -3,7 +3,7 @@ import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CAUSES } from "../support/explain/causes.ts";
 import { type Fixture, fixtureIn } from "../support/explain/fixture.ts";
-import { itMends } from "../support/explain/mending.ts";
+import { itExplainsAndFixes } from "../support/explain/mending.ts";
 import { SURPRISES } from "../support/explain/surprises.ts";
 import { bringImages } from "../support/images/bring.ts";
 import { scratchFolder } from "../support/workshop.ts";
@@ -53,7 +53,7 @@ describe("lab explain FROM TO[:PORT], without an environment", function () {
     await fixtureIn(world, { HOME, SHLVL: "0" }).isHealthy("api database:5432");
   });
 
-  for (const cause of CAUSES) itMends(() => fixture, cause);
+  for (const cause of CAUSES) itExplainsAndFixes(() => fixture, cause);
 
   it("reads a bind-mounted file as the container sees it, ignores a symlink at its source, and suggests no overwrite", async () => {
     const folder = scratchFolder();

@@ -11,7 +11,7 @@ import { moduleFromGit, templateFromTarball, writeProject } from "../support/pac
 import { unchanged } from "../support/stacks/previews.ts";
 import { type TestStack, testStack } from "../support/stacks/stack.ts";
 import { pathWithoutGnu } from "../support/withoutGnu.ts";
-import { leftOf, scratchFolder, uniqueName } from "../support/workshop.ts";
+import { objectsNamedLike, scratchFolder, uniqueName } from "../support/workshop.ts";
 
 /**
  * A Pulumi program that runs nginx with a published port. It reads machine-specific values from
@@ -63,7 +63,7 @@ describe("a user's program that uses the npm package", function () {
     const namespaces = (await run("ip", ["netns", "list"]))
       .split("\n")
       .filter((each) => each.includes(name));
-    return [...(await leftOf(name)), ...namespaces];
+    return [...(await objectsNamedLike(name)), ...namespaces];
   };
   const stackIn = async (
     workDir: string,

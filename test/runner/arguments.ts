@@ -2,13 +2,13 @@ import { globSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import { SetupError } from "../../toolchain/step.ts";
-import { CHECKS } from "./checks.ts";
+import { TOOL_STAGES } from "./checks.ts";
 import type { Mode } from "./results.ts";
-import { FILES_OF, TIERS } from "./tiers.ts";
+import { STAGE_FILE_PATTERNS, TIERS } from "./tiers.ts";
 
 const USAGE = `usage: npm test -- [--gate | --all | --release | STAGE... | FILE...] [--resume | --failed | --grep PATTERN]
                    [--lanes N | --serial] [--save-durations]`;
-const STAGES = [...Object.keys(CHECKS), ...Object.keys(FILES_OF)];
+const STAGES = [...Object.keys(TOOL_STAGES), ...Object.keys(STAGE_FILE_PATTERNS)];
 /**
  * The default number of test files that run in parallel: one more than the CPU cores, because tests
  * often wait. With more lanes, a Docker engine may get too little CPU time and its etcd requests
@@ -77,7 +77,7 @@ export function readArguments(args: readonly string[] = process.argv.slice(2)): 
     }[mode];
     const selected = named.length > 0 ? named : defaultStages;
     // --grep selects tests by title, so skip stages such as lint and types, which have no titles.
-    const stages = selected?.filter((stage) => mode !== "grep" || !(stage in CHECKS));
+    const stages = selected?.filter((stage) => mode !== "grep" || !(stage in TOOL_STAGES));
     const filter = values.grep === undefined ? [] : ["--grep", values.grep];
     return { stages, mode, filter, lanes, savesDurations: values["save-durations"] ?? false };
   } catch (error) {

@@ -12,7 +12,7 @@ import { type Run, runSuite } from "./mocha.ts";
  * The test stages that run tools such as linters, the compiler or `go test`, rather than a set of
  * mocha files.
  */
-export const CHECKS: Readonly<Record<string, (run: Run) => Promise<Count>>> = {
+export const TOOL_STAGES: Readonly<Record<string, (run: Run) => Promise<Count>>> = {
   lint: () =>
     commands([
       ["biome", "ci", "--error-on-warnings", "."],
@@ -27,8 +27,10 @@ export const CHECKS: Readonly<Record<string, (run: Run) => Promise<Count>>> = {
  * Runs the named tool stages (lint, types, providers) in sequence, printing directly to the
  * terminal.
  */
-export async function runChecks(names: readonly string[], run: Run): Promise<void> {
-  for (const [name, check] of Object.entries(CHECKS).filter(([each]) => names.includes(each))) {
+export async function runToolStages(names: readonly string[], run: Run): Promise<void> {
+  for (const [name, check] of Object.entries(TOOL_STAGES).filter(([each]) =>
+    names.includes(each),
+  )) {
     console.log(`\n${name}`);
     const result = await timed(name, check(run));
     if (run.signal.aborted) return;

@@ -27,7 +27,7 @@ const CHANGES = `git diff --binary --no-ext-diff HEAD
   git ls-files -z --others --exclude-standard --exclude 'Pulumi.*.yaml' |
     xargs -0 sh -c 'for each; do if [ -f "$each" ]; then cksum "./$each"; else echo "$each"; fi; done' sh`;
 
-export async function sourceOf(checkout: string): Promise<string | undefined> {
+export async function sourceFingerprint(checkout: string): Promise<string | undefined> {
   if (!existsSync(join(checkout, ".git"))) return undefined;
   // Tests often run with sudo in another user's checkout, which git would refuse as unsafe. Marking
   // the checkout as safe adds no risk, since the tests run its code anyway.
@@ -58,7 +58,7 @@ const CHOICES = [
  * Returns a hash that identifies the current toolchain: the Node.js, Pulumi and Docker versions,
  * and the variables that select the tools.
  */
-export async function toolchainHere(): Promise<string> {
+export async function toolchainFingerprint(): Promise<string> {
   const versions = await Promise.all([
     run("pulumi", ["version"]),
     run("docker", ["version", "--format", "{{.Server.Version}}"]),

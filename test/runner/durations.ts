@@ -15,7 +15,7 @@ const saved = () => readStored(FILE, z.record(z.string(), z.number())) ?? {};
 /** Returns a test file's expected duration in seconds, or undefined if it was never measured. */
 export type Durations = (file: string) => number | undefined;
 
-export function durationsBy({ seconds }: Results): Durations {
+export function expectedDurations({ seconds }: Results): Durations {
   const checkedIn = saved();
   return (file) => seconds(file) ?? checkedIn[file];
 }

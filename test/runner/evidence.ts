@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { closeSync, mkdirSync, mkdtempSync, openSync } from "node:fs";
 import { join } from "node:path";
-import { OWN } from "../../toolchain/environment.ts";
+import { CHECKOUT_DATA_FOLDER } from "../../toolchain/environment.ts";
 
 /**
  * Matches the random hex suffix that marks a container's name as created by a test (see
@@ -23,10 +23,14 @@ const ENGINE_LOG = `if [ -z "\${ENGINE_LOG:-}" ] && [ -d /run/systemd/system ]; 
  * returns the folder. This is synchronous, so that it finishes before mocha's hooks remove the
  * failed test's environment.
  */
-export function keepLogs(): string {
-  mkdirSync(join(OWN, "failures"), { recursive: true });
+export function saveFailureLogs(): string {
+  mkdirSync(join(CHECKOUT_DATA_FOLDER, "failures"), { recursive: true });
   const folder = mkdtempSync(
-    join(OWN, "failures", `${new Date().toISOString().replace(/[-:]|\..*/g, "")}-`),
+    join(
+      CHECKOUT_DATA_FOLDER,
+      "failures",
+      `${new Date().toISOString().replace(/[-:]|\..*/g, "")}-`,
+    ),
   );
   const keep = (name: string, command: string, ...args: string[]) => {
     const file = openSync(join(folder, name), "w");

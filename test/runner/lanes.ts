@@ -14,7 +14,7 @@ const MANY = 4;
  * Runs suites in parallel, with one lane per entry of `places`. Each lane takes the next suite in
  * the list as soon as it is free.
  */
-export async function inLanes(
+export async function runInLanes(
   suites: readonly Suite[],
   places: readonly SuiteSetting[],
   run: Run,
@@ -37,13 +37,17 @@ export async function inLanes(
  * Runs suites in parallel, with a separate Docker engine for each lane. The last lane uses this
  * machine's engine, and every other lane starts a private engine in separate namespaces.
  */
-export async function onEngines(suites: readonly Suite[], lanes: number, run: Run): Promise<void> {
+export async function runOnSeparateEngines(
+  suites: readonly Suite[],
+  lanes: number,
+  run: Run,
+): Promise<void> {
   // Build the images once on this machine's engine. Each lane's engine starts with those image
   // layers, and would otherwise install the same packages again.
   if (lanes > 1 && suites.length >= MANY)
     await bringImages(["node13", "node", "box", "web", "nginx", "redis"]);
   const worlds = [];
   while (worlds.length < Math.min(lanes, suites.length) - 1) worlds.push(await makeWorld());
-  await inLanes(suites, [...worlds, {}], run);
+  await runInLanes(suites, [...worlds, {}], run);
   for (const world of worlds) world.remove();
 }

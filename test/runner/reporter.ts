@@ -3,7 +3,7 @@ import { relative } from "node:path";
 import Mocha from "mocha";
 import { suiteState } from "../support/suiteState.ts";
 import type { Result } from "./count.ts";
-import { keepLogs } from "./evidence.ts";
+import { saveFailureLogs } from "./evidence.ts";
 
 const PRINTED_LINES = 40;
 
@@ -59,7 +59,7 @@ export default class CountingReporter extends Mocha.reporters.Spec {
       if (current.name === "") enter(test);
       const hasEngine = !test.file?.includes("/test/unit/") && !suiteState.isInterrupted;
       const lines = [reasonOf(error)];
-      if (hasEngine) lines.push(`Logs: ${keepLogs()}`);
+      if (hasEngine) lines.push(`Logs: ${saveFailureLogs()}`);
       fail(test.fullTitle(), lines.join("\n"));
     });
     runner.once("end", () => {

@@ -20,7 +20,7 @@ const Recorded = Result.extend({
 });
 
 /** A test result for the summary. `isKept` is true if the result comes from an earlier run. */
-export type Shown = z.infer<typeof Recorded> & { readonly isKept?: true };
+export type SummaryResult = z.infer<typeof Recorded> & { readonly isKept?: true };
 
 /** The latest recorded result of each test file and tool stage, for one toolchain. */
 export interface Results {
@@ -30,8 +30,8 @@ export interface Results {
    * Returns the test file's or stage's result from an earlier run of the same code, if there is
    * one.
    */
-  readonly kept: (name: string) => Shown | undefined;
-  readonly record: (result: Result) => Shown;
+  readonly kept: (name: string) => SummaryResult | undefined;
+  readonly record: (result: Result) => SummaryResult;
   /**
    * Returns how long the test file or stage took in its last run, or undefined if that run failed.
    */

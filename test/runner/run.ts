@@ -1,27 +1,27 @@
 import { join } from "node:path";
 import * as z from "zod";
 import { compose } from "../../toolchain/compose.ts";
-import { OWN, PROJECT } from "../../toolchain/environment.ts";
+import { CHECKOUT_DATA_FOLDER, PROJECT } from "../../toolchain/environment.ts";
 import { INTERRUPTED, interruption } from "../../toolchain/interruption.ts";
 import { setUp } from "../../toolchain/machine.ts";
 import { main } from "../../toolchain/main.ts";
-import { bring, SetupError } from "../../toolchain/step.ts";
+import { runSetupSteps, SetupError } from "../../toolchain/step.ts";
 import { type Tool, tools, VM_TOOLS } from "../../toolchain/tools.ts";
 import { canMakeWorld } from "../support/world.ts";
 import { type Arguments, readArguments } from "./arguments.ts";
-import { runChecks } from "./checks.ts";
-import { sourceOf, toolchainHere } from "./conditions.ts";
+import { runToolStages } from "./checks.ts";
+import { sourceFingerprint, toolchainFingerprint } from "./conditions.ts";
 import { sum } from "./count.ts";
-import { type Durations, durationsBy, saveDurations } from "./durations.ts";
-import { inLanes, onEngines } from "./lanes.ts";
+import { type Durations, expectedDurations, saveDurations } from "./durations.ts";
+import { runInLanes, runOnSeparateEngines } from "./lanes.ts";
 import type { Run } from "./mocha.ts";
 import { type Phase, phasesOf } from "./phases.ts";
-import { resultsIn, type Shown } from "./results.ts";
+import { resultsIn, type SummaryResult } from "./results.ts";
 import { readStored, store } from "./stored.ts";
-import { namesOf, refusalOf, sharesOf, suitesOf } from "./suites.ts";
+import { expandStages, splitUnitTests, suitesOf, unmetRequirementResult } from "./suites.ts";
 import { summary } from "./summary.ts";
 
-const RESULTS = join(OWN, "test-results");
+const RESULTS = join(CHECKOUT_DATA_FOLDER, "test-results");
 const LAST_RUN = join(RESULTS, "last-run.json");
 
 /** Extra tools to install, each with a pattern for the test files or stages that need them. */
@@ -36,18 +36,18 @@ await main(async () => {
   process.chdir(PROJECT);
   const args = readArguments();
   const { mode, filter, lanes } = args;
-  const source = await sourceOf(PROJECT);
+  const source = await sourceFingerprint(PROJECT);
   if (mode === "resume" && source === undefined)
     throw new SetupError("--resume needs a git clone, to notice changes");
-  const selected = namesOf(stagesOf(args));
+  const selected = expandStages(stagesOf(args));
   const signal = interruption();
-  const shown: Shown[] = [];
+  const shown: SummaryResult[] = [];
   let toolchain: string | undefined;
 
   for (const phase of phasesOf(selected)) {
     if (!phase.isStatic)
       toolchain ??= await setUp(["curl", "nft", "python3", "shfmt", "tcpdump"], [compose]).then(
-        toolchainHere,
+        toolchainFingerprint,
       );
     const results = resultsIn(RESULTS, { source, toolchain: toolchain ?? "static" }, mode);
     const due = phase.names.filter(results.isDue);
@@ -57,12 +57,12 @@ await main(async () => {
         .flatMap((name) => results.kept(name) ?? []),
     );
     const run: Run = { filter, signal, onResult: (result) => shown.push(results.record(result)) };
-    const refused = due.flatMap((name) => refusalOf(name) ?? []);
+    const refused = due.flatMap((name) => unmetRequirementResult(name) ?? []);
     // With --grep, do not fail the files that cannot run on this machine, because the pattern may
     // match none of their tests.
     if (mode !== "grep") shown.push(...refused.map(results.record));
     const possible = due.filter((name) => !refused.some((each) => each.name === name));
-    await runPhase(phase, possible, durationsBy(results), lanes, run);
+    await runPhase(phase, possible, expectedDurations(results), lanes, run);
     if (signal.aborted || (phase.isQuick && sum(shown).failures.length > 0)) break;
   }
 
@@ -105,11 +105,15 @@ async function runPhase(
   const wanted = TOOLS.flatMap(([pattern, own]) =>
     names.some((name) => pattern.test(name)) ? own : [],
   );
-  if (wanted.length > 0) await bring([[tools(wanted)]]);
-  if (runs === "checks") return runChecks(names, run);
+  if (wanted.length > 0) await runSetupSteps([[tools(wanted)]]);
+  if (runs === "checks") return runToolStages(names, run);
   if (runs === "unit") {
-    const shares = sharesOf(names, lanes, durations);
-    return inLanes(shares, Array(shares.length).fill({}), run);
+    const shares = splitUnitTests(names, lanes, durations);
+    return runInLanes(shares, Array(shares.length).fill({}), run);
   }
-  return onEngines(suitesOf(names, durations), runs === "lanes" && canMakeWorld() ? lanes : 1, run);
+  return runOnSeparateEngines(
+    suitesOf(names, durations),
+    runs === "lanes" && canMakeWorld() ? lanes : 1,
+    run,
+  );
 }

@@ -4,10 +4,10 @@ import { basename, dirname, relative } from "node:path";
 import { which } from "../../toolchain/run.ts";
 import { RELEASES } from "../support/released/releases.ts";
 import { canMakeWorld } from "../support/world.ts";
-import { CHECKS } from "./checks.ts";
+import { TOOL_STAGES } from "./checks.ts";
 import type { Result } from "./count.ts";
 import type { Durations } from "./durations.ts";
-import { FILES_OF, SHARING } from "./tiers.ts";
+import { SHARED_ENVIRONMENT_FOLDERS, STAGE_FILE_PATTERNS } from "./tiers.ts";
 
 /** A list of test files that run in order in one mocha process. */
 export interface Suite {
@@ -37,12 +37,12 @@ const NEEDS: Readonly<Record<string, () => string | undefined>> = {
 };
 
 /** Expands stage names and file patterns into a list of tool stages and test files. */
-export function namesOf(selected: readonly string[]): string[] {
+export function expandStages(selected: readonly string[]): string[] {
   const patterns = selected
-    .filter((each) => !(each in CHECKS))
-    .flatMap((each) => FILES_OF[each] ?? each);
+    .filter((each) => !(each in TOOL_STAGES))
+    .flatMap((each) => STAGE_FILE_PATTERNS[each] ?? each);
   const files = globSync(patterns).map((file) => relative("", file));
-  return [...new Set([...selected.filter((each) => each in CHECKS), ...files])];
+  return [...new Set([...selected.filter((each) => each in TOOL_STAGES), ...files])];
 }
 
 /**
@@ -64,14 +64,18 @@ export function suitesOf(selected: readonly string[], durations: Durations): Sui
  */
 function suiteOf(file: string): string {
   const folder = basename(dirname(file));
-  return SHARING.includes(folder) ? folder : file;
+  return SHARED_ENVIRONMENT_FOLDERS.includes(folder) ? folder : file;
 }
 
 /**
  * Divides the unit test files into `count` suites of about equal duration. A process per file would
  * be slower, because most files run faster than a process starts.
  */
-export function sharesOf(files: readonly string[], count: number, durations: Durations): Suite[] {
+export function splitUnitTests(
+  files: readonly string[],
+  count: number,
+  durations: Durations,
+): Suite[] {
   const shares = Array.from({ length: Math.min(count, files.length) }, () => ({
     seconds: 0,
     files: [] as string[],
@@ -92,7 +96,7 @@ export function sharesOf(files: readonly string[], count: number, durations: Dur
  * Returns a failed result for a test file that cannot run on this machine, or undefined if it can
  * run. Call this only after the toolchain setup, which chooses the engine and may install Go.
  */
-export function refusalOf(name: string): Result | undefined {
+export function unmetRequirementResult(name: string): Result | undefined {
   const reason = NEEDS[name]?.();
   if (reason === undefined) return undefined;
   return { name, seconds: 0, passed: 0, failures: [{ title: `${name} cannot run here`, reason }] };

@@ -1,5 +1,5 @@
 import { show, sum } from "./count.ts";
-import type { Shown } from "./results.ts";
+import type { SummaryResult } from "./results.ts";
 
 /** The summary lists a test file's duration only if it took at least this many seconds. */
 const SHOWN_SEC = 5;
@@ -13,7 +13,7 @@ const LINES = 25;
 const ends = (lines: readonly string[]): readonly string[] =>
   lines.length > 2 * LINES ? [...lines.slice(0, LINES), "…", ...lines.slice(-LINES)] : lines;
 
-function rerunOf({ name, failures, failedAt, source }: Shown): string[] {
+function rerunOf({ name, failures, failedAt, source }: SummaryResult): string[] {
   if (failedAt === undefined) return [];
   const before = failedAt === source ? "with the same code" : `at ${failedAt}`;
   return [`rerun: ${name} ${failures.length > 0 ? "failed" : "passed"}, after a failure ${before}`];
@@ -23,7 +23,11 @@ function rerunOf({ name, failures, failedAt, source }: Shown): string[] {
  * Formats the summary of a test run: durations (slowest first), failures with their errors, notes
  * on reruns and reused results, and the totals.
  */
-export function summary(results: readonly Shown[], selected: number, runSec: number): string {
+export function summary(
+  results: readonly SummaryResult[],
+  selected: number,
+  runSec: number,
+): string {
   const times = results
     .filter(({ seconds }) => seconds >= SHOWN_SEC)
     .sort((a, b) => b.seconds - a.seconds)

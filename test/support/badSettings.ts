@@ -181,7 +181,9 @@ export const BAD_SETTINGS: readonly Bad[] = [
  * Converts settings to the form in which Pulumi passes them to a program: every value is a string,
  * and lists and maps are JSON.
  */
-export const asPulumi = (settings: Readonly<Record<string, unknown>>): Record<string, string> =>
+export const toPulumiConfig = (
+  settings: Readonly<Record<string, unknown>>,
+): Record<string, string> =>
   Object.fromEntries(
     Object.entries(settings).map(([key, value]) => [
       key,

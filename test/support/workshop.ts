@@ -40,7 +40,7 @@ export function workshop(prefix = "test"): Workshop {
 }
 
 /** Returns the ids of the containers, networks and volumes whose names contain `name`. */
-export async function leftOf(name: string): Promise<string[]> {
+export async function objectsNamedLike(name: string): Promise<string[]> {
   const lists = ["ps --all", "network ls", "volume ls"].map((list) =>
     run("docker", [...list.split(" "), "--quiet", "--filter", `name=${name}`]),
   );

@@ -2,18 +2,18 @@ import { buildLabs } from "../../stacks/environment/buildLabs.ts";
 import { withApplication } from "../../stacks/settings/application.ts";
 import { parseConfig } from "../../stacks/settings/config.ts";
 import { recordRequests, recordResources, settled } from "./mocks.ts";
-import { TOGETHER } from "./together.ts";
+import { COMPATIBLE_LABS } from "./together.ts";
 
 /** Settings that enable all the labs that can be built together in one environment. */
-export const ALL_LABS = { labs: JSON.stringify(TOGETHER) };
+export const ALL_LABS = { labs: JSON.stringify(COMPATIBLE_LABS) };
 /** The settings of ALL_LABS, with the namespaces lab placed on a practice node. */
-export const EVERYTHING = { ...ALL_LABS, namespaces: '{"host":"docker-node1"}' };
+export const ALL_LABS_WITH_NODE_NAMESPACES = { ...ALL_LABS, namespaces: '{"host":"docker-node1"}' };
 
 /**
  * Runs the Pulumi program under Pulumi's mocks. Returns the program's outputs, the parsed settings,
  * and the resources and registration requests that the mocks recorded.
  */
-export async function built(
+export async function buildWithMocks(
   stack: string,
   raw: Readonly<Record<string, string>> = {},
   images = "debian",

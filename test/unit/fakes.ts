@@ -29,7 +29,7 @@ export function fakePrograms() {
  * Creates a folder of fake programs, and puts the folder first on this process's PATH during each
  * test of the calling suite.
  */
-export function fakeProgramsHere(): ReturnType<typeof fakePrograms> {
+export function fakeProgramsOnPath(): ReturnType<typeof fakePrograms> {
   const fakes = fakePrograms();
   const { PATH } = process.env;
   beforeEach(() => {

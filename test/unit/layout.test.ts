@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { globSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { PROJECT } from "../../toolchain/environment.ts";
-import { FILES_OF, TIERS } from "../runner/tiers.ts";
+import { STAGE_FILE_PATTERNS, TIERS } from "../runner/tiers.ts";
 
 const IMPORTED = /\b(?:from|import)\s*\(?\s*"(\.[^"]+)"/g;
 
@@ -194,7 +194,10 @@ describe("the layout of the sources", () => {
   it("assigns every test file to exactly one stage, and runs them all in the release tier", () => {
     const found = (patterns: readonly string[]) => globSync(patterns, { cwd: PROJECT }).sort();
     const all = found(["test/**/*.test.ts"]);
-    assert.deepEqual(found(Object.values(FILES_OF).flat()), all);
-    assert.deepEqual(found(TIERS.release.flatMap((stage) => FILES_OF[stage] ?? stage)), all);
+    assert.deepEqual(found(Object.values(STAGE_FILE_PATTERNS).flat()), all);
+    assert.deepEqual(
+      found(TIERS.release.flatMap((stage) => STAGE_FILE_PATTERNS[stage] ?? stage)),
+      all,
+    );
   });
 });

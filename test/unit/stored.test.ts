@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { writeProject } from "../support/compose/projects.ts";
-import { ALL_LABS, built } from "./built.ts";
+import { ALL_LABS, buildWithMocks } from "./built.ts";
 import type { Request } from "./mocks.ts";
 
 const SHOP = {
@@ -34,7 +34,7 @@ const SETTINGS: Readonly<Record<string, string>>[] = [
 async function names(): Promise<string[]> {
   const all = new Set<string>();
   for (const settings of SETTINGS) {
-    const { requests } = await built("practice", settings);
+    const { requests } = await buildWithMocks("practice", settings);
     const typesOf = (each: Request): string => {
       // Under mocks, a parent's URN lacks some of its ancestors' types, so walk up the parents.
       const [types = "", name] = each.getParent().split("::").slice(2);

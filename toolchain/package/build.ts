@@ -2,14 +2,14 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { errorTail, run } from "../../components/lib/util/run.ts";
-import { OWN, PROJECT } from "../environment.ts";
+import { CHECKOUT_DATA_FOLDER, PROJECT } from "../environment.ts";
 import { SetupError } from "../step.ts";
 
 /**
  * The folder into which the built npm package is unpacked. The tarball is written next to this
  * folder.
  */
-export const PACKAGE = join(OWN, "package", "dockernet");
+export const PACKAGE = join(CHECKOUT_DATA_FOLDER, "package", "dockernet");
 const NOT_PACKED = [".dockernet", ".git", "dist", "node_modules"].map((name) =>
   join(PROJECT, name),
 );

@@ -10,7 +10,12 @@ export interface ReleaseFacts {
 }
 
 /** Returns the steps that remain before a version can be published; an empty list means ready. */
-export function openSteps({ version, changes, tags, changelog }: ReleaseFacts): string[] {
+export function remainingReleaseSteps({
+  version,
+  changes,
+  tags,
+  changelog,
+}: ReleaseFacts): string[] {
   const changed = changes.split("\n").filter((line) => line !== "").length;
   const steps: string[] = [];
   if (changed > 0) steps.push(`commit or discard ${changed} changed files`);

@@ -1,14 +1,14 @@
 import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { parseArgs } from "node:util";
-import { word } from "../../components/lib/util/quote.ts";
+import { quoteIfNeeded } from "../../components/lib/util/quote.ts";
 import { run } from "../../components/lib/util/run.ts";
 import { PROJECT } from "../environment.ts";
 import { main } from "../main.ts";
 import { stream } from "../run.ts";
 import { SetupError } from "../step.ts";
 import { buildPackage, PACKAGE } from "./build.ts";
-import { openSteps } from "./readiness.ts";
+import { remainingReleaseSteps } from "./readiness.ts";
 
 /**
  * The npm arguments that run the tests for a release. `--resume` reuses the test results already
@@ -45,7 +45,7 @@ await main(async () => {
     const count = members.length > 1 ? `, ${members.length} files` : "";
     console.log(`           ${group.padEnd(14)} ${kB(bytes).padStart(7)}${count}`);
   }
-  const open = openSteps({
+  const open = remainingReleaseSteps({
     version,
     changes: await run("git", ["status", "--porcelain"]),
     tags: (await run("git", ["tag", "--points-at", "HEAD"])).split("\n"),
@@ -61,6 +61,6 @@ await main(async () => {
   }
   if ((await stream("npm", TESTS)) !== 0)
     throw new SetupError(`npm ${TESTS.join(" ")} failed (see the output above)`);
-  console.log(`Dry run:   nothing was published. To publish: npm publish ${word(place)}`);
+  console.log(`Dry run:   nothing was published. To publish: npm publish ${quoteIfNeeded(place)}`);
   return 0;
 });

@@ -1,6 +1,6 @@
 import { Provider } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { transformedLast } from "./sdk.ts";
+import { withFinalTransformation } from "./sdk.ts";
 
 const declared = new WeakMap<pulumi.Resource, Provider>();
 
@@ -30,7 +30,7 @@ export function ensureCommandProvider(component: pulumi.Resource, name: string):
   // provider accepts no inputs, so strip them.
   const withoutInputs: pulumi.ResourceTransformation = ({ opts }) => ({ props: {}, opts });
   const declare = () => new Provider(`${name}-command`, {}, { parent: component });
-  declared.set(component, transformedLast(component, withoutInputs, declare));
+  declared.set(component, withFinalTransformation(component, withoutInputs, declare));
 }
 
 /**

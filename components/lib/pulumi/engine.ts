@@ -18,7 +18,7 @@ import {
   engineShellOf,
   providerEnvironment,
 } from "./engineShell.ts";
-import { ANSWER_MS, progress } from "./probing.ts";
+import { FIRST_RESPONSE_TIMEOUT_MS, probeRunState } from "./probing.ts";
 import { connection, perRun } from "./sdk.ts";
 
 const TIMEOUT_MS = 60_000;
@@ -146,10 +146,11 @@ export class Engine {
   }
 
   private async read(words: readonly string[]): Promise<string> {
-    const silence = progress().silent.get(this.shell.sshHost ?? "");
+    const silence = probeRunState().silent.get(this.shell.sshHost ?? "");
     if (silence !== undefined) throw new Error(silence);
     const timeoutMs = Math.ceil(
-      (pulumi.runtime.isDryRun() ? ANSWER_MS : TIMEOUT_MS) * (this.shell.slowness ?? 1),
+      (pulumi.runtime.isDryRun() ? FIRST_RESPONSE_TIMEOUT_MS : TIMEOUT_MS) *
+        (this.shell.slowness ?? 1),
     );
     return runCommand({ ...this.shell, environment: this.environment }, words, { timeoutMs }).catch(
       (error: CommandFailure) => {

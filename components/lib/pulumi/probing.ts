@@ -17,10 +17,10 @@ export const probesOn = (): boolean => probesSetting() !== "false";
  * How long a drift probe waits for a host's first response. In a preview, all of the host's probes
  * must finish in this time. Together with ssh's startup, the wait stays below 10 s.
  */
-export const ANSWER_MS = 9_000;
+export const FIRST_RESPONSE_TIMEOUT_MS = 9_000;
 
 /** The state that all drift probes share during one Pulumi run. */
-export const progress = perRun(() => ({
+export const probeRunState = perRun(() => ({
   /**
    * The number of scripts that have run so far. Each script may have made the result of an earlier
    * drift probe out of date.
@@ -35,8 +35,8 @@ export const progress = perRun(() => ({
 }));
 
 export function noteChange(): void {
-  progress().changes += 1;
-  progress().silent.clear();
+  probeRunState().changes += 1;
+  probeRunState().silent.clear();
 }
 
 /**
@@ -64,7 +64,7 @@ const strictFailure = perRun(() => {
  * this function also throws, because logging an error does not fail a run.
  */
 export async function reportUnknown(reason: string, resource: pulumi.Resource): Promise<void> {
-  const { warnings } = progress();
+  const { warnings } = probeRunState();
   const isStrict = probesSetting() === "strict";
   if (!warnings.has(reason)) {
     warnings.add(reason);

@@ -219,7 +219,7 @@ export async function possibleUrns(resource: pulumi.Resource): Promise<string[]>
  * A `dependsOn` on the component still waits for these children. Overriding `initialize` would have
  * the same effect, but `initialize` runs before the constructor's arguments are available.
  */
-export function declaredLater<T>(
+export function declareChildrenAsync<T>(
   component: pulumi.ComponentResource,
   declare: () => Promise<T>,
 ): Promise<T> {
@@ -239,7 +239,7 @@ const declaring = new AsyncLocalStorage<pulumi.ComponentResource>();
  * transformation in the child's options would run before the transformations of its parents and of
  * the stack.
  */
-export function transformedLast<T>(
+export function withFinalTransformation<T>(
   parent: pulumi.Resource,
   last: pulumi.ResourceTransformation,
   declare: () => T,
@@ -258,7 +258,10 @@ export function transformedLast<T>(
  * the list once all of the resource's inputs are resolved, so one input must wait until `fill` has
  * been called.
  */
-export function lateList(): { readonly list: string[]; fill(items: readonly string[]): void } {
+export function deferredIgnoreChanges(): {
+  readonly list: string[];
+  fill(items: readonly string[]): void;
+} {
   const items: string[] = [];
   let isFilled = false;
   const get = (target: string[], key: string | symbol): unknown => {

@@ -32,7 +32,7 @@ export const GWBRIDGE = "docker_gwbridge";
 export const PARENT_DRIVERS = ["macvlan", "ipvlan"] as const;
 
 /** Returns a driver's name with its indefinite article: `a macvlan`, `an ipvlan`. */
-export const aDriver = (name: string | undefined): string =>
+export const driverWithArticle = (name: string | undefined): string =>
   `${name === "ipvlan" ? "an" : "a"} ${name}`;
 
 /** The Docker engine settings that can break a lab, named as in daemon.json. */

@@ -1,12 +1,12 @@
 /** Returns the first duplicate in a list, or undefined if all values are unique. */
-export const repeated = (values: readonly string[]): string | undefined =>
+export const firstDuplicate = (values: readonly string[]): string | undefined =>
   values.find((value, index) => values.indexOf(value) < index);
 
 /**
  * Returns a copy of a list, or undefined if the list is empty. The Docker provider would report an
  * empty list as a change.
  */
-export const listed = <T>(list: readonly T[] = []): T[] | undefined =>
+export const nonEmptyOrUndefined = <T>(list: readonly T[] = []): T[] | undefined =>
   list.length === 0 ? undefined : [...list];
 
 /** Formats a count with its noun in singular or plural: `1 failure`, `2 failures`. */

@@ -12,7 +12,7 @@ const INVISIBLE = /[\p{C}\p{Zl}\p{Zp}]/u;
  * is one line of visible characters. If the string contains a URL with a password, the result
  * remains a single shell word even after the password is masked for the terminal.
  */
-export function word(value: string): string {
+export function quoteIfNeeded(value: string): string {
   const mayBeMasked = value.slice(0, value.lastIndexOf("@") + 1).includes(":");
   if (INVISIBLE.test(value) || (mayBeMasked && value.includes("'"))) return asPrintfWord(value);
   return PLAIN.test(value) && !mayBeMasked ? value : quote(value);

@@ -3,7 +3,11 @@ import { Command } from "commander";
 import { LabError } from "../../hosts/errors.ts";
 import { digestOf } from "../../hosts/etcd/keys.ts";
 import { saveBackup } from "../../operate/backup/backup.ts";
-import { backupsFolder, prune, refuseExisting } from "../../operate/backup/backupFile.ts";
+import {
+  backupsFolder,
+  pruneBackups,
+  refuseExistingFile,
+} from "../../operate/backup/backupFile.ts";
 import { requireEngine } from "../../operate/state/engineIdentity.ts";
 import { readOutputs } from "../../operate/state/outputs.ts";
 import { wholeNumber } from "../terminal/numbers.ts";
@@ -45,7 +49,7 @@ async function backup(
     );
   }
   const file = given === undefined ? undefined : resolve(given);
-  if (file) refuseExisting(file);
+  if (file) refuseExistingFile(file);
   const report = (line: string) => (json ? undefined : console.log(`backup: ${line}`));
   const { taken, hadQuorum, target, bytes } = await saveBackup(
     environment,
@@ -56,7 +60,8 @@ async function backup(
     },
   );
   // A backup taken without a quorum may be stale, so keep the older backups, which may be complete.
-  const removed = keep === undefined || !hadQuorum ? [] : prune(backupsFolder(environment), keep);
+  const removed =
+    keep === undefined || !hadQuorum ? [] : pruneBackups(backupsFolder(environment), keep);
   if (json) {
     const { keys, data: _data, snapshot: _snapshot, ...about } = taken;
     const summary = { file: target, bytes, ...about, keys: digestOf(keys), hadQuorum, removed };

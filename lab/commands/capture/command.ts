@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { LabError } from "../../hosts/errors.ts";
-import { ifSeen } from "../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../hosts/probeError.ts";
 import type { CaptureTarget } from "../../network/capture/taps.ts";
 import { localInventory } from "../../network/inventory.ts";
 import { findNamed } from "../../network/trace/named.ts";
@@ -10,11 +10,11 @@ import { readOutputs } from "../../operate/state/outputs.ts";
 import { contextOf, type EnvironmentContext } from "../../verify/findings/context.ts";
 import { inventoryOf } from "../../verify/findings/inventory.ts";
 import { findNode } from "../explain/explain.ts";
-import { type Options, run, withOptions } from "./run.ts";
+import { captureCommandWithOptions, type Options, run } from "./run.ts";
 import { captureStandalone } from "./standalone.ts";
 
 export const captureCommand = (): Command =>
-  withOptions()
+  captureCommandWithOptions()
     .argument(
       "<environment>",
       "stack of this project; leave it out for any container or namespace of this host",
@@ -35,7 +35,7 @@ async function captureNamed(
   const mayBeObject = other === undefined && !environments().includes(first);
   if (
     mayBeObject &&
-    (object === undefined || (await ifSeen(findNamed(localInventory().here, first))))
+    (object === undefined || (await ignoreProbeError(findNamed(localInventory().here, first))))
   )
     return captureStandalone(first, object, options);
   if (object === undefined)

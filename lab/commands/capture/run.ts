@@ -13,12 +13,17 @@ import {
   type Tap,
   tapsAlong,
   tapsAt,
-  tapsBehind,
+  tapsForPublishedPort,
 } from "../../network/capture/taps.ts";
 import type { Inventory } from "../../network/inventory.ts";
-import { endAt, isAstray, type PathEndpoint, traceBetween } from "../../network/trace/ends.ts";
+import {
+  isMisrouted,
+  type PathEndpoint,
+  pathEndpointOf,
+  traceBetween,
+} from "../../network/trace/ends.ts";
 import { namespaceGraphOf } from "../../network/trace/namespaceGraph.ts";
-import { endingOf, type Path } from "../../network/trace/path.ts";
+import { describePathEnding, type Path } from "../../network/trace/path.ts";
 import { wholeNumber } from "../terminal/numbers.ts";
 import { reportOf, reportText } from "../terminal/packets.ts";
 
@@ -33,7 +38,7 @@ export interface Options {
 }
 
 /** Builds the `capture` command with its options. The caller adds the arguments and the action. */
-export const withOptions = (): Command =>
+export const captureCommandWithOptions = (): Command =>
   new Command("capture")
     .summary("show the packets of an object, or at every hop between two")
     .description(
@@ -64,7 +69,7 @@ export async function run(
     throw new LabError(`${pcap} already exists; choose another file`);
   const traced = end && (await traceFor(inventory, start, end));
   const way = await tapsFor(inventory, start, traced?.path);
-  const blocked = traced && endingOf(traced.path);
+  const blocked = traced && describePathEnding(traced.path);
   if (way.places.length === 0)
     throw new LabError(`nothing to capture: ${blocked ?? "no interface is up there"}`);
   if (blocked !== undefined) console.error(`Blocked: ${blocked}`);
@@ -123,7 +128,10 @@ async function traceFor(
   end: CaptureTarget,
 ): Promise<Traced> {
   const graph = namespaceGraphOf(inventory);
-  const [from, to] = await Promise.all([endAt(graph, start.id), endAt(graph, end.id)]);
+  const [from, to] = await Promise.all([
+    pathEndpointOf(graph, start.id),
+    pathEndpointOf(graph, end.id),
+  ]);
   if ([from, to].some(({ netns }) => netns.inode === undefined))
     throw new LabError("capturing needs root on the engine's machine");
   const path = await traceBetween(graph, from, to);
@@ -137,7 +145,9 @@ function tapsFor(
   path: Path | undefined,
 ): Promise<CapturePath<Tap>> {
   if (!path) return tapsAt(inventory, start);
-  return start.kind === "port" ? tapsBehind(inventory, start, path) : tapsAlong(inventory, path);
+  return start.kind === "port"
+    ? tapsForPublishedPort(inventory, start, path)
+    : tapsAlong(inventory, path);
 }
 
 /**
@@ -148,7 +158,7 @@ function pinger(traced: Traced | undefined): () => Promise<void> {
   const target = traced?.path.hops[0]?.flow.destination;
   if (!traced || target === undefined) throw new LabError("--ping needs two objects");
   const { from, to, path } = traced;
-  if (isAstray(path, to.netns))
+  if (isMisrouted(path, to.netns))
     throw new LabError(`a ping to ${target} would not go to ${to.name}, so none is sent`);
   const {
     host: { session },

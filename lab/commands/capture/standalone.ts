@@ -4,11 +4,11 @@ import { LabError } from "../../hosts/errors.ts";
 import type { CaptureTarget } from "../../network/capture/taps.ts";
 import { type Inventory, localInventory } from "../../network/inventory.ts";
 import { findNamed } from "../../network/trace/named.ts";
-import { type Options, run, withOptions } from "./run.ts";
+import { captureCommandWithOptions, type Options, run } from "./run.ts";
 
 /** Builds the `capture` command of the npm package, which works without an environment. */
 export const standaloneCapture = (): Command =>
-  withOptions()
+  captureCommandWithOptions()
     .argument("<object>", "a container, a Compose service, a network namespace or `host`")
     .argument("[other]", "second object, to follow the packets between the two")
     .action(captureStandalone);

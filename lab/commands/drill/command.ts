@@ -11,7 +11,12 @@ import {
 } from "../../operate/state/journal.ts";
 import { readOutputs } from "../../operate/state/outputs.ts";
 import { DRILLS, type Drill } from "../../teach/drills/catalogue.ts";
-import { causes, drillsOf, failing, start } from "../../teach/drills/drill.ts";
+import {
+  diagnoseDrill,
+  drillsOf,
+  injectDrillFault,
+  runAndListFailedChecks,
+} from "../../teach/drills/drill.ts";
 import { contextOf, type EnvironmentContext } from "../../verify/findings/context.ts";
 import { wholeNumber } from "../terminal/numbers.ts";
 import { labelled, table } from "../terminal/table.ts";
@@ -74,7 +79,7 @@ async function run(environment: string, options: Options): Promise<void> {
     const drill = pick(offered, options);
     if (!drill)
       throw new LabError(`there is no such drill; see npx lab drill ${environment} --list`);
-    await start(context, drill, options.yesOnMyHosts ?? false);
+    await injectDrillFault(context, drill, options.yesOnMyHosts ?? false);
     return say(introduction(environment, drill));
   }
   const journal = options.list ? undefined : readJournal(environment);
@@ -134,7 +139,7 @@ async function continueDrill(
     return { hint: drill.hints.slice(0, journal.hints + 1) };
   }
   if (solve) {
-    const found = await causes(context, drill);
+    const found = await diagnoseDrill(context, drill);
     return {
       cause: found.map(({ what }) => what),
       fix: [...new Set(found.flatMap(({ fix }) => fix ?? []))],
@@ -142,7 +147,7 @@ async function continueDrill(
     };
   }
   if (!check) return introduction(environment, drill);
-  const failed = (await failing(context, drill.lab)).map(
+  const failed = (await runAndListFailedChecks(context, drill.lab)).map(
     (each) => `${each.check.id}: ${each.actual}`,
   );
   if (failed.length > 0) {

@@ -4,7 +4,7 @@ import { requireEngine } from "../../operate/state/engineIdentity.ts";
 import { environments } from "../../operate/state/environments.ts";
 import { readOutputs } from "../../operate/state/outputs.ts";
 import { wholeNumber } from "../terminal/numbers.ts";
-import { explain, explainWay } from "./explain.ts";
+import { explain, explainBetweenObjects } from "./explain.ts";
 import { type Explanation, print } from "./format.ts";
 import { explainStandalone, FROM, TO } from "./standalone.ts";
 
@@ -60,5 +60,5 @@ async function explainArguments(
   await requireEngine(first);
   return other === undefined
     ? explain(first, outputs, object, port)
-    : explainWay(first, outputs, object, other, port);
+    : explainBetweenObjects(first, outputs, object, other, port);
 }

@@ -3,9 +3,9 @@ import { observe } from "../../hosts/observe.ts";
 import type { Diagnosis } from "../../network/diagnosis/reach.ts";
 import type { Inventory } from "../../network/inventory.ts";
 import { describeHop } from "../../network/trace/objects.ts";
-import { labelOf, type Path } from "../../network/trace/path.ts";
+import { interfaceLabel, type Path } from "../../network/trace/path.ts";
 import { labelled } from "../terminal/table.ts";
-import { type Explanation, explanation, faultRows, picture } from "./format.ts";
+import { type Explanation, explanation, faultRows, pathDiagram } from "./format.ts";
 
 export async function explainDiagnosis(
   inventory: Inventory,
@@ -32,27 +32,27 @@ export async function explainDiagnosis(
     faults.length === 0 ? [...doubts, beyondProbe, "loss that is rare or comes later"] : undefined;
   const allRows = [...rows, ...faultRows(faults)];
   if (untested) allRows.push(["not tested", untested.join("; ")]);
-  allRows.push(...(await unseenRows(inventory)));
+  allRows.push(...(await needsRootRows(inventory)));
   const lost = loss && {
-    last: loss.last && labelOf(loss.last),
-    next: loss.next && labelOf(loss.next),
+    last: loss.last && interfaceLabel(loss.last),
+    next: loss.next && interfaceLabel(loss.next),
     reply: loss.isReply,
   };
   return {
-    ...explanation(faults, `from ${from} to ${to}`, picture(hops), labelled(allRows)),
+    ...explanation(faults, `from ${from} to ${to}`, pathDiagram(hops), labelled(allRows)),
     lost,
     untested,
   };
 }
 
 export const hopRows = ({ hops }: Path): string[][] =>
-  hops.map((hop) => [labelOf(hop), describeHop(hop)]);
+  hops.map((hop) => [interfaceLabel(hop), describeHop(hop)]);
 
 /**
  * Returns a "not probed" row that lists the parts of the workstation that only root can inspect.
  * Returns no row if the user is root, or if the environment has nothing on the workstation.
  */
-export async function unseenRows({
+export async function needsRootRows({
   here,
   hosts,
 }: Pick<Inventory, "here" | "hosts">): Promise<string[][]> {

@@ -4,7 +4,11 @@ import { NODE_KINDS } from "../../../stacks/topology/parts.ts";
 import type { TopologyNode } from "../../../stacks/topology/topology.ts";
 import { LabError } from "../../hosts/errors.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
-import { contextOf, type EnvironmentContext, namesOf } from "../../verify/findings/context.ts";
+import {
+  candidateObjectNames,
+  contextOf,
+  type EnvironmentContext,
+} from "../../verify/findings/context.ts";
 import type { Finder, FoundObject } from "./finder.ts";
 import type { Explanation } from "./format.ts";
 import { findAddress } from "./kinds/address.ts";
@@ -44,7 +48,7 @@ export async function explain(
 }
 
 /** Follows packets from one object to another. */
-export async function explainWay(
+export async function explainBetweenObjects(
   environment: string,
   outputs: Outputs,
   from: string,
@@ -124,7 +128,7 @@ function hint(context: EnvironmentContext, name: string): string {
     ...topology.nodes.map((node) => node.facts.service ?? node.name),
     ...checks.map(({ id }) => id),
   ];
-  const [prefix = ""] = namesOf(context, "");
+  const [prefix = ""] = candidateObjectNames(context, "");
   const short = [...known, ...context.hosts.map((host) => host.name)].map((each) =>
     each.startsWith(prefix) ? each.slice(prefix.length) : each,
   );

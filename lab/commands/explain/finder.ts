@@ -1,10 +1,10 @@
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
 import type { TopologyNode } from "../../../stacks/topology/topology.ts";
-import { ifSeen } from "../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../hosts/probeError.ts";
 import {
+  candidateObjectNames,
   type EnvironmentContext,
   type EnvironmentHost,
-  namesOf,
 } from "../../verify/findings/context.ts";
 import { objectFaults } from "../../verify/findings/object.ts";
 import { labelled } from "../terminal/table.ts";
@@ -34,7 +34,7 @@ export type Finder = (
  * prefix. The finder falls back to the Pulumi state, so it also finds objects that are missing or
  * on an unreachable host.
  */
-export const onHosts =
+export const finderOnHosts =
   (
     kind: TopologyNode["kind"],
     find: (
@@ -44,9 +44,9 @@ export const onHosts =
     ) => Promise<FoundObject | undefined>,
   ): Finder =>
   async (context, hosts, name) => {
-    const names = namesOf(context, name);
+    const names = candidateObjectNames(context, name);
     for (const host of hosts) {
-      const found = await ifSeen(find(context, host, names));
+      const found = await ignoreProbeError(find(context, host, names));
       if (found) return found;
     }
     const node = context.outputs.topology.nodes.find(

@@ -1,4 +1,4 @@
-import { distinct, type Finding } from "../../hosts/finding.ts";
+import { distinctFindings, type Finding } from "../../hosts/finding.ts";
 import { table } from "../terminal/table.ts";
 
 export interface Explanation {
@@ -41,9 +41,9 @@ function exitCodeOf(faults: readonly Finding[]): Explanation["code"] {
   return faults.length > 0 ? 1 : 0;
 }
 
-export const together = (all: readonly Explanation[]): Explanation => ({
+export const mergeExplanations = (all: readonly Explanation[]): Explanation => ({
   text: sections(...all.map(({ text }) => text)),
-  faults: distinct(all.flatMap(({ faults }) => faults)),
+  faults: distinctFindings(all.flatMap(({ faults }) => faults)),
   code: all.reduce<Explanation["code"]>((worst, { code }) => (code > worst ? code : worst), 0),
 });
 
@@ -90,7 +90,7 @@ export function faultRows(
 }
 
 /** Draws a packet's path as text from top to bottom, with one line for each hop. */
-export const picture = (hops: readonly (readonly string[])[]): string =>
+export const pathDiagram = (hops: readonly (readonly string[])[]): string =>
   table(hops.map(([name = "", what = ""]) => [`  ${name}`, what]))
     .split("\n")
     .flatMap((line, index) => (index === 0 ? [line] : ["    |", line]))

@@ -2,13 +2,13 @@ import { hostOf, parseNodeId } from "../../../components/lib/util/nodeId.ts";
 import { skipped } from "../../hosts/finding.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
 import { bypassingRules } from "../../network/diagnosis/causes/rules.ts";
-import { knowsObject, reachObject } from "../../network/diagnosis/questions.ts";
-import { merged } from "../../network/diagnosis/reach.ts";
-import { endAt } from "../../network/trace/ends.ts";
+import { diagnoseContainerName, reachObject } from "../../network/diagnosis/questions.ts";
+import { mergeDiagnoses } from "../../network/diagnosis/reach.ts";
+import { pathEndpointOf } from "../../network/trace/ends.ts";
 import type { EnvironmentContext } from "../../verify/findings/context.ts";
 import { environmentNamespaceGraph, inventoryOf } from "../../verify/findings/inventory.ts";
 import { objectFaults } from "../../verify/findings/object.ts";
-import { withObserved } from "../../verify/findings/traffic.ts";
+import { mergeWithProbeFindings } from "../../verify/findings/traffic.ts";
 import { explainDiagnosis } from "./diagnosis.ts";
 import type { Explanation } from "./format.ts";
 import { servedPort } from "./probe.ts";
@@ -34,13 +34,19 @@ export async function explainPath(
     });
   });
   const probe = async () => {
-    const [from, to] = await Promise.all([endAt(graph, start), endAt(graph, end)]);
+    const [from, to] = await Promise.all([
+      pathEndpointOf(graph, start),
+      pathEndpointOf(graph, end),
+    ]);
     const service =
       port === undefined ? { port: servedPort(context, end), answersPing: true } : { port };
-    const found = merged(
-      ...(await Promise.all([reachObject(graph, from, to, service), knowsObject(graph, from, to)])),
+    const found = mergeDiagnoses(
+      ...(await Promise.all([
+        reachObject(graph, from, to, service),
+        diagnoseContainerName(graph, from, to),
+      ])),
     );
-    return merged(found, {
+    return mergeDiagnoses(found, {
       faults: (await Promise.all(found.paths.map((path) => bypassingRules(graph, path)))).flat(),
     });
   };
@@ -49,7 +55,7 @@ export async function explainPath(
     declared,
     probe().catch(async (error) => {
       if (!(error instanceof ProbeError)) throw error;
-      return merged(
+      return mergeDiagnoses(
         (await declared).length > 0
           ? { rows: [["not probed", error.message]] }
           : { faults: [skipped("unseen", error.message)] },
@@ -59,6 +65,6 @@ export async function explainPath(
   const [from = "", to = ""] = [start, end].map((id) => parseNodeId(id).name || context.here.name);
   return explainDiagnosis(inventoryOf(context), from, to, {
     ...found,
-    faults: withObserved(own, found.faults),
+    faults: mergeWithProbeFindings(own, found.faults),
   });
 }

@@ -1,5 +1,5 @@
 import { type Diagnosis, notProbed, reach } from "../../network/diagnosis/reach.ts";
-import { endAt } from "../../network/trace/ends.ts";
+import { pathEndpointOf } from "../../network/trace/ends.ts";
 import type { EnvironmentContext } from "../../verify/findings/context.ts";
 import { environmentNamespaceGraph } from "../../verify/findings/inventory.ts";
 
@@ -7,7 +7,7 @@ import { environmentNamespaceGraph } from "../../verify/findings/inventory.ts";
  * Probes an IP address from the workstation. `owner` is the topology node id of the object that has
  * the address.
  */
-export function fromHere(
+export function probeFromWorkstation(
   context: EnvironmentContext,
   address: string,
   port: number | undefined,
@@ -15,7 +15,7 @@ export function fromHere(
 ): Promise<Diagnosis> {
   const graph = environmentNamespaceGraph(context);
   const probe = async () => {
-    const netns = owner === undefined ? undefined : (await endAt(graph, owner)).netns;
+    const netns = owner === undefined ? undefined : (await pathEndpointOf(graph, owner)).netns;
     return reach(graph, (await graph.hostNamespaces(context.here)).root, { address, port, netns });
   };
   return probe().catch(notProbed);

@@ -5,17 +5,17 @@ import { LabError } from "../../hosts/errors.ts";
 import { skipped } from "../../hosts/finding.ts";
 import { needsRoot } from "../../hosts/netnsExec.ts";
 import { observe } from "../../hosts/observe.ts";
-import { ifSeen } from "../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../hosts/probeError.ts";
 import { sh } from "../../hosts/shell.ts";
-import { leftBehind } from "../../network/diagnosis/causes/joined.ts";
+import { staleNamespaceFaults } from "../../network/diagnosis/causes/joined.ts";
 import { configuredFaults } from "../../network/diagnosis/configured.ts";
 import { reachFromOutside } from "../../network/diagnosis/outside.ts";
 import { reachObject } from "../../network/diagnosis/questions.ts";
-import { type Diagnosis, merged, notProbed } from "../../network/diagnosis/reach.ts";
+import { type Diagnosis, mergeDiagnoses, notProbed } from "../../network/diagnosis/reach.ts";
 import { reachAsClient } from "../../network/diagnosis/throughProxy.ts";
 import { stoppedFault } from "../../network/faults/containerState.ts";
 import { type Inventory, localInventory } from "../../network/inventory.ts";
-import { endAt } from "../../network/trace/ends.ts";
+import { pathEndpointOf } from "../../network/trace/ends.ts";
 import { findNamed, type NamedEndpoint } from "../../network/trace/named.ts";
 import { namespaceGraphOf } from "../../network/trace/namespaceGraph.ts";
 import { explainDiagnosis } from "./diagnosis.ts";
@@ -81,7 +81,7 @@ export async function explainStandalone(
       }
     : { rows: sudo ? [["to see all", String(sudo)]] : [] };
   const name = from?.container?.name ?? (sender === "host" ? inventory.here.name : sender);
-  return explainDiagnosis(inventory, name, targetInWords(wanted), merged(found, rest));
+  return explainDiagnosis(inventory, name, targetInWords(wanted), mergeDiagnoses(found, rest));
 }
 
 /**
@@ -94,8 +94,8 @@ async function diagnose(
   wanted: RequestedTarget,
 ): Promise<Diagnosis> {
   const { container } = from;
-  const stale = container ? await leftBehind(inventory.here, container) : [];
-  if (stale.length > 0) return merged({ faults: stale });
+  const stale = container ? await staleNamespaceFaults(inventory.here, container) : [];
+  if (stale.length > 0) return mergeDiagnoses({ faults: stale });
   const configured = async () =>
     container || from.id === hostId(undefined)
       ? configuredFaults(inventory, from, wanted.name, wanted)
@@ -103,8 +103,8 @@ async function diagnose(
   if (container && !container.running) {
     const faults = await configured();
     const stopped = stoppedFault(container);
-    if (faults.length > 0) return merged({ rows: [["not probed", stopped.what]], faults });
-    return merged({
+    if (faults.length > 0) return mergeDiagnoses({ rows: [["not probed", stopped.what]], faults });
+    return mergeDiagnoses({
       rows: [["settings", "no cause found; the target may not have been ready yet"]],
       faults: [stopped],
     });
@@ -128,13 +128,13 @@ async function probe(
   const graph = namespaceGraphOf(inventory);
   const seen = observe(inventory.here.session);
   const [from, namespaces, containers] = await Promise.all([
-    endAt(graph, id),
+    pathEndpointOf(graph, id),
     seen.namespaces(),
-    ifSeen(seen.containers()),
+    ignoreProbeError(seen.containers()),
   ]);
   const isNamespace = namespaces.includes(name) && !containers?.has(name);
   if (name !== "host" && !isNamespace) return reachAsClient(graph, from, name, service);
-  const to = await endAt(
+  const to = await pathEndpointOf(
     graph,
     name === "host" ? hostId(undefined) : nodeId("namespace", name, undefined),
   );

@@ -1,6 +1,6 @@
 import { isIPv6 } from "node:net";
 import { LabError } from "../../hosts/errors.ts";
-import { bracketed } from "../../hosts/listeners.ts";
+import { bracketedIpv6 } from "../../hosts/listeners.ts";
 import type { TargetService } from "../../network/diagnosis/service.ts";
 
 const PORTS = new Map(
@@ -44,7 +44,7 @@ export function parseTarget(text: string, given?: number): RequestedTarget {
   const [, written, rest = isIPv6(text) ? `[${text}]` : text] = IN_URL.exec(text) ?? [];
   const scheme = written?.toLowerCase();
   const [, plain, ipv6 = "", digits, protocol = scheme] = NAME_AND_PORT.exec(rest) ?? [];
-  const name = isIPv6(ipv6) ? bracketed(ipv6).slice(1, -1) : plain;
+  const name = isIPv6(ipv6) ? bracketedIpv6(ipv6).slice(1, -1) : plain;
   const port = digits === undefined ? (given ?? PORTS.get(scheme ?? "")) : Number(digits);
   if (name === undefined || name.length > 253 || port === 0 || (port ?? 1) > 65_535) {
     // Don't echo text that contains "@" in the error: a malformed URL may have a password anywhere.
@@ -66,7 +66,7 @@ export function parseTarget(text: string, given?: number): RequestedTarget {
 
 /** Formats a destination for display. The password and the path of a URL are left out. */
 export function targetInWords({ name, port, protocol, scheme }: RequestedTarget): string {
-  const host = isIPv6(name) ? bracketed(name) : name;
+  const host = isIPv6(name) ? bracketedIpv6(name) : name;
   const address = port === undefined ? host : `${host}:${port}`;
   return scheme ? `${scheme}://${address}` : `${address}${protocol ? "/udp" : ""}`;
 }

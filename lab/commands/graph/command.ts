@@ -11,7 +11,7 @@ import { drawDot } from "../../teach/picture/dot.ts";
 import { liveModel } from "../../teach/picture/liveModel.ts";
 import { livePaths } from "../../teach/picture/livePaths.ts";
 import { drawMermaid } from "../../teach/picture/mermaid.ts";
-import { type Model, offlineModel, ofLabs } from "../../teach/picture/model.ts";
+import { filterModelToLabs, type Model, offlineModel } from "../../teach/picture/model.ts";
 import { drawSvgWithLegend } from "../../teach/picture/svg.ts";
 import { contextOf } from "../../verify/findings/context.ts";
 import { jsonOf } from "../terminal/json.ts";
@@ -78,7 +78,7 @@ export const graphCommand = (): Command =>
       const whole = options.live
         ? await liveModel(environment, outputs)
         : offlineModel(environment, outputs.topology);
-      const model = options.lab ? ofLabs(whole, options.lab) : whole;
+      const model = options.lab ? filterModelToLabs(whole, options.lab) : whole;
       if (model.nodes.length === 0)
         throw new LabError(`environment ${environment} has no lab ${options.lab?.join(", ")}`);
       const played = options.capture === undefined ? undefined : playedHops(options.capture, model);

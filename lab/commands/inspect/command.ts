@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { requireEngine } from "../../operate/state/engineIdentity.ts";
 import { readOutputs } from "../../operate/state/outputs.ts";
-import { inspect, inspectCode } from "../../verify/inspect/inspect.ts";
+import { inspect, inspectExitCode } from "../../verify/inspect/inspect.ts";
 import { inspectTables } from "../terminal/inspectTables.ts";
 import { jsonOf } from "../terminal/json.ts";
 
@@ -20,5 +20,5 @@ export const inspectCommand = (): Command =>
       await requireEngine(environment);
       const found = await inspect(environment, await readOutputs(environment));
       console.log(json ? jsonOf(found, "host") : inspectTables(found));
-      process.exitCode = inspectCode(found);
+      process.exitCode = inspectExitCode(found);
     });

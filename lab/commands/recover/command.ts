@@ -2,7 +2,7 @@ import { Command, Option } from "commander";
 import type { Finding } from "../../hosts/finding.ts";
 import { planFor, type RepairPlan } from "../../operate/repair/plan.ts";
 import { requireSettings } from "../../operate/state/environments.ts";
-import { agreed } from "../terminal/confirm.ts";
+import { askToProceed } from "../terminal/confirm.ts";
 import { jsonOf } from "../terminal/json.ts";
 import { resultTable, tally } from "../terminal/results.ts";
 import { type RecoveryResult, recover } from "./run.ts";
@@ -50,7 +50,7 @@ async function run(environment: string, options: Options, afterDrill = false): P
   console.log(json ? planJson(environment, plan) : planText(environment, plan));
   const { steps, first } = plan;
   if (steps.length === 0) return first.length > 0 ? 1 : 0;
-  if (dryRun || json || !(yes || (await agreed()))) return 1;
+  if (dryRun || json || !(yes || (await askToProceed()))) return 1;
   if (steps[0]?.id === "drill") {
     await steps[0].repair?.();
     return run(environment, options, true);

@@ -1,17 +1,17 @@
 import { setTimeout } from "node:timers/promises";
 import { LabError } from "../../hosts/errors.ts";
 import type { Finding } from "../../hosts/finding.ts";
-import { isHeld, lossSteps } from "../../operate/repair/managers.ts";
+import { forbidsSwarmRecreation, swarmLossSteps } from "../../operate/repair/managers.ts";
 import { lostQuorum } from "../../operate/repair/members.ts";
 import { damageSteps, isAcrossHosts, labsOf, update } from "../../operate/repair/plan.ts";
 import { hasNodes, rebuild, renewNodes } from "../../operate/repair/rebuild.ts";
 import { findSwarm } from "../../operate/repair/swarmNodes.ts";
 import { readOutputs } from "../../operate/state/outputs.ts";
-import { slowest } from "../../verify/checks/probe.ts";
+import { maxHostSlowness } from "../../verify/checks/probe.ts";
 import type { CheckResult } from "../../verify/checks/verify.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
-import { foreigners } from "../../verify/findings/foreign.ts";
-import { verifyInSight } from "../terminal/progress.ts";
+import { foreignObjectFindings } from "../../verify/findings/foreign.ts";
+import { verifyWithProgress } from "../terminal/progress.ts";
 
 /** The pause before failed checks are run again, in milliseconds. */
 const RETRY_PAUSE_MS = 10_000;
@@ -58,7 +58,7 @@ export async function recover(
   let last = await runChecks(environment);
   const end = async () => ({
     results: last.results,
-    foreign: await foreigners(environment, last.outputs, last.results),
+    foreign: await foreignObjectFindings(environment, last.outputs, last.results),
   });
   const number = steps.length > 0 ? `${steps.length}. ` : "";
   /** Runs one more repair and repeats the checks, unless all checks already pass. */
@@ -91,7 +91,9 @@ export async function recover(
    * For each cluster lab, the finding that forbids recreating the lab, if there is such a finding.
    */
   const holds: Readonly<Record<string, Finding | undefined>> = {
-    swarm: lossSteps(environment, await findSwarm(environment, last.outputs)).find(isHeld),
+    swarm: swarmLossSteps(environment, await findSwarm(environment, last.outputs)).find(
+      forbidsSwarmRecreation,
+    ),
     overlay: await lostQuorum(environment, last.outputs),
   };
   for (const held of Object.values(holds)) if (held) console.log(`\n${held.what}: ${held.fix}`);
@@ -128,7 +130,7 @@ export async function recover(
 async function waitForChecks(round: Round): Promise<Round> {
   const failed = failedIn(round);
   const basePatienceMs = isAcrossHosts(failed) ? PATIENCE_MS.acrossHosts : PATIENCE_MS.here;
-  const patienceMs = basePatienceMs * slowest(round.outputs.hosts);
+  const patienceMs = basePatienceMs * maxHostSlowness(round.outputs.hosts);
   const ids = failed.map(({ check }) => check.id).join(", ");
   console.log(
     `\nwaiting up to ${Math.round(patienceMs / 1_000)} s for ${failed.length} ` +
@@ -145,7 +147,7 @@ async function waitForChecks(round: Round): Promise<Round> {
 
 /** Runs the failed checks once more, and merges the new results with the earlier results. */
 async function rerunFailedChecks({ outputs, results }: Round): Promise<Round> {
-  const again = await verifyInSight({
+  const again = await verifyWithProgress({
     ...outputs,
     checks: failedIn({ results }).map(({ check }) => check),
   });
@@ -165,5 +167,5 @@ async function runChecks(environment: string): Promise<Round> {
       `${error.message}\nfix the errors of pulumi up above, then run npx lab recover ${environment}`,
     );
   });
-  return { outputs, results: await verifyInSight(outputs) };
+  return { outputs, results: await verifyWithProgress(outputs) };
 }

@@ -2,23 +2,23 @@ import { existsSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { Command, Option } from "commander";
 import { LabError } from "../../hosts/errors.ts";
-import { inKeys } from "../../hosts/etcd/keys.ts";
+import { formatKeyCounts } from "../../hosts/etcd/keys.ts";
 import {
   type Backup,
-  backups,
+  backupFileNames,
   backupsFolder,
   readBackup,
   unpackedBytes,
 } from "../../operate/backup/backupFile.ts";
-import { lookAt, restore, targetsOf } from "../../operate/backup/restore.ts";
+import { inspectRestoreTarget, restore, restoreTargetsOf } from "../../operate/backup/restore.ts";
 import {
-  cautions,
-  hasNetworks,
-  isOther,
-  type MemberLook,
-  refusals,
-  stateOf,
-  stepsOf,
+  backupHasNetworks,
+  describeMemberState,
+  isFromOtherCluster,
+  type MemberInspection,
+  restoreBlockers,
+  restoreSteps,
+  restoreWarnings,
 } from "../../operate/backup/restorePlan.ts";
 import { releaseEndpoints } from "../../operate/repair/endpoints.ts";
 import { rebuild } from "../../operate/repair/rebuild.ts";
@@ -29,7 +29,7 @@ import { verify } from "../../verify/checks/verify.ts";
 import { hasStore } from "../../verify/declared/outputs.ts";
 import { contextOf } from "../../verify/findings/context.ts";
 import { recover } from "../recover/run.ts";
-import { agreed } from "../terminal/confirm.ts";
+import { askToProceed } from "../terminal/confirm.ts";
 import { resultTable, tally } from "../terminal/results.ts";
 
 /**
@@ -77,16 +77,16 @@ async function run(
   const backup = readBackup(file);
   const bytes = await unpackedBytes(backup);
   const outputs = await readOutputs(environment);
-  const targets = targetsOf(contextOf(environment, outputs));
+  const targets = restoreTargetsOf(contextOf(environment, outputs));
   if (targets.length === 0)
     throw new LabError(
       `environment ${environment} has no etcd cluster; the labs etcd and overlay have one`,
     );
-  const members = await Promise.all(targets.map(lookAt));
-  const reasons = refusals(environment, backup, members, bytes);
+  const members = await Promise.all(targets.map(inspectRestoreTarget));
+  const reasons = restoreBlockers(environment, backup, members, bytes);
   if (reasons.length > 0)
     throw new LabError(`${file} cannot be restored: ${reasons.join("; ")}; nothing was changed`);
-  const risks = cautions(backup, members);
+  const risks = restoreWarnings(backup, members);
   console.log(
     options.json
       ? planJson(environment, file, backup, members, risks)
@@ -96,12 +96,13 @@ async function run(
     if (!options.json) console.log("\nNothing changed: pass --overwrite to restore anyway");
     return 1;
   }
-  if (options.dryRun || options.json || !(options.yes || (await agreed()))) return 1;
+  if (options.dryRun || options.json || !(options.yes || (await askToProceed()))) return 1;
   console.log("");
   const usesStore = hasStore(outputs);
   const healthyMember = usesStore ? targets.find((_, index) => members[index]?.healthy) : undefined;
   const backupHasCurrentNetworks =
-    !isOther(backup, members) && hasNetworks(backup, (await readExport(environment)).resources);
+    !isFromOtherCluster(backup, members) &&
+    backupHasNetworks(backup, (await readExport(environment)).resources);
   const networkSource = healthyMember ?? (backupHasCurrentNetworks ? "backup" : "none");
   await restore(targets, backup, networkSource, (line) => console.log(`restore: ${line}`));
   if (healthyMember || backupHasCurrentNetworks) await releaseEndpoints(outputs);
@@ -118,7 +119,7 @@ async function run(
 
 function newest(environment: string): string {
   const folder = backupsFolder(environment);
-  const name = existsSync(folder) ? backups(readdirSync(folder)).at(-1) : undefined;
+  const name = existsSync(folder) ? backupFileNames(readdirSync(folder)).at(-1) : undefined;
   if (name) return join(folder, name);
   throw new LabError(
     `there is no backup in ${folder}; name a file written by npx lab backup ${environment}`,
@@ -128,18 +129,18 @@ function newest(environment: string): string {
 function planText(
   file: string,
   backup: Backup,
-  members: readonly MemberLook[],
+  members: readonly MemberInspection[],
   risks: readonly string[],
 ): string {
   const { environment, time, source, etcd, keys } = backup.manifest;
   return [
     `Environment ${environment}, restore of its etcd cluster:`,
     `Backup: ${file}`,
-    `Taken: ${time} from ${source}, etcd ${etcd}, ${inKeys(keys)}`,
-    ...members.map((each) => `Member: ${stateOf(each)}`),
+    `Taken: ${time} from ${source}, etcd ${etcd}, ${formatKeyCounts(keys)}`,
+    ...members.map((each) => `Member: ${describeMemberState(each)}`),
     ...risks.map((risk) => `Risk: ${risk}`),
     "Plan:",
-    ...stepsOf(members).map((step, index) => `${index + 1}. ${step}`),
+    ...restoreSteps(members).map((step, index) => `${index + 1}. ${step}`),
   ].join("\n");
 }
 
@@ -147,7 +148,7 @@ const planJson = (
   environment: string,
   file: string,
   backup: Backup,
-  members: readonly MemberLook[],
+  members: readonly MemberInspection[],
   risks: readonly string[],
 ): string =>
   JSON.stringify(
@@ -155,9 +156,9 @@ const planJson = (
       environment,
       file,
       manifest: backup.manifest,
-      members: members.map(stateOf),
+      members: members.map(describeMemberState),
       risks,
-      steps: stepsOf(members),
+      steps: restoreSteps(members),
     },
     undefined,
     2,

@@ -4,7 +4,7 @@ import { createInterface } from "node:readline/promises";
 export const isAtTerminal = (): boolean => Boolean(process.stdin.isTTY && process.stdout.isTTY);
 
 /** Asks the user "Proceed?" and returns true for yes. Returns false if there is no terminal. */
-export async function agreed(): Promise<boolean> {
+export async function askToProceed(): Promise<boolean> {
   if (!isAtTerminal()) {
     console.log("Nothing changed: not a terminal; pass --yes to confirm");
     return false;

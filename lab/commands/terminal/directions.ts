@@ -8,7 +8,7 @@ const PATIENCE_SEC = 3;
  * Formats an environment's service URLs and its notes on how to connect. Marks each URL that the
  * workstation fails to connect to.
  */
-export async function directions({
+export async function connectionInstructions({
   urls,
   notes = [],
   hosts,

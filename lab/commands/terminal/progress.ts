@@ -16,7 +16,7 @@ interface Progress extends Observer {
   readonly stop: () => void;
 }
 
-export function verifyInSight(
+export function verifyWithProgress(
   environment: Environment,
   timeoutSec?: number,
 ): Promise<CheckResult[]> {

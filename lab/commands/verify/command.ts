@@ -3,10 +3,10 @@ import { LabError } from "../../hosts/errors.ts";
 import { requireEngine } from "../../operate/state/engineIdentity.ts";
 import { readOutputs } from "../../operate/state/outputs.ts";
 import { TIMEOUT_SEC } from "../../verify/checks/probe.ts";
-import { select } from "../../verify/checks/select.ts";
+import { selectChecks } from "../../verify/checks/select.ts";
 import type { CheckResult } from "../../verify/checks/verify.ts";
 import { resultJunit } from "../terminal/junit.ts";
-import { verifyInSight } from "../terminal/progress.ts";
+import { verifyWithProgress } from "../terminal/progress.ts";
 import { conclusion, resultJson, resultTable } from "../terminal/results.ts";
 import { resultTap } from "../terminal/tap.ts";
 import { isAsExpected, matrixTable, reachMatrix } from "./matrix.ts";
@@ -77,8 +77,8 @@ export const verifyCommand = (): Command =>
 
 async function verifyOnce(environment: string, { format, only, timeout }: Options): Promise<void> {
   const { checks, hosts } = await readOutputs(environment);
-  const selected = select(checks, only);
-  const results = await verifyInSight({ checks: selected, hosts }, timeout);
+  const selected = selectChecks(checks, only);
+  const results = await verifyWithProgress({ checks: selected, hosts }, timeout);
   console.log(formats[format](environment, results));
   process.exitCode = codeOf(results.every(({ passed }) => passed));
 }
@@ -108,7 +108,7 @@ async function verifyRepeatedly(
   process.once("SIGINT", () => ended.abort()).once("SIGTERM", () => ended.abort());
   const last = await watch(
     environment,
-    { checks: select(checks, only), hosts },
+    { checks: selectChecks(checks, only), hosts },
     {
       pauseSec: again === true || again === undefined ? PAUSE_SEC : again,
       signal: ended.signal,

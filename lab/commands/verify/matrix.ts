@@ -5,12 +5,12 @@ import type { Topology, TopologyNode } from "../../../stacks/topology/topology.t
 import { type Container, hasCompleted } from "../../hosts/containers.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { netnsExecOfProcess } from "../../hosts/netnsExec.ts";
-import { ifSeen, ProbeError } from "../../hosts/probeError.ts";
-import { running } from "../../hosts/required.ts";
+import { ignoreProbeError, ProbeError } from "../../hosts/probeError.ts";
+import { requireRunningContainer } from "../../hosts/required.ts";
 import type { CommandOutcome, HostSessions } from "../../hosts/session.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";
-import { sayFrom } from "../../verify/checks/from.ts";
-import { addressOn, sourceOf } from "../../verify/checks/nodes.ts";
+import { commandOutcomeFrom } from "../../verify/checks/from.ts";
+import { destinationAddressOnPath, sourceOf } from "../../verify/checks/nodes.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { adjacencyOf } from "../../verify/topology/adjacency.ts";
 import { pathBetween } from "../../verify/topology/paths.ts";
@@ -79,7 +79,9 @@ const containerOf = async (
   all: HostSessions,
   { id, kind, name }: TopologyNode,
 ): Promise<Container | undefined> =>
-  kind === "container" ? (await ifSeen(all(hostOf(id)).containers()))?.get(name) : undefined;
+  kind === "container"
+    ? (await ignoreProbeError(all(hostOf(id)).containers()))?.get(name)
+    : undefined;
 
 async function isCompletedTask(all: HostSessions, node: TopologyNode): Promise<boolean> {
   const container = node.facts.oneOff === undefined ? undefined : await containerOf(all, node);
@@ -104,7 +106,7 @@ async function sharedAddress(
     return target.addresses[shared[0] ?? ""];
   // The containers are on different hosts, where bridge networks of the same name are unrelated.
   // Only an overlay network can connect the containers.
-  const networks = await ifSeen(all(hostOf(to.id)).networks());
+  const networks = await ignoreProbeError(all(hostOf(to.id)).networks());
   return target.addresses[shared.find((name) => networks?.get(name)?.driver === "overlay") ?? ""];
 }
 
@@ -128,7 +130,7 @@ async function rowOf(
           to,
           path,
           isTried,
-          address: isTried ? await addressOn(topology, all, path, to) : undefined,
+          address: isTried ? await destinationAddressOnPath(topology, all, path, to) : undefined,
         };
       }),
   );
@@ -190,8 +192,9 @@ async function pingFrom(
   command: readonly string[],
 ): Promise<CommandOutcome> {
   const session = all(hostOf(id));
-  if (facts.service === undefined || session.local) return sayFrom(all, source, command, "network");
-  const { pid } = await running(session, name);
+  if (facts.service === undefined || session.local)
+    return commandOutcomeFrom(all, source, command, "network");
+  const { pid } = await requireRunningContainer(session, name);
   return session.outcome([...netnsExecOfProcess(pid), ...command]);
 }
 

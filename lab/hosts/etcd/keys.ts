@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import * as z from "zod";
 import { counted } from "../../../components/lib/util/lists.ts";
-import { parsed } from "../readJson.ts";
+import { parseJsonOrUndefined } from "../readJson.ts";
 
 /**
  * A 64-bit etcd integer: an index, a revision or a lease ID. Values too large for a JavaScript
@@ -21,7 +21,7 @@ const LONG = /(\w": ?)(-?\d{16,})/g;
  * not JSON.
  */
 const parsedExactly = (text: string | undefined): unknown =>
-  parsed(text?.replaceAll(LONG, '$1"$2"'));
+  parseJsonOrUndefined(text?.replaceAll(LONG, '$1"$2"'));
 
 /**
  * A key stored in an etcd cluster. Keys that expire are never listed, because they change
@@ -103,7 +103,7 @@ export function readKeys(v2: string | undefined, v3: string | undefined): EtcdKe
         value: hashOf(found),
       }),
     );
-  const v2Keys = leaves(v2Response.data.node, ({ expiration }) => expiration === undefined).map(
+  const v2Keys = leafKeys(v2Response.data.node, ({ expiration }) => expiration === undefined).map(
     (found): EtcdKey => ({
       api: "v2",
       key: found.key ?? "",
@@ -118,9 +118,9 @@ export function readKeys(v2: string | undefined, v3: string | undefined): EtcdKe
  * Returns all keys below a node of etcd's v2 tree. Empty directories are ignored, because they are
  * only left over from deleted keys.
  */
-export function leaves(node: Node, isKept: (node: Node) => boolean = () => true): Node[] {
+export function leafKeys(node: Node, isKept: (node: Node) => boolean = () => true): Node[] {
   if (!isKept(node)) return [];
-  return node.dir ? (node.nodes ?? []).flatMap((each) => leaves(each, isKept)) : [node];
+  return node.dir ? (node.nodes ?? []).flatMap((each) => leafKeys(each, isKept)) : [node];
 }
 
 /**
@@ -139,7 +139,7 @@ export const digestOf = (keys: readonly EtcdKey[]): Digest => ({
   sha256: sha256(keys.map(lineOf).sort().join("\n")),
 });
 
-export const inKeys = ({ v2, v3 }: Digest): string =>
+export const formatKeyCounts = ({ v2, v3 }: Digest): string =>
   `${counted(v2, "key")} of the v2 API and ${v3} of the v3 API`;
 
 /**
@@ -152,7 +152,10 @@ export const readableKey = ({ api, key }: EtcdKey): string =>
  * Returns the keys in `some` that are missing from `all`, or that have a different value or index
  * in `all`.
  */
-export function differences(some: readonly EtcdKey[], all: readonly EtcdKey[]): EtcdKey[] {
+export function keysWithOtherValueOrIndex(
+  some: readonly EtcdKey[],
+  all: readonly EtcdKey[],
+): EtcdKey[] {
   const known = new Set(all.map(lineOf));
   return some.filter((key) => !known.has(lineOf(key)));
 }
@@ -161,7 +164,7 @@ export function differences(some: readonly EtcdKey[], all: readonly EtcdKey[]): 
  * Returns the keys in `some` that are missing from `all`, or that have a different value in `all`.
  * Indexes are ignored.
  */
-export function changes(some: readonly EtcdKey[], all: readonly EtcdKey[]): EtcdKey[] {
+export function keysWithOtherValue(some: readonly EtcdKey[], all: readonly EtcdKey[]): EtcdKey[] {
   const known = new Map(all.map((key) => [nameOf(key), key.value]));
   return some.filter((key) => known.get(nameOf(key)) !== key.value);
 }
@@ -176,9 +179,9 @@ export function copyProblem(
   before: readonly EtcdKey[],
   after: readonly EtcdKey[],
 ): string | undefined {
-  const changed = new Set(differences(before, after));
+  const changed = new Set(keysWithOtherValueOrIndex(before, after));
   const unchanged = before.filter((key) => !changed.has(key));
-  const [missing] = differences(unchanged, copy);
+  const [missing] = keysWithOtherValueOrIndex(unchanged, copy);
   if (missing) return `it lacks the key ${readableKey(missing)}, or has a different value for it`;
   const names = new Set([...before, ...after].map(nameOf));
   const extra = copy.find((key) => !names.has(nameOf(key)));

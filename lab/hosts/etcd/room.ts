@@ -1,14 +1,14 @@
 import { type Facts, readFacts } from "../facts.ts";
 import { type Finding, problem } from "../finding.ts";
 import type { HostSession } from "../session.ts";
-import { etcdText } from "./script.ts";
+import { etcdScriptText } from "./script.ts";
 
-export const ROOM = new URL("room.sh", import.meta.url);
+export const ETCD_STORAGE_SCRIPT = new URL("room.sh", import.meta.url);
 
 /**
  * Disk space, alarms and data health of an etcd member, which show whether the member can write.
  */
-export interface EtcdRoom {
+export interface EtcdStorage {
   readonly folder: string;
   /** Free bytes on the file system that holds the member's data, or undefined if unknown. */
   readonly free: number | undefined;
@@ -51,20 +51,20 @@ const MOST_USED = 0.9;
  * Reads the disk space, alarms and data health of an etcd member. Returns undefined if the member's
  * host does not respond.
  */
-export async function etcdRoom(
+export async function readEtcdStorage(
   session: HostSession,
   name: string,
   clientUrls: readonly string[],
-): Promise<EtcdRoom | undefined> {
+): Promise<EtcdStorage | undefined> {
   const text = await session.runOrUndefined([
     "sh",
     "-c",
-    etcdText(ROOM, "room", { NAME: name, URLS: clientUrls.join(",") }),
+    etcdScriptText(ETCD_STORAGE_SCRIPT, "room", { NAME: name, URLS: clientUrls.join(",") }),
   ]);
-  return text === undefined ? undefined : readRoom(readFacts(text));
+  return text === undefined ? undefined : parseEtcdStorage(readFacts(text));
 }
 
-export function readRoom({ get, all }: Facts): EtcdRoom {
+export function parseEtcdStorage({ get, all }: Facts): EtcdStorage {
   const free = get("free");
   return {
     folder: get("folder") ?? "",
@@ -84,7 +84,7 @@ export const megabytes = (bytes: number): string => `${Math.floor(bytes / 1e6)} 
  * Returns the problems that stop an etcd member from writing. Each finding's id names the repair,
  * such as `etcd-compact`.
  */
-export function roomProblems({
+export function etcdStorageProblems({
   folder,
   free,
   gone,
@@ -93,7 +93,7 @@ export function roomProblems({
   database,
   quota,
   hashes,
-}: EtcdRoom): Finding[] {
+}: EtcdStorage): Finding[] {
   const problems: Finding[] = [];
   if (free !== undefined && free < LEAST_FREE) {
     problems.push(

@@ -19,7 +19,7 @@ const LIMIT_MS = (SCRIPT_SEC + 2 * GRACE_SEC) * 1_000;
  * Returns shell code that sets the variables, includes an etcd script and calls the script's
  * function `verb`. The function prints its results as `KEY VALUE` lines.
  */
-export const etcdText = (
+export const etcdScriptText = (
   script: URL,
   verb: string,
   variables: Readonly<Record<string, string>>,
@@ -28,8 +28,8 @@ export const etcdText = (
 // The script reaches the shell on stdin. A shell parses a whole subshell before running it, so
 // wrapping the script in a subshell stops its commands from consuming the rest of the script as
 // input.
-const inputOf = (...verb: Parameters<typeof etcdText>): string =>
-  `(\n${etcdText(...verb)}\n) </dev/null`;
+const inputOf = (...verb: Parameters<typeof etcdScriptText>): string =>
+  `(\n${etcdScriptText(...verb)}\n) </dev/null`;
 
 const failedOn =
   (name: string) =>
@@ -59,7 +59,7 @@ export async function etcdScript(
 export async function etcdDownload(
   name: string,
   access: HostAccess,
-  ...verb: Parameters<typeof etcdText>
+  ...verb: Parameters<typeof etcdScriptText>
 ): Promise<{ readonly facts: Facts; readonly bytes: Buffer }> {
   const timeoutMs = LIMIT_MS * (access.slowness ?? 1);
   const { bytes: sent } = await askOverSsh(access, scriptOf(BOUNDED, inputOf(...verb)), {

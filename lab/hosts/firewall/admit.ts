@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { chainedWithAnd, type Shell, sh } from "../shell.ts";
-import { type ChainOwner, firewallCmd, opening } from "./managers.ts";
+import { type ChainOwner, firewallCmd, openPortCommand } from "./managers.ts";
 import { type NftMatch, nftAccept } from "./nftCommands.ts";
 import type { Chain, Rule } from "./rules.ts";
 
@@ -71,7 +71,11 @@ const knowsConnections = ({ table, hook, prio = 0 }: Chain): boolean =>
  * manages the chain, the command uses that manager, because a manager would refuse or undo a direct
  * change to its rules.
  */
-export function admitting(owner: ChainOwner | undefined, chain: Chain, traffic: Traffic): Shell {
+export function allowTrafficCommand(
+  owner: ChainOwner | undefined,
+  chain: Chain,
+  traffic: Traffic,
+): Shell {
   const { source = "", destination, port } = traffic;
   if (owner?.manager === "firewalld") return byFirewalld(owner, chain, traffic);
   if (owner?.manager === "ufw" && port !== undefined) return byUfw(chain, traffic, port);
@@ -82,10 +86,10 @@ export function admitting(owner: ChainOwner | undefined, chain: Chain, traffic: 
 }
 
 /**
- * Returns a caveat that the user must know about the fix from {@link admitting}, or undefined if
- * there is none.
+ * Returns a caveat that the user must know about the fix from {@link allowTrafficCommand}, or
+ * undefined if there is none.
  */
-export function remarkOn(
+export function allowTrafficCaveat(
   owner: ChainOwner | undefined,
   chain: Chain,
   { port }: Traffic,
@@ -104,7 +108,7 @@ function byUfw(
   { protocol, source = "", destination }: Traffic,
   port: number,
 ): Shell {
-  if (hook === "input") return opening("ufw", `${protocol}/${port}`, [source]);
+  if (hook === "input") return openPortCommand("ufw", `${protocol}/${port}`, [source]);
   const verb = hook === "forward" ? sh`route prepend allow` : sh`prepend allow out`;
   return sh`ufw ${verb} from ${source} to ${destination} port ${port} proto ${protocol}`;
 }
@@ -142,7 +146,7 @@ function byFirewalld(
  * Returns a command that lets a reply packet through a firewall chain. If `device` is given and the
  * chain can match connection state, the command accepts all replies that arrive on that interface.
  */
-export function admittingReplies(chain: Chain, reply: Traffic, device?: string): Shell {
+export function allowRepliesCommand(chain: Chain, reply: Traffic, device?: string): Shell {
   const ends = between(reply.source ?? "", reply.destination);
   if (!knowsConnections(chain)) return accepting(chain, [...ends, service(reply)]);
   // Match by interface only if the name has no special characters: nft cannot escape a quote, and
@@ -157,7 +161,7 @@ export function admittingReplies(chain: Chain, reply: Traffic, device?: string):
  * DROP. The new rules are appended, so the chain's existing rules still take precedence, and new
  * connections from outside stay blocked.
  */
-export const admittingContainers = (chain: Chain): Shell =>
+export const allowContainersCommand = (chain: Chain): Shell =>
   chainedWithAnd(
     [entering("docker+"), entering("br-+"), REPLIES].map((match) =>
       accepting(chain, [match], "add"),
@@ -168,7 +172,7 @@ export const admittingContainers = (chain: Chain): Shell =>
  * True if a firewall rule targets one specific IP address or the loopback interface. False for a
  * general rule that closes a host or network to everyone except a few.
  */
-export const isAimed = ({ conditions }: Rule, { hook }: Chain): boolean =>
+export const targetsSingleAddress = ({ conditions }: Rule, { hook }: Chain): boolean =>
   !conditions.some(({ not }) => not) &&
   conditions.some(({ of, values }) => {
     if (of === "in") return values.join() === "lo";

@@ -1,8 +1,8 @@
-import { distinct, type Finding, problem } from "../finding.ts";
-import { placed, type Shell, sh } from "../shell.ts";
-import { admitting, admittingContainers, isAimed } from "./admit.ts";
+import { distinctFindings, type Finding, problem } from "../finding.ts";
+import { markAsPlaced, type Shell, sh } from "../shell.ts";
+import { allowContainersCommand, allowTrafficCommand, targetsSingleAddress } from "./admit.ts";
 import { managerOfRule } from "./managers.ts";
-import { reachIn } from "./reach.ts";
+import { reachableRulesIn } from "./reach.ts";
 import type { Chain, Firewall, Rule } from "./rules.ts";
 import { mayHold, onBridges, type PacketProperties, type RulePath, rulePathsIn } from "./ways.ts";
 
@@ -36,7 +36,7 @@ const DOCKER_RULE_PATTERNS: Readonly<Record<string, readonly RegExp[]>> = {
 const DOCKER_NFTABLES_TABLE = "ip docker-bridges";
 
 /** True if a firewall rule looks like a rule that the Docker engine writes. */
-export const isEngines = ({
+export const isDockerRule = ({
   backend,
   table,
   text,
@@ -121,9 +121,9 @@ export const foreignRules = (
     ? CAUSES[failure]
     : ["stops", "changes", "passes"];
   const hooks = includesLocalHooks ? [...PASSING, ...LOCAL_HOOKS] : PASSING;
-  const ruleFindings = rulesThat(firewall, packets, effects, hooks);
+  const ruleFindings = foreignRulesWithEffect(firewall, packets, effects, hooks);
   if (failure === "arrived") return ruleFindings;
-  return [...ruleFindings, ...dropping(firewall, packets)];
+  return [...ruleFindings, ...dropPolicyFindings(firewall, packets)];
 };
 
 /**
@@ -131,7 +131,7 @@ export const foreignRules = (
  * of these effects. Skips iptables rules that come after Docker's last deciding rule in the same
  * base chain, because Docker's rules have already accepted or dropped the packets by then.
  */
-export function rulesThat(
+export function foreignRulesWithEffect(
   firewall: Firewall,
   packets: PacketProperties,
   effects: readonly Effect["kind"][],
@@ -140,8 +140,10 @@ export function rulesThat(
 ): Finding[] {
   const all = rulePathsIn(firewall);
   const bases = firewall.chains.filter(({ hook = "" }) => hooks.includes(hook));
-  const reached = new Map(bases.map((base) => [base, reachIn(firewall, base, packets).rules]));
-  const decides = ({ rule }: RulePath) => isEngines(rule) && DECIDES.includes(rule.target);
+  const reached = new Map(
+    bases.map((base) => [base, reachableRulesIn(firewall, base, packets).rules]),
+  );
+  const decides = ({ rule }: RulePath) => isDockerRule(rule) && DECIDES.includes(rule.target);
   const lastDecidingIndex = new Map<Chain, number>();
   for (const [index, way] of all.entries()) {
     if (decides(way)) lastDecidingIndex.set(way.base, index);
@@ -151,7 +153,7 @@ export function rulesThat(
     const effect = effectOf(way);
     if (
       !effect ||
-      isEngines(rule) ||
+      isDockerRule(rule) ||
       !isWanted(rule) ||
       !reached.get(base)?.has(rule) ||
       !mayHold(conditions, packets)
@@ -165,10 +167,10 @@ export function rulesThat(
     const fix = effect.kind === "stops" ? fixForBlockingRule(way, packets) : rule.removal;
     return [foreignRule(rule, effect, fix)];
   });
-  return distinct(rules);
+  return distinctFindings(rules);
 }
 
-export const ASK_EXPLAIN: Shell = placed(
+export const ASK_EXPLAIN: Shell = markAsPlaced(
   sh`if a connection fails, npx lab explain FROM TO:PORT prints a rule that admits only that one`,
 );
 
@@ -181,13 +183,13 @@ const onlyValue = (values: readonly string[] | undefined): string | undefined =>
  */
 function fixForBlockingRule({ rule, base }: RulePath, packets: PacketProperties): Shell {
   if (managerOfRule(rule)) return ASK_EXPLAIN;
-  if (isAimed(rule, base)) return rule.removal;
+  if (targetsSingleAddress(rule, base)) return rule.removal;
   const protocol = onlyValue(packets.protocol);
   const source = onlyValue(packets.source);
   const destination = onlyValue(packets.destination);
   const port = onlyValue(packets.port);
   if (!protocol || !source || !destination || !port) return ASK_EXPLAIN;
-  return admitting(
+  return allowTrafficCommand(
     undefined,
     { ...base, name: rule.chain },
     { protocol, source, destination, port: Number(port) },
@@ -205,7 +207,7 @@ function foreignRule({ program, table, text }: Rule, { words }: Effect, fix: She
  * accepts the packets. Such a chain blocks container traffic even if Docker's chains accept the
  * traffic, because a packet must pass the chains of every firewall backend.
  */
-export function dropping(firewall: Firewall, packets: PacketProperties): Finding[] {
+export function dropPolicyFindings(firewall: Firewall, packets: PacketProperties): Finding[] {
   const all = rulePathsIn(firewall);
   return firewall.chains
     .filter((chain) => chain.hook === "forward" && chain.policy === "DROP")
@@ -213,13 +215,13 @@ export function dropping(firewall: Firewall, packets: PacketProperties): Finding
       const pathsInChain = all.filter(({ base }) => base === chain);
       return !pathsInChain.some(
         ({ rule, conditions }) =>
-          isEngines(rule) || (rule.target === "ACCEPT" && mayHold(conditions, packets)),
+          isDockerRule(rule) || (rule.target === "ACCEPT" && mayHold(conditions, packets)),
       );
     })
     .map((chain) => {
       const { backend, table, name } = chain;
       const program = backend === "nftables" ? "nftables" : `iptables-${backend}`;
-      const fix = admittingContainers(chain);
+      const fix = allowContainersCommand(chain);
       return problem(
         "firewall-rule",
         `${program} drops forwarded packets by the policy of ${table} ${name}`,

@@ -1,6 +1,6 @@
 import { type Finding, problem, warning } from "../finding.ts";
-import { managerOf, managerOfRule, opening } from "./managers.ts";
-import { reachIn } from "./reach.ts";
+import { managerOf, managerOfRule, openPortCommand } from "./managers.ts";
+import { reachableRulesIn } from "./reach.ts";
 import type { Firewall, Rule } from "./rules.ts";
 
 /**
@@ -34,7 +34,7 @@ export function loginLimit(
   const packets = { protocol: ["tcp"], port: [port], source: [client], destination: [server] };
   const reached = firewall.chains
     .filter(({ hook }) => hook === "input")
-    .flatMap((chain) => [...reachIn(firewall, chain, packets).rules]);
+    .flatMap((chain) => [...reachableRulesIn(firewall, chain, packets).rules]);
   const limit = reached.find(isRateLimit);
   if (!limit) return undefined;
   const isUfw = managerOfRule(limit) === "ufw";
@@ -50,6 +50,6 @@ export function loginLimit(
   const createFinding = isUfw && !mayPass ? problem : warning;
   return createFinding("ssh-limit", what, {
     why: "Pulumi opens a connection for each step, so an update can fail with `connection refused`",
-    fix: String(opening(managerOf(firewall), service, [client])),
+    fix: String(openPortCommand(managerOf(firewall), service, [client])),
   });
 }

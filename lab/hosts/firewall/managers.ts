@@ -78,14 +78,14 @@ export const hasDockerZone = ({ rules }: Firewall): boolean =>
 export const firewallCmd = (...options: readonly ShellWords[]): Shell =>
   chainedWithAnd([sh`firewall-cmd ${options}`, sh`firewall-cmd --permanent ${options}`]);
 
-export const movingToDockerZone = (bridge: string): Shell =>
+export const moveToDockerZoneCommand = (bridge: string): Shell =>
   firewallCmd(DOCKER_ZONE, sh`--change-interface=${bridge}`);
 
 /**
  * Returns the command that opens a firewall port, such as `tcp/2379`, to the addresses in `peers`
  * only.
  */
-export function opening(
+export function openPortCommand(
   manager: FirewallManager | undefined,
   port: string,
   peers: readonly string[],

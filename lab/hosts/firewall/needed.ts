@@ -1,6 +1,6 @@
 import { type EngineSettings, settingOf } from "../engineSettings.ts";
 import type { Network } from "../networks.ts";
-import { isEngines } from "./foreignRules.ts";
+import { isDockerRule } from "./foreignRules.ts";
 import type { Firewall, Rule } from "./rules.ts";
 import { mayHold, type RulePath, rulePathsIn } from "./ways.ts";
 
@@ -15,7 +15,7 @@ const SOURCE_NAT_TARGETS: readonly string[] = ["MASQUERADE", "SNAT"];
  * Returns the source NAT rule that rewrites a subnet's outbound packets to the host's address, or
  * undefined if no such rule exists.
  */
-export const masquerade = (firewall: Firewall, subnet: string): Rule | undefined =>
+export const masqueradeRuleOf = (firewall: Firewall, subnet: string): Rule | undefined =>
   rulePathsIn(firewall).find(
     ({ hook, rule, conditions }) =>
       hook === "postrouting" &&
@@ -32,7 +32,7 @@ export const masquerade = (firewall: Firewall, subnet: string): Rule | undefined
  * Returns Docker's rule that drops packets from the bridge `from` to the bridge `to`, preceded by
  * the interface-specific jump rules that lead to the drop rule.
  */
-export const isolation = (firewall: Firewall, from: string, to: string): Rule[] => {
+export const isolationRulesBetween = (firewall: Firewall, from: string, to: string): Rule[] => {
   const drop = dropsBetween(rulePathsIn(firewall), from, to);
   if (!drop) return [];
   return [...drop.trail, drop.rule].filter(
@@ -44,11 +44,11 @@ export const isolation = (firewall: Firewall, from: string, to: string): Rule[] 
  * Returns Docker's rules that isolate a bridge by dropping packets between that bridge and other
  * bridges, in either direction.
  */
-export const isolationOf = (firewall: Firewall, bridge: string): Rule[] => {
+export const isolationRulesOfBridge = (firewall: Firewall, bridge: string): Rule[] => {
   const namesBridge = ({ conditions }: Pick<Rule, "conditions">) =>
     conditions.some(({ of, values }) => (of === "in" || of === "out") && values.includes(bridge));
   const drops = rulePathsIn(firewall).filter(
-    (way) => isEngines(way.rule) && way.rule.target === "DROP" && namesBridge(way),
+    (way) => isDockerRule(way.rule) && way.rule.target === "DROP" && namesBridge(way),
   );
   const found: Rule[] = [];
   for (const { trail, rule } of drops) {
@@ -66,13 +66,13 @@ const dropsBetween = (all: readonly RulePath[], from: string, to: string): RuleP
     ({ hook, rule, conditions }) =>
       hook === "forward" &&
       rule.target === "DROP" &&
-      isEngines(rule) &&
+      isDockerRule(rule) &&
       conditions.some(({ of, not, values }) => of === "out" && !not && values.includes(to)) &&
       mayHold(conditions, { in: [from], out: [to] }),
   );
 
 /** Returns the DNAT rules that forward a published host port to a container's address. */
-export const publishing = ({ rules }: Firewall, port: string): Rule[] =>
+export const dnatRulesOfPort = ({ rules }: Firewall, port: string): Rule[] =>
   rules.filter(
     ({ target, conditions }) =>
       target === "DNAT" &&
@@ -95,7 +95,7 @@ export interface MissingEngineRules {
  * Formats networks with their missing firewall features, for example `bridge (isolation),
  * counter-net (address translation, outbound traffic)`.
  */
-export const lostInWords = (lost: readonly MissingEngineRules[]): string =>
+export const formatMissingRules = (lost: readonly MissingEngineRules[]): string =>
   lost.map(({ network, services }) => `${network.name} (${services.join(", ")})`).join(", ");
 
 /**
@@ -106,7 +106,10 @@ const option = ({ options }: Network, name: string): string | undefined =>
   options[`com.docker.network.bridge.${name}`];
 
 /** Returns the bridge networks for which some of Docker's firewall rules are missing. */
-export function lostBy(firewall: Firewall, networks: readonly Network[]): MissingEngineRules[] {
+export function missingRulesOfNetworks(
+  firewall: Firewall,
+  networks: readonly Network[],
+): MissingEngineRules[] {
   const all = rulePathsIn(firewall);
   // Flushing rules leaves their chains in place. If even the DOCKER chain is absent and nftables
   // cannot be listed, Docker's rules may be in nftables, so report nothing as missing.
@@ -135,7 +138,7 @@ export function lostBy(firewall: Firewall, networks: readonly Network[]): Missin
       (other) => other === network || dropsBetween(all, other.bridge, bridge),
     );
     const missing: EngineRulePurpose[] = [];
-    if (usesMasquerade && masquerade(firewall, subnet) === undefined)
+    if (usesMasquerade && masqueradeRuleOf(firewall, subnet) === undefined)
       missing.push("address translation");
     if (!allowsOutbound) missing.push("outbound traffic");
     if (!isIsolated) missing.push("isolation");
@@ -147,5 +150,10 @@ export function lostBy(firewall: Firewall, networks: readonly Network[]): Missin
  * Returns the missing firewall rules that a restart of the engine would restore. Returns an empty
  * list for an engine with `iptables: false`, which never writes rules.
  */
-export const lostByEngine = (firewall: Firewall, settings: EngineSettings): MissingEngineRules[] =>
-  settingOf(settings, "iptables") === "false" ? [] : lostBy(firewall, settings.networks ?? []);
+export const missingRulesOfEngine = (
+  firewall: Firewall,
+  settings: EngineSettings,
+): MissingEngineRules[] =>
+  settingOf(settings, "iptables") === "false"
+    ? []
+    : missingRulesOfNetworks(firewall, settings.networks ?? []);

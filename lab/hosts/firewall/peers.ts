@@ -1,7 +1,7 @@
-import { distinct, type Finding, problem } from "../finding.ts";
-import { rulesThat } from "./foreignRules.ts";
-import { managerOf, managerOfRule, opening } from "./managers.ts";
-import { reachIn } from "./reach.ts";
+import { distinctFindings, type Finding, problem } from "../finding.ts";
+import { foreignRulesWithEffect } from "./foreignRules.ts";
+import { managerOf, managerOfRule, openPortCommand } from "./managers.ts";
+import { reachableRulesIn } from "./reach.ts";
 import type { Firewall } from "./rules.ts";
 import type { PacketProperties } from "./ways.ts";
 
@@ -36,7 +36,7 @@ export function peerFaults(
   const outgoing: PacketProperties = { ...kind, source: [own], destination: [peer], out: devices };
   const effects = ["stops", "changes"] as const;
   const manager = managerOf(firewall);
-  const unmanaged = rulesThat(
+  const unmanaged = foreignRulesWithEffect(
     firewall,
     incoming,
     effects,
@@ -46,11 +46,11 @@ export function peerFaults(
   const what = `${manager ?? "the firewall's policy"} blocks ${port} from ${peer}`;
   const findings = [
     ...unmanaged,
-    ...rulesThat(firewall, outgoing, effects, ["output", "postrouting"]),
+    ...foreignRulesWithEffect(firewall, outgoing, effects, ["output", "postrouting"]),
   ];
   if (isClosed(firewall, incoming))
-    findings.push(problem("firewall-port", what, opening(manager, port, [peer])));
-  return distinct(findings);
+    findings.push(problem("firewall-port", what, openPortCommand(manager, port, [peer])));
+  return distinctFindings(findings);
 }
 
 /**
@@ -61,7 +61,7 @@ const isClosed = (firewall: Firewall, packets: PacketProperties): boolean =>
   firewall.chains
     .filter(({ hook }) => hook === "input")
     .some((chain) => {
-      const { rules, isOpenEnded } = reachIn(firewall, chain, packets);
+      const { rules, isOpenEnded } = reachableRulesIn(firewall, chain, packets);
       const reached = [...rules];
       // Assume that the port is open if a conditional ACCEPT rule may match. A condition that
       // cannot be evaluated, such as an address set, may be what admits the packets.

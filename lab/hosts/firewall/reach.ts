@@ -29,7 +29,7 @@ const ROUTED: Readonly<Record<string, readonly string[]>> = {
  * Traces packets through a base chain and every chain that it jumps to. Once a rule is certain to
  * decide on all of the packets, the rules after that rule count as unreachable.
  */
-export function reachIn(
+export function reachableRulesIn(
   { rules: all }: Firewall,
   base: Chain,
   known: PacketProperties,

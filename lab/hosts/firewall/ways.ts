@@ -83,7 +83,7 @@ export interface PacketProperties {
  * Describes the packets that travel in either direction between these addresses, through the given
  * Docker bridges and other interfaces.
  */
-export const between = (
+export const packetsBetween = (
   addresses: readonly string[],
   bridges: readonly string[],
   others: readonly string[] = [],

@@ -4,7 +4,7 @@ import type { Inventory } from "../inventory.ts";
 import { decode } from "./decode.ts";
 import { type CapturePath, type Journey, Journeys } from "./journeys.ts";
 import type { Tap } from "./taps.ts";
-import { listen } from "./tcpdump.ts";
+import { startTcpdump } from "./tcpdump.ts";
 
 /** How long to wait until every capture point has reported a packet to this process. */
 const GATHER_MS = 700;
@@ -39,7 +39,7 @@ export async function capture(
   const gatherMs = GATHER_MS * inventory.slowness;
   let isOpen = false;
   const listeners = way.places.map((place) =>
-    listen(place, inventory.sshTo(place.on), filter, (frame) => {
+    startTcpdump(place, inventory.sshTo(place.on), filter, (frame) => {
       // Ignore frames until every tcpdump is listening. An earlier packet would be missed at some
       // interfaces and appear to be lost.
       if (isOpen)

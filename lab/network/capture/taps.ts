@@ -11,11 +11,11 @@ import {
 } from "../../hosts/netnsExec.ts";
 import { hasAddress } from "../../hosts/observe.ts";
 import { netnsExecOfOverlay } from "../../hosts/overlayFacts.ts";
-import { networkOf, running } from "../../hosts/required.ts";
+import { requireNetwork, requireRunningContainer } from "../../hosts/required.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { hostIn, type Inventory, type NamespaceBehind } from "../inventory.ts";
 import { namespaceGraphOf } from "../trace/namespaceGraph.ts";
-import { objectOf } from "../trace/objects.ts";
+import { nodeIdOfHop } from "../trace/objects.ts";
 import type { Path } from "../trace/path.ts";
 import type { CapturePath, CapturePoint } from "./journeys.ts";
 
@@ -56,7 +56,7 @@ export interface CaptureTarget {
   };
 }
 
-export const TUNNEL = `udp port ${PORTS.vxlan}`;
+export const VXLAN_CAPTURE_FILTER = `udp port ${PORTS.vxlan}`;
 
 /** Returns a capture point for each interface of one topology object. */
 export async function tapsAt(inventory: Inventory, node: CaptureTarget): Promise<CapturePath<Tap>> {
@@ -89,7 +89,7 @@ export async function tapsAlong(
   });
   const taps = shown.map(async (hop): Promise<Tap[]> => {
     const { netns, device, isTunnelled } = hop;
-    const node = await objectOf(namespaceGraphOf(inventory), hop, hops);
+    const node = await nodeIdOfHop(namespaceGraphOf(inventory), hop, hops);
     if (device.state === "down" || outside.some(({ id }) => id === node)) return [];
     const { kind, name, on } = parseNodeId(node);
     const label = kind === "network" && on !== undefined ? `${name}@${on}` : name || netns.name;
@@ -100,7 +100,7 @@ export async function tapsAlong(
         on: netns.host.on,
         enter: netns.enter,
         interface: device,
-        filter: isTunnelled ? TUNNEL : undefined,
+        filter: isTunnelled ? VXLAN_CAPTURE_FILTER : undefined,
       },
     ];
   });
@@ -125,7 +125,7 @@ export async function tapsAlong(
  * Returns capture points from a published port to its container, filtered to match the packets of
  * any client of that port.
  */
-export async function tapsBehind(
+export async function tapsForPublishedPort(
   inventory: Inventory,
   port: CaptureTarget,
   path: Path,
@@ -176,7 +176,7 @@ async function tapsOf(inventory: Inventory, node: CaptureTarget): Promise<Tap[]>
   }
   if (kind !== "network") return taps(({ master }) => master === undefined);
   if (enter.length > 0) return taps((each) => each.kind === "vxlan");
-  const { bridge } = await networkOf(session, name);
+  const { bridge } = await requireNetwork(session, name);
   return taps((each) => each.name === (facts.parent ?? bridge));
 }
 
@@ -189,9 +189,9 @@ async function netnsExecOf(
   if (needsRoot(session)) throw new LabError("capturing on this host needs root");
   if (kind === "namespace") return netnsExec(name);
   if (facts.driver === "overlay")
-    return (await netnsExecOfOverlay(session, (await networkOf(session, name)).id)) ?? [];
+    return (await netnsExecOfOverlay(session, (await requireNetwork(session, name)).id)) ?? [];
   if (kind !== "container") return [];
-  const container = await running(session, name);
+  const container = await requireRunningContainer(session, name);
   const enter = session.local
     ? netnsExecOfContainer(session, container)
     : netnsExecOfProcess(container.pid);

@@ -6,7 +6,7 @@ import { quote } from "../../../components/lib/util/quote.ts";
 import { LabError } from "../../hosts/errors.ts";
 import type { SshRoute } from "../inventory.ts";
 import { type Frame, framesIn } from "./pcap.ts";
-import { type Tap, TUNNEL } from "./taps.ts";
+import { type Tap, VXLAN_CAPTURE_FILTER } from "./taps.ts";
 
 const SCRIPT = readScript(new URL("tcpdump.sh", import.meta.url));
 /** The interval between the heartbeats that keep tcpdump running. */
@@ -26,7 +26,7 @@ export interface Listener {
 }
 
 /** Starts tcpdump on one interface, locally or over SSH, and passes each frame to `take`. */
-export function listen(
+export function startTcpdump(
   tap: Omit<Tap, "node">,
   ssh: SshRoute | undefined,
   filter: string | undefined,
@@ -36,7 +36,9 @@ export function listen(
   // 22 too, because the configured SSH port may be forwarded to port 22.
   const ownTraffic = ssh && !tap.isBrief && `not tcp port 22 and not tcp port ${ssh.port}`;
   const filters =
-    tap.filter === TUNNEL ? [TUNNEL] : [tap.filter, filter, ownTraffic].filter(Boolean);
+    tap.filter === VXLAN_CAPTURE_FILTER
+      ? [VXLAN_CAPTURE_FILTER]
+      : [tap.filter, filter, ownTraffic].filter(Boolean);
   const options = tap.isBrief
     ? ["--no-promiscuous-mode", "-s", "256", "-B", "256"]
     : ["-B", "16384"];

@@ -1,9 +1,9 @@
 import { isIPv4 } from "node:net";
 import pMap from "p-map";
 import type { Container } from "../../hosts/containers.ts";
-import { onHost, problem } from "../../hosts/finding.ts";
+import { problem, withHostInFixes } from "../../hosts/finding.ts";
 import type { Netns } from "../../hosts/netns.ts";
-import { ifSeen } from "../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { sh } from "../../hosts/shell.ts";
 import { pausedFaults } from "../faults/containerState.ts";
@@ -13,9 +13,9 @@ import { trace } from "../trace/trace.ts";
 import { ambiguousName } from "./causes/names.ts";
 import { forwardedTraffic } from "./causes/tunnels.ts";
 import { reachIpv6, routedIpv6, withoutIpv6 } from "./ipv6.ts";
-import { type Diagnosis, merged, reach, type Target } from "./reach.ts";
+import { type Diagnosis, mergeDiagnoses, reach, type Target } from "./reach.ts";
 import { flowOf, type TargetService } from "./service.ts";
-import { judgePath } from "./unsent.ts";
+import { diagnoseWithoutProbes } from "./unsent.ts";
 
 /** The maximum number of addresses to probe per name, counted separately for IPv4 and IPv6. */
 const MAX_ADDRESSES = 16;
@@ -35,11 +35,11 @@ export async function reachAddresses(
   if (four.length + six.length === 0) return withoutIpv6(from.netns, name);
   const owners = await containersAt(host, addresses);
   const ambiguous = ambiguousName(from, name, owners);
-  if (ambiguous.length > 0) return merged({ faults: ambiguous });
+  if (ambiguous.length > 0) return mergeDiagnoses({ faults: ambiguous });
 
   const probe = async (address: string): Promise<Diagnosis> => {
     const [owner] = await containersAt(host, [address]);
-    const netns = owner && (await ifSeen(graph.ofContainer(host, owner)));
+    const netns = owner && (await ignoreProbeError(graph.ofContainer(host, owner)));
     // Linux sends packets for 0.0.0.0 to the loopback, so probe 127.0.0.1 instead.
     if (isIPv4(address))
       return reachTarget(graph, from.netns, {
@@ -47,16 +47,16 @@ export async function reachAddresses(
         netns,
         ...service,
       });
-    return merged(
+    return mergeDiagnoses(
       await reachIpv6(graph, from.netns, address, address === "::1" ? from.netns : netns, service),
-      pausedIn(netns),
+      diagnosePausedContainers(netns),
     );
   };
   const [byFour, bySix] = await Promise.all([probeAll(four, probe), probeAll(six, probe)]);
   const found =
     four.length > 0 && six.length > 0
       ? ofBothFamilies(from, name, byFour, bySix, service)
-      : merged(byFour, bySix);
+      : mergeDiagnoses(byFour, bySix);
   const restarted = owners.find(
     ({ details }) => from.container && details.started > from.container.details.started,
   );
@@ -67,7 +67,7 @@ export async function reachAddresses(
             `${restarted.name} started after ${from.name}`,
         ]
       : [];
-  return merged({ untested: cached }, found);
+  return mergeDiagnoses({ untested: cached }, found);
 }
 
 export async function reachTarget(
@@ -77,11 +77,13 @@ export async function reachTarget(
 ): Promise<Diagnosis> {
   const found =
     target.protocol === "udp"
-      ? judgePath(graph, from, await trace(graph, from, flowOf(target.address, target)))
+      ? diagnoseWithoutProbes(graph, from, await trace(graph, from, flowOf(target.address, target)))
       : reach(graph, from, target);
   const diagnosis = await found;
   const forwarded = await Promise.all(diagnosis.paths.map(forwardedTraffic));
-  return merged(diagnosis, pausedIn(target.netns), { untested: forwarded.flat() });
+  return mergeDiagnoses(diagnosis, diagnosePausedContainers(target.netns), {
+    untested: forwarded.flat(),
+  });
 }
 
 async function probeAll(
@@ -94,7 +96,7 @@ async function probeAll(
     addresses.length > MAX_ADDRESSES
       ? [`${addresses.length - MAX_ADDRESSES} further addresses`]
       : [];
-  return { ...merged(...all, { untested }), paths: shown?.paths ?? [] };
+  return { ...mergeDiagnoses(...all, { untested }), paths: shown?.paths ?? [] };
 }
 
 /**
@@ -111,22 +113,22 @@ function ofBothFamilies(
   const [ofFour] = four.faults;
   const [ofSix] = six.faults;
   if (ofFour && !ofSix)
-    return merged(six, {
+    return mergeDiagnoses(six, {
       untested: [`clients that use only IPv4, which would fail: ${ofFour.what}`],
     });
-  const both = merged({ rows: six.rows }, four);
+  const both = mergeDiagnoses({ rows: six.rows }, four);
   if (ofFour || !ofSix) return both;
   // On a host, an IPv6 failure is only a note: Docker often publishes ports for IPv4 only, and the
   // usual clients (browsers and curl) fall back to IPv4.
   if (netns.kind === "host")
-    return merged(
+    return mergeDiagnoses(
       { untested: [`clients that try only IPv6, which would fail: ${ofSix.what}`] },
       both,
     );
   const what =
     `${name} resolves to an IPv6 address first, and not every client ` +
     `falls back to IPv4, which works: ${ofSix.what}`;
-  return merged(both, {
+  return mergeDiagnoses(both, {
     faults: [
       problem(
         "ipv6-first",
@@ -141,7 +143,7 @@ export async function containersAt(
   { session }: ObservedHost,
   wanted: readonly string[],
 ): Promise<Container[]> {
-  const all = [...((await ifSeen(session.containers()))?.values() ?? [])];
+  const all = [...((await ignoreProbeError(session.containers()))?.values() ?? [])];
   return all.filter(
     ({ addresses, details, running }) =>
       running &&
@@ -153,9 +155,9 @@ export async function containersAt(
  * Reports the paused containers in a namespace. Probes cannot detect a pause, because the kernel
  * still responds to pings and TCP handshakes.
  */
-export const pausedIn = (netns: Netns | undefined): Partial<Diagnosis> => ({
+export const diagnosePausedContainers = (netns: Netns | undefined): Partial<Diagnosis> => ({
   faults:
     netns?.kind === "container"
-      ? onHost(netns.host.on, netns.containers.flatMap(pausedFaults))
+      ? withHostInFixes(netns.host.on, netns.containers.flatMap(pausedFaults))
       : [],
 });

@@ -13,15 +13,15 @@ import { RecordedNamespaceGraph } from "../trace/recordedNamespaceGraph.ts";
 import { proxiedFlow } from "../trace/trace.ts";
 import { containersAt } from "./addresses.ts";
 import {
-  containerMeant,
-  HOST_NAME,
+  DOCKER_HOST_ALIAS,
   hostNameMissing,
-  unknownContainer,
+  likeliestContainerNamed,
   unknownName,
+  unresolvedContainerFaults,
 } from "./causes/names.ts";
-import { keptApart } from "./causes/networks.ts";
+import { networkIsolationFaults } from "./causes/networks.ts";
 import { socketCauses } from "./causes/sockets.ts";
-import { firstOf } from "./firstOf.ts";
+import { firstFindingsOf } from "./firstOf.ts";
 import { flowOf, type TargetService } from "./service.ts";
 
 /**
@@ -56,22 +56,23 @@ export async function configuredFaults(
     const [holder] = await containersAt(root.host, [target]);
     return holder
       ? arrive(await graph.ofContainer(root.host, holder), target)
-      : keptApart(graph, netns, undefined);
+      : networkIsolationFaults(graph, netns, undefined);
   }
   // If the user mounts their own /etc/hosts or /etc/resolv.conf, any name may resolve, so report
   // nothing.
   if (container?.details.mounts.some((path) => /^\/etc(\/hosts|\/resolv\.conf)?$/.test(path)))
     return [];
-  if (container && target === HOST_NAME) return hostNameMissing(graph, from, container, undefined);
+  if (container && target === DOCKER_HOST_ALIAS)
+    return hostNameMissing(graph, from, container, undefined);
 
   const linked = owner?.details.links.get(target);
-  const meant = await containerMeant(from, linked ?? target);
+  const meant = await likeliestContainerNamed(from, linked ?? target);
   if (meant && !meant.running) return [stoppedFault(meant)];
   if (meant) {
-    return firstOf(
+    return firstFindingsOf(
       () =>
         container && !linked && meant !== container
-          ? unknownContainer(graph, from, target, meant)
+          ? unresolvedContainerFaults(graph, from, target, meant)
           : [],
       async () => arrive(await graph.ofContainer(root.host, meant)),
     );
@@ -79,7 +80,9 @@ export async function configuredFaults(
   // An external name server may resolve the name, so report the name as unknown only if it looks
   // like a misspelled container name.
   const unknown = await unknownName(from, target);
-  return unknown.fix && !target.includes(".") ? [unknown] : keptApart(graph, netns, undefined);
+  return unknown.fix && !target.includes(".")
+    ? [unknown]
+    : networkIsolationFaults(graph, netns, undefined);
 }
 
 /** Returns the address that a container's `--add-host` option assigns to `name`. */
@@ -93,7 +96,7 @@ async function arrivalFaults(
   given: string | undefined,
   service: TargetService,
 ): Promise<Finding[]> {
-  const apart = await keptApart(
+  const apart = await networkIsolationFaults(
     graph,
     from,
     at,
@@ -108,7 +111,7 @@ async function arrivalFaults(
       at: await graph.ofContainer(at.host, proxied.container),
       flow: proxied.flow,
     });
-  return firstOf(
+  return firstFindingsOf(
     () => (at.kind === "container" ? at.containers.flatMap(pausedFaults) : []),
     () => socketCauses(graph, from, { at, flow }),
   );

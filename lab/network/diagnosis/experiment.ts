@@ -3,9 +3,9 @@ import { currentFirewallIn } from "../../hosts/firewall/read.ts";
 import type { Firewall } from "../../hosts/firewall/rules.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { decode, type Packet } from "../capture/decode.ts";
-import { listen } from "../capture/tcpdump.ts";
+import { startTcpdump } from "../capture/tcpdump.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
-import { type Hop, labelOf, type Path } from "../trace/path.ts";
+import { type Hop, interfaceLabel, type Path } from "../trace/path.ts";
 import { traceReply } from "../trace/trace.ts";
 import { type Loss, lossIn, type PacketsByInterface } from "./loss.ts";
 import type { Probe, ProbeAnswer } from "./probes.ts";
@@ -29,9 +29,10 @@ export interface TracedProbe {
   readonly firewalls: ReadonlyMap<Netns, { readonly before: Firewall; readonly after: Firewall }>;
 }
 
-export const patienceOf = ({ inventory }: NamespaceGraph): number => Math.ceil(inventory.slowness);
+export const probeTimeoutSecOf = ({ inventory }: NamespaceGraph): number =>
+  Math.ceil(inventory.slowness);
 
-export async function experiment(
+export async function probeWithCapture(
   graph: NamespaceGraph,
   from: Netns,
   probe: Probe,
@@ -45,7 +46,8 @@ export async function experiment(
   const measure = async () => {
     const [unseen, first] = await Promise.all([watch.ready, counters()]);
     // Double the timeout if the path leaves the known hosts, in case the target is distant or busy.
-    const send = () => probe.send(from, patienceOf(graph) * (request.ending === "leaves" ? 2 : 1));
+    const send = () =>
+      probe.send(from, probeTimeoutSecOf(graph) * (request.ending === "leaves" ? 2 : 1));
     let answer = await send();
     if (
       !answer.ok &&
@@ -108,16 +110,21 @@ function startWatching({ inventory }: NamespaceGraph, hops: readonly Hop[], { fl
     const plainFilter = flow.protocol === "tcp" ? "tcp[tcpflags] & tcp-syn != 0" : flow.protocol;
     const filter = isTunnelled ? "udp" : plainFilter;
     const tap = {
-      name: labelOf(hop),
+      name: interfaceLabel(hop),
       on: netns.host.on,
       enter: netns.enter,
       interface: device,
       isBrief: true,
     };
-    return listen(tap, inventory.sshTo(tap.on), `arp or (${filter})`, ({ bytes, linkType }) => {
-      const packet = decode(bytes, linkType);
-      if (isProbe(packet, bytes.length)) sightings.get(device)?.push(packet);
-    });
+    return startTcpdump(
+      tap,
+      inventory.sshTo(tap.on),
+      `arp or (${filter})`,
+      ({ bytes, linkType }) => {
+        const packet = decode(bytes, linkType);
+        if (isProbe(packet, bytes.length)) sightings.get(device)?.push(packet);
+      },
+    );
   });
   /**
    * Resolves to undefined once tcpdump listens at every hop, or to the reason why capturing is

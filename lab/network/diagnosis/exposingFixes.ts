@@ -1,7 +1,7 @@
 import type { Container } from "../../hosts/containers.ts";
 import type { Advice } from "../../hosts/finding.ts";
-import { admitting, remarkOn } from "../../hosts/firewall/admit.ts";
-import { type ChainOwner, movingToDockerZone } from "../../hosts/firewall/managers.ts";
+import { allowTrafficCaveat, allowTrafficCommand } from "../../hosts/firewall/admit.ts";
+import { type ChainOwner, moveToDockerZoneCommand } from "../../hosts/firewall/managers.ts";
 import type { Chain } from "../../hosts/firewall/rules.ts";
 import { commandIn, type Netns } from "../../hosts/netns.ts";
 import { type Shell, sh } from "../../hosts/shell.ts";
@@ -23,7 +23,7 @@ export interface PortMapping {
   readonly protocol: string;
 }
 
-export function publishing(
+export function publishPortAdvice(
   { name }: Container,
   { address, port, inside, protocol }: PortMapping,
 ): Advice {
@@ -39,7 +39,7 @@ function clientsOf(address: string): string {
   return isLoopback(address) ? "every user of this host" : `whoever reaches ${address}`;
 }
 
-export function listening({ kind, name }: Netns, address: string): Advice {
+export function listenAddressAdvice({ kind, name }: Netns, address: string): Advice {
   const fix = sh`make the service listen on ${address}`;
   if (kind === "host") return { fix, caution: `${clientsOf(address)} could then connect` };
   const isLocal = address !== "0.0.0.0" && isLoopback(address);
@@ -49,29 +49,29 @@ export function listening({ kind, name }: Netns, address: string): Advice {
   };
 }
 
-export const joiningNetwork = (fix: Shell): Advice => ({
+export const joinNetworkAdvice = (fix: Shell): Advice => ({
   fix,
   caution: "a container that joins a network reaches all others on it, and they reach it",
 });
 
-export const joiningEachOther = (fix: Shell, from: Netns, to: Netns): Advice => ({
+export const newSharedNetworkAdvice = (fix: Shell, from: Netns, to: Netns): Advice => ({
   fix,
   caution: `the fix opens all ports of ${from.name} and ${to.name} to each other`,
 });
 
-export const givingWayOut = (fix: Shell, { name }: Netns): Advice => ({
+export const outsideAccessAdvice = (fix: Shell, { name }: Netns): Advice => ({
   fix,
   caution: `on another network, ${name} could reach any address`,
 });
 
-export const usingDockersNameServer = (fix: Shell, sender: string): Advice => ({
+export const useDockerDnsAdvice = (fix: Shell, sender: string): Advice => ({
   fix,
   caution:
     `with Docker's server, all lookups of ${sender} go to the name servers ` +
     "of its host and bypass any VPN or DNS filter",
 });
 
-export const usingProxy = ({ name }: Container, url: string): Advice => ({
+export const useProxyAdvice = ({ name }: Container, url: string): Advice => ({
   fix: sh`create ${name} again with --env http_proxy=${url} --env https_proxy=${url}`,
   caution:
     `the proxy then gets all HTTP requests of ${name}, ` +
@@ -82,7 +82,7 @@ export const usingProxy = ({ name }: Container, url: string): Advice => ({
  * Returns a fix that admits one flow through a firewall, by an exception that takes effect before
  * the chain's existing rules.
  */
-export function admittingFlow(
+export function admitFlowAdvice(
   { netns, hops }: FirewallTraversal,
   owner: ChainOwner | undefined,
   chain: Chain,
@@ -93,28 +93,28 @@ export function admittingFlow(
     ? "if the rule is a VPN's kill switch, check the tunnel first; with the fix, " +
       `${flowInWords(flow)} leaves by ${hops.at(-1)?.device.name} without the VPN`
     : `the fix admits ${flowInWords(flow)}, and nothing else`;
-  const remark = remarkOn(owner, chain, flow);
+  const remark = allowTrafficCaveat(owner, chain, flow);
   return {
-    fix: commandIn(netns, admitting(owner, chain, flow)),
+    fix: commandIn(netns, allowTrafficCommand(owner, chain, flow)),
     caution: remark === undefined ? exposure : `${exposure}; ${remark}`,
   };
 }
 
-export const trustingBridge = (host: Netns, bridge: string): Advice => ({
-  fix: commandIn(host, movingToDockerZone(bridge)),
+export const dockerZoneAdvice = (host: Netns, bridge: string): Advice => ({
+  fix: commandIn(host, moveToDockerZoneCommand(bridge)),
   caution:
     `in the zone docker, all containers on ${bridge} ` +
     `reach the outside and every port of ${host.name}`,
 });
 
-export const forwarding = (router: Netns, setting: string): Advice => ({
+export const enableForwardingAdvice = (router: Netns, setting: string): Advice => ({
   fix: commandIn(router, sh`sysctl -w ${setting}=1`),
   caution:
     `${router.name} then also forwards its neighbours' packets, ` +
     "unless its firewall drops them",
 });
 
-export const endingIsolation = ({ netns, device }: Nic): Advice => ({
+export const endPortIsolationAdvice = ({ netns, device }: Nic): Advice => ({
   fix: commandIn(netns, sh`bridge link set dev ${device.name} isolated off`),
   caution: `all other ports of ${device.master} then reach ${device.name}`,
 });
@@ -130,7 +130,7 @@ export interface TunnelBypassRoute {
   readonly table: string | undefined;
 }
 
-export function bypassing(
+export function bypassTunnelAdvice(
   tunnel: Nic,
   { destination, gateway, device, table = "main" }: TunnelBypassRoute,
 ): Advice {
@@ -143,7 +143,11 @@ export function bypassing(
   };
 }
 
-export const sendingAs = ({ netns, device }: Nic, source: string, address: string): Advice => ({
+export const sourceNatAdvice = (
+  { netns, device }: Nic,
+  source: string,
+  address: string,
+): Advice => ({
   fix: commandIn(
     netns,
     sh`iptables -t nat -I POSTROUTING -s ${source} -o ${device.name} -j SNAT --to-source ${address}`,

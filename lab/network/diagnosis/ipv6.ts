@@ -5,10 +5,10 @@ import { ProbeError } from "../../hosts/probeError.ts";
 import { sh } from "../../hosts/shell.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import { socketCauses } from "./causes/sockets.ts";
-import { patienceOf } from "./experiment.ts";
-import { firstOf } from "./firstOf.ts";
+import { probeTimeoutSecOf } from "./experiment.ts";
+import { firstFindingsOf } from "./firstOf.ts";
 import { pingProbe, tcpProbe } from "./probes.ts";
-import { type Diagnosis, merged, resultRow } from "./reach.ts";
+import { type Diagnosis, mergeDiagnoses, resultRow } from "./reach.ts";
 import type { TargetService } from "./service.ts";
 
 /**
@@ -30,7 +30,7 @@ export function withoutIpv6({ name, kind }: Netns, target: string): Diagnosis {
     kind === "container"
       ? sh`give ${name} a network with --ipv6, or use a target that has IPv4`
       : undefined;
-  return merged({
+  return mergeDiagnoses({
     faults: [problem("ipv6-route", `${target} has only IPv6, and ${name} has no route to it`, fix)],
   });
 }
@@ -48,11 +48,12 @@ export async function reachIpv6(
 ): Promise<Diagnosis> {
   if (protocol === "udp") throw new ProbeError("diagnosing UDP over IPv6 is not supported");
   const probe = port === undefined ? pingProbe(address) : tcpProbe(address, port);
-  const first = await probe.send(from, patienceOf(graph));
-  const answer = first.result === "silence" ? await probe.send(from, 2 * patienceOf(graph)) : first;
+  const first = await probe.send(from, probeTimeoutSecOf(graph));
+  const answer =
+    first.result === "silence" ? await probe.send(from, 2 * probeTimeoutSecOf(graph)) : first;
   const rows = [resultRow(probe, answer)];
-  if (answer.ok) return merged({ rows, untested: ["large packets over IPv6"] });
-  const faults = await firstOf(
+  if (answer.ok) return mergeDiagnoses({ rows, untested: ["large packets over IPv6"] });
+  const faults = await firstFindingsOf(
     () =>
       at && answer.result === "refused" ? socketCauses(graph, from, { at, flow: probe.flow }) : [],
     () => [
@@ -62,5 +63,5 @@ export async function reachIpv6(
       ),
     ],
   );
-  return merged({ rows, faults });
+  return mergeDiagnoses({ rows, faults });
 }

@@ -7,19 +7,19 @@ import type { PathEndpoint } from "../trace/ends.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import { staleNameServer } from "./causes/nameServers.ts";
 import {
-  containerMeant,
-  HOST_NAME,
+  DOCKER_HOST_ALIAS,
   hostNameMissing,
-  unknownContainer,
+  likeliestContainerNamed,
   unknownName,
-  wrongServer,
+  unresolvedContainerFaults,
+  wrongNameServerFaults,
 } from "./causes/names.ts";
-import { keptApart } from "./causes/networks.ts";
-import { patienceOf } from "./experiment.ts";
-import { firstOf } from "./firstOf.ts";
+import { networkIsolationFaults } from "./causes/networks.ts";
+import { probeTimeoutSecOf } from "./experiment.ts";
+import { firstFindingsOf } from "./firstOf.ts";
 import { dnsProbe, type ProbeAnswer } from "./probes.ts";
-import { type Diagnosis, investigate, merged } from "./reach.ts";
-import { searchFor } from "./search.ts";
+import { type Diagnosis, investigate, mergeDiagnoses } from "./reach.ts";
+import { resolveWithSearchDomains } from "./search.ts";
 
 /**
  * The longest wait for a DNS reply. It must stay below the 10-second timeout for commands on a
@@ -47,7 +47,7 @@ export async function lookUp(
     how = "",
     more: Partial<Diagnosis> = {},
   ): ResolvedName => ({
-    ...merged(
+    ...mergeDiagnoses(
       { rows: [["name", `${from.name} knows ${name} as ${addresses.join(", ")}${how}`]] },
       more,
     ),
@@ -57,10 +57,12 @@ export async function lookUp(
   if (listed.length > 0) return known(listed, ", by /etc/hosts");
 
   const ask = (wanted: string, patienceSec: number) =>
-    searchFor(wanted, resolver, (server, each) => bothFamilies(from, server, each, patienceSec));
+    resolveWithSearchDomains(wanted, resolver, (server, each) =>
+      bothFamilies(from, server, each, patienceSec),
+    );
   const { container } = from;
-  const meant = container && (await containerMeant(from, name));
-  const answer = await ask(name, patienceOf(graph));
+  const meant = container && (await likeliestContainerNamed(from, name));
+  const answer = await ask(name, probeTimeoutSecOf(graph));
   const { addresses = [], name: found = name } = answer;
   const ownResolver = meant
     ? [`a program with its own resolver, which must ask ${EMBEDDED_DNS}`]
@@ -68,7 +70,7 @@ export async function lookUp(
   if (addresses.length > 0 && found === name)
     return known(addresses, "", { untested: ownResolver });
   if (addresses.length > 0) {
-    const { addresses: alone = [] } = await ask(`${name}.`, patienceOf(graph));
+    const { addresses: alone = [] } = await ask(`${name}.`, probeTimeoutSecOf(graph));
     const what =
       `with ndots:${resolver.ndots}, ${from.name} finds ${found} in ` +
       `its search domains before ${name}, which is ${alone.join(", ")}`;
@@ -82,26 +84,29 @@ export async function lookUp(
 
   const unknown = await unknownName(from, name);
   const failed = (why: Partial<Diagnosis>): ResolvedName => ({
-    ...merged({ rows: [["name", `${name} does not resolve in ${from.name}`]] }, why),
+    ...mergeDiagnoses({ rows: [["name", `${name} does not resolve in ${from.name}`]] }, why),
     addresses: [],
   });
   const stale = async () => (meant ? [] : staleNameServer(graph, from, resolver, name));
-  const faults = await firstOf(
+  const faults = await firstFindingsOf(
     () =>
-      container && name === HOST_NAME
+      container && name === DOCKER_HOST_ALIAS
         ? hostNameMissing(graph, from, container, resolver.hosts)
         : [],
-    () => (meant ? unknownContainer(graph, from, name, meant) : []),
-    () => (meant ? wrongServer(from, resolver) : []),
+    () => (meant ? unresolvedContainerFaults(graph, from, name, meant) : []),
+    () => (meant ? wrongNameServerFaults(from, resolver) : []),
     () => (answer.addresses ? stale() : []),
     () => (answer.addresses || (unknown.fix && !meant) ? [unknown] : []),
-    () => (meant ? [] : keptApart(graph, from.netns, undefined)),
+    () => (meant ? [] : networkIsolationFaults(graph, from.netns, undefined)),
   );
   if (faults.length > 0) return failed({ faults });
   // Retry with a longer timeout: Docker's DNS server waits four seconds for a dead upstream server
   // before it tries the next server.
   const [late, failure] = await Promise.all([
-    ask(name, Math.max(2 * patienceOf(graph), Math.min(resolver.timeoutSec, LONGEST_WAIT_SEC))),
+    ask(
+      name,
+      Math.max(2 * probeTimeoutSecOf(graph), Math.min(resolver.timeoutSec, LONGEST_WAIT_SEC)),
+    ),
     serverFailure(graph, from, resolver, name, answer),
   ]);
   if (late.addresses?.length)
@@ -154,7 +159,7 @@ async function serverFailure(
   const forwards =
     first === EMBEDDED_DNS &&
     container &&
-    (await dnsProbe(first, container.name).send(netns, patienceOf(graph))).ok;
+    (await dnsProbe(first, container.name).send(netns, probeTimeoutSecOf(graph))).ok;
   // The upstream server of Docker's DNS is known only if the container was created with --dns.
   // Otherwise the engine chooses the server from several configuration files.
   const server = forwards ? container.details.dns[0] : first;
@@ -175,9 +180,9 @@ async function serverFailure(
   const causes = found.faults.filter((each) => each.fix !== undefined);
   return {
     ...found,
-    faults: await firstOf(
+    faults: await firstFindingsOf(
       () => causes,
-      () => wrongServer(from, resolver),
+      () => wrongNameServerFaults(from, resolver),
       () => [failing],
     ),
   };

@@ -1,6 +1,6 @@
 import type { Interface } from "../../hosts/interfaces.ts";
 import type { Packet } from "../capture/decode.ts";
-import { type Hop, nameOf, type Path } from "../trace/path.ts";
+import { type Hop, interfacePhrase, type Path } from "../trace/path.ts";
 
 export type PacketsByInterface = ReadonlyMap<Interface, Packet[]>;
 
@@ -71,11 +71,11 @@ export function lossIn(
 export function describeLoss({ isReply, isArp, last, next }: Loss): string {
   let packet = isReply ? "the reply" : "the request";
   if (isArp) packet = `the ARP request for ${last?.nextHop}`;
-  if (!last) return `${packet} does not reach ${next ? nameOf(next) : "any interface"}`;
+  if (!last) return `${packet} does not reach ${next ? interfacePhrase(next) : "any interface"}`;
   if (next && next.device !== last.device)
-    return `${packet} reaches ${nameOf(last)}, but not ${nameOf(next)}`;
+    return `${packet} reaches ${interfacePhrase(last)}, but not ${interfacePhrase(next)}`;
   return (
-    `${packet} reaches ${nameOf(last)}, ` +
+    `${packet} reaches ${interfacePhrase(last)}, ` +
     `and ${isReply && !isArp ? "gets no further" : "no reply comes"}`
   );
 }

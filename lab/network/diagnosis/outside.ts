@@ -10,10 +10,10 @@ import { findNamed } from "../trace/named.ts";
 import { type NamespaceGraph, nicNamed } from "../trace/namespaceGraph.ts";
 import { isLoopback } from "../trace/path.ts";
 import { traceArrival } from "../trace/trace.ts";
-import { publishingFor } from "./causes/sockets.ts";
-import { type Diagnosis, merged } from "./reach.ts";
+import { unpublishedListenerFaults } from "./causes/sockets.ts";
+import { type Diagnosis, mergeDiagnoses } from "./reach.ts";
 import { flowOf, type TargetService } from "./service.ts";
-import { judgePath } from "./unsent.ts";
+import { diagnoseWithoutProbes } from "./unsent.ts";
 
 /**
  * Diagnoses whether a client on another machine can reach a port of this host or a container's
@@ -28,7 +28,7 @@ export async function reachFromOutside(
   const { root } = await graph.hostNamespaces(graph.inventory.here);
   const route = await lookUpRoute(root, source);
   if ("error" in route)
-    return merged({
+    return mergeDiagnoses({
       faults: [
         problem("route-missing", `${root.name} has no route back to ${source} (${route.error})`),
       ],
@@ -45,7 +45,7 @@ export async function reachFromOutside(
       network.name === "bridge"
         ? sh`set bip in /etc/docker/daemon.json to another subnet`
         : sh`create ${network.name} again with another --subnet`;
-    return merged({ faults: [problem("subnet-overlap", what, fix)] });
+    return mergeDiagnoses({ faults: [problem("subnet-overlap", what, fix)] });
   }
 
   const isOwn =
@@ -56,7 +56,7 @@ export async function reachFromOutside(
       "from another machine, the target must be host, one of the host's " +
         `addresses, or a container; got ${name}`,
     );
-  if (container && !container.running) return merged({ faults: [stoppedFault(container)] });
+  if (container && !container.running) return mergeDiagnoses({ faults: [stoppedFault(container)] });
   const published = container && !isIPv4(name) ? publishedPorts(container, service.protocol) : [];
   const port =
     published.find(({ inside }) => inside === (service.port ?? inside))?.port ?? service.port;
@@ -64,19 +64,19 @@ export async function reachFromOutside(
     ...flowOf(isIPv4(name) ? name : route.prefsrc, { ...service, port }),
     source,
   });
-  const found = await judgePath(graph, undefined, path);
+  const found = await diagnoseWithoutProbes(graph, undefined, path);
   const end = found.paths.at(-1)?.at;
   if (container && !end?.containers.includes(container)) {
     const what = `${container.name} does not publish that port; the packet goes to ${end?.name}`;
     if (found.faults.length === 0)
-      return merged(found, { faults: [problem("port-unpublished", what)] });
+      return mergeDiagnoses(found, { faults: [problem("port-unpublished", what)] });
     // The user named the target container, so replace a finding that guesses which container was
     // meant with a finding about the named container.
     const isGuess = found.faults.some(
       ({ id, caution }) => id === "port-unpublished" && caution !== undefined,
     );
     if (isGuess) {
-      const [named = problem("port-unpublished", what)] = await publishingFor(
+      const [named = problem("port-unpublished", what)] = await unpublishedListenerFaults(
         root.host,
         [container],
         path.flow,
@@ -84,7 +84,7 @@ export async function reachFromOutside(
       return { ...found, faults: [named] };
     }
   }
-  return merged(found, {
+  return mergeDiagnoses(found, {
     untested: ["routers and firewalls before this host, such as a cloud's security group"],
   });
 }

@@ -2,17 +2,27 @@ import { isIP } from "node:net";
 import { nodeId } from "../../../components/lib/util/nodeId.ts";
 import { nameInTopology, SERVICE_LABEL } from "../../hosts/containers.ts";
 import { type Finding, problem } from "../../hosts/finding.ts";
-import { ifSeen } from "../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../hosts/probeError.ts";
 import { sh } from "../../hosts/shell.ts";
 import { stoppedFault } from "../faults/containerState.ts";
-import { aimAt, endAt, type PathEndpoint, sharedNetworks } from "../trace/ends.ts";
+import {
+  destinationBetween,
+  type PathEndpoint,
+  pathEndpointOf,
+  sharedNetworks,
+} from "../trace/ends.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
-import { containersAt, pausedIn, reachAddresses, reachTarget } from "./addresses.ts";
-import { containerMeant, unknownContainer } from "./causes/names.ts";
-import { keptApart } from "./causes/networks.ts";
-import { firstOf } from "./firstOf.ts";
+import {
+  containersAt,
+  diagnosePausedContainers,
+  reachAddresses,
+  reachTarget,
+} from "./addresses.ts";
+import { likeliestContainerNamed, unresolvedContainerFaults } from "./causes/names.ts";
+import { networkIsolationFaults } from "./causes/networks.ts";
+import { firstFindingsOf } from "./firstOf.ts";
 import { lookUp } from "./lookup.ts";
-import { type Diagnosis, merged } from "./reach.ts";
+import { type Diagnosis, mergeDiagnoses } from "./reach.ts";
 import type { TargetService } from "./service.ts";
 
 /** Diagnoses whether one endpoint, such as a container or host, can reach another endpoint. */
@@ -22,32 +32,35 @@ export async function reachObject(
   to: PathEndpoint,
   service: TargetService,
 ): Promise<Diagnosis> {
-  const { address, port: published } = await aimAt(graph, from, to);
+  const { address, port: published } = await destinationBetween(graph, from, to);
   if (address === undefined) {
-    const faults = await firstOf(
-      () => keptApart(graph, from.netns, to.netns),
+    const faults = await firstFindingsOf(
+      () => networkIsolationFaults(graph, from.netns, to.netns),
       () => [problem("address-missing", `${to.name} has no address`)],
     );
-    return merged({ faults });
+    return mergeDiagnoses({ faults });
   }
   const { root } = await graph.hostNamespaces(to.netns.host);
   const target =
     published === undefined
       ? { address, netns: to.netns, ...service }
       : { address, netns: root, port: published };
-  return merged(await reachTarget(graph, from.netns, target), pausedIn(to.netns));
+  return mergeDiagnoses(
+    await reachTarget(graph, from.netns, target),
+    diagnosePausedContainers(to.netns),
+  );
 }
 
 /**
  * Diagnoses whether a container can resolve another container's name. Runs no lookup unless Docker
  * should provide the name, through a shared user-defined network or a legacy link.
  */
-export async function knowsObject(
+export async function diagnoseContainerName(
   graph: NamespaceGraph,
   from: PathEndpoint,
   { netns, container }: PathEndpoint,
 ): Promise<Diagnosis> {
-  if (!container) return merged();
+  if (!container) return mergeDiagnoses();
   const network = (await sharedNetworks(graph, from.netns, netns)).find(
     (each) => each !== "bridge",
   );
@@ -55,7 +68,7 @@ export async function knowsObject(
     [...(from.container?.details.links ?? [])].find(([, target]) => target === container.name) ??
     [];
   const name = network === undefined ? linked : (container.labels[SERVICE_LABEL] ?? container.name);
-  return name === undefined ? merged() : lookUp(graph, from, name);
+  return name === undefined ? mergeDiagnoses() : lookUp(graph, from, name);
 }
 
 /**
@@ -72,18 +85,23 @@ export async function reachName(
   // Only containers can resolve container names. If the sender is a host or a namespace, treat a
   // container's name as that container's address.
   const meant =
-    from.container || name === "localhost" ? undefined : await ifSeen(containerMeant(from, name));
-  if (meant && !meant.running) return merged({ faults: [stoppedFault(meant)] });
+    from.container || name === "localhost"
+      ? undefined
+      : await ignoreProbeError(likeliestContainerNamed(from, name));
+  if (meant && !meant.running) return mergeDiagnoses({ faults: [stoppedFault(meant)] });
   if (meant)
     return reachObject(
       graph,
       from,
-      await endAt(graph, nodeId("container", nameInTopology(meant), from.netns.host.on)),
+      await pathEndpointOf(graph, nodeId("container", nameInTopology(meant), from.netns.host.on)),
       service,
     );
   const found = await lookUp(graph, from, name);
   if (found.addresses.length === 0) return found;
-  const reached = merged(found, await reachAddresses(graph, from, name, found.addresses, service));
+  const reached = mergeDiagnoses(
+    found,
+    await reachAddresses(graph, from, name, found.addresses, service),
+  );
   const shadowed =
     reached.faults.length > 0 && !graph.inventory.declarations
       ? await shadowedName(graph, from, name, found.addresses)
@@ -101,15 +119,15 @@ async function shadowedName(
   name: string,
   addresses: readonly string[],
 ): Promise<Finding[]> {
-  const meant = from.container && (await containerMeant(from, name));
+  const meant = from.container && (await likeliestContainerNamed(from, name));
   if (!meant?.running || meant === from.container || meant.details.networkMode === "host")
     return [];
   if ((await containersAt(from.netns.host, addresses)).length > 0) return [];
   const what =
     `in ${from.name}, ${name} is ${addresses.join(", ")}, ` +
     `which is not the container ${meant.name}`;
-  return firstOf(
-    () => unknownContainer(graph, from, name, meant),
+  return firstFindingsOf(
+    () => unresolvedContainerFaults(graph, from, name, meant),
     () => [
       problem(
         "name-shadowed",

@@ -1,19 +1,24 @@
-import { distinct, type Finding } from "../../hosts/finding.ts";
+import { distinctFindings, type Finding } from "../../hosts/finding.ts";
 import type { Netns } from "../../hosts/netns.ts";
-import { ifSeen, ProbeError } from "../../hosts/probeError.ts";
-import { isAstray } from "../trace/ends.ts";
+import { ignoreProbeError, ProbeError } from "../../hosts/probeError.ts";
+import { isMisrouted } from "../trace/ends.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import type { Path } from "../trace/path.ts";
 import { proxiedFlow, trace } from "../trace/trace.ts";
-import { bottleneckFaults, bottleneckOf, fullSize, narrowLinks } from "./causes/links.ts";
+import {
+  bottleneckFaults,
+  bottleneckOf,
+  fullSizeProbeBytes,
+  smallMtuFaults,
+} from "./causes/links.ts";
 import { sharedMacs } from "./causes/macs.ts";
 import { dropsIn } from "./causes/rules.ts";
 import { socketCauses } from "./causes/sockets.ts";
-import { experiment, patienceOf } from "./experiment.ts";
+import { probeTimeoutSecOf, probeWithCapture } from "./experiment.ts";
 import { describeLoss, type Loss } from "./loss.ts";
 import { type Probe, type ProbeAnswer, pingProbe, tcpProbe } from "./probes.ts";
 import type { TargetService } from "./service.ts";
-import { verdictOn, verdictOnAstray } from "./verdict.ts";
+import { causesOfFailedProbe, causesOfMisroutedPath } from "./verdict.ts";
 
 /**
  * The result of probing a connection: the paths taken, the probes' outcomes and the problems found.
@@ -37,10 +42,10 @@ export interface Diagnosis {
   readonly untested: readonly string[];
 }
 
-export const merged = (...parts: readonly Partial<Diagnosis>[]): Diagnosis => ({
+export const mergeDiagnoses = (...parts: readonly Partial<Diagnosis>[]): Diagnosis => ({
   paths: parts.flatMap(({ paths = [] }) => paths),
   rows: parts.flatMap(({ rows = [] }) => rows),
-  faults: distinct(parts.flatMap(({ faults = [] }) => faults)),
+  faults: distinctFindings(parts.flatMap(({ faults = [] }) => faults)),
   loss: parts.find(({ loss }) => loss)?.loss,
   unsent: parts.find(({ unsent }) => unsent)?.unsent,
   untested: [...new Set(parts.flatMap(({ untested = [] }) => untested))],
@@ -52,7 +57,7 @@ export const merged = (...parts: readonly Partial<Diagnosis>[]): Diagnosis => ({
  */
 export function notProbed(error: unknown): Diagnosis {
   if (error instanceof ProbeError)
-    return merged({ rows: [["not probed", error.message]], unsent: error.message });
+    return mergeDiagnoses({ rows: [["not probed", error.message]], unsent: error.message });
   throw error;
 }
 
@@ -78,16 +83,22 @@ export async function reach(
   const main = port === undefined ? ping : tcpProbe(address, port, target.isProxied);
   const path = await trace(graph, from, main.flow);
   const proxied = await proxiedFlow(path);
-  if (to && isAstray(path, to)) {
+  if (to && isMisrouted(path, to)) {
     const rows = [["not sent", `packets to ${address} would not go to ${to.name}`]];
-    return merged({ paths: [path], rows, faults: await verdictOnAstray(graph, from, to, path) });
+    return mergeDiagnoses({
+      paths: [path],
+      rows,
+      faults: await causesOfMisroutedPath(graph, from, to, path),
+    });
   }
   const [sender] = path.hops;
   // Keep the ping within the path's smallest MTU. A larger ping would make the sender cache that
   // MTU, which hides the bottleneck from the sender's programs for ten minutes.
   const size =
-    sender && sender.device.name !== "lo" ? (bottleneckOf(path) ?? fullSize(path)) : undefined;
-  const send = (probe: Probe) => probe.send(from, patienceOf(graph));
+    sender && sender.device.name !== "lo"
+      ? (bottleneckOf(path) ?? fullSizeProbeBytes(path))
+      : undefined;
+  const send = (probe: Probe) => probe.send(from, probeTimeoutSecOf(graph));
   const pings = [ping];
   if (size) pings.push(pingProbe(address, size));
   const [connected, pinged] = await Promise.all([
@@ -101,14 +112,14 @@ export async function reach(
   const sent = [...connected, ...(isPinged ? pinged : pingsIfSilent)];
   const parts: Partial<Diagnosis>[] = [{ paths: [path] }];
   for (const { probe, answer } of sent) {
-    const isSettled = answer.ok || merged(...parts).faults.length > 0;
+    const isSettled = answer.ok || mergeDiagnoses(...parts).faults.length > 0;
     parts.push(
       isSettled
         ? { rows: [resultRow(probe, answer)] }
         : await investigate(graph, from, to, probe, answer),
     );
   }
-  if (merged(...parts).faults.length > 0) return merged(...parts);
+  if (mergeDiagnoses(...parts).faults.length > 0) return mergeDiagnoses(...parts);
   if (size && !isPinged && !answersPing)
     parts.push({ untested: ["large packets (MTU), because the target does not respond to ping"] });
   else if (path.ending === "leaves") parts.push({ untested: ["a smaller MTU beyond this host"] });
@@ -125,7 +136,7 @@ export async function reach(
   // fragments the tunnel's packets for a few minutes, which hides the problem from probes.
   if (sender && size)
     parts.push({
-      faults: await narrowLinks(
+      faults: await smallMtuFaults(
         graph,
         path.hops.filter(({ isTunnelled }) => isTunnelled),
         sender,
@@ -133,7 +144,7 @@ export async function reach(
       ),
     });
   if (proxied) {
-    const netns = await ifSeen(graph.ofContainer(path.at.host, proxied.container));
+    const netns = await ignoreProbeError(graph.ofContainer(path.at.host, proxied.container));
     parts.push(
       await reach(graph, path.at, {
         address: proxied.flow.destination,
@@ -143,7 +154,7 @@ export async function reach(
       }),
     );
   }
-  return merged(...parts);
+  return mergeDiagnoses(...parts);
 }
 
 const sendAll = (probes: readonly Probe[], send: (probe: Probe) => Promise<ProbeAnswer>) =>
@@ -176,19 +187,25 @@ export async function investigate(
     isDelivered && probe.flow.protocol === "tcp" && answer.result === "refused"
       ? await socketCauses(graph, from, path)
       : [];
-  if (closed.length > 0) return merged({ rows: [resultRow(probe, answer)], faults: closed });
-  const tried = await experiment(graph, from, probe, path);
+  if (closed.length > 0)
+    return mergeDiagnoses({ rows: [resultRow(probe, answer)], faults: closed });
+  const tried = await probeWithCapture(graph, from, probe, path);
   const { loss, unseen } = tried;
   const rows = [resultRow(probe, tried.answer)];
-  if (tried.answer.ok) return merged({ rows });
+  if (tried.answer.ok) return mergeDiagnoses({ rows });
   if (loss) rows.push(["lost", describeLoss(loss)]);
   if (unseen) rows.push(["not seen", unseen]);
   for (const { isEngines, rule } of dropsIn(graph, tried)) {
     if (isEngines) rows.push(["rule", rule]);
   }
-  return merged({
+  return mergeDiagnoses({
     rows,
     loss,
-    faults: await verdictOn(graph, from, meant ?? (isDelivered ? path.at : undefined), tried),
+    faults: await causesOfFailedProbe(
+      graph,
+      from,
+      meant ?? (isDelivered ? path.at : undefined),
+      tried,
+    ),
   });
 }

@@ -18,7 +18,7 @@ const fitsDns = (name: string): boolean =>
  * resolved. The first server that responds decides the result. Throws a ProbeError if the name was
  * not found and there are more than MAX_DOMAINS search domains.
  */
-export async function searchFor(
+export async function resolveWithSearchDomains(
   name: string,
   { servers, search, ndots }: Pick<Resolver, "servers" | "search" | "ndots">,
   ask: (server: string, name: string) => Promise<ProbeAnswer>,

@@ -3,16 +3,16 @@ import { isAddress, isInside } from "../../../components/lib/cidr.ts";
 import { PRIVATE } from "../../../components/lib/util/ranges.ts";
 import type { Container } from "../../hosts/containers.ts";
 import { type Finding, problem, withRemark } from "../../hosts/finding.ts";
-import { ifSeen } from "../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../hosts/probeError.ts";
 import { sh } from "../../hosts/shell.ts";
 import { nearestAddress, type PathEndpoint } from "../trace/ends.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import { isLoopback } from "../trace/path.ts";
-import { containerMeant } from "./causes/names.ts";
-import { usingProxy } from "./exposingFixes.ts";
+import { likeliestContainerNamed } from "./causes/names.ts";
+import { useProxyAdvice } from "./exposingFixes.ts";
 import { type HttpProxy, proxyIn, proxyOf, proxyVariablesOfEngine } from "./proxy.ts";
 import { reachName } from "./questions.ts";
-import { type Diagnosis, merged } from "./reach.ts";
+import { type Diagnosis, mergeDiagnoses } from "./reach.ts";
 import type { TargetService } from "./service.ts";
 
 /**
@@ -42,12 +42,12 @@ export async function reachAsClient(
       ? withEnginesProxy(graph, from, container, { scheme, name }, direct)
       : direct;
   if (!mayNeedProxy)
-    return merged(
+    return mergeDiagnoses(
       { untested: [`the proxy: ${detour(from, proxy, name)} (ask with a URL)`] },
       direct,
     );
   const untested = [`programs that ignore the proxy, which would fail: ${direct.faults[0]?.what}`];
-  return merged(await reachThrough(graph, from, proxy, name), { untested });
+  return mergeDiagnoses(await reachThrough(graph, from, proxy, name), { untested });
 }
 
 const detour = (from: PathEndpoint, proxy: HttpProxy, name: string): string =>
@@ -71,13 +71,14 @@ async function reachThrough(
 ): Promise<Diagnosis> {
   const isBehindProxy =
     isOwnMachine(name) ||
-    ((await containerMeant(from, name)) && !(await containerMeant(from, proxy.name)));
+    ((await likeliestContainerNamed(from, name)) &&
+      !(await likeliestContainerNamed(from, proxy.name)));
   if (isBehindProxy) {
     const what = `${detour(from, proxy, name)}, where that name is unknown or means another machine`;
     const fix = sh`create ${from.name} again with ${name} in no_proxy and NO_PROXY`;
-    return merged({ faults: [problem("proxy-detour", what, fix)] });
+    return mergeDiagnoses({ faults: [problem("proxy-detour", what, fix)] });
   }
-  return merged(
+  return mergeDiagnoses(
     {
       rows: [["proxy", detour(from, proxy, name)]],
       untested: [`whether the proxy admits and reaches ${name}`],
@@ -99,7 +100,7 @@ async function withEnginesProxy(
 ): Promise<Diagnosis> {
   // If the container already has a proxy, then its no_proxy deliberately excludes this target.
   if (proxyOf(container, scheme)) return direct;
-  const variables = (await ifSeen(proxyVariablesOfEngine(from.netns.host.session))) ?? [];
+  const variables = (await ignoreProbeError(proxyVariablesOfEngine(from.netns.host.session))) ?? [];
   const proxy = proxyIn(variables, scheme, name);
   if (!proxy) return direct;
   const { root } = await graph.hostNamespaces(from.netns.host);
@@ -116,7 +117,7 @@ async function withEnginesProxy(
   const what =
     `${from.name} has no proxy, and its direct connection fails; its engine ` +
     `uses the proxy ${proxy.name}:${proxy.port}, as docker info shows`;
-  const found = problem("proxy-missing", what, usingProxy(container, url));
+  const found = problem("proxy-missing", what, useProxyAdvice(container, url));
   const missing = proxy.hasLogin
     ? withRemark(found, "add the proxy's login, which docker info hides")
     : found;

@@ -1,27 +1,27 @@
 import { withoutPrefix } from "../../../components/lib/cidr.ts";
-import { deliberate, type Finding, problem } from "../../hosts/finding.ts";
+import { type Finding, markAsDeliberate, problem } from "../../hosts/finding.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
 import { firewallTraversalsOf, obstaclesIn } from "../trace/firewall.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
-import { endingOf, nameOf, type Path } from "../trace/path.ts";
+import { describePathEnding, interfacePhrase, type Path } from "../trace/path.ts";
 import { proxiedFlow, trace, traceReply } from "../trace/trace.ts";
-import { missingBefore } from "./causes/engineRules.ts";
+import { missingEngineRuleFaults } from "./causes/engineRules.ts";
 import { downLinks } from "./causes/links.ts";
-import { keptApart } from "./causes/networks.ts";
+import { networkIsolationFaults } from "./causes/networks.ts";
 import { deadEnd, forwardingOff, wrongRoutes } from "./causes/routes.ts";
-import { dropBy } from "./causes/rules.ts";
+import { describeFirewallDrop } from "./causes/rules.ts";
 import { socketCauses } from "./causes/sockets.ts";
-import { bypassing } from "./exposingFixes.ts";
-import { firstOf } from "./firstOf.ts";
-import { type Diagnosis, merged } from "./reach.ts";
+import { bypassTunnelAdvice } from "./exposingFixes.ts";
+import { firstFindingsOf } from "./firstOf.ts";
+import { type Diagnosis, mergeDiagnoses } from "./reach.ts";
 
 /**
  * Diagnoses a path from routes, firewall rules and sockets, without sending packets. Used for UDP,
  * where a probe would prove nothing, and for a client on another machine, from which no probe can
  * be sent. `from` is undefined for a client on another machine.
  */
-export async function judgePath(
+export async function diagnoseWithoutProbes(
   graph: NamespaceGraph,
   from: Netns | undefined,
   request: Path,
@@ -39,16 +39,16 @@ export async function judgePath(
   const broken = (isOut ? [request] : paths).find(
     ({ ending }) => ending !== "delivered" && ending !== "leaves",
   );
-  const faults = await firstOf(
+  const faults = await firstFindingsOf(
     () =>
       from && (obstacle || broken)
-        ? keptApart(graph, from, to, { target: request.flow.destination })
+        ? networkIsolationFaults(graph, from, to, { target: request.flow.destination })
         : [],
     () => downLinks(request.hops),
     () => forwardingOff(request),
-    () => (obstacle ? missingBefore(graph, request, obstacle) : []),
+    () => (obstacle ? missingEngineRuleFaults(graph, request, obstacle) : []),
     () => (to && request.flow.port !== undefined ? socketCauses(graph, from, request) : []),
-    () => (obstacle ? [dropBy(graph, obstacle).finding] : []),
+    () => (obstacle ? [describeFirewallDrop(graph, obstacle).finding] : []),
     () => (broken ? wrongRoutes(graph, broken) : []),
     () => (broken ? deadEnd(graph, broken) : []),
     () => (!from && reply && !isOut ? [strayReply(request, reply)] : []),
@@ -58,14 +58,14 @@ export async function judgePath(
       ({ rule, base }) =>
         `whether ${rule?.text ?? `the policy of ${base.table} ${base.name}`} drops the packet`,
     ),
-    ...(to ? [] : [`the rest of the way: ${endingOf(request)}`]),
+    ...(to ? [] : [`the rest of the way: ${describePathEnding(request)}`]),
     "real packets, since none was sent",
   ];
   const proxied = faults.length === 0 ? await proxiedFlow(request) : undefined;
   const rest = proxied
-    ? await judgePath(graph, request.at, await trace(graph, request.at, proxied.flow))
+    ? await diagnoseWithoutProbes(graph, request.at, await trace(graph, request.at, proxied.flow))
     : {};
-  return merged({ paths: [request], faults, untested }, rest);
+  return mergeDiagnoses({ paths: [request], faults, untested }, rest);
 }
 
 /**
@@ -79,7 +79,7 @@ function strayReply(request: Path, { hops }: Path): Finding {
   );
   const what =
     `replies to ${request.flow.source} do not go back the way that ` +
-    `the request came${exit ? `: they leave by ${nameOf(exit)}` : ""}`;
+    `the request came${exit ? `: they leave by ${interfacePhrase(exit)}` : ""}`;
   const entry = request.hops.findLast(({ route }) => route)?.device.addresses[0];
   const arrival = request.hops.at(-1);
   if (!exit || exit.netns !== arrival?.netns || entry === undefined)
@@ -90,5 +90,5 @@ function strayReply(request: Path, { hops }: Path): Finding {
     device: arrival.device.name,
     table: exit.route?.table,
   };
-  return deliberate(problem("route-asymmetric", what, bypassing(exit, route)));
+  return markAsDeliberate(problem("route-asymmetric", what, bypassTunnelAdvice(exit, route)));
 }

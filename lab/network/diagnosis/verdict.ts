@@ -1,34 +1,34 @@
-import { type Finding, onHost, problem } from "../../hosts/finding.ts";
+import { type Finding, problem, withHostInFixes } from "../../hosts/finding.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { observe } from "../../hosts/observe.ts";
-import { ifSeen } from "../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { driverOf } from "../drivers/drivers.ts";
 import { cableFaults } from "../faults/cable.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
-import { endingOf, type Path } from "../trace/path.ts";
-import { missingBefore, missingNat } from "./causes/engineRules.ts";
+import { describePathEnding, type Path } from "../trace/path.ts";
+import { missingEngineRuleFaults, missingNatFaults } from "./causes/engineRules.ts";
 import {
   blockingSettings,
   downLinks,
   ignoredPings,
-  narrowLinks,
-  wrongEntries,
+  smallMtuFaults,
+  wrongArpOrFdbFaults,
 } from "./causes/links.ts";
 import { sharedMacs } from "./causes/macs.ts";
-import { keptApart } from "./causes/networks.ts";
+import { networkIsolationFaults } from "./causes/networks.ts";
 import { deadEnd, forwardingOff, otherNatSource, wrongRoutes } from "./causes/routes.ts";
 import { dropsIn, rewritingRules } from "./causes/rules.ts";
 import { lanBehindTunnel } from "./causes/tunnels.ts";
 import type { TracedProbe } from "./experiment.ts";
-import { firstOf } from "./firstOf.ts";
+import { firstFindingsOf } from "./firstOf.ts";
 import { describeLoss } from "./loss.ts";
 
 /**
  * Returns the cause of a failed probe. The result is never empty: if no cause is found, the finding
  * reports where the packet was lost.
  */
-export function verdictOn(
+export function causesOfFailedProbe(
   graph: NamespaceGraph,
   from: Netns,
   to: Netns | undefined,
@@ -49,10 +49,10 @@ export function verdictOn(
   const needsNat = request.ending === "leaves" || (broken === reply && reply !== undefined);
   const asked = { target: probe.flow.destination, port: request.flow.port };
   const router = request.hops.findLast(({ route }) => route)?.netns;
-  return firstOf(
+  return firstFindingsOf(
     () => dropped("firewall-rule"),
-    () => (probe.size && sender ? narrowLinks(graph, hops, sender, probe.size) : []),
-    () => keptApart(graph, from, to, asked),
+    () => (probe.size && sender ? smallMtuFaults(graph, hops, sender, probe.size) : []),
+    () => networkIsolationFaults(graph, from, to, asked),
     async () => {
       const faults = await wiringFaults(graph, [
         from,
@@ -66,8 +66,8 @@ export function verdictOn(
     },
     () => downLinks(hops),
     ...paths.map((path) => () => forwardingOff(path)),
-    ...drops.map((drop) => () => missingBefore(graph, request, drop.obstacle)),
-    () => (needsNat && drops.length === 0 ? missingNat(graph, request, loss) : []),
+    ...drops.map((drop) => () => missingEngineRuleFaults(graph, request, drop.obstacle)),
+    () => (needsNat && drops.length === 0 ? missingNatFaults(graph, request, loss) : []),
     ...paths.map((path) => () => wrongRoutes(graph, path)),
     () => drops.map(({ finding }) => finding),
     () => (broken ? rewritingRules(request) : []),
@@ -77,7 +77,7 @@ export function verdictOn(
         : [],
     () => lanBehindTunnel(graph, tried),
     () => sharedMacs(graph, hops, true),
-    () => wrongEntries(hops),
+    () => wrongArpOrFdbFaults(hops),
     ...(loss?.around ?? hops).map((hop) => () => blockingSettings(hop)),
     () => ignoredPings(request),
     () => (tried.answer.result === "silence" ? otherNatSource(request) : []),
@@ -86,14 +86,18 @@ export function verdictOn(
 }
 
 /** Explains why packets for the namespace `to` would be delivered somewhere else. */
-export const verdictOnAstray = (
+export const causesOfMisroutedPath = (
   graph: NamespaceGraph,
   from: Netns,
   to: Netns,
   path: Path,
 ): Promise<Finding[]> =>
-  firstOf(
-    () => keptApart(graph, from, to, { target: path.flow.destination, port: path.flow.port }),
+  firstFindingsOf(
+    () =>
+      networkIsolationFaults(graph, from, to, {
+        target: path.flow.destination,
+        port: path.flow.port,
+      }),
     () => wiringFaults(graph, [from, to]),
     () => rewritingRules(path),
     () => wrongRoutes(graph, path),
@@ -102,7 +106,7 @@ export const verdictOnAstray = (
 
 function whereLost({ loss, request, answer, probe }: TracedProbe): string {
   if (request.ending === "leaves" && loss && !loss.next)
-    return `${endingOf(request)}, and ${probe.label} fails beyond that interface (${answer.result})`;
+    return `${describePathEnding(request)}, and ${probe.label} fails beyond that interface (${answer.result})`;
   return loss
     ? `${describeLoss(loss)}; the cause is unknown`
     : `${probe.label} to ${probe.flow.destination} fails (${answer.result}); the cause is unknown`;
@@ -118,7 +122,10 @@ async function wiringFaults(graph: NamespaceGraph, places: readonly Netns[]): Pr
   const found = [...new Set(places)].map(
     async ({ kind, host, name, containers: [owner], enter }) => {
       if (kind === "container" && owner)
-        return onHost(host.on, (await ifSeen(cableFaults(host, owner, undefined))) ?? []);
+        return withHostInFixes(
+          host.on,
+          (await ignoreProbeError(cableFaults(host, owner, undefined))) ?? [],
+        );
       if (kind === "network")
         return declarations?.faultsOf(kind, host, name) ?? driverFaults(host, name);
       const isNamed = kind === "namespace" && enter.includes(name);
@@ -131,7 +138,7 @@ async function wiringFaults(graph: NamespaceGraph, places: readonly Netns[]): Pr
 }
 
 async function driverFaults(host: ObservedHost, name: string): Promise<Finding[]> {
-  const network = (await ifSeen(observe(host.session).networks()))?.get(name);
+  const network = (await ignoreProbeError(observe(host.session).networks()))?.get(name);
   const findings = network && driverOf(network).findings?.(host, network);
-  return (await ifSeen(Promise.resolve(findings))) ?? [];
+  return (await ignoreProbeError(Promise.resolve(findings))) ?? [];
 }

@@ -1,15 +1,15 @@
 import { hostAddress } from "../../../components/lib/cidr.ts";
 import { SERVICE_LABEL } from "../../hosts/containers.ts";
-import { engineSettingsOf, restartOf } from "../../hosts/engineSettings.ts";
-import { unfitOn } from "../../hosts/engineVerdicts.ts";
+import { engineRestartAdvice, engineSettingsOf } from "../../hosts/engineSettings.ts";
+import { incompatibleSettingsOn } from "../../hosts/engineVerdicts.ts";
 import { type Advice, type Finding, problem } from "../../hosts/finding.ts";
 import {
   type EngineRulePurpose,
-  isolationOf,
-  lostBy,
-  masquerade,
+  isolationRulesOfBridge,
+  masqueradeRuleOf,
+  missingRulesOfNetworks,
 } from "../../hosts/firewall/needed.ts";
-import { type Interface, stateInWords } from "../../hosts/interfaces.ts";
+import { formatInterfaceState, type Interface } from "../../hosts/interfaces.ts";
 import type { Network } from "../../hosts/networks.ts";
 import { hasAddress, observe, type VethLink } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
@@ -40,10 +40,10 @@ export const bridge = {
     const found = interfaces.find((each) => each.name === network.bridge);
     const owners = await ownersOf(session, network);
     const ports = interfaces.filter(({ master }) => master === network.bridge);
-    const nat = firewall && masquerade(firewall, network.subnets[0] ?? "");
+    const nat = firewall && masqueradeRuleOf(firewall, network.subnets[0] ?? "");
     const rows = [
       ...addressRows(network),
-      ["bridge", found ? stateInWords(found) : `${network.bridge} is missing`],
+      ["bridge", found ? formatInterfaceState(found) : `${network.bridge} is missing`],
       ...ports.map((port) => {
         const owner = owners.get(port.index) ?? "an interface that is not visible from this host";
         return ["port", `${port.name} ${port.state}, the other end of ${owner}`];
@@ -51,7 +51,8 @@ export const bridge = {
     ];
     if (!firewall) return [...rows, ["rules", ONLY_ROOT]];
     if (nat) rows.push(["NAT", nat.text]);
-    for (const { text } of isolationOf(firewall, network.bridge)) rows.push(["isolation", text]);
+    for (const { text } of isolationRulesOfBridge(firewall, network.bridge))
+      rows.push(["isolation", text]);
     return rows;
   },
 } satisfies Driver;
@@ -153,11 +154,11 @@ export async function ruleFaults(
   const { firewall, networks } = observe(host.session);
   const rules = await firewall();
   const all = await networks();
-  const lost = rules ? lostBy(rules, [...all.values()]) : [];
+  const lost = rules ? missingRulesOfNetworks(rules, [...all.values()]) : [];
   const services = lost.find((each) => each.network.id === network.id)?.services ?? [];
   const reported = services.filter((service) => wanted?.includes(service) ?? true);
   if (reported.length === 0) return [];
-  const unfit = await unfitOn(host.session, ["iptables"]);
+  const unfit = await incompatibleSettingsOn(host.session, ["iptables"]);
   if (unfit.length > 0) return unfit;
   // If only the MASQUERADE rule is missing, suggest adding that rule. Restarting the engine would
   // stop all containers.
@@ -184,5 +185,5 @@ export async function engineRestart({ session }: ObservedHost, network: Network)
       running && network.name in addresses && !(SERVICE_LABEL in labels),
   );
   const names = members.map(({ name }) => name);
-  return restartOf(await engineSettingsOf(session), names.sort());
+  return engineRestartAdvice(await engineSettingsOf(session), names.sort());
 }

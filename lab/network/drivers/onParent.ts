@@ -1,6 +1,9 @@
-import { aDriver, type PARENT_DRIVERS } from "../../../components/lib/util/dockerNames.ts";
+import {
+  driverWithArticle,
+  type PARENT_DRIVERS,
+} from "../../../components/lib/util/dockerNames.ts";
 import { type Finding, problem } from "../../hosts/finding.ts";
-import { type Interface, inWords } from "../../hosts/interfaces.ts";
+import { formatInterface, type Interface } from "../../hosts/interfaces.ts";
 import { netnsExecOfProcess } from "../../hosts/netnsExec.ts";
 import type { Network } from "../../hosts/networks.ts";
 import { observe } from "../../hosts/observe.ts";
@@ -27,7 +30,7 @@ export const onParent = (
   driver: (typeof PARENT_DRIVERS)[number],
   { mode, mac }: DriverDetails,
 ): Driver => ({
-  what: `${aDriver(driver)} network, whose containers are on the LAN of its parent,`,
+  what: `${driverWithArticle(driver)} network, whose containers are on the LAN of its parent,`,
   findings: async (host, network) =>
     parentFaults(host, network, await observe(host.session).interfaces()),
   wiring: (host, wired) => [
@@ -43,7 +46,7 @@ export const onParent = (
       [
         "parent",
         found
-          ? `${inWords(found)}; it cannot reach its own ${driver} interfaces`
+          ? `${formatInterface(found)}; it cannot reach its own ${driver} interfaces`
           : `${parent} is not visible`,
       ],
       ["mode", modeOf(network) ?? mode],
@@ -101,7 +104,7 @@ function parentFaults(
   for (const each of outside) {
     if (each.parent !== found.index) continue;
     const what =
-      `${host} has ${aDriver(driver)} interface ${each.name} of its own on ${parent}, ` +
+      `${host} has ${driverWithArticle(driver)} interface ${each.name} of its own on ${parent}, ` +
       `so it may reach containers of the network ${name}: created by hand`;
     faults.push(problem("interface-extra", what, sh`ip link delete ${each.name}`));
   }

@@ -5,7 +5,7 @@ import { portsInWords } from "../../hosts/hostPorts.ts";
 import { interfacesOf } from "../../hosts/interfaces.ts";
 import { observe } from "../../hosts/observe.ts";
 import { netnsExecOfOverlay } from "../../hosts/overlayFacts.ts";
-import { ifSeen } from "../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../hosts/probeError.ts";
 import { sh } from "../../hosts/shell.ts";
 import { addressRows, containerRows, type Driver } from "./driver.ts";
 import { missingCable } from "./veth.ts";
@@ -65,7 +65,7 @@ export const overlay: Driver = {
   async look({ session }, network) {
     const seen = observe(session);
     const facts = await seen.overlay(network);
-    const keys = network.scope === "global" ? await ifSeen(storeKeys(session)) : [];
+    const keys = network.scope === "global" ? await ignoreProbeError(storeKeys(session)) : [];
     const vxlan =
       facts && `network ${facts.vni}, MTU ${facts.mtu}, in UDP packets to port ${PORTS.vxlan}`;
     return [

@@ -1,6 +1,6 @@
 import { isInside } from "../../../components/lib/cidr.ts";
 import type { Container } from "../../hosts/containers.ts";
-import { distinct, type Finding, problem } from "../../hosts/finding.ts";
+import { distinctFindings, type Finding, problem } from "../../hosts/finding.ts";
 import type { Interface } from "../../hosts/interfaces.ts";
 import { netnsExecOfProcess } from "../../hosts/netnsExec.ts";
 import type { Network } from "../../hosts/networks.ts";
@@ -66,7 +66,7 @@ export async function cableFaults(
     ...inside
       .filter((each) => each.name === "lo" && each.state === "down")
       .map(() => interfaceDown({ role: "container loopback", name: "lo", container })),
-    ...distinct(wiring),
+    ...distinctFindings(wiring),
     ...unaddressed.flatMap((cable) => endFaults(host, container, cable)),
     ...misaddressed,
     // Skip the route check if an address is wrong: the kernel removes the default route along with

@@ -5,7 +5,7 @@ import type { Netns } from "../../hosts/netns.ts";
 import { needsRoot } from "../../hosts/netnsExec.ts";
 import { keepsContainersApart } from "../../hosts/networks.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
-import { running } from "../../hosts/required.ts";
+import { requireRunningContainer } from "../../hosts/required.ts";
 import { hostIn } from "../inventory.ts";
 import type { NamespaceGraph } from "./namespaceGraph.ts";
 import type { Flow, Path } from "./path.ts";
@@ -33,11 +33,11 @@ export interface Destination {
  * Returns the endpoint for a topology node id. A network, a published port and an etcd member use
  * the namespace of their host.
  */
-export async function endAt(graph: NamespaceGraph, id: string): Promise<PathEndpoint> {
+export async function pathEndpointOf(graph: NamespaceGraph, id: string): Promise<PathEndpoint> {
   const { kind, name } = parseNodeId(id);
   const host = hostIn(graph.inventory, hostOf(id));
   if (kind === "container") {
-    const container = await running(host.session, name);
+    const container = await requireRunningContainer(host.session, name);
     return { id, name, container, netns: await graph.ofContainer(host, container) };
   }
   const { root, all } = await graph.hostNamespaces(host);
@@ -81,7 +81,7 @@ export async function sharedNetworks(
  * Returns the address, and the published port if one is needed, that the endpoint `from` uses to
  * reach the endpoint `to`.
  */
-export async function aimAt(
+export async function destinationBetween(
   graph: NamespaceGraph,
   from: PathEndpoint,
   to: PathEndpoint,
@@ -165,7 +165,7 @@ export const flowTo = (destination: string, port?: number): Flow => ({
  * True if the path leads somewhere other than the intended namespace `to`. Callers send no probes
  * along such a path.
  */
-export function isAstray({ ending, at, hops, translations }: Path, to: Netns): boolean {
+export function isMisrouted({ ending, at, hops, translations }: Path, to: Netns): boolean {
   if (ending === "delivered") return at !== to && !translations.some(({ netns }) => netns === to);
   // A correct path can also leave the visible namespaces, between hosts or without root. Accept a
   // path that leaves in a tunnel, or that goes to a host without using a gateway.
@@ -186,7 +186,7 @@ export async function traceBetween(
   from: PathEndpoint,
   to: PathEndpoint,
 ): Promise<Path | undefined> {
-  const { address, port } = await aimAt(graph, from, to);
+  const { address, port } = await destinationBetween(graph, from, to);
   if (address === undefined) return undefined;
   const path = await trace(graph, from.netns, flowTo(address, port));
   const proxied = await proxiedFlow(path);

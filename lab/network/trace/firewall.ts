@@ -1,5 +1,5 @@
 import { DOCKER_ZONE, ownerOfDrop } from "../../hosts/firewall/managers.ts";
-import { reachIn } from "../../hosts/firewall/reach.ts";
+import { reachableRulesIn } from "../../hosts/firewall/reach.ts";
 import { firewallIn } from "../../hosts/firewall/read.ts";
 import type { Chain, Firewall, Rule } from "../../hosts/firewall/rules.ts";
 import type { PacketProperties } from "../../hosts/firewall/ways.ts";
@@ -80,7 +80,8 @@ export const packetsAt = (
     ? { ...packets, in: [hops[0]?.device.name ?? ""], out: [hops.at(-1)?.device.name ?? ""] }
     : packets;
 
-export const stops = ({ target }: Rule): boolean => target === "DROP" || target === "REJECT";
+export const isDropOrReject = ({ target }: Rule): boolean =>
+  target === "DROP" || target === "REJECT";
 
 /** The netfilter hook priority at which destination NAT runs. */
 const DNAT = -100;
@@ -139,14 +140,14 @@ export async function obstaclesIn(
       .filter(({ hook = "" }) => passage.hooks.includes(hook))
       .flatMap((base) => {
         const flow = flowAt(base, passage);
-        const { rules, isOpenEnded } = reachIn(firewall, base, {
+        const { rules, isOpenEnded } = reachableRulesIn(firewall, base, {
           ...packetsAt(base, passage),
           ...packetsOf({ ...flow, port: flow.port ?? 0 }),
         });
         const mayPass = [...rules].some(({ target }) => target === "ACCEPT");
         if (isOpenEnded && base.policy === "DROP")
           return { passage, firewall, base, isCertain: !mayPass };
-        const rule = [...rules].findLast(stops);
+        const rule = [...rules].findLast(isDropOrReject);
         return rule ? { passage, firewall, base, rule, isCertain: !mayPass && !isOpenEnded } : [];
       });
   });

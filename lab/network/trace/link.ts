@@ -2,7 +2,7 @@ import { PORTS } from "../../../components/lib/util/ports.ts";
 import type { Interface } from "../../hosts/interfaces.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { hasAddress } from "../../hosts/observe.ts";
-import { ifSeen } from "../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../hosts/probeError.ts";
 import { fdbIn, neighboursIn } from "../../hosts/tables.ts";
 import { type NamespaceGraph, type Nic, nicNamed, nicsOf } from "./namespaceGraph.ts";
 import type { Flow, Hop, Path } from "./path.ts";
@@ -166,7 +166,10 @@ function spread(
 
   async function tunnel(nic: Nic): Promise<Segment> {
     const { netns, device } = nic;
-    const [neighbours, fdb = []] = await Promise.all([neighboursIn(netns), ifSeen(fdbIn(netns))]);
+    const [neighbours, fdb = []] = await Promise.all([
+      neighboursIn(netns),
+      ignoreProbeError(fdbIn(netns)),
+    ]);
     const mac = neighbours.find(({ dst }) => dst === nextHop)?.lladdr;
     const remoteAddressOf = (wanted: string | undefined) =>
       fdb.find((each) => each.ifname === device.name && each.mac === wanted && each.dst)?.dst;

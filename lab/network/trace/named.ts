@@ -2,7 +2,7 @@ import { COMPOSE_PROJECT, COMPOSE_SERVICE } from "../../../components/lib/util/d
 import { hostId, nodeId } from "../../../components/lib/util/nodeId.ts";
 import type { Container } from "../../hosts/containers.ts";
 import { observe } from "../../hosts/observe.ts";
-import { ifSeen, ProbeError } from "../../hosts/probeError.ts";
+import { ignoreProbeError, ProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 
 export interface NamedEndpoint {
@@ -22,9 +22,9 @@ export async function findNamed(
   if (text === "host") return { id: hostId(undefined) };
   const seen = observe(session);
   const [containers, namespaces] = await Promise.all([
-    ifSeen(seen.containers()),
+    ignoreProbeError(seen.containers()),
     seen.namespaces(),
-    ifSeen(seen.networks()),
+    ignoreProbeError(seen.networks()),
   ]);
   const [, kind, name = ""] = /^(?:(container|namespace):)?(.*)$/s.exec(text) ?? [];
   const found = kind !== "namespace" && containers && findContainer(containers, name);

@@ -1,7 +1,7 @@
 import pMap from "p-map";
 import { nodeId } from "../../../components/lib/util/nodeId.ts";
 import type { Container } from "../../hosts/containers.ts";
-import { farNamespaces, type Interface, interfacesOf } from "../../hosts/interfaces.ts";
+import { type Interface, interfacesOf, vethPeerNamespaces } from "../../hosts/interfaces.ts";
 import {
   type HostNamespaces,
   type Netns,
@@ -11,7 +11,7 @@ import {
 } from "../../hosts/netns.ts";
 import type { Network } from "../../hosts/networks.ts";
 import { hasAddress } from "../../hosts/observe.ts";
-import { ifSeen } from "../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import type { Inventory } from "../inventory.ts";
 
@@ -77,7 +77,9 @@ export class NamespaceGraph {
     const unread = (await this.hostNamespaces(host)).all.filter(
       ({ interfaces, containers }) => interfaces.length === 0 && containers.some(isWanted),
     );
-    await pMap(unread, (netns) => ifSeen(this.#withInterfaces(netns)), { concurrency: 8 });
+    await pMap(unread, (netns) => ignoreProbeError(this.#withInterfaces(netns)), {
+      concurrency: 8,
+    });
     return unread.length > 0;
   }
 
@@ -193,7 +195,7 @@ async function byNamespace(
   { netns, device }: Nic,
   candidates: readonly Nic[],
 ): Promise<Nic | undefined> {
-  const far = (await farNamespaces(netns.host.session, netns.enter)).get(device.name);
+  const far = (await vethPeerNamespaces(netns.host.session, netns.enter)).get(device.name);
   const named = candidates.find((each) =>
     far === undefined ? each.netns === netns : each.netns.name === far,
   );

@@ -1,4 +1,4 @@
-import { reachIn } from "../../hosts/firewall/reach.ts";
+import { reachableRulesIn } from "../../hosts/firewall/reach.ts";
 import type { Firewall, Rule } from "../../hosts/firewall/rules.ts";
 import type { PacketProperties } from "../../hosts/firewall/ways.ts";
 import type { Flow } from "./path.ts";
@@ -37,7 +37,7 @@ export function translationAt(
 ): NatTranslation | undefined {
   const rule = firewall?.chains
     .filter((chain) => chain.hook === hook)
-    .flatMap((chain) => [...reachIn(firewall, chain, packets).rules])
+    .flatMap((chain) => [...reachableRulesIn(firewall, chain, packets).rules])
     .find(({ target, isExact }) => isExact && TARGETS[hook].includes(target));
   if (!rule) return undefined;
   const [, address, port] = / (?:--to-\w+|[ds]nat to) (\d+\.[\d.]+)?:?(\d+)?/.exec(rule.text) ?? [];

@@ -6,7 +6,7 @@ import type { Hop } from "./path.ts";
  * Returns the id of the topology node under which a diagram shows a hop. A bridge, the bridge's
  * ports and a macvlan or ipvlan parent are shown under their Docker network.
  */
-export async function objectOf(
+export async function nodeIdOfHop(
   graph: NamespaceGraph,
   hop: Hop,
   path: readonly Hop[],

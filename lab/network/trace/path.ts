@@ -82,24 +82,26 @@ const ownerOf = ({ kind, name, host }: Netns): string =>
   kind === "network" && host.on !== undefined ? `${name}@${host.on}` : name;
 
 /** Formats an interface for a list of hops, such as `web eth0`. */
-export const labelOf = ({ netns, device }: Nic): string => `${ownerOf(netns)} ${device.name}`;
+export const interfaceLabel = ({ netns, device }: Nic): string =>
+  `${ownerOf(netns)} ${device.name}`;
 
 /** Formats an interface for use in a sentence, such as `eth0 of web`. */
-export const nameOf = ({ netns, device }: Nic): string => `${device.name} of ${ownerOf(netns)}`;
+export const interfacePhrase = ({ netns, device }: Nic): string =>
+  `${device.name} of ${ownerOf(netns)}`;
 
 /**
  * Describes why a path ends before its destination. Returns undefined if the packet is delivered.
  */
-export function endingOf({ ending, hops, at, flow, error }: Path): string | undefined {
+export function describePathEnding({ ending, hops, at, flow, error }: Path): string | undefined {
   const last = hops.at(-1);
   if (ending === "delivered") return undefined;
   if (ending === "no-route" || !last)
     return `${at.name} has no route to ${flow.destination} (${error})`;
   if (ending === "no-neighbour")
-    return `nothing behind ${nameOf(last)} has the address ${last.nextHop}`;
+    return `nothing behind ${interfacePhrase(last)} has the address ${last.nextHop}`;
   return ending === "loop"
     ? `the routes to ${flow.destination} form a loop through ${at.name}`
-    : `the path to ${flow.destination} leaves by ${nameOf(last)}`;
+    : `the path to ${flow.destination} leaves by ${interfacePhrase(last)}`;
 }
 
 /** Splits a path's hops into groups of consecutive hops in the same network namespace. */

@@ -2,7 +2,7 @@ import { isInside, networkOf, withoutPrefix } from "../../../components/lib/cidr
 import { type Container, publishedPorts } from "../../hosts/containers.ts";
 import { firewallIn } from "../../hosts/firewall/read.ts";
 import type { Netns } from "../../hosts/netns.ts";
-import { ifSeen, ProbeError } from "../../hosts/probeError.ts";
+import { ignoreProbeError, ProbeError } from "../../hosts/probeError.ts";
 import { lookUpRoute, type Route, type RouteLookup } from "../../hosts/routeLookup.ts";
 import { neighboursIn } from "../../hosts/tables.ts";
 import { followLink } from "./link.ts";
@@ -233,11 +233,11 @@ export async function proxiedFlow({
   { readonly container: Container; readonly flow: Flow } | undefined
 > {
   if (ending !== "delivered" || at.kind !== "host") return undefined;
-  for (const container of (await ifSeen(at.host.session.containers()))?.values() ?? []) {
+  for (const container of (await ignoreProbeError(at.host.session.containers()))?.values() ?? []) {
     const found = publishedPorts(container, flow.protocol).find(
       ({ address, port }) => port === flow.port && ["0.0.0.0", flow.destination].includes(address),
     );
-    const networks = found && (await ifSeen(at.host.session.networks()));
+    const networks = found && (await ignoreProbeError(at.host.session.networks()));
     const [, destination] =
       Object.entries(container.addresses).find(
         ([name]) => networks?.get(name)?.driver === "bridge",

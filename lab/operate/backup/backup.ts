@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { elapsed } from "../../../toolchain/step.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { copyProblem, digestOf, inKeys } from "../../hosts/etcd/keys.ts";
+import { copyProblem, digestOf, formatKeyCounts } from "../../hosts/etcd/keys.ts";
 import { etcdDownload, etcdScript, keysIn } from "../../hosts/etcd/script.ts";
 import { etcdMember } from "../../hosts/etcd.ts";
 import type { Facts } from "../../hosts/facts.ts";
@@ -114,7 +114,7 @@ export async function saveBackup(
   const content = packBackup(taken);
   writeBackup(target, content);
   report(
-    `the scratch member holds ${inKeys(digestOf(taken.keys))}${hadQuorum ? ", as the cluster does" : ""}`,
+    `the scratch member holds ${formatKeyCounts(digestOf(taken.keys))}${hadQuorum ? ", as the cluster does" : ""}`,
   );
   if (!hadQuorum)
     report(

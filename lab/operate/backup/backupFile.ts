@@ -12,7 +12,7 @@ import { packArchive, unpackArchive, unpackedLength } from "./archive.ts";
  * The file in a backup that a restore starts etcd from. The file has raft's snapshots and log, and
  * covers both the v2 and the v3 keys.
  */
-export const DATA = "data.tgz";
+export const BACKUP_DATA_FILE = "data.tgz";
 /**
  * The file in a backup with the compressed output of `etcdctl snapshot save`. The snapshot has only
  * the v3 keys, and is included for use with etcd's own tools.
@@ -46,7 +46,7 @@ const Manifest = z.strictObject({
   /** The peer URL of each etcd member, by member name. */
   members: z.record(z.string(), z.string()),
   keys: Digest,
-  files: z.strictObject({ [DATA]: Sum, [SNAPSHOT]: Sum, [KEYS]: Sum }),
+  files: z.strictObject({ [BACKUP_DATA_FILE]: Sum, [SNAPSHOT]: Sum, [KEYS]: Sum }),
 });
 export type Manifest = z.infer<typeof Manifest>;
 
@@ -74,12 +74,16 @@ const sumOf = (content: Buffer) => ({
 /** Packs an etcd cluster's data into a tar archive, which is the content of a backup file. */
 export function packBackup({ keys, data, snapshot, ...about }: ClusterData): Buffer {
   const list = Buffer.from(JSON.stringify(keys));
-  const files = { [DATA]: sumOf(data), [SNAPSHOT]: sumOf(snapshot), [KEYS]: sumOf(list) };
+  const files = {
+    [BACKUP_DATA_FILE]: sumOf(data),
+    [SNAPSHOT]: sumOf(snapshot),
+    [KEYS]: sumOf(list),
+  };
   const manifest: Manifest = { format: FORMAT, ...about, keys: digestOf(keys), files };
   return packArchive(
     [
       { name: MANIFEST, content: Buffer.from(`${JSON.stringify(manifest, undefined, 2)}\n`) },
-      { name: DATA, content: data },
+      { name: BACKUP_DATA_FILE, content: data },
       { name: SNAPSHOT, content: snapshot },
       { name: KEYS, content: list },
     ],
@@ -108,7 +112,11 @@ export function unpackBackup(content: Buffer, file: string): Backup {
   const keys = z.array(EtcdKey).safeParse(jsonOf(named.get(KEYS)));
   if (!keys.success || digestOf(keys.data).sha256 !== manifest.data.keys.sha256)
     throw refuse(`${KEYS} is damaged`);
-  return { manifest: manifest.data, keys: keys.data, data: named.get(DATA) ?? Buffer.alloc(0) };
+  return {
+    manifest: manifest.data,
+    keys: keys.data,
+    data: named.get(BACKUP_DATA_FILE) ?? Buffer.alloc(0),
+  };
 }
 
 /**
@@ -120,7 +128,7 @@ export async function unpackedBytes({ data }: Pick<Backup, "data">): Promise<num
   if (length) return length;
   throw new LabError(
     length === 0
-      ? `the backup's ${DATA} is damaged; use another file`
+      ? `the backup's ${BACKUP_DATA_FILE} is damaged; use another file`
       : `the data unpacks to more than ${MAX_UNPACKED_GIB} GiB, ` +
           `the limit of lab backup and lab restore; use etcdctl snapshot`,
   );
@@ -163,22 +171,22 @@ const BACKUP_NAME = /^etcd-\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ\.tar$/;
 
 /** Writes a backup file atomically, readable only by its owner. Throws if the file exists. */
 export function writeBackup(file: string, content: Buffer): void {
-  refuseExisting(file);
+  refuseExistingFile(file);
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
   writeDurably(file, content);
 }
 
-export function refuseExisting(file: string): void {
+export function refuseExistingFile(file: string): void {
   if (existsSync(file)) throw new LabError(`${file} exists already; choose another file`);
 }
 
 /** Returns the file names that are names of backups, oldest backup first. */
-export const backups = (names: readonly string[]): string[] =>
+export const backupFileNames = (names: readonly string[]): string[] =>
   names.filter((name) => BACKUP_NAME.test(name)).sort();
 
 /** Removes all but the newest `keep` backups of a folder; returns the removed files. */
-export function prune(folder: string, keep: number): string[] {
-  const files = backups(readdirSync(folder))
+export function pruneBackups(folder: string, keep: number): string[] {
+  const files = backupFileNames(readdirSync(folder))
     .slice(0, -keep)
     .map((name) => join(folder, name));
   for (const file of files) rmSync(file, { force: true });

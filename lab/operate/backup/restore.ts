@@ -1,6 +1,6 @@
 import { counted } from "../../../components/lib/util/lists.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { differences, readableKey, readKeys } from "../../hosts/etcd/keys.ts";
+import { keysWithOtherValueOrIndex, readableKey, readKeys } from "../../hosts/etcd/keys.ts";
 import { etcdScript, keysIn } from "../../hosts/etcd/script.ts";
 import { engineKeys } from "../../hosts/etcd.ts";
 import type { Facts } from "../../hosts/facts.ts";
@@ -8,7 +8,7 @@ import type { HostSession } from "../../hosts/session.ts";
 import { type EnvironmentContext, environmentHost } from "../../verify/findings/context.ts";
 import { membersOf } from "../../verify/findings/host.ts";
 import type { Backup } from "./backupFile.ts";
-import type { MemberLook } from "./restorePlan.ts";
+import type { MemberInspection } from "./restorePlan.ts";
 
 const SCRIPT = new URL("restore.sh", import.meta.url);
 
@@ -20,7 +20,7 @@ export interface RestoreTarget {
 }
 
 /** Returns the members of an environment's etcd cluster, each with a session on its host. */
-export const targetsOf = (context: EnvironmentContext): RestoreTarget[] =>
+export const restoreTargetsOf = (context: EnvironmentContext): RestoreTarget[] =>
   membersOf(context).map(({ name, on, peer }) => ({
     name,
     peer,
@@ -40,7 +40,7 @@ const runVerb = (
 ): Promise<Facts> => etcdScript(target, SCRIPT, verb, { NAME: target.name, ...variables });
 
 /** Inspects an etcd member before a restore, without changing anything. */
-export async function lookAt(target: RestoreTarget): Promise<MemberLook> {
+export async function inspectRestoreTarget(target: RestoreTarget): Promise<MemberInspection> {
   const { get } = await runVerb(target, "look");
   const written = get("written");
   return {
@@ -99,7 +99,10 @@ export async function restore(
       ...(STORE !== undefined && { STORE }),
     });
     const found = keysIn(restored, "restored", first.name);
-    const [missing] = [...differences(keys, found), ...differences(found, keys)];
+    const [missing] = [
+      ...keysWithOtherValueOrIndex(keys, found),
+      ...keysWithOtherValueOrIndex(found, keys),
+    ];
     if (missing)
       throw new LabError(
         `${first.name} started, but the key ${readableKey(missing)} differs from the backup`,

@@ -1,12 +1,18 @@
 import { unframed } from "../../../components/host-script/frame.ts";
 import { counted } from "../../../components/lib/util/lists.ts";
-import { changes, digestOf, type EtcdKey, inKeys, readableKey } from "../../hosts/etcd/keys.ts";
+import {
+  digestOf,
+  type EtcdKey,
+  formatKeyCounts,
+  keysWithOtherValue,
+  readableKey,
+} from "../../hosts/etcd/keys.ts";
 import { megabytes } from "../../hosts/etcd/room.ts";
 import type { Resource } from "../state/stackExport.ts";
 import type { Backup } from "./backupFile.ts";
 
 /** The condition of an etcd member before a restore. */
-export interface MemberLook {
+export interface MemberInspection {
   readonly name: string;
   readonly peer: string;
   readonly version: string;
@@ -31,14 +37,17 @@ export interface MemberLook {
 const DISK_SPACE_FACTOR = 2;
 
 /** True if the backup is from a different etcd cluster: the token or the members differ. */
-export const isOther = ({ manifest }: Backup, members: readonly MemberLook[]): boolean =>
+export const isFromOtherCluster = (
+  { manifest }: Backup,
+  members: readonly MemberInspection[],
+): boolean =>
   members.length !== Object.keys(manifest.members).length ||
   members.some(
     ({ name, peer, token }) => token !== manifest.token || manifest.members[name] !== peer,
   );
 
 /** True if the backup contains every overlay network that is recorded in the Pulumi state. */
-export const hasNetworks = ({ keys }: Backup, resources: readonly Resource[]): boolean =>
+export const backupHasNetworks = ({ keys }: Backup, resources: readonly Resource[]): boolean =>
   resources
     .filter(({ urn }) => urn.includes("OverlayNetwork$command:"))
     .map(({ outputs }) => unframed(String(outputs?.stdout)))
@@ -54,10 +63,10 @@ const isInfrastructureKey = ({ api, key }: EtcdKey): boolean =>
     : Buffer.from(key, "base64").toString("latin1").startsWith("dockernet/");
 
 /** Returns the reasons why a backup cannot be restored on these etcd members, if any. */
-export function refusals(
+export function restoreBlockers(
   environment: string,
   backup: Backup,
-  members: readonly MemberLook[],
+  members: readonly MemberInspection[],
   unpackedBytes: number,
 ): string[] {
   const { manifest } = backup;
@@ -85,17 +94,18 @@ const minor = (version: string): string => version.split(".").slice(0, 2).join("
  * Returns warnings that a restore would lose newer data, or is unnecessary. Returns no warnings if
  * the cluster's data is already lost.
  */
-export function cautions(backup: Backup, members: readonly MemberLook[]): string[] {
+export function restoreWarnings(backup: Backup, members: readonly MemberInspection[]): string[] {
   const { manifest, keys } = backup;
   // A restore copies the engines' networks from a healthy member. If no member is healthy, the
   // networks created after the backup would be lost too.
   const hasHealthyMember = members.some(({ healthy }) => healthy);
   const isOverwritten = (key: EtcdKey) => !(hasHealthyMember && isInfrastructureKey(key));
-  const holdsBackup = (member: MemberLook) =>
-    member.healthy && changes(keys.filter(isOverwritten), member.keys ?? []).length === 0;
+  const holdsBackup = (member: MemberInspection) =>
+    member.healthy &&
+    keysWithOtherValue(keys.filter(isOverwritten), member.keys ?? []).length === 0;
 
   const warnings: string[] = [];
-  if (!isOther(backup, members) && members.some(holdsBackup))
+  if (!isFromOtherCluster(backup, members) && members.some(holdsBackup))
     warnings.push("the cluster is healthy and holds every key of the backup");
   for (const member of members) {
     const { name, healthy, running, written } = member;
@@ -104,7 +114,7 @@ export function cautions(backup: Backup, members: readonly MemberLook[]): string
       warnings.push(`${name} is running, but its keys cannot be read`);
       continue;
     }
-    const changed = changes(member.keys ?? [], keys).filter(isOverwritten);
+    const changed = keysWithOtherValue(member.keys ?? [], keys).filter(isOverwritten);
     const [example] = changed;
     if (example) {
       warnings.push(
@@ -122,15 +132,22 @@ export function cautions(backup: Backup, members: readonly MemberLook[]): string
 }
 
 /** Returns one line that describes an etcd member's quorum and data, for the restore's plan. */
-export function stateOf({ name, running, healthy, written, complaint, keys }: MemberLook): string {
+export function describeMemberState({
+  name,
+  running,
+  healthy,
+  written,
+  complaint,
+  keys,
+}: MemberInspection): string {
   const usable = complaint === "" ? "" : `, which etcd cannot use (${complaint})`;
   const data = written === undefined ? "no data" : `data written ${written.toISOString()}${usable}`;
   const quorum = healthy ? "running with a quorum" : "running without a quorum";
-  return `${name}: ${running ? quorum : "not running"}, ${keys ? inKeys(digestOf(keys)) : data}`;
+  return `${name}: ${running ? quorum : "not running"}, ${keys ? formatKeyCounts(digestOf(keys)) : data}`;
 }
 
 /** Returns the steps of a restore in order, as text to show to the user. */
-export function stepsOf([first, ...others]: readonly MemberLook[]): string[] {
+export function restoreSteps([first, ...others]: readonly MemberInspection[]): string[] {
   const all = [first, ...others].flatMap((each) => each?.name ?? []);
   return [
     `stop etcd on ${all.join(", ")}, and set the data aside`,

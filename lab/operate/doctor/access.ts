@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { LoginShellError, textOf } from "../../../components/host-script/hostShell.ts";
 import { jumpCommand } from "../../../components/host-script/sshOptions.ts";
 import { counted } from "../../../components/lib/util/lists.ts";
-import { word } from "../../../components/lib/util/quote.ts";
+import { quoteIfNeeded } from "../../../components/lib/util/quote.ts";
 import { errorTail, run, TimeoutError } from "../../../components/lib/util/run.ts";
 import type { HostAccess, JumpAccess } from "../../../stacks/settings/access.ts";
 import { keyFileProblem } from "../../../stacks/settings/keyFile.ts";
@@ -10,7 +10,7 @@ import type { LoginStep } from "../../../stacks/settings/loginAdvice.ts";
 import { agentKeys, agentProblem } from "../../../stacks/settings/userKey.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import { type Finding, problem } from "../../hosts/finding.ts";
-import { askOverSsh, inCheckout } from "../../hosts/overSsh.ts";
+import { askOverSsh, withAbsoluteKeyFile } from "../../hosts/overSsh.ts";
 import { readSshBanner, type SshBanner } from "../../hosts/sshBanner.ts";
 
 /** The time limit for connecting to an SSH server, and separately for receiving its banner. */
@@ -58,7 +58,7 @@ const JUMP_LABEL = "jump host ";
  * Runs a script on a host over SSH, through sudo if the host's settings ask for sudo. If the login
  * or the script fails, returns a diagnosis instead of throwing.
  */
-export async function enter(access: HostAccess, script: string): Promise<SshResult> {
+export async function runOrDiagnoseSsh(access: HostAccess, script: string): Promise<SshResult> {
   const { jump } = access;
   const refused = (jump && (await keyProblemOf(jump))) ?? (await keyProblemOf(access));
   if (refused) return { refused };
@@ -151,7 +151,7 @@ async function readBannerThrough(
   access: HostAccess,
 ): Promise<SshBanner | SshRefusal> {
   const { address, port } = access;
-  const [ssh = "", ...args] = jumpCommand(inCheckout(jump), `${address}:${port}`);
+  const [ssh = "", ...args] = jumpCommand(withAbsoluteKeyFile(jump), `${address}:${port}`);
   try {
     // An SSH server sends its banner as soon as a client connects, so no input is needed.
     const line = await run(ssh, args, { timeoutMs: 2 * bannerSec(access) * 1_000, input: "" });
@@ -183,7 +183,7 @@ async function readBannerThrough(
  * SSH agent has no key.
  */
 async function keyProblemOf(host: JumpAccess | HostAccess): Promise<Finding | undefined> {
-  const { address, user, keyFile } = inCheckout(host);
+  const { address, user, keyFile } = withAbsoluteKeyFile(host);
   if (keyFile !== undefined) return keyProblem(keyFile);
   const said = agentProblem();
   if (said === undefined) return undefined;
@@ -240,7 +240,7 @@ function noServer(
     );
   }
   const [what, fix] = {
-    unreachable: [`${at}: no route to host`, `ip route get ${word(host.address)}`],
+    unreachable: [`${at}: no route to host`, `ip route get ${quoteIfNeeded(host.address)}`],
     silent: [
       `${at}: connection timed out after ${sec} s`,
       "start the host, or open the port in its firewall",
@@ -293,13 +293,13 @@ async function refusal(access: HostAccess, said: string, label = ""): Promise<Ss
 /** Returns the ssh arguments that a user would type to log in to the host. */
 function loginArguments({ address, user, port, jump }: HostAccess): string {
   const through = jump ? ["-o", `ProxyJump=${jump.user}@${jump.address}:${jump.port}`] : [];
-  return [...through, "-p", String(port), `${user}@${address}`].map(word).join(" ");
+  return [...through, "-p", String(port), `${user}@${address}`].map(quoteIfNeeded).join(" ");
 }
 
 function rejectedKey(access: HostAccess, label: string): Finding {
-  const { address, user, keyFile } = inCheckout(access);
+  const { address, user, keyFile } = withAbsoluteKeyFile(access);
   const key = keyFile === undefined ? "every key of the ssh agent" : `the key ${keyFile}`;
-  const option = keyFile === undefined ? "" : `-i ${word(keyFile)} `;
+  const option = keyFile === undefined ? "" : `-i ${quoteIfNeeded(keyFile)} `;
   const fix = `ssh-copy-id ${option}${loginArguments(access)}`;
   return problem("ssh-key", `${label}${user}@${address} rejects ${key}`, {
     why: "required for SSH login",
@@ -336,7 +336,7 @@ function otherRefusal(access: HostAccess, said: string, label: string): Finding 
   if (ASKS_FOR_PASSWORD.test(said)) {
     // sudo skips a file whose name has a dot.
     const file = `/etc/sudoers.d/${user.replaceAll(".", "_")}`;
-    const fix = `echo ${word(`${user} ALL=(ALL) NOPASSWD: ALL`)} | sudo tee -a ${word(file)}`;
+    const fix = `echo ${quoteIfNeeded(`${user} ALL=(ALL) NOPASSWD: ALL`)} | sudo tee -a ${quoteIfNeeded(file)}`;
     return wrong("sudo", `sudo asks ${user} for a password`, "scripts run without a terminal", fix);
   }
   if (/sudo.*not found/i.test(said)) {

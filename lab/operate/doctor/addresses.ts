@@ -20,8 +20,8 @@ const RESERVATION = new URL(
 
 /**
  * Returns a script that prints which of the names, subnets and ports that the environment needs on
- * a host are already taken. The script also checks `moreSubnets`. {@link obstaclesOf} parses the
- * output.
+ * a host are already taken. The script also checks `moreSubnets`. {@link addressConflictsOf} parses
+ * the output.
  */
 export function reservationFacts(
   config: Config,
@@ -47,19 +47,20 @@ export function reservationFacts(
  * Extracts the descriptions of name, subnet and port conflicts from a host's facts. Each key names
  * the thing that is taken: `container/NAME`, `subnet/CIDR` or `port/ADDRESS:PORT`.
  */
-export const obstaclesOf = (facts: Facts): Facts => readFacts(facts.all("obstacle").join("\n"));
+export const addressConflictsOf = (facts: Facts): Facts =>
+  readFacts(facts.all("obstacle").join("\n"));
 
 /**
  * Checks that the names, subnets and ports of an environment are free on the workstation, with the
  * same script that `up` uses.
  */
-export async function lookAtAddresses(config: Config): Promise<Finding[]> {
+export async function inspectLocalAddresses(config: Config): Promise<Finding[]> {
   const obstacles = reservationFacts(config, undefined);
   const printed = await runOrUndefined("sh", ["-s"], {
     timeoutMs: TIMEOUT_MS,
     input: shellScript([obstacles]),
   });
-  return judgeAddresses(config, obstaclesOf(readFacts(printed ?? "")));
+  return judgeAddresses(config, addressConflictsOf(readFacts(printed ?? "")));
 }
 
 /** Turns name, subnet and port conflicts into findings that name the setting to change. */

@@ -1,7 +1,7 @@
 import {
   CLOCK_FIX,
   clockOffset,
-  offsetText,
+  describeClockOffset,
   rejectsNewCertificates,
 } from "../../../components/etcd-cluster/clocks.ts";
 import { evenSizeWarning } from "../../../components/etcd-cluster/settings.ts";
@@ -10,11 +10,11 @@ import type { Config } from "../../../stacks/settings/resolved.ts";
 import { engineInfo } from "../../hosts/engineInfo.ts";
 import { type Facts, readFacts, shellScript } from "../../hosts/facts.ts";
 import { type Finding, ok, problem, skipped, warning } from "../../hosts/finding.ts";
-import { managerOf, opening } from "../../hosts/firewall/managers.ts";
+import { managerOf, openPortCommand } from "../../hosts/firewall/managers.ts";
 import { readFirewall } from "../../hosts/firewall/read.ts";
 import { HOST_PORTS, isClusterLab } from "../../hosts/hostPorts.ts";
-import { enter } from "./access.ts";
-import { found } from "./finding.ts";
+import { runOrDiagnoseSsh } from "./access.ts";
+import { findingsOn } from "./finding.ts";
 import type { HostInspection } from "./host.ts";
 import { clusterSettings, needEngine } from "./needs.ts";
 import { judgeSourceAddress, sourceAddressTo } from "./sourceAddress.ts";
@@ -51,7 +51,7 @@ export interface PathNeeds {
  * Checks that the hosts of a cluster can work together: their hostnames, clocks, source addresses,
  * open ports and path MTU.
  */
-export async function lookBetween(
+export async function inspectBetweenHosts(
   looked: readonly HostInspection[],
   config: Config,
 ): Promise<Finding[]> {
@@ -74,11 +74,15 @@ export async function lookBetween(
     checksSource: hasTls,
   };
   const reached = await Promise.all(known.map((each) => lookAtPeers(each, known, needs)));
-  return [...alike(known), ...clocks(known, certificateDays), ...reached.flat()];
+  return [
+    ...judgeDuplicateIdentities(known),
+    ...judgeClocks(known, certificateDays),
+    ...reached.flat(),
+  ];
 }
 
 /** Returns a warning if the etcd cluster has an even number of members, and "ok" otherwise. */
-export function judgeSize(size: number): Finding {
+export function judgeClusterSize(size: number): Finding {
   const what = evenSizeWarning(size);
   return what === undefined
     ? ok("cluster-size", `${size} members of etcd, an odd number`)
@@ -86,7 +90,7 @@ export function judgeSize(size: number): Finding {
 }
 
 /** Reports hosts that have the same hostname or machine-id as another host. */
-export function alike(known: readonly Known[]): Finding[] {
+export function judgeDuplicateIdentities(known: readonly Known[]): Finding[] {
   const kinds = [
     [
       "hostname",
@@ -106,7 +110,7 @@ export function alike(known: readonly Known[]): Finding[] {
       const value = facts.get(id);
       const before = known.slice(0, index).find((each) => each.facts.get(id) === value);
       if (!before || !value) return [];
-      return found(host.name, [
+      return findingsOn(host.name, [
         finding(id, `its ${id} is ${value}, the same as on ${before.host.name}`, { why, fix }),
       ]);
     }),
@@ -117,9 +121,9 @@ export function alike(known: readonly Known[]): Finding[] {
  * Compares each host's clock with the workstation's clock. `certificateDays` is the lifetime of the
  * certificates that the workstation issues for etcd, and is undefined if etcd does not use TLS.
  */
-export function clocks(known: readonly Known[], certificateDays?: number): Finding[] {
+export function judgeClocks(known: readonly Known[], certificateDays?: number): Finding[] {
   return known.flatMap(({ host, facts, between }) =>
-    found(host.name, [judgeClock(Number(facts.get("time")), between, certificateDays)]),
+    findingsOn(host.name, [judgeClock(Number(facts.get("time")), between, certificateDays)]),
   );
 }
 
@@ -132,7 +136,7 @@ function judgeClock(
   if (Number.isNaN(hostSec)) return skipped(id, "its clock could not be read");
   const offsetSec = clockOffset(hostSec, between);
   if (Math.abs(offsetSec) <= CLOCK_SEC) return ok(id, "its clock agrees with this host's");
-  const what = `its clock is ${offsetText(offsetSec)} this host's`;
+  const what = `its clock is ${describeClockOffset(offsetSec)} this host's`;
   if (certificateDays !== undefined && rejectsNewCertificates(offsetSec, certificateDays)) {
     return problem(id, what, {
       why: "etcd would reject the certificates that this host issues",
@@ -156,14 +160,14 @@ async function lookAtPeers(
     SIZE: String(ownMtu(facts, host.address)),
     PORTS: Object.keys(needs.ports).join(" "),
   };
-  const entered = await enter(
+  const entered = await runOrDiagnoseSsh(
     host.access,
     shellScript([{ script: PEERS, variables, call: "peers" }]),
   );
-  if ("refused" in entered) return found(host.name, [entered.refused]);
+  if ("refused" in entered) return findingsOn(host.name, [entered.refused]);
   const answers = readFacts(entered.printed);
   const peers = others.map((other) => other.host);
-  return found(host.name, [
+  return findingsOn(host.name, [
     ...(needs.checksSource ? judgeSourceAddress(answers, from, peers) : []),
     ...others.flatMap((other) => judgePeer(answers, from, other, needs)),
   ]);
@@ -273,7 +277,7 @@ function judgePorts(
     const report = isTcp ? problem : warning;
     return report(id, what, {
       why: `the hosts must reach each other on this port${caveat}`,
-      fix: `on ${name}: ${opening(manager, port, sources)}`,
+      fix: `on ${name}: ${openPortCommand(manager, port, sources)}`,
     });
   });
 }

@@ -3,11 +3,11 @@ import { EVERY_ADDRESS } from "../../../stacks/settings/fields.ts";
 import { labsOn, publishAddressOn } from "../../../stacks/settings/placement.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 import type { HostName } from "../../../stacks/topology/parts.ts";
-import { engineInfo, majorOf, otherEngine } from "../../hosts/engineInfo.ts";
+import { engineInfo, majorOf, nonDockerEngineName } from "../../hosts/engineInfo.ts";
 import { readEngineSettings, settingOf } from "../../hosts/engineSettings.ts";
 import type { Facts } from "../../hosts/facts.ts";
 import { type Finding, ok, skipped, warning } from "../../hosts/finding.ts";
-import { isEngines } from "../../hosts/firewall/foreignRules.ts";
+import { isDockerRule } from "../../hosts/firewall/foreignRules.ts";
 import { readFirewall } from "../../hosts/firewall/read.ts";
 import type { Firewall } from "../../hosts/firewall/rules.ts";
 
@@ -26,7 +26,7 @@ export function judgeDirectRouting(facts: Facts, config: Config, on?: HostName):
   const version = engineInfo(facts)?.ServerVersion;
   if (
     version === undefined ||
-    otherEngine(facts) !== undefined ||
+    nonDockerEngineName(facts) !== undefined ||
     !publishesOnOneAddress(config, on)
   )
     return [];
@@ -88,7 +88,7 @@ const forwardsByDefault = ({ chains }: Firewall): boolean =>
  * engine blocks direct routing. This happens, for example, after firewalld is reloaded.
  */
 function lacksFilter({ rules }: Firewall): boolean {
-  const own = rules.filter(isEngines);
+  const own = rules.filter(isDockerRule);
   const publishes = own.some(
     ({ table, chain, target }) => table === "nat" && chain === "DOCKER" && target === "DNAT",
   );

@@ -3,13 +3,13 @@ import { errorTail, run } from "../../../components/lib/util/run.ts";
 import { vmName } from "../../../stacks/environment/unlabelled.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { parseHosts } from "../../../stacks/settings/config.ts";
-import { displacementProblem } from "../../../stacks/settings/displaced.ts";
+import { lostSettingsProblem } from "../../../stacks/settings/displaced.ts";
 import type { HostSettings } from "../../../stacks/settings/fields.ts";
 import { usesLocalEngine } from "../../../stacks/settings/hostNeeds.ts";
-import { accessToOwn } from "../../../stacks/settings/hosts.ts";
-import { labsOn, usesThisHost } from "../../../stacks/settings/placement.ts";
+import { accessToOwnHost } from "../../../stacks/settings/hosts.ts";
+import { labsOn, usesWorkstation } from "../../../stacks/settings/placement.ts";
 import { nodeNames } from "../../../stacks/settings/practiceNodes.ts";
-import { publicAddresses } from "../../../stacks/settings/publicAddresses.ts";
+import { publicAddressWarnings } from "../../../stacks/settings/publicAddresses.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 import { unusedSettings } from "../../../stacks/settings/unused.ts";
 import { imageOrigin } from "../../../toolchain/baseImage.ts";
@@ -19,21 +19,32 @@ import { type Facts, IMAGE_FACTS, readFacts, shellScript } from "../../hosts/fac
 import { type Finding, ok, problem, skipped, warning } from "../../hosts/finding.ts";
 import { FIREWALL_FACTS } from "../../hosts/firewall/read.ts";
 import { expectedMachines, MACHINE_FACTS, parseMachines } from "../../hosts/machines.ts";
-import { checkAgainstState, checkSettings, wrong } from "../state/checkSettings.ts";
-import { isMisplaced } from "../state/engineIdentity.ts";
+import {
+  checkAgainstState,
+  checkSettings,
+  invalidSettingsFinding,
+} from "../state/checkSettings.ts";
+import { isEngineOrStateMismatch } from "../state/engineIdentity.ts";
 import { requireSettings } from "../state/environments.ts";
 import { readSettingsFile } from "../state/settingsFile.ts";
-import { lookAtAddresses } from "./addresses.ts";
-import { judgeSize, lookBetween } from "./between.ts";
+import { inspectLocalAddresses } from "./addresses.ts";
+import { inspectBetweenHosts, judgeClusterSize } from "./between.ts";
 import { judgeDirectRouting } from "./directRouting.ts";
 import { judgeEngine, judgeSelinux } from "./engine.ts";
-import { judgeBuilds, judgeSettings } from "./engineSettings.ts";
-import { fixedBy, found, HERE } from "./finding.ts";
+import { judgeBuilds, judgeEngineSettings } from "./engineSettings.ts";
+import { findingsOn, lowerToWarnings, WORKSTATION_LABEL } from "./finding.ts";
 import { judgeFirewall } from "./firewall.ts";
-import { lookAtHost, type PlannedHost } from "./host.ts";
+import { inspectPlannedHost, type PlannedHost } from "./host.ts";
 import { HOST_FACTS } from "./hostFacts.ts";
 import { explainRefusal } from "./loginSettings.ts";
-import { clusterSettings, labsHere, labsOfUser, needEngine, onContainers, onVms } from "./needs.ts";
+import {
+  clusterSettings,
+  labsOnWorkstation,
+  labsRunAsCurrentUser,
+  needEngine,
+  onContainers,
+  onVms,
+} from "./needs.ts";
 import { judgePlacement } from "./placement.ts";
 import { hasHadQuorum, judgeQuorum, memberStatesOf } from "./quorum.ts";
 import { readDeployment, type StackInspection } from "./state.ts";
@@ -58,21 +69,22 @@ export async function runDoctor(
   { quick = false } = {},
 ): Promise<Finding[]> {
   const file = readSettingsFile(environment);
-  if (file && file.problems.length > 0) return found("settings", [wrong(file.problems.join("\n"))]);
+  if (file && file.problems.length > 0)
+    return findingsOn("settings", [invalidSettingsFinding(file.problems.join("\n"))]);
   const state = await readDeployment(environment, env);
   if (!state.settings) requireSettings(environment);
   // Pulumi does not print a setting that contains a secret, so fall back to the settings file.
   const values = { ...file?.values, ...state.settings };
   const checked = checkSettings(environment, values);
-  const pulumi = found("pulumi", state.findings);
-  if ("wrong" in checked) return [...found("settings", [checked.wrong]), ...pulumi];
-  if (state.findings.some(isMisplaced)) return pulumi;
+  const pulumi = findingsOn("pulumi", state.findings);
+  if ("wrong" in checked) return [...findingsOn("settings", [checked.wrong]), ...pulumi];
+  if (state.findings.some(isEngineOrStateMismatch)) return pulumi;
   const given = { ...checked.config, given: Object.keys(values) };
-  const displacement = displacementProblem(given, state.resources);
+  const displacement = lostSettingsProblem(given, state.resources);
   if (displacement !== undefined)
-    return [...found("settings", [problem("settings-lost", displacement)]), ...pulumi];
+    return [...findingsOn("settings", [problem("settings-lost", displacement)]), ...pulumi];
   const fitted = checkAgainstState(checked.config, state.resources);
-  if ("wrong" in fitted) return [...found("settings", [fitted.wrong]), ...pulumi];
+  if ("wrong" in fitted) return [...findingsOn("settings", [fitted.wrong]), ...pulumi];
   const { config } = fitted;
   const hasOwnHosts = config.hosts.length > 0;
   const skipsNodes = quick && !onVms(config) && !clusterSettings(config)?.tls;
@@ -81,32 +93,32 @@ export async function runDoctor(
     : practiceNodes(config, skipsNodes ? {} : state.hosts);
   const vms = onVms(config) ? hosts.map(({ name }) => name) : [];
   const [localFindings, addressFindings, hostFindings] = await Promise.all([
-    usesThisHost(config) || usesLocalEngine(config) ? inspectWorkstation(config, vms) : [],
-    usesThisHost(config) ? lookAtAddresses(config) : [],
+    usesWorkstation(config) || usesLocalEngine(config) ? inspectWorkstation(config, vms) : [],
+    usesWorkstation(config) ? inspectLocalAddresses(config) : [],
     inspectHosts(config, hosts, state),
   ]);
   const isInUse = ({ on = "" }: Finding) => Object.hasOwn(state.hosts, on);
   const size = hasOwnHosts ? config.hosts.length : config.nodes.count;
   const addresses = engineResponds(localFindings) ? addressFindings : [unknownAddresses];
   const settingsFindings = [
-    ...publicAddresses(config).map((what) => warning("public", what)),
+    ...publicAddressWarnings(config).map((what) => warning("public", what)),
     ...unusedSettings(given).map((what) => warning("unused-setting", what)),
     ...judgePlacement(config),
     ...judgeStoredKeys(config.hosts),
   ];
-  if (clusterSettings(config)) settingsFindings.push(judgeSize(size));
+  if (clusterSettings(config)) settingsFindings.push(judgeClusterSize(size));
 
   const findings = [
     ...pulumi,
-    ...found(HERE, [...localFindings, ...addresses]),
-    ...found("settings", settingsFindings),
+    ...findingsOn(WORKSTATION_LABEL, [...localFindings, ...addresses]),
+    ...findingsOn("settings", settingsFindings),
   ];
   if (hasOwnHosts || onVms(config)) {
     findings.push(
-      ...hostFindings.flatMap((each) => (quick && isInUse(each) ? fixedBy([each]) : each)),
+      ...hostFindings.flatMap((each) => (quick && isInUse(each) ? lowerToWarnings([each]) : each)),
     );
   } else {
-    findings.push(...fixedBy(hostFindings, `npm start -- ${environment} starts it again`));
+    findings.push(...lowerToWarnings(hostFindings, `npm start -- ${environment} starts it again`));
   }
   return findings;
 }
@@ -126,7 +138,7 @@ const unknownAddresses = skipped(
 
 /** Inspects the workstation. `vms` names the existing practice nodes that are virtual machines. */
 async function inspectWorkstation(config: Config, vms: readonly string[]): Promise<Finding[]> {
-  const labs = labsHere(config);
+  const labs = labsOnWorkstation(config);
   const scripts = [HOST_FACTS, IMAGE_FACTS, FIREWALL_FACTS, SETTINGS_FACTS];
   if (onVms(config)) scripts.push(VM_FACTS, MACHINE_FACTS);
   const input = shellScript(scripts);
@@ -144,20 +156,24 @@ async function inspectWorkstation(config: Config, vms: readonly string[]): Promi
     return [...judgeEngine(facts, labs), ...judgeProxies(facts), skipped("system", what)];
   }
   return [
-    ...judgeHere(config, facts, vms),
+    ...judgeWorkstation(config, facts, vms),
     ...judgeDirectRouting(facts, config),
     ...(needEngine(labs) ? await judgeRegistry() : []),
   ];
 }
 
 /** Checks that the workstation meets all the requirements of the environment's labs. */
-export function judgeHere(config: Config, facts: Facts, vms: readonly string[] = []): Finding[] {
-  const labs = labsHere(config);
+export function judgeWorkstation(
+  config: Config,
+  facts: Facts,
+  vms: readonly string[] = [],
+): Finding[] {
+  const labs = labsOnWorkstation(config);
   const findings = [
     ...judgeEngine(facts, labs),
-    ...judgeSettings(facts, labs),
+    ...judgeEngineSettings(facts, labs),
     ...judgeBuilds(facts, labs, config),
-    ...judgeRoot(facts, labsOfUser(config)),
+    ...judgeRoot(facts, labsRunAsCurrentUser(config)),
     ...judgeSystem(facts, labs),
   ];
   if (onVms(config)) findings.push(...judgeVms(facts, config.nodes.count));
@@ -202,20 +218,20 @@ async function inspectHosts(
   const refused = asked.flatMap(({ name, settings }) => {
     const memberState = memberStates.get(name);
     return typeof memberState === "object"
-      ? found(name, [explainRefusal(memberState, settings)])
+      ? findingsOn(name, [explainRefusal(memberState, settings)])
       : [];
   });
   const lost = judgeQuorum(config.identity.stack, memberStates);
   const answering = hosts.filter(({ name }) => !refused.some(({ on }) => on === name));
   const hangs = lost !== undefined && config.labs.includes("overlay");
   const looked = await Promise.all(
-    answering.map((host) => lookAtHost(config, host, { up, hangs, isOverlayRunning })),
+    answering.map((host) => inspectPlannedHost(config, host, { up, hangs, isOverlayRunning })),
   );
   return [
-    ...found(answering[0]?.name ?? HERE, lost ? [lost] : []),
+    ...findingsOn(answering[0]?.name ?? WORKSTATION_LABEL, lost ? [lost] : []),
     ...refused,
     ...looked.flatMap(({ findings }) => findings),
-    ...(await lookBetween(looked, config)),
+    ...(await inspectBetweenHosts(looked, config)),
   ];
 }
 
@@ -232,7 +248,7 @@ const ownHosts = (config: Config, listed: readonly HostSettings[]): PlannedHost[
         name,
         address,
         settings,
-        access: accessToOwn(host),
+        access: accessToOwnHost(host),
         labs: gone ? [] : labsOn(config, name),
       };
     })

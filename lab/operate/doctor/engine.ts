@@ -7,7 +7,7 @@ import {
   engineErrors,
   engineInfo,
   majorOf,
-  otherEngine,
+  nonDockerEngineName,
 } from "../../hosts/engineInfo.ts";
 import type { Facts } from "../../hosts/facts.ts";
 import { type Finding, ok, problem, skipped, warning } from "../../hosts/finding.ts";
@@ -26,7 +26,7 @@ export function judgeEngine(
   if (!needEngine(labs)) return [];
   if (facts.get("engine.missing") !== undefined) return [commandMissing(facts)];
   const info = engineInfo(facts);
-  const other = otherEngine(facts);
+  const other = nonDockerEngineName(facts);
   if (other !== undefined) return [notDockers([other, info?.ServerVersion].join(" ").trim())];
   if (!info) return [noAnswer(facts)];
   const version = info.ServerVersion;

@@ -1,12 +1,12 @@
 import { errorTail } from "../../../components/lib/util/run.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { hostEngine } from "../../../stacks/settings/hostNeeds.ts";
-import { accessToOwn } from "../../../stacks/settings/hosts.ts";
+import { accessToOwnHost } from "../../../stacks/settings/hosts.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { type FactScript, type Facts, readFacts, shellScript } from "../../hosts/facts.ts";
-import { type Finding, ok, onHost, problem, skipped } from "../../hosts/finding.ts";
-import { runOverSsh, stopSharing } from "../../hosts/overSsh.ts";
+import { type Finding, ok, problem, skipped, withHostInFixes } from "../../hosts/finding.ts";
+import { runOverSsh, stopSharingSshConnection } from "../../hosts/overSsh.ts";
 import { chainedWithAnd, type Shell, sh } from "../../hosts/shell.ts";
 import { checkSettings } from "../state/checkSettings.ts";
 import { readSettingsFile } from "../state/settingsFile.ts";
@@ -29,7 +29,7 @@ const GROUP_READ_WRITE = 0o060;
  * Checks that the SSH login's user can use the host's engine without sudo, as the Docker provider
  * must. The caller has already verified that the engine responds to root.
  */
-export async function lookAtEngineAccess(
+export async function inspectEngineAccess(
   config: Config,
   name: string,
   access: HostAccess,
@@ -37,7 +37,7 @@ export async function lookAtEngineAccess(
   if (!access.sudo) return [];
   try {
     const facts = await askAsUser(config, access);
-    return onHost(name, [judgeEngineAccess(facts, access.user)]);
+    return withHostInFixes(name, [judgeEngineAccess(facts, access.user)]);
   } catch (error) {
     return [
       skipped(
@@ -66,9 +66,9 @@ export async function refuseDeniedEngines(environment: string): Promise<void> {
   );
   const looks = hosts.map(async (host) => {
     // Ignore a host that does not respond, because Pulumi will report that host.
-    const facts = await askAsUser(config, accessToOwn(host)).catch(() => undefined);
+    const facts = await askAsUser(config, accessToOwnHost(host)).catch(() => undefined);
     if (!facts || !isDenied(facts) || isRepairPending(facts)) return [];
-    const findings = onHost(host.name, [judgeEngineAccess(facts, host.ssh.user)]);
+    const findings = withHostInFixes(host.name, [judgeEngineAccess(facts, host.ssh.user)]);
     return findings.map(
       ({ what, why, fix }) => `${host.name}: ${what}\n  Reason: ${why}\n  Fix: ${fix}`,
     );
@@ -88,7 +88,7 @@ async function askAsUser(config: Config, access: HostAccess): Promise<Facts> {
   const limits = { timeoutMs: TIMEOUT_MS * (access.slowness ?? 1) };
   const ask = async () => {
     const facts = readFacts(await runOverSsh({ ...access, sudo: false }, script, limits));
-    if (!isGranted(facts)) await stopSharing(access);
+    if (!isGranted(facts)) await stopSharingSshConnection(access);
     return facts;
   };
   const first = await ask();

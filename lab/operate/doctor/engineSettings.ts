@@ -2,16 +2,16 @@ import type { EngineSetting } from "../../../components/lib/util/dockerNames.ts"
 import { builtImage } from "../../../stacks/environment/images.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
-import { unfitIn } from "../../hosts/engineVerdicts.ts";
+import { incompatibleSettingsIn } from "../../hosts/engineVerdicts.ts";
 import type { Facts } from "../../hosts/facts.ts";
 import type { Finding } from "../../hosts/finding.ts";
-import { settingsThatSpoil } from "../../verify/declared/labNeeds.ts";
+import { engineSettingsThatBreakLab } from "../../verify/declared/labNeeds.ts";
 import { imagesOf } from "./needs.ts";
 
 /** Reports the settings of a Docker engine that would make a lab's checks fail. */
-export function judgeSettings(facts: Facts, labs: readonly LabName[]): Finding[] {
-  return [...unfitIn(facts)].flatMap(([setting, unfit]): Finding[] => {
-    const concerned = labs.filter((lab) => settingsThatSpoil(lab).includes(setting));
+export function judgeEngineSettings(facts: Facts, labs: readonly LabName[]): Finding[] {
+  return [...incompatibleSettingsIn(facts)].flatMap(([setting, unfit]): Finding[] => {
+    const concerned = labs.filter((lab) => engineSettingsThatBreakLab(lab).includes(setting));
     if (concerned.length === 0) return [];
     const what = `${unfit.what}, so ${listed(concerned)} cannot pass`;
     return [{ ...unfit, id: "engine-settings", what, fix: fixOf(unfit, concerned) }];
@@ -35,7 +35,7 @@ export function judgeBuilds(facts: Facts, labs: readonly LabName[], config: Conf
   if (concerned.length === 0) return [];
   const images = [...new Set(concerned.flatMap(lacking))].map((image) => image.replace(/:.*/, ""));
   const why = `build steps cannot reach a package mirror, and the engine lacks ${images.join(", ")}`;
-  return [...unfitIn(facts)]
+  return [...incompatibleSettingsIn(facts)]
     .filter(([setting]) => STOPS_BUILDS.includes(setting))
     .map(([, unfit]) => {
       const what = `${unfit.what}, so the images of ${listed(concerned)} cannot be built`;

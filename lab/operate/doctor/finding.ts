@@ -1,9 +1,9 @@
 import { type Finding, ok } from "../../hosts/finding.ts";
 
-export const HERE = "this host";
+export const WORKSTATION_LABEL = "this host";
 
 /** Returns copies of the findings with `on` set to where they were found, such as a host's name. */
-export const found = (on: string, findings: readonly Finding[]): Finding[] =>
+export const findingsOn = (on: string, findings: readonly Finding[]): Finding[] =>
   findings.map((each) => ({ ...each, on }));
 
 /**
@@ -16,7 +16,7 @@ const BLOCKING = ["login-shell", "engine-access"];
  * Lowers a host's problems to warnings, for cases in which the next `up` repairs the host. `fix`
  * replaces the fix of each lowered finding.
  */
-export const fixedBy = (findings: readonly Finding[], fix?: string): Finding[] =>
+export const lowerToWarnings = (findings: readonly Finding[], fix?: string): Finding[] =>
   findings.map((each) =>
     each.level === "problem" && !BLOCKING.includes(each.id)
       ? { ...each, level: "warning", fix: fix ?? each.fix }
@@ -29,7 +29,7 @@ const KIB_PER_MIB = 1024;
  * Checks that the free memory or disk space, `kib`, is at least `least` MiB. `lacking` creates the
  * finding for too little. Returns no finding if `kib` is unknown.
  */
-export function room(
+export function judgeFreeSpace(
   what: string,
   kib: string | undefined,
   least: number,

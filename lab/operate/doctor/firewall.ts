@@ -1,9 +1,25 @@
-import { engineInfo, otherEngine } from "../../hosts/engineInfo.ts";
-import { type EngineSettings, readEngineSettings, restartOf } from "../../hosts/engineSettings.ts";
+import { engineInfo, nonDockerEngineName } from "../../hosts/engineInfo.ts";
+import {
+  type EngineSettings,
+  engineRestartAdvice,
+  readEngineSettings,
+} from "../../hosts/engineSettings.ts";
 import type { Facts } from "../../hosts/facts.ts";
-import { distinct, type Finding, ok, problem, skipped, warning } from "../../hosts/finding.ts";
-import { ASK_EXPLAIN, dropping, isEngines, rulesThat } from "../../hosts/firewall/foreignRules.ts";
-import { lostByEngine, lostInWords } from "../../hosts/firewall/needed.ts";
+import {
+  distinctFindings,
+  type Finding,
+  ok,
+  problem,
+  skipped,
+  warning,
+} from "../../hosts/finding.ts";
+import {
+  ASK_EXPLAIN,
+  dropPolicyFindings,
+  foreignRulesWithEffect,
+  isDockerRule,
+} from "../../hosts/firewall/foreignRules.ts";
+import { formatMissingRules, missingRulesOfEngine } from "../../hosts/firewall/needed.ts";
 import { readFirewall } from "../../hosts/firewall/read.ts";
 import type { Backend, Firewall } from "../../hosts/firewall/rules.ts";
 import { type PacketProperties, rulePathsIn } from "../../hosts/firewall/ways.ts";
@@ -16,7 +32,7 @@ const id = "firewall";
  * The check is skipped without root, because only root can list the rules.
  */
 export function judgeFirewall(facts: Facts): Finding[] {
-  if (otherEngine(facts) !== undefined) return [];
+  if (nonDockerEngineName(facts) !== undefined) return [];
   const firewall = readFirewall(facts);
   if (!firewall) return [skipped(id, "firewall not checked: listing its rules needs root")];
   const info = engineInfo(facts);
@@ -25,7 +41,7 @@ export function judgeFirewall(facts: Facts): Finding[] {
   const settings = readEngineSettings(facts);
   const networks = settings.networks ?? [];
   const engineBackend = rulePathsIn(firewall).find(
-    ({ hook, rule }) => hook === "forward" && isEngines(rule),
+    ({ hook, rule }) => hook === "forward" && isDockerRule(rule),
   )?.rule.backend;
   const findings = judgeLost(firewall, settings);
   if (engineBackend !== undefined)
@@ -37,11 +53,11 @@ export function judgeFirewall(facts: Facts): Finding[] {
 
 /** Reports firewall rules that the engine wrote for its networks, and that no longer exist. */
 function judgeLost(firewall: Firewall, settings: EngineSettings): Finding[] {
-  const lost = lostByEngine(firewall, settings);
+  const lost = missingRulesOfEngine(firewall, settings);
   if (lost.length === 0) return [];
-  const what = `firewall rules that the engine wrote for its networks are gone: ${lostInWords(lost)}`;
+  const what = `firewall rules that the engine wrote for its networks are gone: ${formatMissingRules(lost)}`;
   const why = "the engine writes these rules only when it starts and when a network is created";
-  return [problem(id, what, { why, ...restartOf(settings) })];
+  return [problem(id, what, { why, ...engineRestartAdvice(settings) })];
 }
 
 /**
@@ -52,7 +68,7 @@ function judgeLost(firewall: Firewall, settings: EngineSettings): Finding[] {
 function judgeBackends(firewall: Firewall, engineBackend: Backend, version: string): Finding[] {
   const used = version.includes("nf_tables") ? "nft" : "legacy";
   const backendName = engineBackend === "nftables" ? engineBackend : `iptables-${engineBackend}`;
-  const policies = dropping(firewall, {}).map((policy): Finding => {
+  const policies = dropPolicyFindings(firewall, {}).map((policy): Finding => {
     const what = `${policy.what}, and the engine's rules are in ${backendName}`;
     const why =
       "a packet has to pass both sets of rules, " +
@@ -79,7 +95,9 @@ function judgeForeignRules(firewall: Firewall, networks: readonly Network[]): Fi
           { destination: blocks, out: names },
         ];
   const why = "this rule applies in addition to the engine's rules, so it may drop lab traffic";
-  const rules = distinct(ways.flatMap((packets) => rulesThat(firewall, packets, ["stops"])));
+  const rules = distinctFindings(
+    ways.flatMap((packets) => foreignRulesWithEffect(firewall, packets, ["stops"])),
+  );
   return rules.map((rule) => ({ ...rule, id, level: "warning", why, fix: String(ASK_EXPLAIN) }));
 }
 

@@ -21,13 +21,13 @@ import { type Finding, ok, problem, skipped, warning } from "../../hosts/finding
 import { FIREWALL_FACTS } from "../../hosts/firewall/read.ts";
 import { type ClusterLab, isClusterLab } from "../../hosts/hostPorts.ts";
 import { sh } from "../../hosts/shell.ts";
-import { enter } from "./access.ts";
-import { judgeAddresses, LOOK_SEC, obstaclesOf, reservationFacts } from "./addresses.ts";
+import { runOrDiagnoseSsh } from "./access.ts";
+import { addressConflictsOf, judgeAddresses, LOOK_SEC, reservationFacts } from "./addresses.ts";
 import { judgeDirectRouting } from "./directRouting.ts";
 import { engineGone, judgeEngine } from "./engine.ts";
-import { lookAtEngineAccess } from "./engineAccess.ts";
-import { judgeSettings } from "./engineSettings.ts";
-import { found } from "./finding.ts";
+import { inspectEngineAccess } from "./engineAccess.ts";
+import { judgeEngineSettings } from "./engineSettings.ts";
+import { findingsOn } from "./finding.ts";
 import { judgeFirewall } from "./firewall.ts";
 import { HOST_FACTS, SYSTEM_FACTS } from "./hostFacts.ts";
 import { installationFacts, isRepairPending } from "./installation.ts";
@@ -35,7 +35,7 @@ import { explainRefusal } from "./loginSettings.ts";
 import { clusterSettings, needEngine } from "./needs.ts";
 import { judgeSshLimit } from "./sshLimit.ts";
 import { judgeProxies, judgeSystem } from "./system.ts";
-import { wayToSwarm } from "./wayToSwarm.ts";
+import { swarmMigrationAdvice } from "./wayToSwarm.ts";
 
 /** A host that the doctor inspects over SSH, and the labs that the environment runs on the host. */
 export interface PlannedHost {
@@ -70,7 +70,7 @@ interface Circumstances {
 }
 
 /** Inspects a host over SSH, and returns the host's facts and the findings derived from them. */
-export async function lookAtHost(
+export async function inspectPlannedHost(
   config: Config,
   host: PlannedHost,
   circumstances: Circumstances,
@@ -82,15 +82,19 @@ export async function lookAtHost(
     FIREWALL_FACTS,
     ...memberScripts(config, host, up),
   ];
-  const entered = await enter(host.access, shellScript(scripts));
+  const entered = await runOrDiagnoseSsh(host.access, shellScript(scripts));
   const between = [began, now()] as const;
   if ("refused" in entered)
-    return { host, between, findings: found(host.name, [explainRefusal(entered, host.settings)]) };
+    return {
+      host,
+      between,
+      findings: findingsOn(host.name, [explainRefusal(entered, host.settings)]),
+    };
   const facts = readFacts(entered.printed);
   const overlay = overlayOf(host.labs);
   const usesEngine = needEngine(host.labs);
   const isTooNew = lacksClusterStores(engineInfo(facts)?.ServerVersion);
-  const storeEngineFix = isTooNew ? wayToSwarm(config, isOverlayRunning) : ON_THE_HOST;
+  const storeEngineFix = isTooNew ? swarmMigrationAdvice(config, isOverlayRunning) : ON_THE_HOST;
   // Skip the access check if `up` is about to install the engine, because the installation also
   // gives the user access.
   const hasEngine = usesEngine && engineInfo(facts) !== undefined && !isRepairPending(facts);
@@ -98,19 +102,19 @@ export async function lookAtHost(
   findings.push(...(await judgeSshLimit(host.name, host.access, facts)));
   if (hangs) findings.push(skipped("engine", "engine not checked: it waits for a quorum of etcd"));
   else findings.push(...judgeHost(facts, host.labs));
-  if (hasEngine) findings.push(...(await lookAtEngineAccess(config, host.name, host.access)));
+  if (hasEngine) findings.push(...(await inspectEngineAccess(config, host.name, host.access)));
   for (const lab of checkedLabs(host.labs))
     findings.push(...judgeChecks(facts, lab, storeEngineFix));
-  if (overlay) findings.push(...judgeOverlaySubnet(obstaclesOf(facts), config, overlay));
+  if (overlay) findings.push(...judgeOverlaySubnet(addressConflictsOf(facts), config, overlay));
   findings.push(...judgeDirectRouting(facts, config, host.name));
   // On a host without an engine, `up` checks the names, subnets and ports after installing Docker.
   if (usesEngine && !hangs && !isBare(facts))
-    findings.push(...judgeAddresses(config, obstaclesOf(facts), host.name));
+    findings.push(...judgeAddresses(config, addressConflictsOf(facts), host.name));
   if (usesEngine) findings.push(...judgeNoise(host.access, entered.noise));
   // The address in etcd's certificate is not checked, because `up` issues a new certificate if the
   // host's address changes.
   findings.push(...judgeCertificates(certificatesOf(facts)));
-  return { host, facts, between, findings: found(host.name, findings) };
+  return { host, facts, between, findings: findingsOn(host.name, findings) };
 }
 
 const isBare = (facts: Facts): boolean => facts.get("engine.absent") !== undefined;
@@ -235,7 +239,11 @@ function judgeHostEngine(facts: Facts, labs: readonly LabName[]): Finding[] {
     ];
   }
   if (!isBare(facts))
-    return [...judgeEngine(facts, labs), ...judgeSettings(facts, labs), ...judgeFirewall(facts)];
+    return [
+      ...judgeEngine(facts, labs),
+      ...judgeEngineSettings(facts, labs),
+      ...judgeFirewall(facts),
+    ];
   if (!needEngine(labs)) return [ok("engine", "it has no engine, and needs none")];
   // If a removed engine has left its systemd unit behind, `up` does not install a new engine.
   if (facts.get("installation") === "none") return [engineGone(facts)];

@@ -13,7 +13,7 @@ export const needEngine = (labs: readonly LabName[]): boolean =>
  * Returns the labs that run on the workstation. Labs on practice nodes are included, because the
  * practice nodes run on the workstation and depend on its kernel.
  */
-export const labsHere = (config: Config): LabName[] =>
+export const labsOnWorkstation = (config: Config): LabName[] =>
   config.labs.filter((lab) => config.hosts.length === 0 || hostsOf(config, lab) === undefined);
 
 /**
@@ -21,8 +21,8 @@ export const labsHere = (config: Config): LabName[] =>
  * needs root but runs on a practice node is left out, because scripts on a practice node run as
  * root.
  */
-export const labsOfUser = (config: Config): LabName[] =>
-  labsHere(config).filter(
+export const labsRunAsCurrentUser = (config: Config): LabName[] =>
+  labsOnWorkstation(config).filter(
     (lab) => needsOf(lab).root === undefined || hostsOf(config, lab) === undefined,
   );
 

@@ -15,7 +15,7 @@ const TAG_BYTES = 16;
  * `v1:SALT:v1:NONCE:CIPHERTEXT`, and the right passphrase decrypts the ciphertext to `pulumi`.
  * Returns undefined if the value has another format.
  */
-export async function fits(
+export async function passphraseMatchesSalt(
   passphrase: string,
   encryptionSalt: string,
 ): Promise<boolean | undefined> {
@@ -49,7 +49,8 @@ export async function judgePassphrase(
 ): Promise<Finding[]> {
   const { PULUMI_CONFIG_PASSPHRASE: given, PULUMI_CONFIG_PASSPHRASE_FILE: source } = env;
   const passphrase = given ?? (source ? contentOf(source) : undefined);
-  if (passphrase === undefined || (await fits(passphrase, salt)) !== false) return [];
+  if (passphrase === undefined || (await passphraseMatchesSalt(passphrase, salt)) !== false)
+    return [];
   const from = given === undefined ? `in ${source}` : "in PULUMI_CONFIG_PASSPHRASE";
   const what = `the passphrase ${from} is not the one that ${file ?? "the stack"} was made with`;
   const fixes = ["set PULUMI_CONFIG_PASSPHRASE to the original passphrase"];

@@ -1,8 +1,8 @@
-import { listed } from "../../../components/lib/util/lists.ts";
-import { hostsOf, isLost } from "../../../stacks/settings/placement.ts";
+import { nonEmptyOrUndefined } from "../../../components/lib/util/lists.ts";
+import { hostsOf, isLabOnGoneHost } from "../../../stacks/settings/placement.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 import { type Finding, ok, warning } from "../../hosts/finding.ts";
-import { HERE } from "./finding.ts";
+import { WORKSTATION_LABEL } from "./finding.ts";
 
 const id = "placement";
 
@@ -16,8 +16,8 @@ export const judgePlacement = (config: Config): Finding[] =>
     if (hosts === "all") return [];
     const alive = config.hosts.find(({ gone }) => !gone);
     const fix = alive && `to run it on a host, set dockernet:${lab}: {host: ${alive.name}}`;
-    if (isLost(config, lab))
+    if (isLabOnGoneHost(config, lab))
       return warning(id, `lab ${lab} is left out, because its host is gone`, { fix });
-    const what = `lab ${lab} runs on ${listed(hosts ?? [HERE])}`;
+    const what = `lab ${lab} runs on ${nonEmptyOrUndefined(hosts ?? [WORKSTATION_LABEL])}`;
     return hosts === undefined && alive ? warning(id, what, { fix }) : ok(id, what);
   });

@@ -2,7 +2,7 @@ import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { readFacts, shellScript } from "../../hosts/facts.ts";
 import { type Finding, problem } from "../../hosts/finding.ts";
 import type { Resource } from "../state/stackExport.ts";
-import { enter, type SshRefusal } from "./access.ts";
+import { runOrDiagnoseSsh, type SshRefusal } from "./access.ts";
 
 const ASK = new URL("../../hosts/etcd/ask.sh", import.meta.url);
 
@@ -37,12 +37,12 @@ export const memberStatesOf = async (
   );
 
 /** Returns the names of the etcd members that are in the wanted state. */
-export const having = (memberStates: MemberStates, wanted: MemberState): string[] =>
+export const membersInState = (memberStates: MemberStates, wanted: MemberState): string[] =>
   [...memberStates].filter(([, memberState]) => memberState === wanted).map(([name]) => name);
 
 async function memberStateOf(name: string, access: HostAccess): Promise<MemberState> {
   const script = shellScript([{ script: ASK, variables: { NAME: name }, call: "standing" }]);
-  const entered = await enter(access, script);
+  const entered = await runOrDiagnoseSsh(access, script);
   if ("refused" in entered) return entered;
   const said = readFacts(entered.printed).get("standing");
   return said === "quorum" || said === "data" || said === "empty" ? said : "unknown";
@@ -53,8 +53,8 @@ async function memberStateOf(name: string, access: HostAccess): Promise<MemberSt
  * quorum, or if no reachable member has data.
  */
 export function judgeQuorum(environment: string, memberStates: MemberStates): Finding | undefined {
-  const [survivor] = having(memberStates, "data");
-  if (having(memberStates, "quorum").length > 0 || survivor === undefined) return undefined;
+  const [survivor] = membersInState(memberStates, "data");
+  if (membersInState(memberStates, "quorum").length > 0 || survivor === undefined) return undefined;
   const reasons: string[] = [];
   for (const [name, memberState] of memberStates) {
     if (memberState === "empty") reasons.push(`${name} has no data`);
@@ -71,7 +71,7 @@ export function judgeQuorum(environment: string, memberStates: MemberStates): Fi
   return problem("etcd-quorum", `etcd has no quorum: ${reasons.join(", ")}`, {
     why: "most members must run with their data; until then engines with a cluster store hang",
     fix:
-      having(memberStates, "empty").length > 0
+      membersInState(memberStates, "empty").length > 0
         ? `${recoverCommand}; or from a backup: npx lab restore ${environment}`
         : `start the other hosts; if their data is lost for good: ${recoverCommand}`,
   });

@@ -1,9 +1,9 @@
 import { isIPv4 } from "node:net";
 import { errorTail } from "../../../components/lib/util/run.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
-import { accessToOwn } from "../../../stacks/settings/hosts.ts";
+import { accessToOwnHost } from "../../../stacks/settings/hosts.ts";
 import { type Facts, readFacts, shellScript } from "../../hosts/facts.ts";
-import { type Finding, onHost, skipped } from "../../hosts/finding.ts";
+import { type Finding, skipped, withHostInFixes } from "../../hosts/finding.ts";
 import { isRateLimit, loginLimit } from "../../hosts/firewall/loginLimit.ts";
 import { FIREWALL_FACTS, readFirewall } from "../../hosts/firewall/read.ts";
 import { runOverSsh } from "../../hosts/overSsh.ts";
@@ -37,7 +37,7 @@ export async function judgeSshLimit(
     return [skipped("ssh-limit", what)];
   }
   const limit = loginLimit(firewall, { client, server, port });
-  return limit ? onHost(name, [limit]) : [];
+  return limit ? withHostInFixes(name, [limit]) : [];
 }
 
 /**
@@ -47,7 +47,7 @@ export async function judgeSshLimit(
  */
 export async function warnOfSshLimits(environment: string): Promise<void> {
   const looks = hostsOfSettings(environment).map(async (host) => {
-    const access = accessToOwn(host);
+    const access = accessToOwnHost(host);
     // Ignore a host that does not respond, because Pulumi will report that host.
     const printed = await ask(access, shellScript([FIREWALL_FACTS])).catch(() => "");
     for (const { what, why, fix } of await judgeSshLimit(host.name, access, readFacts(printed))) {

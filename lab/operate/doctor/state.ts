@@ -10,12 +10,18 @@ import { backendFolder } from "../../../toolchain/fileBackend.ts";
 import { type Finding, ok, problem, warning } from "../../hosts/finding.ts";
 import { type Process, visibleProcesses } from "../../hosts/processes.ts";
 import { backendUrl, isCloud } from "../state/backend.ts";
-import { engineProblem, isMisplaced } from "../state/engineIdentity.ts";
+import { engineProblem, isEngineOrStateMismatch } from "../state/engineIdentity.ts";
 import { settingsOf } from "../state/environments.ts";
-import { holder, type Lock, readLocks } from "../state/locks.ts";
+import { type Lock, lockHolder, readLocks } from "../state/locks.ts";
 import { readSettingsFile } from "../state/settingsFile.ts";
-import { configOf, parseStackConfig, valuesIn } from "../state/stackConfig.ts";
-import { exportOf, hostsIn, NO_STACK, parseExport, type Resource } from "../state/stackExport.ts";
+import { parseStackConfig, stackConfigArguments, valuesIn } from "../state/stackConfig.ts";
+import {
+  hostsIn,
+  NO_STACK,
+  parseExport,
+  type Resource,
+  stackExportArguments,
+} from "../state/stackExport.ts";
 import { judgePassphrase } from "./passphrase.ts";
 import { judgeWritable } from "./writable.ts";
 
@@ -48,8 +54,8 @@ export async function readDeployment(
       (error) => ({ failed: errorTail(error, 2) }),
     );
   const [config, exported, backend] = await Promise.all([
-    pulumi(...configOf(environment)),
-    pulumi(...exportOf(environment)),
+    pulumi(...stackConfigArguments(environment)),
+    pulumi(...stackExportArguments(environment)),
     backendUrl(env).catch(() => undefined),
   ]);
   const stateFolder = backend === undefined ? undefined : backendFolder(backend);
@@ -68,7 +74,7 @@ export async function readDeployment(
   const exportError = "failed" in exported ? exported.failed : undefined;
   const findings = [
     judgeReadable(environment, exportError, backend, deployment !== undefined),
-    ...passphrase(backend, deployment?.secretsProvider, { ...process.env, ...env }),
+    ...judgePassphraseGiven(backend, deployment?.secretsProvider, { ...process.env, ...env }),
   ];
   if (salt) findings.push(...(await judgePassphrase(salt, { ...process.env, ...env }, file)));
   findings.push(...judgeWritable(writtenFolders));
@@ -78,7 +84,7 @@ export async function readDeployment(
   }
   findings.push(...judgePending(environment, deployment?.pending.length ?? 0));
   // Leave out the finding for an engine that does not respond, which the host's inspection reports.
-  if (engineFinding && isMisplaced(engineFinding)) findings.push(engineFinding);
+  if (engineFinding && isEngineOrStateMismatch(engineFinding)) findings.push(engineFinding);
   const hosts = hostsIn(resources);
   if (!("text" in config)) return { findings, settings: undefined, hosts, resources };
   const printed: unknown = JSON.parse(config.text);
@@ -115,7 +121,7 @@ function judgeReadable(
  * Checks that a passphrase is given if the stack needs one. Self-managed backends encrypt secrets
  * with a passphrase, unless the stack has another secrets provider.
  */
-export function passphrase(
+export function judgePassphraseGiven(
   backend: string | undefined,
   provider: string | undefined,
   env: NodeJS.ProcessEnv,
@@ -146,7 +152,7 @@ export function judgeLocks(
       return problem("lock", `the stack has an unreadable lock from ${time}: ${file}`, fix);
     const { pid, user, host } = owner;
     const what = `the stack is locked by process ${pid} of ${user} on ${host}, since ${time}`;
-    return host !== hostname() || !all || holder(lock, all)
+    return host !== hostname() || !all || lockHolder(lock, all)
       ? problem("lock", what, {
           why: "only one pulumi command can work on a stack at a time",
           fix: "wait for it to end",

@@ -1,4 +1,4 @@
-import { word } from "../../../components/lib/util/quote.ts";
+import { quoteIfNeeded } from "../../../components/lib/util/quote.ts";
 import type { OwnHost } from "../../../stacks/settings/hosts.ts";
 import { type Finding, warning } from "../../hosts/finding.ts";
 
@@ -24,4 +24,4 @@ export function judgeStoredKeys(hosts: readonly OwnHost[]): Finding[] {
 
 /** Quotes a file path for a shell. A leading `~/` stays unquoted, so that the shell expands it. */
 const inShell = (file: string): string =>
-  file.startsWith("~/") ? `~/${word(file.slice(2))}` : word(file);
+  file.startsWith("~/") ? `~/${quoteIfNeeded(file.slice(2))}` : quoteIfNeeded(file);

@@ -1,7 +1,7 @@
 import type { LabName } from "../../../stacks/labs/index.ts";
 import type { Facts } from "../../hosts/facts.ts";
 import { type Finding, ok, problem, skipped, warning } from "../../hosts/finding.ts";
-import { room } from "./finding.ts";
+import { judgeFreeSpace } from "./finding.ts";
 import { modulesOf, needEngine, needsOf } from "./needs.ts";
 
 /** The minimum free disk space and memory for the labs' images and containers. */
@@ -101,10 +101,10 @@ function judgeAppArmor(state: string | undefined): Finding[] {
 function judgeRoom(facts: Facts): Finding[] {
   const [free, folder] = facts.get("disk")?.split(" ") ?? [];
   return [
-    ...room(`free on the disk of ${folder}`, free, LEAST_DISK_MIB, (what) =>
+    ...judgeFreeSpace(`free on the disk of ${folder}`, free, LEAST_DISK_MIB, (what) =>
       problem("disk", what, "docker system df shows what uses the space"),
     ),
-    ...room("free memory", facts.get("memory"), LEAST_MEMORY_MIB, (what) =>
+    ...judgeFreeSpace("free memory", facts.get("memory"), LEAST_MEMORY_MIB, (what) =>
       warning("memory", what, "stop other programs, or give the host more memory"),
     ),
   ];

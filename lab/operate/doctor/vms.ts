@@ -3,7 +3,7 @@ import type { FactScript, Facts } from "../../hosts/facts.ts";
 import { type Finding, ok, problem, skipped, warning } from "../../hosts/finding.ts";
 import type { HostMachine } from "../../hosts/machines.ts";
 import { machineTitle } from "../../verify/findings/machine.ts";
-import { room } from "./finding.ts";
+import { judgeFreeSpace } from "./finding.ts";
 
 /** The script that probes whether the workstation can run virtual machines. */
 export const VM_FACTS: FactScript = {
@@ -37,13 +37,13 @@ export function judgeVms(facts: Facts, count: number): Finding[] {
   return [
     ...findings,
     judgeKvm(facts.get("vm.kvm")),
-    ...room(
+    ...judgeFreeSpace(
       `free memory for ${count} virtual machines`,
       facts.get("memory"),
       count * VM_DEFAULTS.memoryMiB,
       (what) => warning("memory", what, fewer),
     ),
-    ...room(
+    ...judgeFreeSpace(
       `free in /var/lib for ${count} virtual machines`,
       facts.get("vm.disk"),
       BASE_MIB + count * OWN_MIB,

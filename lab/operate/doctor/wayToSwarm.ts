@@ -12,7 +12,7 @@ export const runsClusterStore = (state: readonly Resource[]): boolean =>
  * with the labs `etcd` and `swarm`. If the overlay lab is already running, a separate update must
  * remove it first, because an engine cannot join a swarm while it has a cluster store.
  */
-export function wayToSwarm(config: Config, isOverlayRunning: boolean): string {
+export function swarmMigrationAdvice(config: Config, isOverlayRunning: boolean): string {
   const withoutOverlay = [labsWith(config, ["etcd"])];
   const withSwarm = [labsWith(config, ["etcd", "swarm"])];
   const otherSettings =

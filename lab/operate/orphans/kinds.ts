@@ -1,14 +1,14 @@
 import { join, relative } from "node:path";
 import type { Identity } from "../../../components/lib/util/identity.ts";
 import {
-  CABLE_ENDS,
   hostInterfaces,
   namespaceNames,
   userKeyFile,
+  VETH_END_NAMES,
   vmInterface,
   vmName,
 } from "../../../stacks/environment/unlabelled.ts";
-import { MOST_HOSTS } from "../../../stacks/settings/fields.ts";
+import { MAX_HOSTS } from "../../../stacks/settings/fields.ts";
 import { nodeNames } from "../../../stacks/settings/practiceNodes.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 
@@ -31,7 +31,7 @@ interface MarkedKind {
 }
 
 const component = (path: string) => new URL(`../../../components/${path}`, import.meta.url);
-const NODES = nodeNames(MOST_HOSTS);
+const NODES = nodeNames(MAX_HOSTS);
 const OWNERS_LINE = "its owner's line";
 const isEngine = (name: string) => name === "docker.service";
 
@@ -42,7 +42,7 @@ const kinds = <K extends string>(all: Readonly<Record<K, MarkedKind | undefined>
  * removed before the objects that it uses. The value is undefined for Docker objects, which have
  * labels instead of an owner mark.
  */
-export const KINDS = kinds({
+export const ORPHAN_KINDS = kinds({
   container: undefined,
   "swarm node": {
     script: component("swarm-cluster/node.sh"),
@@ -62,12 +62,12 @@ export const KINDS = kinds({
     script: new URL("interface.sh", import.meta.url),
     isNamed: (name, identity) =>
       [
-        ...CABLE_ENDS,
+        ...VETH_END_NAMES,
         ...hostInterfaces(identity),
         ...NODES.map((_, index) => vmInterface(identity, index)),
       ].includes(name),
     madeBy: (name) => {
-      if (CABLE_ENDS.includes(name)) return ["VethPair"];
+      if (VETH_END_NAMES.includes(name)) return ["VethPair"];
       return name.startsWith("vm-node") ? ["PracticeVm", name] : ["OutsideHost"];
     },
     mark: "its alias",
@@ -103,5 +103,5 @@ export const KINDS = kinds({
     mark: "this checkout's own folder of keys",
   },
 });
-export type SweptKind = keyof typeof KINDS;
-export const SWEPT_KINDS = Object.keys(KINDS) as SweptKind[];
+export type SweptKind = keyof typeof ORPHAN_KINDS;
+export const SWEPT_KINDS = Object.keys(ORPHAN_KINDS) as SweptKind[];

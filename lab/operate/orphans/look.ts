@@ -10,13 +10,13 @@ import { shellScript } from "../../hosts/facts.ts";
 import { readNetworks } from "../../hosts/networks.ts";
 import { readJson } from "../../hosts/readJson.ts";
 import type { HostSession } from "../../hosts/session.ts";
-import { inspected } from "../../hosts/sessions.ts";
-import { identityOf, markOf } from "../../verify/declared/ours.ts";
-import { KINDS, SWEPT_KINDS } from "./kinds.ts";
+import { inspectAsJson } from "../../hosts/sessions.ts";
+import { environmentOwnerMark, identityOf } from "../../verify/declared/ours.ts";
+import { ORPHAN_KINDS, SWEPT_KINDS } from "./kinds.ts";
 import type { SweptObject } from "./ours.ts";
 
 const SCRIPTS = SWEPT_KINDS.flatMap((kind) =>
-  kind === "key file" ? [] : (KINDS[kind]?.script ?? []),
+  kind === "key file" ? [] : (ORPHAN_KINDS[kind]?.script ?? []),
 );
 /**
  * The script that lists all objects with an owner mark on a host, in the format of owned.sh. The
@@ -76,7 +76,7 @@ async function dockerObjects(
   if (await lacksEngine(session)) return [];
   const inspect = async (kind: "network" | "volume") => {
     const ids = lines(await session.run(["docker", kind, "ls", "--quiet", ...OURS], TIMEOUT_MS));
-    return inspected("the host", session.run, kind, ids);
+    return inspectAsJson("the host", session.run, kind, ids);
   };
   const containers = [...(await session.containers()).values()];
   // Networks are inspected by id, because an engine allows two networks with the same name.
@@ -127,7 +127,7 @@ export function keyFiles(): SweptObject[] {
   return readdirSync(KEYS).flatMap((stack): SweptObject[] => {
     const name = join(PROJECT, userKeyFile(identityOf(stack)));
     return existsSync(name) || existsSync(`${name}.dockernet`)
-      ? [{ kind: "key file", name, id: name, mark: markOf(stack), host: undefined }]
+      ? [{ kind: "key file", name, id: name, mark: environmentOwnerMark(stack), host: undefined }]
       : [];
   });
 }

@@ -1,7 +1,7 @@
 import { LAB_LABEL } from "../../../components/lib/util/identity.ts";
 import type { Container } from "../../hosts/containers.ts";
 import { environmentOf, identityOf, type OwnerMarks } from "../../verify/declared/ours.ts";
-import { KINDS, SWEPT_KINDS, type SweptKind } from "./kinds.ts";
+import { ORPHAN_KINDS, SWEPT_KINDS, type SweptKind } from "./kinds.ts";
 import type { StateObjects } from "./state.ts";
 
 /** An object found on a host, which may or may not belong to this project. */
@@ -20,17 +20,17 @@ export interface SweptObject extends OwnerMarks {
  * Returns the environment that an object belongs to, if any. For an object without Docker labels
  * the owner mark is not enough: the object must also have a name that the environment would use.
  */
-export function ownerOf(object: SweptObject): string | undefined {
+export function owningEnvironmentOf(object: SweptObject): string | undefined {
   const environment = environmentOf(object);
   if (object.labels || environment === undefined) return environment;
-  return KINDS[object.kind]?.isNamed(object.name, identityOf(environment))
+  return ORPHAN_KINDS[object.kind]?.isNamed(object.name, identityOf(environment))
     ? environment
     : undefined;
 }
 
 /** True if the object is recorded in the environment's Pulumi state, or if that is uncertain. */
 function isKnown({ kind, id, name, host }: SweptObject, { ids, made }: StateObjects): boolean {
-  const marked = KINDS[kind];
+  const marked = ORPHAN_KINDS[kind];
   if (!marked) return ids.has(id);
   const [component, ...names] = marked.madeBy(name);
   return made.some(
@@ -44,18 +44,18 @@ function isKnown({ kind, id, name, host }: SweptObject, { ids, made }: StateObje
 }
 
 /** Returns a phrase that names the labels or the owner mark which tie an object to this project. */
-export function whyOurs({ kind, labels, mark }: SweptObject): string {
+export function ownershipEvidence({ kind, labels, mark }: SweptObject): string {
   const { "dockernet.stack": stack, [LAB_LABEL]: lab } = labels ?? {};
   return labels
     ? `labels of ${stack}${lab ? `, lab ${lab}` : ""}`
-    : `${KINDS[kind]?.mark}, ${mark}`;
+    : `${ORPHAN_KINDS[kind]?.mark}, ${mark}`;
 }
 
 /**
  * Describes a container that blocks the removal of a network or volume, because the container uses
  * it and is not being removed itself. Returns undefined if no container blocks the removal.
  */
-export function keeper(
+export function removalBlocker(
   { kind, users = [], host }: SweptObject,
   going: readonly SweptObject[],
 ): string | undefined {
@@ -71,13 +71,13 @@ export function keeper(
  * Returns the objects that belong to an environment but are not recorded in its Pulumi state,
  * sorted in the order of removal.
  */
-export const strays = (
+export const unrecordedObjects = (
   found: readonly SweptObject[],
   environment: string,
   known: StateObjects,
 ): SweptObject[] =>
   found
-    .filter((each) => ownerOf(each) === environment && !isKnown(each, known))
+    .filter((each) => owningEnvironmentOf(each) === environment && !isKnown(each, known))
     .sort(
       (a, b) =>
         SWEPT_KINDS.indexOf(a.kind) - SWEPT_KINDS.indexOf(b.kind) || (a.name < b.name ? -1 : 1),

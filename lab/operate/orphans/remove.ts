@@ -1,8 +1,8 @@
 import { assignments, readScript, withVerbs } from "../../../components/host-script/scriptText.ts";
 import { COMPOSE_PROJECT } from "../../../components/lib/util/dockerNames.ts";
 import { errorTail } from "../../../components/lib/util/run.ts";
-import { markOf } from "../../verify/declared/ours.ts";
-import { KINDS, type SweptKind } from "./kinds.ts";
+import { environmentOwnerMark } from "../../verify/declared/ours.ts";
+import { ORPHAN_KINDS, type SweptKind } from "./kinds.ts";
 import type { Leftover } from "./survey.ts";
 
 /**
@@ -60,14 +60,18 @@ async function remove(leftover: Leftover): Promise<Removal> {
  * again.
  */
 function run({ kind, id, name, environment, on, labels = {} }: Leftover): Promise<string> {
-  const marked = KINDS[kind];
+  const marked = ORPHAN_KINDS[kind];
   if (!marked) {
     // Keep the anonymous volumes of a Compose service, because they may hold the user's data.
     const volumes = COMPOSE_PROJECT in labels ? [] : ["--volumes"];
     const options = kind === "container" ? ["--force", ...volumes] : [];
     return on.run(["docker", kind, "rm", ...options, id], DOCKER_MS);
   }
-  const variables = assignments({ NAME: name, FILE: name, OWNER: markOf(environment) });
+  const variables = assignments({
+    NAME: name,
+    FILE: name,
+    OWNER: environmentOwnerMark(environment),
+  });
   const bounded = ["timeout", "-k", String(KILL_SEC), String(SCRIPT_SEC)];
   const text = `${variables}\n${withVerbs(readScript(marked.script))}`;
   return on.run([...bounded, "sh", "-c", text, "sh", "down"], (SCRIPT_SEC + 2 * KILL_SEC) * 1_000);

@@ -7,13 +7,13 @@ import { LabError } from "../../hosts/errors.ts";
 import { BACKEND_TIMEOUT_MS } from "../state/backend.ts";
 import { readLocks } from "../state/locks.ts";
 import { type OwnHosts, ownHosts } from "../state/ownHosts.ts";
-import { configOf, parseStackConfig } from "../state/stackConfig.ts";
+import { parseStackConfig, stackConfigArguments } from "../state/stackConfig.ts";
 import {
   engineHostOf,
-  exportOf,
   hostsIn,
   parseExport,
   type Resource,
+  stackExportArguments,
 } from "../state/stackExport.ts";
 
 /** The objects that are recorded in an environment's Pulumi state. */
@@ -40,7 +40,7 @@ export interface StateObjects {
 }
 
 /** An empty set of recorded objects, for an environment that has no Pulumi state. */
-export const NOTHING: StateObjects = { ids: new Set(), made: [], hosts: {} };
+export const NO_STATE_OBJECTS: StateObjects = { ids: new Set(), made: [], hosts: {} };
 
 /**
  * Runs a `pulumi` command and returns its parsed JSON output. If the command fails, throws a
@@ -92,7 +92,7 @@ export const readInventory = async (
 ): Promise<StateObjects> =>
   parseInventory(
     environment,
-    await pulumi(exportOf(environment), env, `npx lab recover ${environment}`),
+    await pulumi(stackExportArguments(environment), env, `npx lab recover ${environment}`),
   );
 
 /**
@@ -104,7 +104,7 @@ export async function hostsInSettings(
   env: NodeJS.ProcessEnv,
 ): Promise<OwnHosts> {
   const file = `stacks/Pulumi.${environment}.yaml`;
-  const printed = await pulumi(configOf(environment), env, `see ${file}`);
+  const printed = await pulumi(stackConfigArguments(environment), env, `see ${file}`);
   try {
     return ownHosts(parseStackConfig(printed).hosts);
   } catch (error) {

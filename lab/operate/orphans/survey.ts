@@ -6,15 +6,27 @@ import { LabError } from "../../hosts/errors.ts";
 import type { HostSession } from "../../hosts/session.ts";
 import { engineAnswers } from "../../hosts/sessions.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";
-import { identityOf, markOf } from "../../verify/declared/ours.ts";
+import { environmentOwnerMark, identityOf } from "../../verify/declared/ours.ts";
 import { backendUrl } from "../state/backend.ts";
 import { hostsOfSettings } from "../state/logins.ts";
 import { checkoutFix } from "../state/lost.ts";
 import type { OwnHosts } from "../state/ownHosts.ts";
 import { SWEPT_KINDS } from "./kinds.ts";
 import { type HostSearch, keyFiles, searchHost } from "./look.ts";
-import { keeper, ownerOf, type SweptObject, strays, whyOurs } from "./ours.ts";
-import { hostsInSettings, listStacks, NOTHING, readInventory, type StateObjects } from "./state.ts";
+import {
+  ownershipEvidence,
+  owningEnvironmentOf,
+  removalBlocker,
+  type SweptObject,
+  unrecordedObjects,
+} from "./ours.ts";
+import {
+  hostsInSettings,
+  listStacks,
+  NO_STATE_OBJECTS,
+  readInventory,
+  type StateObjects,
+} from "./state.ts";
 
 /** An orphan: an object that an environment created, but that no Pulumi state records. */
 export interface Leftover extends SweptObject {
@@ -51,7 +63,7 @@ export interface OrphanSurvey {
  * Otherwise all environments with a state in the backend are searched, and `all` adds the
  * environments without a state.
  */
-export interface Scope {
+export interface OrphanSearchScope {
   readonly environment?: string | undefined;
   readonly all?: boolean | undefined;
 }
@@ -61,7 +73,10 @@ interface SweptHost {
   readonly on: HostSession;
 }
 
-async function isOnlyOnHosts({ environment }: Scope, env: NodeJS.ProcessEnv): Promise<boolean> {
+async function isOnlyOnHosts(
+  { environment }: OrphanSearchScope,
+  env: NodeJS.ProcessEnv,
+): Promise<boolean> {
   if (environment === undefined || hostsOfSettings(environment).length === 0) return false;
   const { made } = await readInventory(environment, env);
   return !made.some(({ within }) => within.includes("EngineIdentity"));
@@ -72,7 +87,10 @@ async function isOnlyOnHosts({ environment }: Scope, env: NodeJS.ProcessEnv): Pr
  * LabError if the named environment is being updated, if a state cannot be read, or if the search
  * needs the workstation's engine and that engine does not respond.
  */
-export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise<OrphanSurvey> {
+export async function surveyOrphans(
+  scope: OrphanSearchScope,
+  env: NodeJS.ProcessEnv = {},
+): Promise<OrphanSurvey> {
   const hasEngine = await engineAnswers();
   if (!hasEngine && !(await isOnlyOnHosts(scope, env))) {
     throw new LabError(
@@ -88,7 +106,9 @@ export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise
   ]);
   const found = [...look.found, ...keyFiles()];
   const named = scope.environment !== undefined;
-  const names = new Set(named ? [scope.environment] : [...stacks.keys(), ...found.map(ownerOf)]);
+  const names = new Set(
+    named ? [scope.environment] : [...stacks.keys(), ...found.map(owningEnvironmentOf)],
+  );
 
   const leftovers: Omit<Leftover, "stays">[] = [];
   const alone: OrphanSurvey["alone"][number][] = [];
@@ -96,7 +116,7 @@ export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise
   const unseen = look.unseen.map((what) => `this host: ${what}`);
   for (const environment of [...names].sort()) {
     if (environment === undefined) continue;
-    const objects = strays(found, environment, NOTHING).length;
+    const objects = unrecordedObjects(found, environment, NO_STATE_OBJECTS).length;
     const leave = (why: string) => objects > 0 && alone.push({ environment, objects, why });
     const refuse = (problem: string) => {
       if (named) throw new LabError(problem);
@@ -121,7 +141,7 @@ export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise
       continue;
     }
     const mayHaveObjects = objects > 0 || Object.keys(own?.hosts ?? {}).length > 0;
-    if (mayHaveObjects && known?.owner !== markOf(environment)) {
+    if (mayHaveObjects && known?.owner !== environmentOwnerMark(environment)) {
       const newName = await renamedTo(environment, stacks.keys(), env);
       if (newName !== undefined) {
         refuse(`the stack ${environment} was renamed to ${newName}, and its objects are in use`);
@@ -140,8 +160,8 @@ export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise
       ? `not in the state of ${environment}`
       : `${environment} has no state here`;
     const collectOrphans = (candidates: readonly SweptObject[], on: HostSession) => {
-      for (const each of strays(candidates, environment, known ?? NOTHING)) {
-        leftovers.push({ ...each, environment, on, ours: whyOurs(each), unneeded });
+      for (const each of unrecordedObjects(candidates, environment, known ?? NO_STATE_OBJECTS)) {
+        leftovers.push({ ...each, environment, on, ours: ownershipEvidence(each), unneeded });
       }
     };
     collectOrphans(found, here.on);
@@ -150,7 +170,7 @@ export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise
       found.some(
         (each) =>
           each.kind === "virtual machine" &&
-          ownerOf(each) === environment &&
+          owningEnvironmentOf(each) === environment &&
           each.name === vmName(identityOf(environment), host) &&
           !leftovers.some(({ id }) => id === each.id),
       );
@@ -167,7 +187,7 @@ export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise
     }
   }
   const sorted = leftovers
-    .map((each) => ({ ...each, stays: keeper(each, leftovers) }))
+    .map((each) => ({ ...each, stays: removalBlocker(each, leftovers) }))
     .sort((a, b) => SWEPT_KINDS.indexOf(a.kind) - SWEPT_KINDS.indexOf(b.kind));
   return { leftovers: sorted, alone, warnings, unseen };
 }
@@ -182,7 +202,10 @@ async function renamedTo(
   env: NodeJS.ProcessEnv,
 ): Promise<string | undefined> {
   for (const stack of stacks) {
-    if (stack !== environment && (await readInventory(stack, env)).owner === markOf(environment))
+    if (
+      stack !== environment &&
+      (await readInventory(stack, env)).owner === environmentOwnerMark(environment)
+    )
       return stack;
   }
   return undefined;
@@ -195,11 +218,11 @@ const lookHere = (here: HostSession): Promise<HostSearch> =>
     );
   });
 
-/** Returns the orphans of one environment. See {@link survey}. */
+/** Returns the orphans of one environment. See {@link surveyOrphans}. */
 export const findLeftovers = async (
   environment: string,
   env: NodeJS.ProcessEnv = {},
-): Promise<readonly Leftover[]> => (await survey({ environment }, env)).leftovers;
+): Promise<readonly Leftover[]> => (await surveyOrphans({ environment }, env)).leftovers;
 
 const statelessWarning = (environment: string): string =>
   `environment ${environment} has no state here: another checkout or user may have one, ` +

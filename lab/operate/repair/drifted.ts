@@ -1,8 +1,8 @@
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
-import { etcdRoom, roomProblems } from "../../hosts/etcd/room.ts";
+import { etcdStorageProblems, readEtcdStorage } from "../../hosts/etcd/room.ts";
 import { etcdStopped } from "../../hosts/etcd.ts";
 import type { Finding } from "../../hosts/finding.ts";
-import { ifSeen } from "../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../hosts/probeError.ts";
 import { NO_IMAGE, swarmTasks } from "../../hosts/swarm.ts";
 import { swarmMembership } from "../../hosts/swarmMembership.ts";
 import type { CheckResult } from "../../verify/checks/verify.ts";
@@ -14,7 +14,7 @@ import {
   environmentHost,
 } from "../../verify/findings/context.ts";
 import { memberSessions } from "./members.ts";
-import { byUpdate } from "./step.ts";
+import { stepRepairedByUpdate } from "./step.ts";
 
 /**
  * Returns plan steps that describe the drift that `pulumi up` will repair. The steps are only
@@ -35,12 +35,20 @@ export async function driftSteps(
     servicesWithoutImage(context, failed),
   ]);
   return [
-    ...byUpdate("member-stopped", "members of etcd that do not run", stopped),
-    ...byUpdate("container-detached", "containers that are no longer on their networks", detached),
-    ...byUpdate("node-left", "nodes that have left the swarm", left),
-    ...byUpdate("swarm-nodes", "nodes of the swarm", resultsOfKinds("swarmNodes")),
-    ...byUpdate("image-missing", "services whose image is missing on a node", imageless),
-    ...byUpdate(
+    ...stepRepairedByUpdate("member-stopped", "members of etcd that do not run", stopped),
+    ...stepRepairedByUpdate(
+      "container-detached",
+      "containers that are no longer on their networks",
+      detached,
+    ),
+    ...stepRepairedByUpdate("node-left", "nodes that have left the swarm", left),
+    ...stepRepairedByUpdate("swarm-nodes", "nodes of the swarm", resultsOfKinds("swarmNodes")),
+    ...stepRepairedByUpdate(
+      "image-missing",
+      "services whose image is missing on a node",
+      imageless,
+    ),
+    ...stepRepairedByUpdate(
       "swarm-parts",
       "networks and services of the swarm",
       resultsOfKinds("swarmNetwork", "swarmService"),
@@ -50,8 +58,8 @@ export async function driftSteps(
 
 async function stoppedMembers({ environment, outputs }: EnvironmentContext): Promise<string[]> {
   const perMember = memberSessions(environment, outputs).map(async ({ name, client, session }) => {
-    const room = (await etcdStopped(session)) && (await etcdRoom(session, name, [client]));
-    return room && roomProblems(room).length === 0 ? name : [];
+    const room = (await etcdStopped(session)) && (await readEtcdStorage(session, name, [client]));
+    return room && etcdStorageProblems(room).length === 0 ? name : [];
   });
   return (await Promise.all(perMember)).flat();
 }
@@ -60,7 +68,7 @@ async function detachedContainers(context: EnvironmentContext): Promise<string[]
   const containers = context.outputs.topology.nodes.filter(({ kind }) => kind === "container");
   const perContainer = containers.map(async ({ id, name }) => {
     const host = environmentHost(context, hostOf(id));
-    const networks = await ifSeen(lostNetworks(context, host, name));
+    const networks = await ignoreProbeError(lostNetworks(context, host, name));
     return networks?.length ? `${name} on ${host.name} (${networks.join(", ")})` : [];
   });
   return (await Promise.all(perContainer)).flat();
@@ -85,7 +93,7 @@ async function servicesWithoutImage(
 ): Promise<string[]> {
   const perCheck = failed.map(async ({ check }) => {
     if (check.kind !== "swarmService") return [];
-    const tasks = await ifSeen(
+    const tasks = await ignoreProbeError(
       swarmTasks(environmentHost(context, check.on).session, check.service),
     );
     return tasks?.some(({ problem }) => NO_IMAGE.test(problem)) ? check.service : [];

@@ -1,5 +1,9 @@
 import { LabError } from "../../hosts/errors.ts";
-import { etcdRoom, ROOM, roomProblems } from "../../hosts/etcd/room.ts";
+import {
+  ETCD_STORAGE_SCRIPT,
+  etcdStorageProblems,
+  readEtcdStorage,
+} from "../../hosts/etcd/room.ts";
 import { etcdScript } from "../../hosts/etcd/script.ts";
 import type { Finding } from "../../hosts/finding.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
@@ -9,26 +13,27 @@ import { memberSessions } from "./members.ts";
  * Returns a step that compacts and defragments etcd if its database has reached the size quota. The
  * step drops only old revisions, so every key keeps its current value.
  */
-export async function crowdedSteps(environment: string, outputs: Outputs): Promise<Finding[]> {
+export async function etcdQuotaSteps(environment: string, outputs: Outputs): Promise<Finding[]> {
   const members = memberSessions(environment, outputs);
   const clients = members.map(({ client }) => client);
   const findQuotaProblem = async () => {
     const rooms = await Promise.all(
-      members.map(({ name, session }) => etcdRoom(session, name, clients)),
+      members.map(({ name, session }) => readEtcdStorage(session, name, clients)),
     );
     return rooms
-      .flatMap((room) => (room ? roomProblems(room) : []))
+      .flatMap((room) => (room ? etcdStorageProblems(room) : []))
       .find(({ id }) => id === "etcd-compact");
   };
   const problem = await findQuotaProblem();
   const [first] = members;
   if (!problem || !first) return [];
   const freeSpace = async () => {
-    await etcdScript(first, ROOM, "compact", { NAME: first.name });
+    await etcdScript(first, ETCD_STORAGE_SCRIPT, "compact", { NAME: first.name });
     // Defragment the etcd members one at a time, because a member does not respond while its
     // database is rewritten.
-    for (const member of members) await etcdScript(member, ROOM, "defrag", { NAME: member.name });
-    await etcdScript(first, ROOM, "disarm", { NAME: first.name });
+    for (const member of members)
+      await etcdScript(member, ETCD_STORAGE_SCRIPT, "defrag", { NAME: member.name });
+    await etcdScript(first, ETCD_STORAGE_SCRIPT, "disarm", { NAME: first.name });
     const remaining = await findQuotaProblem();
     if (!remaining) return;
     throw new LabError(

@@ -2,11 +2,11 @@ import { rmSync } from "node:fs";
 import { DIGESTS_LABEL } from "../../../components/lib/util/digest.ts";
 import { LabError } from "../../hosts/errors.ts";
 import type { Finding } from "../../hosts/finding.ts";
-import { end, type Process } from "../../hosts/processes.ts";
+import { type Process, terminateProcesses } from "../../hosts/processes.ts";
 import { restore } from "../state/copies.ts";
 import type { Lock } from "../state/locks.ts";
 import type { LostState } from "../state/lost.ts";
-import { pulumi, pulumiAnywhere } from "../state/pulumi.ts";
+import { pulumi, pulumiOnAnyEngine } from "../state/pulumi.ts";
 import { nameOf, type Resource } from "../state/stackExport.ts";
 import { refuseUnknown, removeUnknown } from "./leftovers.ts";
 import { age } from "./locks.ts";
@@ -24,7 +24,7 @@ export const deadRunSteps = (orphans: readonly Process[], locks: readonly Lock[]
       orphans.map(({ pid, program }) => `${program} (process ${pid})`).join(", "),
     fix: "terminates these processes",
     repair: async () => {
-      const left = await end(orphans);
+      const left = await terminateProcesses(orphans);
       if (left.length === 0) return;
       throw new LabError(
         `these processes could not be ended: ${left.map(({ pid }) => pid).join(", ")}`,
@@ -64,7 +64,11 @@ export const hasUnfinishedContainer = (resources: readonly Resource[]): boolean 
       return JSON.stringify(container.outputs?.labels ?? []).includes(DIGESTS_LABEL);
     });
 
-export const lostStep = (environment: string, backend: string, { copy, why }: LostState): Finding =>
+export const restoreStateStep = (
+  environment: string,
+  backend: string,
+  { copy, why }: LostState,
+): Finding =>
   step({
     id: "state-lost",
     what:
@@ -90,8 +94,8 @@ export const moveStep = (environment: string, why: string, record: string): Find
       await refuseUnknown(environment);
       // Ignore a failed refresh. The practice nodes do not exist on the new engine yet, so their
       // own engines cannot respond. The following `pulumi up` recreates the nodes.
-      await pulumiAnywhere(environment, ["refresh", "--clear-pending-creates"]);
-      await pulumiAnywhere(environment, ["up", "--replace", record]);
+      await pulumiOnAnyEngine(environment, ["refresh", "--clear-pending-creates"]);
+      await pulumiOnAnyEngine(environment, ["up", "--replace", record]);
     },
   });
 

@@ -1,10 +1,10 @@
 import { LAB_LABEL } from "../../../components/lib/util/identity.ts";
-import { accessToOwn } from "../../../stacks/settings/hosts.ts";
+import { accessToOwnHost } from "../../../stacks/settings/hosts.ts";
 import type { Topology } from "../../../stacks/topology/topology.ts";
 import { LabError } from "../../hosts/errors.ts";
 import type { Finding } from "../../hosts/finding.ts";
 import { isClusterLab } from "../../hosts/hostPorts.ts";
-import { ifSeen } from "../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../hosts/probeError.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";
 import { environmentOf } from "../../verify/declared/ours.ts";
 import { removeLeftovers } from "../orphans/remove.ts";
@@ -75,7 +75,7 @@ export async function unrecordedSteps(
   // declares every name.
   const isWanted = (name: string) => topology?.nodes.some((node) => node.name === name) ?? true;
   const own = Object.fromEntries(
-    hostsOfSettings(environment).map((host) => [host.name, accessToOwn(host)]),
+    hostsOfSettings(environment).map((host) => [host.name, accessToOwnHost(host)]),
   );
   const hosts = { ...hostsIn(resources), ...own };
   const sessions = hostSessions(hosts);
@@ -98,7 +98,7 @@ export async function unrecordedSteps(
     ...(usesLocalEngine ? [unrecordedOn(undefined)] : []),
     // Skip a host that does not respond. The update later in the plan fails on that host and
     // reports it.
-    ...Object.keys(hosts).map((host) => ifSeen(unrecordedOn(host))),
+    ...Object.keys(hosts).map((host) => ignoreProbeError(unrecordedOn(host))),
   ];
   const found = (await Promise.all(perEngine)).flatMap((each) => each ?? []);
   const names = found.map(({ name, host }) => (host === undefined ? name : `${name} on ${host}`));

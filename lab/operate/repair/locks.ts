@@ -1,13 +1,13 @@
 import { hostname } from "node:os";
 import { LabError } from "../../hosts/errors.ts";
-import { isRun, type Process } from "../../hosts/processes.ts";
-import { holder, type Lock } from "../state/locks.ts";
+import { isPulumiCli, type Process } from "../../hosts/processes.ts";
+import { type Lock, lockHolder } from "../state/locks.ts";
 
 /**
  * Throws if a Pulumi run may still hold a lock on the stack. A lock counts as held if its process
  * is still running, if the lock was taken on another machine, or if processes cannot be listed.
  */
-export function refuseLive(
+export function refuseHeldLocks(
   stack: string,
   locks: readonly Lock[],
   all: readonly Process[] | undefined,
@@ -29,8 +29,8 @@ export function refuseLive(
       );
     }
     const run = owner
-      ? holder(lock, all)
-      : all.find((each) => isRun(each) && usesBackend(each, backendUrl));
+      ? lockHolder(lock, all)
+      : all.find((each) => isPulumiCli(each) && usesBackend(each, backendUrl));
     if (run) {
       throw new LabError(
         `environment ${stack} is being worked on by process ${run.pid} ` +

@@ -2,10 +2,10 @@ import type { Finding } from "../../hosts/finding.ts";
 import { type HostMachine, machineNames } from "../../hosts/machines.ts";
 import { machineTitle } from "../../verify/findings/machine.ts";
 import { readOutputs } from "../state/outputs.ts";
-import { forget } from "../state/pulumi.ts";
+import { deleteFromState } from "../state/pulumi.ts";
 import { type Resource, readExport } from "../state/stackExport.ts";
 import { removeUnknown } from "./leftovers.ts";
-import { byUpdate, stepFor } from "./step.ts";
+import { stepFor, stepRepairedByUpdate } from "./step.ts";
 
 /** True if a virtual machine is damaged or gone, so it must be recreated with an empty disk. */
 const isLost = ({ state }: HostMachine): boolean => state === "damaged" || state === "gone";
@@ -30,7 +30,7 @@ export function machineSteps(environment: string, machines: readonly HostMachine
       "npx pulumi up creates them with empty disks",
     repair: () => forgetMachines(environment, new Set(lost.map(({ host }) => host))),
   });
-  return [...byUpdate("machine-stopped", "virtual machines", stopped), ...renewal];
+  return [...stepRepairedByUpdate("machine-stopped", "virtual machines", stopped), ...renewal];
 }
 
 /**
@@ -46,7 +46,7 @@ export async function forgetMachines(
     [...machineNames(topology)].filter(([host]) => hosts.has(host)).map(([, name]) => name),
   );
   const { resources } = await readExport(environment);
-  await forget(
+  await deleteFromState(
     environment,
     [...hosts].flatMap((host) => machineOf(host, resources) ?? []),
   );

@@ -6,7 +6,7 @@ import type { Finding } from "../../hosts/finding.ts";
 import { runOverSsh } from "../../hosts/overSsh.ts";
 import { hostNamed, hostSessions } from "../../hosts/sshSessions.ts";
 import { managersOf } from "../../hosts/swarm.ts";
-import { markOf } from "../../verify/declared/ours.ts";
+import { environmentOwnerMark } from "../../verify/declared/ours.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { readOutputs } from "../state/outputs.ts";
 import { pulumi, replace } from "../state/pulumi.ts";
@@ -23,9 +23,9 @@ const ROLE_MS = 60_000;
 /**
  * Returns the steps that repair a swarm after nodes or managers were lost, so that `pulumi up` can
  * rejoin every node. If recreating the swarm could destroy its only data, the result also has a
- * finding that forbids recreating the swarm (see {@link isHeld}).
+ * finding that forbids recreating the swarm (see {@link forbidsSwarmRecreation}).
  */
-export function lossSteps(environment: string, swarm: FoundSwarm | undefined): Finding[] {
+export function swarmLossSteps(environment: string, swarm: FoundSwarm | undefined): Finding[] {
   if (!swarm) return [];
   const { managers, states, hasQuorum, off, demoted, gone } = swarm;
   const first = managers.find((name) => !gone.includes(name));
@@ -136,7 +136,7 @@ const heldBy = (environment: string, holders: readonly string[]): Finding[] =>
 /**
  * True for the finding that forbids recreating the swarm. That finding allows all other repairs.
  */
-export const isHeld = ({ id }: Finding): boolean => id === "swarm-held";
+export const forbidsSwarmRecreation = ({ id }: Finding): boolean => id === "swarm-held";
 
 async function forceNewCluster(
   environment: string,
@@ -198,7 +198,7 @@ async function rejoin(environment: string, first: string): Promise<void> {
   await onNode(outputs, first, "rejoin", {
     TOKEN,
     JOIN: lanAddress(outputs, manager),
-    OWNER: markOf(environment),
+    OWNER: environmentOwnerMark(environment),
   });
 }
 

@@ -1,4 +1,4 @@
-import { etcdRoom, roomProblems } from "../../hosts/etcd/room.ts";
+import { etcdStorageProblems, readEtcdStorage } from "../../hosts/etcd/room.ts";
 import { etcdHealthy } from "../../hosts/etcd.ts";
 import { type Finding, problem } from "../../hosts/finding.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
@@ -28,10 +28,10 @@ export async function damagedMemberSteps(
 ): Promise<Finding[]> {
   const perMember = members.map(async ({ name, client, session }) => {
     if (await etcdHealthy(session)) return "healthy";
-    const room = await etcdRoom(session, name, [client]);
+    const room = await readEtcdStorage(session, name, [client]);
     // A full disk also makes etcd report errors, so replace a member only if damage is its sole
     // problem.
-    const ids = room && !room.gone ? roomProblems(room).map(({ id }) => id) : [];
+    const ids = room && !room.gone ? etcdStorageProblems(room).map(({ id }) => id) : [];
     return ids.join() === "etcd-replace" ? "damaged" : "other";
   });
   const states = await Promise.all(perMember);

@@ -11,17 +11,17 @@ import {
   readMachines,
 } from "../../hosts/machines.ts";
 import { orphans, visibleProcesses } from "../../hosts/processes.ts";
-import { here } from "../../hosts/sessions.ts";
+import { localHostSession } from "../../hosts/sessions.ts";
 import { type CheckResult, verify } from "../../verify/checks/verify.ts";
-import { markOf } from "../../verify/declared/ours.ts";
+import { environmentOwnerMark } from "../../verify/declared/ours.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
-import { foreigners } from "../../verify/findings/foreign.ts";
+import { foreignObjectFindings } from "../../verify/findings/foreign.ts";
 import { backendUrl } from "../state/backend.ts";
 import {
   engineProblem,
   engineRecord,
-  isMisplaced,
-  refused,
+  errorFromFinding,
+  isEngineOrStateMismatch,
   secondState,
 } from "../state/engineIdentity.ts";
 import { endDrill, readJournal } from "../state/journal.ts";
@@ -32,23 +32,23 @@ import { NO_STACK, readExport } from "../state/stackExport.ts";
 import { up } from "../state/up.ts";
 import { driftSteps } from "./drifted.ts";
 import { endpointSteps } from "./endpoints.ts";
-import { crowdedSteps } from "./etcd.ts";
+import { etcdQuotaSteps } from "./etcd.ts";
 import { forwardingSteps } from "./forwarding.ts";
 import {
   deadRunSteps,
   hasUnfinishedContainer,
-  lostStep,
   moveStep,
   refreshStep,
+  restoreStateStep,
 } from "./interrupted.ts";
 import { unrecordedSteps } from "./leftovers.ts";
-import { refuseLive } from "./locks.ts";
+import { refuseHeldLocks } from "./locks.ts";
 import { machineSteps } from "./machines.ts";
-import { isHeld, lossSteps } from "./managers.ts";
+import { forbidsSwarmRecreation, swarmLossSteps } from "./managers.ts";
 import { damagedMemberSteps, memberSessions } from "./members.ts";
 import { restartSteps } from "./restarts.ts";
 import { step } from "./step.ts";
-import { quorumForUser, survivorSteps } from "./survivor.ts";
+import { quorumLossNeedingUser, survivorSteps } from "./survivor.ts";
 import { findSwarm } from "./swarmNodes.ts";
 
 /** The faults that `lab recover` found in an environment, and the steps that repair the faults. */
@@ -114,7 +114,7 @@ export async function planFor(
     return planWithoutChecks(environment, [...deadRun, ...unrecorded, ...halfDone]);
   }
 
-  const lostQuorum = await quorumForUser(environment, outputs);
+  const lostQuorum = await quorumLossNeedingUser(environment, outputs);
   if (lostQuorum) return { ...EMPTY_PLAN, first: [lostQuorum] };
 
   return planFromChecks(environment, state, outputs, { deadRun, halfDone });
@@ -140,7 +140,7 @@ function stepsAfterDeadRun(environment: string, url: string): Finding[] {
   const backend = backendFolder(url);
   const processes = visibleProcesses();
   const locks = backend ? readLocks(backend, environment) : [];
-  refuseLive(environment, locks, processes, url);
+  refuseHeldLocks(environment, locks, processes, url);
   return deadRunSteps(orphans(processes ?? [], { checkout: PROJECT, backendUrl: url }), locks);
 }
 
@@ -152,7 +152,7 @@ async function stepsForLostState(environment: string, url: string): Promise<Find
   const lost = backend && (await lostState(backend, environment));
   if (!lost) return undefined;
   return [
-    lostStep(environment, backend, lost),
+    restoreStateStep(environment, backend, lost),
     refreshStep(environment, "the restored state lacks any changes made after the copy"),
   ];
 }
@@ -187,7 +187,7 @@ async function stepToThisEngine(
   if (problem?.id === "other-engine" && mayMove) {
     return moveStep(environment, problem.what, engineRecord(resources)?.urn ?? "");
   }
-  if (problem && isMisplaced(problem)) throw refused(problem);
+  if (problem && isEngineOrStateMismatch(problem)) throw errorFromFinding(problem);
   return undefined;
 }
 
@@ -235,7 +235,7 @@ async function planFromChecks(
   const needsUpdate = hasFailed || hasUnfinishedContainer(state.resources);
 
   const findings = hasFailed ? await damageSteps(environment, outputs) : [];
-  const damage = findings.filter((each) => !isHeld(each));
+  const damage = findings.filter((each) => !forbidsSwarmRecreation(each));
   const unrecorded = needsUpdate ? await stepsForUnrecorded(environment, state, outputs) : [];
   const drift = hasFailed ? await driftSteps(environment, outputs, failed) : [];
   const repairs = [
@@ -253,11 +253,11 @@ async function planFromChecks(
   const steps =
     isHealthy || first.length > 0
       ? []
-      : [...repairs, ...updateSteps(environment, summary, findings.find(isHeld))];
+      : [...repairs, ...updateSteps(environment, summary, findings.find(forbidsSwarmRecreation))];
   return {
     steps,
     first,
-    foreign: await foreigners(environment, outputs, results),
+    foreign: await foreignObjectFindings(environment, outputs, results),
     checks: results.length,
   };
 }
@@ -268,7 +268,7 @@ async function planFromChecks(
  */
 async function noState(environment: string): Promise<LabError> {
   const other = await secondState(environment);
-  return other ? refused(other) : notUp(environment);
+  return other ? errorFromFinding(other) : notUp(environment);
 }
 
 /**
@@ -278,16 +278,16 @@ export const damageSteps = async (environment: string, outputs: Outputs): Promis
   ...(await damagedMemberSteps(environment, memberSessions(environment, outputs))),
   ...(await forwardingSteps(outputs)),
   ...(await restartSteps(environment, outputs)),
-  ...(await crowdedSteps(environment, outputs)),
+  ...(await etcdQuotaSteps(environment, outputs)),
   ...(await endpointSteps(outputs)),
-  ...lossSteps(environment, await findSwarm(environment, outputs)),
+  ...swarmLossSteps(environment, await findSwarm(environment, outputs)),
 ];
 
 async function faultyMachines(environment: string, { topology }: Outputs): Promise<HostMachine[]> {
   const names = machineNames(topology);
   if (names.size === 0) return [];
-  const seen = await readMachines(here());
-  return (expectedMachines(names, markOf(environment), seen) ?? []).filter(
+  const seen = await readMachines(localHostSession());
+  return (expectedMachines(names, environmentOwnerMark(environment), seen) ?? []).filter(
     ({ state }) => state !== "running",
   );
 }

@@ -2,7 +2,7 @@ import { LabError } from "../../hosts/errors.ts";
 import { machineNames } from "../../hosts/machines.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { saveBackup } from "../backup/backup.ts";
-import { forget, pulumi, replace } from "../state/pulumi.ts";
+import { deleteFromState, pulumi, replace } from "../state/pulumi.ts";
 import { type Resource, readExport, urnsOf } from "../state/stackExport.ts";
 import { removeUnknown } from "./leftovers.ts";
 import { forgetMachines } from "./machines.ts";
@@ -22,7 +22,7 @@ const RECORDS = /(AddressReservation|EngineIdentity)\$/;
  * excluded: Pulumi would send the image again first, and deleting the old script would then remove
  * that image from the host.
  */
-export const isRemade = ({ urn, type, custom }: Resource): boolean =>
+export const isRecreatedWithLab = ({ urn, type, custom }: Resource): boolean =>
   custom === true &&
   !KEPT_TYPES.test(type) &&
   !KEPT_PARTS.test(urn) &&
@@ -31,7 +31,7 @@ export const isRemade = ({ urn, type, custom }: Resource): boolean =>
 
 /** Returns the resources to replace in order to recreate the given labs. */
 const resourcesToRecreate = (labs: readonly string[], resources: readonly Resource[]): Resource[] =>
-  ownedBy(labs, resources).filter(isRemade);
+  ownedBy(labs, resources).filter(isRecreatedWithLab);
 
 /**
  * How much of a lab to recreate: only the containers with their network connections, or every
@@ -87,6 +87,6 @@ async function removeNodes(environment: string): Promise<void> {
   const { resources } = await readExport(environment);
   const nodes = resources.filter(({ urn }) => urn.includes("PracticeNode$docker:"));
   const names = new Set(nodes.map(({ outputs }) => outputs?.name));
-  await forget(environment, urnsOf(nodes));
+  await deleteFromState(environment, urnsOf(nodes));
   await removeUnknown(environment, ({ name, host }) => host === undefined && names.has(name));
 }

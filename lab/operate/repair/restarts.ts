@@ -1,18 +1,18 @@
 import { hostId } from "../../../components/lib/util/nodeId.ts";
 import type { TopologyNode } from "../../../stacks/topology/topology.ts";
 import {
+  engineRestartAdvice,
+  engineSettingsByHost,
   engineSettingsOf,
-  enginesOf,
   gossipProblems,
-  isLive,
-  restartOf,
+  hasLiveRestore,
 } from "../../hosts/engineSettings.ts";
 import type { Finding } from "../../hosts/finding.ts";
-import { lostByEngine, lostInWords } from "../../hosts/firewall/needed.ts";
+import { formatMissingRules, missingRulesOfEngine } from "../../hosts/firewall/needed.ts";
 import { firewallOf } from "../../hosts/firewall/read.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";
 import { environmentOf } from "../../verify/declared/ours.ts";
-import { isWhollyOnHosts, type Outputs } from "../../verify/declared/outputs.ts";
+import { type Outputs, usesOnlyRemoteHosts } from "../../verify/declared/outputs.ts";
 import { step } from "./step.ts";
 
 /**
@@ -31,15 +31,15 @@ export async function restartSteps(
 ): Promise<Finding[]> {
   const all = hostSessions(hosts);
   const names = Object.keys(hosts);
-  const engines = await enginesOf(names.map((name) => ({ name, session: all(name) })));
+  const engines = await engineSettingsByHost(names.map((name) => ({ name, session: all(name) })));
   const gossipProblemsByHost = gossipProblems(engines);
-  const local = isWhollyOnHosts({ hosts, topology }) ? [] : [undefined];
+  const local = usesOnlyRemoteHosts({ hosts, topology }) ? [] : [undefined];
   const perEngine = [...local, ...names].map(async (on): Promise<Finding[]> => {
     const session = all(on);
     const settings = on === undefined ? await engineSettingsOf(session) : engines.get(on);
     const firewall = await firewallOf(session);
     if (!settings) return [];
-    const lost = firewall ? lostByEngine(firewall, settings) : [];
+    const lost = firewall ? missingRulesOfEngine(firewall, settings) : [];
     const gossipProblem = on === undefined ? undefined : gossipProblemsByHost.get(on)?.[0];
     if (lost.length === 0 && gossipProblem === undefined) return [];
     const running = [...(await session.containers()).values()].filter((each) => each.running);
@@ -47,14 +47,14 @@ export async function restartSteps(
       on === undefined
         ? running.every((each) => environmentOf(each) === environment)
         : isPracticeNode(topology.nodes, on);
-    const { fix, caution } = restartOf(settings);
+    const { fix, caution } = engineRestartAdvice(settings);
     const id = lost.length > 0 ? "engine-rules" : "engine-gossip";
     const what =
       lost.length > 0
         ? `the engine of ${on ?? "this host"} has lost firewall rules, which it ` +
-          `writes when it starts: ${lostInWords(lost)}`
+          `writes when it starts: ${formatMissingRules(lost)}`
         : (gossipProblem ?? "");
-    if (settings.isUnit && (isOurs || isLive(settings))) {
+    if (settings.isUnit && (isOurs || hasLiveRestore(settings))) {
       const repair = async () =>
         void (await session.run(["systemctl", "restart", "docker"], RESTART_MS));
       return [step({ id, what, fix: `restarts the engine: ${fix}`, caution, repair })];

@@ -23,7 +23,11 @@ export const stepOn = (names: readonly string[], problem: Parameters<typeof step
  * Returns a step that only lists problems and has no `repair` function, because the `pulumi up` at
  * the end of every plan repairs the problems. Returns no step if `found` is empty.
  */
-export const byUpdate = (id: string, what: string, found: readonly string[]): Finding[] =>
+export const stepRepairedByUpdate = (
+  id: string,
+  what: string,
+  found: readonly string[],
+): Finding[] =>
   stepFor(found, {
     id,
     what: `${what}: ${found.join("; ")}`,

@@ -6,7 +6,7 @@ import type { Outputs } from "../../verify/declared/outputs.ts";
 import { contextOf } from "../../verify/findings/context.ts";
 import { membersOf } from "../../verify/findings/host.ts";
 import { saveBackup } from "../backup/backup.ts";
-import { having, judgeQuorum, memberStatesOf } from "../doctor/quorum.ts";
+import { judgeQuorum, memberStatesOf, membersInState } from "../doctor/quorum.ts";
 import { goneHosts, hostsOfSettings } from "../state/logins.ts";
 import { pulumi } from "../state/pulumi.ts";
 import { step } from "./step.ts";
@@ -23,14 +23,14 @@ const askMembers = (environment: string, outputs: Outputs) =>
  * Returns a finding if etcd has lost its quorum in a way that `pulumi up` cannot repair: too many
  * members have no data, or run on the user's own hosts and are unreachable over SSH.
  */
-export async function quorumForUser(
+export async function quorumLossNeedingUser(
   environment: string,
   outputs: Outputs,
 ): Promise<Finding | undefined> {
   const memberStates = await askMembers(environment, outputs);
   const own = [...hostsOfSettings(environment).map(({ name }) => name), ...goneHosts(environment)];
   const silent = own.filter((name) => typeof memberStates.get(name) === "object");
-  const lost = having(memberStates, "empty").length + silent.length;
+  const lost = membersInState(memberStates, "empty").length + silent.length;
   return lost > failureTolerance(memberStates.size)
     ? judgeQuorum(environment, memberStates)
     : undefined;
@@ -47,11 +47,11 @@ export async function survivorSteps(
 ): Promise<Finding[]> {
   const memberStates = await askMembers(environment, outputs);
   if (memberStates.size === 0) throw new LabError(`environment ${environment} has no etcd cluster`);
-  if (having(memberStates, "quorum").length > 0)
+  if (membersInState(memberStates, "quorum").length > 0)
     throw new LabError(
       `etcd has a quorum, so its other members can join it: npm start -- ${environment}`,
     );
-  const kept = having(memberStates, "data");
+  const kept = membersInState(memberStates, "data");
   if (!kept.includes(survivor)) {
     const choice = kept.length > 0 ? `one of ${kept.join(", ")}` : "but no such member responds";
     throw new LabError(

@@ -10,7 +10,7 @@ import {
   swarmNodes,
 } from "../../hosts/swarm.ts";
 import { swarmMembership } from "../../hosts/swarmMembership.ts";
-import { slowest } from "../../verify/checks/probe.ts";
+import { maxHostSlowness } from "../../verify/checks/probe.ts";
 import { identityOf } from "../../verify/declared/ours.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import {
@@ -83,7 +83,7 @@ export async function findSwarm(
   const off = running ? names.filter((name) => isOff(context, name, running)) : [];
   const hasQuorum =
     nodes !== undefined &&
-    !(losesQuorum(nodes, found) && (await isLeaderless(listNodes, slowest(outputs.hosts))));
+    !(losesQuorum(nodes, found) && (await isLeaderless(listNodes, maxHostSlowness(outputs.hosts))));
   const demoted = managers.filter((name) =>
     nodes?.some(({ id, role }) => id === found.get(name)?.nodeId && role === "worker"),
   );

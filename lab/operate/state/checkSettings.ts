@@ -31,7 +31,7 @@ function refusalAsFinding(validate: () => Config): Checked {
     return { config: validate() };
   } catch (error) {
     if (!RunError.isInstance(error)) throw error;
-    return { wrong: wrong(error.message) };
+    return { wrong: invalidSettingsFinding(error.message) };
   }
 }
 
@@ -48,5 +48,5 @@ const withoutSecretUrls = (raw: Readonly<Record<string, string>>): Record<string
   );
 
 /** Builds a finding for invalid settings, whose fix points to the settings guide. */
-export const wrong = (what: string): Finding =>
+export const invalidSettingsFinding = (what: string): Finding =>
   problem("settings", what, "the settings are explained in docs/guides/environments.md");

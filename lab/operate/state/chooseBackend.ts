@@ -3,7 +3,7 @@
 // stack of the given name. PULUMI_BACKEND_URL overrides the choice, and is always set if the user
 // is not logged in.
 import { errorTail, run, TimeoutError } from "../../../components/lib/util/run.ts";
-import { enter, PROJECT } from "../../../toolchain/environment.ts";
+import { loadShellEnvironment, PROJECT } from "../../../toolchain/environment.ts";
 import {
   backendFolder,
   CHECKOUT_BACKEND,
@@ -14,7 +14,7 @@ import {
 import { LabError } from "../../hosts/errors.ts";
 import { sh } from "../../hosts/shell.ts";
 import { BACKEND_TIMEOUT_MS, backendUrl } from "./backend.ts";
-import { lookAtState } from "./copies.ts";
+import { inspectStateFile } from "./copies.ts";
 import { isOtherProject, projectIn } from "./environments.ts";
 import { NO_STACK } from "./stackExport.ts";
 
@@ -25,7 +25,7 @@ export async function useBackendOf(environment: string): Promise<void> {
   if (process.env.PULUMI_BACKEND_URL || !(await isInCheckout(environment, PROJECT))) return;
   process.env.PULUMI_BACKEND_URL = CHECKOUT_URL;
   // Set up the process environment again, to add the passphrase of the checkout's backend.
-  await enter();
+  await loadShellEnvironment();
 }
 
 /**
@@ -54,7 +54,8 @@ export async function isInCheckout(stack: string, cwd: string): Promise<boolean>
     );
     return true;
   }
-  if (isOtherProject(cwd) || lookAtState(CHECKOUT_BACKEND, name).kind === "missing") return false;
+  if (isOtherProject(cwd) || inspectStateFile(CHECKOUT_BACKEND, name).kind === "missing")
+    return false;
   // If `pulumi login` points at the checkout's own folder, the two backends are the same.
   if (backendFolder(await backendUrl()) === CHECKOUT_BACKEND) return true;
   const removeStack = sh`npx pulumi stack rm ${name} --force --preserve-config`;
@@ -97,7 +98,7 @@ async function loginHasStack(name: string, cwd: string): Promise<boolean> {
       error instanceof TimeoutError
         ? undefined
         : await backendUrl().then(backendFolder, () => undefined);
-    if (folder !== undefined && lookAtState(folder, name).kind === "damaged") return true;
+    if (folder !== undefined && inspectStateFile(folder, name).kind === "damaged") return true;
     throw loginFailed(name, error);
   }
 }

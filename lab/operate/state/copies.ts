@@ -22,7 +22,7 @@ export type StateFileCondition =
  * the stack may have been initialised again after the real state was lost. Throws on an I/O error,
  * such as a denied permission.
  */
-export function lookAtState(backend: string, stack: string): StateFileCondition {
+export function inspectStateFile(backend: string, stack: string): StateFileCondition {
   const file = stateFile(backend, stack);
   if (!fileExists(file)) {
     // With PULUMI_DIY_BACKEND_COMPRESSION, the state file is compressed. Only Pulumi reads

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { errorTail, run } from "../../../components/lib/util/run.ts";
-import { parsed } from "../../hosts/readJson.ts";
+import { parseJsonOrUndefined } from "../../hosts/readJson.ts";
 import { nameOf, recordedResources } from "./stackExport.ts";
 
 /**
@@ -70,7 +70,7 @@ export async function dataLossWarning(environment: string): Promise<string | und
  */
 function reasonOf(error: unknown): string {
   const { diagnostics = [] } =
-    Preview.safeParse(parsed((error as { stdout?: string }).stdout)).data ?? {};
+    Preview.safeParse(parseJsonOrUndefined((error as { stdout?: string }).stdout)).data ?? {};
   return (
     diagnostics.find(({ severity }) => severity === "error")?.message.trim() ?? errorTail(error, 3)
   );

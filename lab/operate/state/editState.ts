@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { errorTail, run } from "../../../components/lib/util/run.ts";
-import { keepCopies } from "../../../toolchain/copies.ts";
+import { backUpStateFiles } from "../../../toolchain/copies.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { NO_STACK } from "./stackExport.ts";
 
@@ -27,7 +27,7 @@ export async function editState<R>(
   // Leave a state with pending operations unchanged, because `pulumi stack import` would discard
   // the pending operations.
   if (exported.deployment.pending_operations?.length) return;
-  keepCopies();
+  backUpStateFiles();
   await pulumi(
     ["import"],
     JSON.stringify({ ...exported, deployment: { ...exported.deployment, resources } }),

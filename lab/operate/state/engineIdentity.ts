@@ -9,12 +9,17 @@ import { LabError } from "../../hosts/errors.ts";
 import { type Finding, problem } from "../../hosts/finding.ts";
 import { engineAnswers } from "../../hosts/sessions.ts";
 import { sh } from "../../hosts/shell.ts";
-import { identityOf, markOf } from "../../verify/declared/ours.ts";
+import { environmentOwnerMark, identityOf } from "../../verify/declared/ours.ts";
 import { backendUrl, isCloud, organizationFix, otherOrganizations } from "./backend.ts";
 import { endDrill } from "./journal.ts";
 import { labelledObjects, needsNoEngineHere } from "./labelled.ts";
 import { checkoutFix, stateProblem } from "./lost.ts";
-import { isMade, type Resource, recordedResources, type StackOptions } from "./stackExport.ts";
+import {
+  isCreatedByProvider,
+  type Resource,
+  recordedResources,
+  type StackOptions,
+} from "./stackExport.ts";
 
 const SCRIPT = new URL("../../../components/engine-identity/identity.sh", import.meta.url);
 
@@ -25,7 +30,7 @@ const REFUSALS = { 1: "other-engine", 3: "no-engine", 4: "failing-engine" } as c
  * True if a finding reports a wrong or failing engine, a renamed stack, or a second Pulumi state
  * for the same environment. False for an engine that does not respond.
  */
-export const isMisplaced = ({ id }: Finding): boolean =>
+export const isEngineOrStateMismatch = ({ id }: Finding): boolean =>
   id !== "no-engine" && [...Object.values(REFUSALS), "renamed", "other-state"].includes(id);
 
 /**
@@ -51,14 +56,14 @@ export async function engineProblem(
   question: IdentityCheck = "same_engine",
   env: NodeJS.ProcessEnv = {},
 ): Promise<Finding | undefined> {
-  if (question === "check" && !resources.some(isMade)) {
+  if (question === "check" && !resources.some(isCreatedByProvider)) {
     return secondStateIfVisible(environment, env);
   }
   const renamed = question === "check" && renameProblem(identityOf(environment), resources);
   if (renamed) return problem("renamed", renamed.what, renamed.fix);
   const printed = engineRecord(resources)?.outputs?.stdout;
   if (typeof printed !== "string") return undefined;
-  const OWNER = markOf(environment);
+  const OWNER = environmentOwnerMark(environment);
   const known = unframed(printed) ?? printed;
   const ADDRESS = env.DOCKER_HOST || process.env.DOCKER_HOST || DEFAULT_ENGINE;
   const input = `set -eu\n${assignments({ OWNER, ADDRESS })}\n${readScript(SCRIPT)}\nsame_engine\n`;
@@ -134,7 +139,7 @@ async function otherStateFix(
   );
 }
 
-export const refused = ({ what, fix }: Finding): LabError =>
+export const errorFromFinding = ({ what, fix }: Finding): LabError =>
   new LabError(fix === undefined ? what : `${what}: ${fix}`);
 
 /**
@@ -142,7 +147,7 @@ export const refused = ({ what, fix }: Finding): LabError =>
  */
 export async function requireEngine(environment: string): Promise<void> {
   const found = await engineProblem(environment, await recordedResources({ stack: environment }));
-  if (found && isMisplaced(found)) throw refused(found);
+  if (found && isEngineOrStateMismatch(found)) throw errorFromFinding(found);
 }
 
 /** The `pulumi` subcommands that run the program and apply changes. */
@@ -155,7 +160,10 @@ const DESTROYS = ["destroy", "down", "dn"];
  * stack is allowed, since that removes only recorded objects. Also undoes a running drill before an
  * update or a destroy.
  */
-export async function prepareFor(command: string, options: StackOptions): Promise<void> {
+export async function prepareForPulumiCommand(
+  command: string,
+  options: StackOptions,
+): Promise<void> {
   const resources = await recordedResources(options);
   const selected = ["--cwd", options.cwd ?? ".", "stack", "--show-name", "--non-interactive"];
   const environment =
@@ -166,6 +174,6 @@ export async function prepareFor(command: string, options: StackOptions): Promis
   if (environment === undefined) return;
   const updates = UPDATES.includes(command);
   const found = await engineProblem(environment, resources, updates ? "check" : "same_engine");
-  if (found) throw refused(found);
+  if (found) throw errorFromFinding(found);
   if (updates || DESTROYS.includes(command)) await endDrill(environment);
 }

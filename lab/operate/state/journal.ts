@@ -3,9 +3,9 @@ import { dirname, join } from "node:path";
 import * as z from "zod";
 import { errorTail } from "../../../components/lib/util/run.ts";
 import { writeDurably } from "../../../toolchain/copies.ts";
-import { OWN } from "../../../toolchain/environment.ts";
+import { CHECKOUT_DATA_FOLDER } from "../../../toolchain/environment.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { parsed } from "../../hosts/readJson.ts";
+import { parseJsonOrUndefined } from "../../hosts/readJson.ts";
 import type { HostSession } from "../../hosts/session.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";
 import { hostsIn, recordedResources } from "./stackExport.ts";
@@ -29,12 +29,12 @@ export type Journal = z.infer<typeof Journal>;
 const SCRIPT_MS = 90_000;
 
 const fileOf = (environment: string): string =>
-  join(OWN, "drills", `${encodeURIComponent(environment)}.json`);
+  join(CHECKOUT_DATA_FOLDER, "drills", `${encodeURIComponent(environment)}.json`);
 
 export function readJournal(environment: string): Journal | undefined {
   const file = fileOf(environment);
   if (!statSync(file, { throwIfNoEntry: false })) return undefined;
-  const { data } = Journal.safeParse(parsed(readFileSync(file, "utf8")));
+  const { data } = Journal.safeParse(parseJsonOrUndefined(readFileSync(file, "utf8")));
   if (!data)
     throw new LabError(`${file} is damaged; remove it, then run npx lab recover ${environment}`);
   return data;

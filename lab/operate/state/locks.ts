@@ -2,7 +2,7 @@ import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import * as z from "zod";
 import { contentProblem, filesIn, locksFolder } from "../../../toolchain/fileBackend.ts";
-import { isRun, type Process } from "../../hosts/processes.ts";
+import { isPulumiCli, type Process } from "../../hosts/processes.ts";
 
 /** The content of a Pulumi lock file (see pkg/backend/diy/lock.go in Pulumi's source). */
 const Content = z.object({
@@ -58,7 +58,8 @@ function readLock(file: string): Lock | undefined {
  * Returns the running Pulumi process that holds a local lock. The process must have started before
  * the lock was taken, which rules out a reused process id.
  */
-export const holder = ({ owner, since }: Lock, all: readonly Process[]): Process | undefined =>
+export const lockHolder = ({ owner, since }: Lock, all: readonly Process[]): Process | undefined =>
   all.find(
-    (each) => each.pid === owner?.pid && isRun(each) && each.started <= since.getTime() + SLACK_MS,
+    (each) =>
+      each.pid === owner?.pid && isPulumiCli(each) && each.started <= since.getTime() + SLACK_MS,
   );

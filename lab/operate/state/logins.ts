@@ -1,6 +1,6 @@
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { parseHosts } from "../../../stacks/settings/config.ts";
-import { accessToOwn, type OwnHost, ownHost } from "../../../stacks/settings/hosts.ts";
+import { accessToOwnHost, type OwnHost, ownHost } from "../../../stacks/settings/hosts.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { readSettingsFile } from "./settingsFile.ts";
 
@@ -44,7 +44,7 @@ export function withLogins(environment: string, recorded: Hosts): Hosts {
     const last = recorded[host.name];
     if (last?.address !== host.ssh.address) continue;
     const identity = last.identity !== undefined && { identity: last.identity };
-    current.push([host.name, { ...accessToOwn(host), ...identity }]);
+    current.push([host.name, { ...accessToOwnHost(host), ...identity }]);
   }
   return { ...recorded, ...Object.fromEntries(current) };
 }

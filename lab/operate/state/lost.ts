@@ -6,7 +6,7 @@ import {
 } from "../../../toolchain/fileBackend.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { sh } from "../../hosts/shell.ts";
-import { goodCopies, idsIn, lookAtState, type StateFileCondition } from "./copies.ts";
+import { goodCopies, idsIn, inspectStateFile, type StateFileCondition } from "./copies.ts";
 import { labelledObjects } from "./labelled.ts";
 
 /**
@@ -29,7 +29,7 @@ export function refuseDamaged(
   backendUrl = process.env.PULUMI_BACKEND_URL ?? "",
 ): void {
   const backend = backendFolder(backendUrl);
-  const state = backend === undefined ? undefined : lookAtState(backend, environment);
+  const state = backend === undefined ? undefined : inspectStateFile(backend, environment);
   if (state?.kind !== "damaged") return;
   throw new LabError(
     `${stateProblem(environment, state, 0)}; to restore the state: npx lab recover ${environment}`,
@@ -45,7 +45,7 @@ export async function lostState(
   backend: string,
   environment: string,
 ): Promise<LostState | undefined> {
-  const state = lookAtState(backend, environment);
+  const state = inspectStateFile(backend, environment);
   if (state.kind === "good") return undefined;
   const { ids: existingIds, unseen } = await labelledObjects(environment);
   const copies = goodCopies(backend, environment);
@@ -113,7 +113,7 @@ export function checkoutFix(
 ): string | undefined {
   if (backend === CHECKOUT_BACKEND) return undefined;
   const variable = sh`PULUMI_BACKEND_URL=${CHECKOUT_URL}`;
-  if (lookAtState(CHECKOUT_BACKEND, environment).kind !== "missing") {
+  if (inspectStateFile(CHECKOUT_BACKEND, environment).kind !== "missing") {
     return `its state is in this checkout; to use that state, run export ${variable}`;
   }
   if (!goodCopies(CHECKOUT_BACKEND, environment).some((copy) => recordsAny(copy, objectIds)))

@@ -4,11 +4,17 @@ import { lastOutputs, probeImagesIn } from "../../../stacks/settings/lastOutputs
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { Outputs } from "../../verify/declared/outputs.ts";
-import { refused, secondState } from "./engineIdentity.ts";
+import { errorFromFinding, secondState } from "./engineIdentity.ts";
 import { requireSettings } from "./environments.ts";
 import { withLogins } from "./logins.ts";
 import { refuseDamaged } from "./lost.ts";
-import { exportOf, fileResources, NO_STACK, parseExport, type Resource } from "./stackExport.ts";
+import {
+  fileResources,
+  NO_STACK,
+  parseExport,
+  type Resource,
+  stackExportArguments,
+} from "./stackExport.ts";
 
 /**
  * Reads the stack outputs of an environment's previous update from the Pulumi state. The hosts in
@@ -59,14 +65,14 @@ async function exportedResources(
   environment: string,
   env: NodeJS.ProcessEnv,
 ): Promise<readonly Resource[]> {
-  const args = [...exportOf(environment), "--non-interactive"];
+  const args = [...stackExportArguments(environment), "--non-interactive"];
   const text = await run("pulumi", args, { cwd: PROJECT, env }).catch(async (error) => {
     refuseDamaged(environment, env.PULUMI_BACKEND_URL);
     const reason = errorTail(error, 3);
     if (!NO_STACK.test(reason))
       throw new LabError(`the state of environment ${environment} could not be read:\n${reason}`);
     const other = await secondState(environment, env);
-    if (other) throw refused(other);
+    if (other) throw errorFromFinding(other);
     requireSettings(environment);
     throw notUp(environment);
   });

@@ -1,6 +1,6 @@
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { parseHosts } from "../../../stacks/settings/config.ts";
-import { accessToOwn, ownHost } from "../../../stacks/settings/hosts.ts";
+import { accessToOwnHost, ownHost } from "../../../stacks/settings/hosts.ts";
 
 /** The remote hosts that the user lists in an environment's `hosts` setting. */
 export interface OwnHosts {
@@ -18,7 +18,7 @@ export function ownHosts(setting: string | undefined): OwnHosts {
   const unseen: string[] = [];
   for (const host of parseHosts(setting).filter(({ gone }) => !gone)) {
     try {
-      hosts[host.name] = accessToOwn(ownHost(host));
+      hosts[host.name] = accessToOwnHost(ownHost(host));
     } catch (error) {
       unseen.push(`${host.name}: ${(error as Error).message}`);
     }

@@ -1,10 +1,10 @@
 import { errorTail, run } from "../../../components/lib/util/run.ts";
-import { keepCopies } from "../../../toolchain/copies.ts";
+import { backUpStateFiles } from "../../../toolchain/copies.ts";
 import { stream } from "../../../toolchain/run.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { sh } from "../../hosts/shell.ts";
 import { backendUrl, isCloud, organizationFix, otherOrganizations } from "./backend.ts";
-import { prepareFor } from "./engineIdentity.ts";
+import { prepareForPulumiCommand } from "./engineIdentity.ts";
 import { retainGoneScripts } from "./goneScripts.ts";
 import { goneHosts } from "./logins.ts";
 import { adoptLogins } from "./recordedLogins.ts";
@@ -21,11 +21,11 @@ export async function pulumi(
   env: NodeJS.ProcessEnv = {},
 ): Promise<number> {
   refuseBrokenSettings(environment);
-  await prepareFor(args[0] ?? "", { stack: environment });
+  await prepareForPulumiCommand(args[0] ?? "", { stack: environment });
   await forgetGoneEngines(environment, { isConfirmed: true });
   const refreshes = args[0] === "refresh" || args.includes("--refresh");
   if (refreshes) await adoptLogins(environment, "refresh");
-  return pulumiAnywhere(
+  return pulumiOnAnyEngine(
     environment,
     args[0] === "up" && !refreshes ? [...args, "--exclude", MISSING_STEPS] : args,
     env,
@@ -51,7 +51,7 @@ export async function hasStack(environment: string): Promise<boolean> {
   );
 }
 
-export async function makeStack(environment: string): Promise<void> {
+export async function createPulumiStack(environment: string): Promise<void> {
   await refuseSecondTeamStack(environment);
   await run("pulumi", ["stack", "init", environment, "--no-select", "--non-interactive"]).catch(
     (error) => {
@@ -90,12 +90,12 @@ export const replace = async (environment: string, urns: readonly string[]): Pro
  * output is not a terminal, Pulumi prints up to four lines for each resource, so only the lines of
  * changed resources are shown.
  */
-export function pulumiAnywhere(
+export function pulumiOnAnyEngine(
   environment: string,
   [command = "", ...args]: readonly string[],
   env: NodeJS.ProcessEnv = {},
 ): Promise<number> {
-  keepCopies();
+  backUpStateFiles();
   const { isTTY } = process.stdout;
   const display = ["--suppress-outputs", ...(isTTY ? [] : ["--suppress-progress"])];
   const all = [command, "--yes", "--skip-preview", "--stack", environment, ...display, ...args];
@@ -129,15 +129,15 @@ export async function forgetGoneEngines(
   // "no" would not undo the edit.
   if (!isConfirmed)
     throw new LabError(`${what} must first be removed from the state; add --yes to confirm that`);
-  await forget(stack, urnsOf(lost));
+  await deleteFromState(stack, urnsOf(lost));
   console.error(`Removed ${what} from the state.`);
 }
 
 /**
  * Deletes resources and their dependents from the Pulumi state, without touching the real objects.
  */
-export async function forget(environment: string, urns: readonly string[]): Promise<void> {
-  keepCopies();
+export async function deleteFromState(environment: string, urns: readonly string[]): Promise<void> {
+  backUpStateFiles();
   for (const urn of urns) {
     // The resource may already have been deleted as a dependent of an earlier URN, and
     // `pulumi state delete` fails on an unknown URN.

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { dialLimits } from "../../../components/host-script/dialLimits.ts";
 import { sshOptions } from "../../../components/host-script/sshOptions.ts";
-import { accessToOwn, type OwnHost } from "../../../stacks/settings/hosts.ts";
+import { accessToOwnHost, type OwnHost } from "../../../stacks/settings/hosts.ts";
 import { editState } from "./editState.ts";
 import { hostsOfSettings } from "./logins.ts";
 import { nameOf, SIGNATURE } from "./stackExport.ts";
@@ -65,7 +65,7 @@ function engineLogin(own: OwnHost, { host }: Values): Values {
   if (typeof host !== "string" || !host.includes(`@${address}:`)) return {};
   return {
     host: `ssh://${encodeURI(user)}@${address}:${port}`,
-    sshOpts: JSON.stringify(sshOptions(accessToOwn(own))),
+    sshOpts: JSON.stringify(sshOptions(accessToOwnHost(own))),
   };
 }
 

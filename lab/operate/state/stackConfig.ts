@@ -6,7 +6,7 @@ const Values = z.record(z.string(), z.object({ value: z.string().optional() }));
 /**
  * Returns the `pulumi` arguments that print a stack's settings as JSON, without decrypting secrets.
  */
-export const configOf = (environment: string): string[] => [
+export const stackConfigArguments = (environment: string): string[] => [
   "config",
   "--json",
   "--stack",

@@ -44,7 +44,7 @@ const Exported = z.object({
  * True if a provider has created the resource. False for components and Pulumi's built-in
  * resources.
  */
-export const isMade = ({ id, type }: Pick<Resource, "id" | "type">): boolean =>
+export const isCreatedByProvider = ({ id, type }: Pick<Resource, "id" | "type">): boolean =>
   id !== undefined && !type.startsWith("pulumi:");
 
 export const urnsOf = (resources: readonly Pick<Resource, "urn">[]): string[] =>
@@ -74,7 +74,7 @@ export interface Deployment {
 }
 
 /** Returns the `pulumi` arguments that print a stack's state, without decrypting secrets. */
-export const exportOf = (environment: string): string[] => [
+export const stackExportArguments = (environment: string): string[] => [
   "stack",
   "export",
   "--stack",
@@ -99,7 +99,7 @@ export function parseExport(printed: unknown): Deployment | undefined {
 
 /** Reads a stack's state with `pulumi stack export`, from the backend that this process uses. */
 export async function readExport(environment: string): Promise<Deployment> {
-  const text = await run("pulumi", [...exportOf(environment), "--non-interactive"]);
+  const text = await run("pulumi", [...stackExportArguments(environment), "--non-interactive"]);
   return (
     parseExport(JSON.parse(text)) ?? { resources: [], pending: [], secretsProvider: undefined }
   );

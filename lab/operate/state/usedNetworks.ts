@@ -1,11 +1,11 @@
 import { hostId } from "../../../components/lib/util/nodeId.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { ifSeen } from "../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { operands, runOn, sh } from "../../hosts/shell.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { contextOf } from "../../verify/findings/context.ts";
-import { undeclaredOn } from "../../verify/findings/undeclared.ts";
+import { undeclaredAttachmentsOn } from "../../verify/findings/undeclared.ts";
 import { readOutputs } from "./outputs.ts";
 
 /**
@@ -26,7 +26,7 @@ export async function refuseUsedNetworks(environment: string): Promise<void> {
     (host) => !isPracticeNode(outputs, host),
   );
   const found = await Promise.all(
-    hosts.map((host) => ifSeen(foreignContainers(environment, outputs, host))),
+    hosts.map((host) => ignoreProbeError(foreignContainers(environment, outputs, host))),
   );
   const lines = found.flatMap((each) => each ?? []);
   if (lines.length === 0) return;
@@ -53,7 +53,7 @@ async function foreignContainers(
   { topology }: Outputs,
   host: ObservedHost,
 ): Promise<string[]> {
-  const undeclared = await undeclaredOn(environment, topology, host);
+  const undeclared = await undeclaredAttachmentsOn(environment, topology, host);
   return undeclared
     .filter(({ isForeign }) => isForeign)
     .map(({ container, network }) => {

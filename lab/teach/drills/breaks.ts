@@ -1,9 +1,9 @@
 import { withoutPrefix } from "../../../components/lib/cidr.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { type ShellWords, sh as shell } from "../../hosts/shell.ts";
-import { markOf } from "../../verify/declared/ours.ts";
+import { environmentOwnerMark } from "../../verify/declared/ours.ts";
 import type { EnvironmentContext } from "../../verify/findings/context.ts";
-import { type OwnedObject, owned } from "./objects.ts";
+import { inspectOwnedObject, type OwnedObject } from "./objects.ts";
 
 /**
  * The two shell scripts of a drill: `apply` injects a fault on a host, and `undo` removes the
@@ -41,7 +41,7 @@ const faultIn =
     plan: (object: OwnedObject) => readonly [apply: string, undo: string],
   ): FaultPlanner =>
   async (context) => {
-    const object = await owned(context, base);
+    const object = await inspectOwnedObject(context, base);
     const [apply, undo] = plan(object);
     const objectExists = sh`${object.isThere} && has_link ${object.device.name} ${object.enter}`;
     return {
@@ -55,10 +55,10 @@ const faultIn =
  * Plans a fault that needs details of a second object, such as its address. Looks up the object
  * named `base` and passes that object to `plan`.
  */
-export const using =
+export const withOtherObject =
   (base: string, plan: (other: OwnedObject) => FaultPlanner): FaultPlanner =>
   async (context) =>
-    plan(await owned(context, base))(context);
+    plan(await inspectOwnedObject(context, base))(context);
 
 export const addressOf = ({ device }: OwnedObject): string =>
   withoutPrefix(device.addresses[0] ?? "");
@@ -80,16 +80,16 @@ const setLink = (
 
 export const loopbackDown = (base: string): FaultPlanner =>
   faultIn(base, ({ enter }) => setLink(enter, "lo", "down", "up"));
-export const down = (base: string): FaultPlanner =>
+export const ownInterfaceDown = (base: string): FaultPlanner =>
   faultIn(base, ({ enter, device }) => setLink(enter, device.name, "down", "up"));
-export const cableDown = (base: string): FaultPlanner =>
+export const hostVethDown = (base: string): FaultPlanner =>
   faultIn(base, ({ peer }) => setLink([], peer?.name, "down", "up"));
 
 /**
  * Plans a fault that detaches the host's end of a container's veth pair from its bridge. If
  * `bridge` is given, the veth is attached to that bridge instead.
  */
-export const unplugged = (base: string, bridge?: string): FaultPlanner =>
+export const detachedFromBridge = (base: string, bridge?: string): FaultPlanner =>
   faultIn(base, ({ peer }) =>
     setLink([], peer?.name, bridge ? `master ${bridge}` : "nomaster", `master ${peer?.master}`),
   );
@@ -124,10 +124,13 @@ export const readdressed = (base: string, prefix?: number): FaultPlanner =>
  * the duration of the drill, so that packets for the network's subnet do not leave the host by the
  * default route.
  */
-export const unrouted =
+export const withUnreachableRoute =
   (base: string, plan: (base: string) => FaultPlanner): FaultPlanner =>
   async (context) => {
-    const [{ subnet }, change] = await Promise.all([owned(context, base), plan(base)(context)]);
+    const [{ subnet }, change] = await Promise.all([
+      inspectOwnedObject(context, base),
+      plan(base)(context),
+    ]);
     const route = sh`unreachable ${subnet} metric 65535`;
     return {
       ...change,
@@ -147,7 +150,7 @@ export const noDefaultRoute = (base: string): FaultPlanner =>
  * The MAC address is from the range reserved for documentation (RFC 7042).
  */
 export const wrongNeighbour = (base: string, other: string): FaultPlanner =>
-  using(other, (far) =>
+  withOtherObject(other, (far) =>
     faultIn(base, ({ enter, device }) => [
       sh`${enter} ip neigh replace ${addressOf(far)} dev ${device.name} lladdr 00:00:5e:00:53:01 nud permanent`,
       sh`${enter} ip neigh flush to ${addressOf(far)} nud permanent`,
@@ -188,13 +191,13 @@ export const paused = (base: string): FaultPlanner =>
  * returns the rule as `TABLE CHAIN MATCH...`. The rule must match only the environment's own
  * packets.
  */
-export const rule =
+export const insertedFirewallRule =
   (
     base: string,
     text: (object: OwnedObject, context: EnvironmentContext) => string,
   ): FaultPlanner =>
   async (context) => {
-    const object = await owned(context, base);
+    const object = await inspectOwnedObject(context, base);
     const [table, ...words] = text(object, context).split(" ");
     // The rule gets no identifying iptables comment, because a comment would give away the drill's
     // solution. Deleting the rule by its text is still safe: the lab worked before the drill, so no
@@ -212,9 +215,9 @@ export const rule =
 export const memberStopped =
   (base: string): FaultPlanner =>
   async (context) => {
-    const { on } = (await owned(context, base)).host;
+    const { on } = (await inspectOwnedObject(context, base)).host;
     const unit = `dockernet-etcd-${on}.service`;
-    const isOurs = sh`grep -Fqsx ${`# Owner: ${markOf(context.environment)}`} ${`/etc/systemd/system/${unit}`}`;
+    const isOurs = sh`grep -Fqsx ${`# Owner: ${environmentOwnerMark(context.environment)}`} ${`/etc/systemd/system/${unit}`}`;
     const ifOurs = (command: string) => `if ${isOurs}; then ${command}; fi`;
     return {
       on,

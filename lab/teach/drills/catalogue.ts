@@ -3,22 +3,22 @@ import { PORTS } from "../../../components/lib/util/ports.ts";
 import type { EnvironmentContext } from "../../verify/findings/context.ts";
 import {
   addressOf,
-  cableDown,
-  down,
+  detachedFromBridge,
   extraInterface,
   type FaultPlanner,
+  hostVethDown,
+  insertedFirewallRule,
   loopbackDown,
   memberStopped,
   nameAdded,
   nameRemoved,
   noDefaultRoute,
+  ownInterfaceDown,
   paused,
   readdressed,
-  rule,
   tunnelUnplugged,
-  unplugged,
-  unrouted,
-  using,
+  withOtherObject,
+  withUnreachableRoute,
   wrongNeighbour,
 } from "./breaks.ts";
 import { nodeNamed } from "./objects.ts";
@@ -68,7 +68,7 @@ const BY_LAB: Readonly<Record<string, Readonly<Record<string, Omit<Drill, "name"
     },
     carrier: {
       level: 1,
-      breaks: down("test2"),
+      breaks: ownInterfaceDown("test2"),
       symptom: "test1 does not reach test2, although nothing in test1 has changed.",
       shows: { at: "test1", check: "3.5-ping-1", finding: "interface-down" },
       hints: ["ip link in test1 says NO-CARRIER.", "A veth pair has two ends."],
@@ -113,7 +113,7 @@ const BY_LAB: Readonly<Record<string, Readonly<Record<string, Omit<Drill, "name"
   bridge: {
     alone: {
       level: 1,
-      breaks: cableDown("test5"),
+      breaks: hostVethDown("test5"),
       symptom: "test5 reaches nothing.",
       shows: { at: "test5", check: "4.2-reach", finding: "interface-down" },
       hints: [
@@ -124,7 +124,7 @@ const BY_LAB: Readonly<Record<string, Readonly<Record<string, Omit<Drill, "name"
     },
     deaf: {
       level: 2,
-      breaks: unplugged("test6"),
+      breaks: detachedFromBridge("test6"),
       symptom: "Nobody reaches test6, although its eth0 is up.",
       shows: { at: "test6", check: "4.2-reach", finding: "cable-unplugged" },
       hints: [
@@ -136,7 +136,9 @@ const BY_LAB: Readonly<Record<string, Readonly<Record<string, Omit<Drill, "name"
     },
     stranger: {
       level: 3,
-      breaks: using("bridge-net", ({ device }) => unplugged("test6", device.name)),
+      breaks: withOtherObject("bridge-net", ({ device }) =>
+        detachedFromBridge("test6", device.name),
+      ),
       symptom: "test6 hears the broadcasts of peer5, but not those of test5.",
       shows: { at: "test6", check: "4.2-reach", finding: "cable-elsewhere" },
       hints: [
@@ -147,7 +149,7 @@ const BY_LAB: Readonly<Record<string, Readonly<Record<string, Omit<Drill, "name"
     },
     blackout: {
       level: 1,
-      breaks: unrouted("bridge-net", down),
+      breaks: withUnreachableRoute("bridge-net", ownInterfaceDown),
       symptom: "peer5 and peer6 reach nothing; test5 and test6 are fine.",
       shows: { at: "peer5", check: "4.3-ping-peer5", finding: "interface-down" },
       hints: ["What do the two have in common?", "List the host's bridges with their states."],
@@ -156,7 +158,7 @@ const BY_LAB: Readonly<Record<string, Readonly<Record<string, Omit<Drill, "name"
     },
     island: {
       level: 2,
-      breaks: unrouted("bridge-net", readdressed),
+      breaks: withUnreachableRoute("bridge-net", readdressed),
       symptom: "peer5 reaches peer6, and neither reaches the outside host.",
       shows: { at: "peer5", check: "4.3-ping-peer5", finding: "address-missing" },
       hints: [
@@ -177,7 +179,10 @@ const BY_LAB: Readonly<Record<string, Readonly<Record<string, Omit<Drill, "name"
     },
     "one-way": {
       level: 3,
-      breaks: rule("bridge-net", ({ subnet }) => `nat POSTROUTING -s ${subnet} -j RETURN`),
+      breaks: insertedFirewallRule(
+        "bridge-net",
+        ({ subnet }) => `nat POSTROUTING -s ${subnet} -j RETURN`,
+      ),
       symptom: "Pings from peer5 arrive at the outside host, and no reply comes.",
       shows: { at: "peer5", check: "4.3-ping-peer5", finding: "firewall-rule" },
       hints: [
@@ -189,7 +194,7 @@ const BY_LAB: Readonly<Record<string, Readonly<Record<string, Omit<Drill, "name"
     },
     leak: {
       level: 3,
-      breaks: rule(
+      breaks: insertedFirewallRule(
         "bridge-net",
         ({ subnet }) => `filter DOCKER-USER -p icmp -m conntrack --ctorigdst ${subnet} -j ACCEPT`,
       ),
@@ -221,7 +226,7 @@ const BY_LAB: Readonly<Record<string, Readonly<Record<string, Omit<Drill, "name"
     },
     refused: {
       level: 2,
-      breaks: rule(
+      breaks: insertedFirewallRule(
         "peer7",
         (peer7) => `filter DOCKER-USER -d ${addressOf(peer7)} -p tcp --dport 3306 -j REJECT`,
       ),
@@ -245,7 +250,7 @@ const BY_LAB: Readonly<Record<string, Readonly<Record<string, Omit<Drill, "name"
     },
     invisible: {
       level: 2,
-      breaks: rule(
+      breaks: insertedFirewallRule(
         "web-unpublished",
         (web) => `filter OUTPUT -d ${addressOf(web)} -p icmp -j DROP`,
       ),
@@ -259,7 +264,7 @@ const BY_LAB: Readonly<Record<string, Readonly<Record<string, Omit<Drill, "name"
     },
     "dead-end": {
       level: 2,
-      breaks: unplugged("web"),
+      breaks: detachedFromBridge("web"),
       symptom: "The published port of web accepts connections, but no page comes.",
       shows: { at: "web", check: "6.2-http", finding: "cable-unplugged" },
       hints: [
@@ -284,7 +289,7 @@ const BY_LAB: Readonly<Record<string, Readonly<Record<string, Omit<Drill, "name"
     },
     closed: {
       level: 2,
-      breaks: rule(
+      breaks: insertedFirewallRule(
         "test11",
         (_, context) => `filter INPUT -i lo -p tcp --dport ${portOf(context, "test11")} -j REJECT`,
       ),
@@ -339,7 +344,7 @@ const BY_LAB: Readonly<Record<string, Readonly<Record<string, Omit<Drill, "name"
     },
     wall: {
       level: 2,
-      breaks: rule(
+      breaks: insertedFirewallRule(
         "test13",
         (_, context) =>
           `filter INPUT -s ${hostAddressOf(context, "test12")} -p udp --dport ${PORTS.vxlan} -j DROP`,

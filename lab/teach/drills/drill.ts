@@ -2,9 +2,9 @@ import { readScript } from "../../../components/host-script/scriptText.ts";
 import { hostId } from "../../../components/lib/util/nodeId.ts";
 import { errorTail } from "../../../components/lib/util/run.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { distinct, type Finding } from "../../hosts/finding.ts";
+import { distinctFindings, type Finding } from "../../hosts/finding.ts";
 import { beginJournal, refuseRunning, runLocked, undoDrill } from "../../operate/state/journal.ts";
-import { select } from "../../verify/checks/select.ts";
+import { selectChecks } from "../../verify/checks/select.ts";
 import { type CheckResult, verify } from "../../verify/checks/verify.ts";
 import { type EnvironmentContext, environmentHost } from "../../verify/findings/context.ts";
 import { causesOf } from "../../verify/findings/failedCheck.ts";
@@ -21,7 +21,7 @@ export const drillsOf = ({ outputs }: EnvironmentContext): Drill[] =>
 /**
  * Returns a drill's apply and undo scripts, ready to run, with the functions of undo.sh prepended.
  */
-export async function changeOf(
+export async function faultScriptsOf(
   context: EnvironmentContext,
   { breaks }: Pick<Drill, "breaks">,
 ): Promise<FaultScripts> {
@@ -33,7 +33,7 @@ export async function changeOf(
  * Starts a drill by injecting its fault into a healthy lab. If the fault does not make the expected
  * check fail, undoes the fault and throws.
  */
-export async function start(
+export async function injectDrillFault(
   context: EnvironmentContext,
   drill: Drill,
   onOwnHosts: boolean,
@@ -41,10 +41,10 @@ export async function start(
   const { environment } = context;
   const { name, lab, symptom, shows } = drill;
   refuseRunning(environment);
-  const { on, apply, undo } = await changeOf(context, drill);
+  const { on, apply, undo } = await faultScriptsOf(context, drill);
   if (isUsersHost(context, on) && !onOwnHosts)
     throw new LabError(`this drill changes your host ${on}; allow that with --yes-on-my-hosts`);
-  if ((await failing(context, lab)).length > 0)
+  if ((await runAndListFailedChecks(context, lab)).length > 0)
     throw new LabError(`the lab ${lab} is already broken; run npx lab recover ${environment}`);
   beginJournal(environment, {
     drill: name,
@@ -56,7 +56,7 @@ export async function start(
   });
   try {
     await runLocked(environmentHost(context, on).session, apply);
-    if ((await failing(context, shows.check)).length === 0)
+    if ((await runAndListFailedChecks(context, shows.check)).length === 0)
       throw new Error("the drill's fault has no effect on this host");
   } catch (error) {
     await undoDrill(environment);
@@ -73,18 +73,21 @@ function isUsersHost({ outputs }: EnvironmentContext, on: string | undefined): b
  * Runs the checks that `which` selects, by lab name or check id, and returns the results of the
  * failed checks.
  */
-export const failing = async (
+export const runAndListFailedChecks = async (
   { outputs }: EnvironmentContext,
   which: string,
 ): Promise<CheckResult[]> =>
-  (await verify({ ...outputs, checks: select(outputs.checks, [which]) })).filter(
+  (await verify({ ...outputs, checks: selectChecks(outputs.checks, [which]) })).filter(
     ({ passed }) => !passed,
   );
 
 /** Diagnoses the check that a drill breaks, and returns the findings that explain the failure. */
-export async function causes(context: EnvironmentContext, { shows }: Drill): Promise<Finding[]> {
+export async function diagnoseDrill(
+  context: EnvironmentContext,
+  { shows }: Drill,
+): Promise<Finding[]> {
   const found = await Promise.all(
-    select(context.outputs.checks, [shows.check]).map((check) => causesOf(context, check)),
+    selectChecks(context.outputs.checks, [shows.check]).map((check) => causesOf(context, check)),
   );
-  return distinct(found.flat()).filter(({ level }) => level === "problem");
+  return distinctFindings(found.flat()).filter(({ level }) => level === "problem");
 }

@@ -10,13 +10,17 @@ import {
 } from "../../hosts/netnsExec.ts";
 import { observe } from "../../hosts/observe.ts";
 import { netnsExecOfOverlay } from "../../hosts/overlayFacts.ts";
-import { networkOf, running } from "../../hosts/required.ts";
+import { requireNetwork, requireRunningContainer } from "../../hosts/required.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
-import { environmentOf, markOf, type OwnerMarks } from "../../verify/declared/ours.ts";
 import {
+  environmentOf,
+  environmentOwnerMark,
+  type OwnerMarks,
+} from "../../verify/declared/ours.ts";
+import {
+  candidateObjectNames,
   type EnvironmentContext,
   environmentHost,
-  namesOf,
 } from "../../verify/findings/context.ts";
 
 /**
@@ -53,7 +57,7 @@ export interface OwnedObject {
  */
 export function nodeNamed(context: EnvironmentContext, base: string): TopologyNode {
   const node = context.outputs.topology.nodes.find(({ name }) =>
-    namesOf(context, base).includes(name),
+    candidateObjectNames(context, base).includes(name),
   );
   if (!node) throw new LabError(`environment ${context.environment} has no ${base}`);
   return node;
@@ -63,7 +67,10 @@ export function nodeNamed(context: EnvironmentContext, base: string): TopologyNo
  * Inspects the container, namespace or network that the tutorial calls `base`. Throws if the object
  * does not carry the environment's owner mark.
  */
-export async function owned(context: EnvironmentContext, base: string): Promise<OwnedObject> {
+export async function inspectOwnedObject(
+  context: EnvironmentContext,
+  base: string,
+): Promise<OwnedObject> {
   const { id, kind, name } = nodeNamed(context, base);
   const host = environmentHost(context, hostOf(id));
   const { session } = host;
@@ -87,11 +94,11 @@ export async function owned(context: EnvironmentContext, base: string): Promise<
       .then((all) => [all[0], all.find((each) => each.kind === "veth")]);
     return requireOwned({ mark: loopback?.alias ?? "" }, end, {
       enter: netnsExec(name),
-      isThere: ["has_namespace", name, markOf(context.environment)],
+      isThere: ["has_namespace", name, environmentOwnerMark(context.environment)],
     });
   }
   if (kind === "network") {
-    const network = await networkOf(session, name);
+    const network = await requireNetwork(session, name);
     const enter = await netnsExecOfOverlay(session, network.id);
     const device = (await interfacesOf(session, enter)).find((each) =>
       enter ? each.kind === "vxlan" : each.name === network.bridge,
@@ -105,7 +112,7 @@ export async function owned(context: EnvironmentContext, base: string): Promise<
       subnet: network.subnets[0],
     });
   }
-  const container = await running(session, name);
+  const container = await requireRunningContainer(session, name);
   if (session.local && !netnsExecOfContainer(session, container))
     throw new LabError("drills need a Docker engine that runs directly on this machine");
   const [[cable], [loopback]] = await Promise.all([

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { escapeUTF8 } from "entities/escape";
-import { type Model, ofLabs } from "../picture/model.ts";
+import { filterModelToLabs, type Model } from "../picture/model.ts";
 import { drawSvg } from "../picture/svg.ts";
 import type { PageData } from "./browser/view.ts";
 
@@ -28,7 +28,7 @@ export async function drawPage(
     played,
     paths,
     labs: Object.fromEntries(
-      labs.map((lab) => [lab, ofLabs(model, [lab]).nodes.map(({ id }) => id)]),
+      labs.map((lab) => [lab, filterModelToLabs(model, [lab]).nodes.map(({ id }) => id)]),
     ),
   };
   const pictureStyles = [...picture.matchAll(/<style>([^<]*)<\/style>/g)].map(

@@ -15,7 +15,7 @@ import { linkId, type ModelCheck } from "./model.ts";
  * Converts check results for the diagram. Each result gets the ids of the nodes that the check
  * tests, and of the links on the path between those nodes.
  */
-export function withMarks(
+export function toModelChecks(
   environment: string,
   topology: Topology,
   results: readonly CheckResult[],

@@ -1,8 +1,8 @@
 import { escapeUTF8 as html } from "entities/escape";
 import { COLOURS, linkLook, NODE_LOOKS } from "./looks.ts";
 import type { Model, ModelLink, ModelNode, State } from "./model.ts";
-import { type Frame, placesOf, routesOf } from "./places.ts";
-import { alongLink, wordsOf } from "./words.ts";
+import { type Frame, pictureLayoutOf, routesOf } from "./places.ts";
+import { linkLabelOf, nodeLabelOf } from "./words.ts";
 
 /** Graphviz attributes by name. Each value is either plain text or an HTML-like label. */
 type Attributes = Readonly<Record<string, string | { readonly html: string }>>;
@@ -20,7 +20,7 @@ const LINE_COLOURS: Readonly<Record<State, keyof typeof COLOURS>> = {
  * Renders the topology model in Graphviz's DOT language (https://graphviz.org/doc/info/lang.html).
  */
 export function drawDot(model: Model): string {
-  const { paper, endOf, alone } = placesOf(model);
+  const { paper, endOf, alone } = pictureLayoutOf(model);
   const drawNode = (node: ModelNode) => `${quoted(node.id)} ${list(nodeAttributes(node, model))}`;
   const drawFrame = ({ host, nodes, frames }: Frame): string[] => {
     // Graphviz stacks unconnected nodes from the bottom up, so reverse the nodes to show them in
@@ -76,7 +76,7 @@ const head = ({ environment, generatedAt }: Model) => ({
 });
 
 function nodeAttributes(node: ModelNode, model: Model): Attributes {
-  const { name, lines } = wordsOf(node, model);
+  const { name, lines } = nodeLabelOf(node, model);
   const label = [`<B>${html(name)}</B>`, ...lines.map(html)]
     .map((line) => `${line}<BR ALIGN="LEFT"/>`)
     .join("");
@@ -101,7 +101,7 @@ const frameAttributes = (host: ModelNode): Attributes => ({
 
 function linkAttributes(link: ModelLink): Attributes {
   const { dot } = linkLook(link.kind);
-  const label = alongLink(link);
+  const label = linkLabelOf(link);
   return {
     ...idAndClasses(link),
     ...dot,

@@ -1,10 +1,19 @@
-import { type Container, hasCompleted, hasJoined, statusOf } from "../../hosts/containers.ts";
+import {
+  type Container,
+  hasCompleted,
+  sharesContainerNetwork,
+  statusOf,
+} from "../../hosts/containers.ts";
 import { clusterStore } from "../../hosts/engineInfo.ts";
 import { etcdMember } from "../../hosts/etcd.ts";
-import { isolationOf, masquerade, publishing } from "../../hosts/firewall/needed.ts";
-import { type Interface, isOnParent, isUp } from "../../hosts/interfaces.ts";
+import {
+  dnatRulesOfPort,
+  isolationRulesOfBridge,
+  masqueradeRuleOf,
+} from "../../hosts/firewall/needed.ts";
+import { type Interface, isUp, usesParentInterface } from "../../hosts/interfaces.ts";
 import { hasAddress, observe } from "../../hosts/observe.ts";
-import { ifSeen } from "../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../hosts/probeError.ts";
 import { defaultRoute } from "../../hosts/routes.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { interfacesBySysfs } from "../../hosts/sysfs.ts";
@@ -37,17 +46,17 @@ const withoutEmpty = (
   return result;
 };
 
-export const canBeSeen = async (host: ObservedHost): Promise<boolean> =>
+export const canInspectHost = async (host: ObservedHost): Promise<boolean> =>
   (await hostFaults(host)).length === 0;
 
-export const seeNode = async (placed: NodeOnHost): Promise<LiveObservation> =>
-  (await ifSeen(observedNode(placed))) ?? UNKNOWN;
+export const inspectModelNode = async (placed: NodeOnHost): Promise<LiveObservation> =>
+  (await ignoreProbeError(observedNode(placed))) ?? UNKNOWN;
 
-export const seeLink = async (
+export const inspectModelLink = async (
   link: ModelLink,
   from: NodeOnHost,
   to: NodeOnHost,
-): Promise<LiveObservation> => (await ifSeen(observedLink(link, from, to))) ?? UNKNOWN;
+): Promise<LiveObservation> => (await ignoreProbeError(observedLink(link, from, to))) ?? UNKNOWN;
 
 async function observedNode({ node, host }: NodeOnHost): Promise<LiveObservation> {
   const { kind, name, facts } = node;
@@ -112,8 +121,8 @@ async function networkFacts(
     mac: interfaces.find((each) => each.name === bridge)?.link.mac,
     vni: overlay && String(overlay.vni),
     mtu: overlay && String(overlay.mtu),
-    nat: firewall && masquerade(firewall, subnets[0] ?? "")?.text,
-    isolation: firewall && bridge && isolationOf(firewall, bridge)[0]?.text,
+    nat: firewall && masqueradeRuleOf(firewall, subnets[0] ?? "")?.text,
+    isolation: firewall && bridge && isolationRulesOfBridge(firewall, bridge)[0]?.text,
     fdb: overlay?.fdb.map(({ mac, host }) => `${mac} behind ${host}`).join(", "),
   });
 }
@@ -127,7 +136,7 @@ async function inspectPort(
     .filter(({ running }) => running)
     .flatMap((each) => each.published.filter((port) => port.startsWith(`${name}->`)));
   const rules = published.length > 0 ? await firewall() : undefined;
-  const nat = rules && publishing(rules, facts.port ?? "")[0]?.text;
+  const nat = rules && dnatRulesOfPort(rules, facts.port ?? "")[0]?.text;
   return {
     state: stateOf(published.length > 0),
     live: withoutEmpty({ published: published.join(", "), nat }),
@@ -143,7 +152,7 @@ async function observedLink(
   const { host: far } = to;
   if (!host || !far || (await isCompletedTask(from))) return UNKNOWN;
   const { kind, facts } = link;
-  if (isOnParent(kind)) return inspectParentLink(host, link, from.node, to.node.name);
+  if (usesParentInterface(kind)) return inspectParentLink(host, link, from.node, to.node.name);
   if (kind === "veth")
     return to.node.kind === "network"
       ? inspectContainerVeth(host, link, from.node.name, to.node.name)
@@ -172,7 +181,7 @@ async function observedLink(
       live: {},
     };
   if (kind === "shares" && to.node.kind === "container") {
-    return hasJoined(container) ? { state: stateOf(running), live: {} } : MISSING;
+    return sharesContainerNetwork(container) ? { state: stateOf(running), live: {} } : MISSING;
   }
   const networkName = kind === "shares" ? "host" : to.node.name;
   const attached = kind === "link" || networkName in addresses;
@@ -189,7 +198,8 @@ async function containerInterfaces(
   container: Container,
 ): Promise<readonly Interface[]> {
   return (
-    (await ifSeen(observe(session).inside(container))) ?? interfacesBySysfs(session, container.name)
+    (await ignoreProbeError(observe(session).inside(container))) ??
+    interfacesBySysfs(session, container.name)
   );
 }
 

@@ -2,16 +2,22 @@ import { hostOf, nodeId } from "../../../components/lib/util/nodeId.ts";
 import { node } from "../../../stacks/topology/parts.ts";
 import type { Topology, TopologyLink } from "../../../stacks/topology/topology.ts";
 import { observe } from "../../hosts/observe.ts";
-import { ifSeen } from "../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { readJournal } from "../../operate/state/journal.ts";
 import { verify } from "../../verify/checks/verify.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { contextOf } from "../../verify/findings/context.ts";
-import { unexpectedOn } from "../../verify/findings/presence.ts";
-import { undeclaredOn } from "../../verify/findings/undeclared.ts";
-import { withMarks } from "./checkMarks.ts";
-import { canBeSeen, type LiveObservation, type NodeOnHost, seeLink, seeNode } from "./live.ts";
+import { unexpectedObjectsOn } from "../../verify/findings/presence.ts";
+import { undeclaredAttachmentsOn } from "../../verify/findings/undeclared.ts";
+import { toModelChecks } from "./checkMarks.ts";
+import {
+  canInspectHost,
+  inspectModelLink,
+  inspectModelNode,
+  type LiveObservation,
+  type NodeOnHost,
+} from "./live.ts";
 import { linkId, type Model, type ModelCheck, offlineModel } from "./model.ts";
 
 /**
@@ -23,7 +29,7 @@ export async function liveModel(environment: string, outputs: Outputs): Promise<
   const generatedAt = new Date().toISOString().replace(/\.\d+/, "");
   const { here, hosts } = contextOf(environment, outputs);
   const reached = (
-    await Promise.all(hosts.map(async (host) => ((await canBeSeen(host)) ? [host] : [])))
+    await Promise.all(hosts.map(async (host) => ((await canInspectHost(host)) ? [host] : [])))
   ).flat();
   const own = await withUnexpected(environment, topology, reached);
   const fullModel = offlineModel(
@@ -39,12 +45,14 @@ export async function liveModel(environment: string, outputs: Outputs): Promise<
   );
   const placeOf = (id: string) => places.get(id) as NodeOnHost;
   const [nodes, links] = await Promise.all([
-    Promise.all(fullModel.nodes.map(({ id }) => seeNode(placeOf(id)))),
-    Promise.all(fullModel.links.map((link) => seeLink(link, placeOf(link.from), placeOf(link.to)))),
+    Promise.all(fullModel.nodes.map(({ id }) => inspectModelNode(placeOf(id)))),
+    Promise.all(
+      fullModel.links.map((link) => inspectModelLink(link, placeOf(link.from), placeOf(link.to))),
+    ),
   ]);
   // Run the checks only after the hosts have been inspected. Checks send packets and briefly run a
   // container, which would otherwise show up in the diagram.
-  const checks = withMarks(environment, topology, await verify(outputs));
+  const checks = toModelChecks(environment, topology, await verify(outputs));
   const declaredIds = idsOf(topology);
   const ownIds = idsOf(own);
   const failures = checks.filter(({ passed }) => !passed);
@@ -93,7 +101,8 @@ async function withUnexpected(
   const nodes = [...topology.nodes];
   const links = [...topology.links];
   for (const host of hosts) {
-    const unexpected = (await ifSeen(unexpectedOn(environment, topology, host))) ?? [];
+    const unexpected =
+      (await ignoreProbeError(unexpectedObjectsOn(environment, topology, host))) ?? [];
     nodes.push(...unexpected);
     const containers = await observe(host.session).containers();
     for (const { id: from, name } of unexpected.filter(({ kind }) => kind === "container")) {
@@ -124,7 +133,8 @@ async function withUndeclared(
   const nodes = new Map(own.nodes.map((each) => [each.id, each]));
   const links = [...own.links];
   for (const host of hosts) {
-    const undeclared = (await ifSeen(undeclaredOn(environment, declared, host))) ?? [];
+    const undeclared =
+      (await ignoreProbeError(undeclaredAttachmentsOn(environment, declared, host))) ?? [];
     for (const { container, network } of undeclared) {
       const from = node("container", container, host.on, {});
       const to = node("network", network, host.on, {});

@@ -1,10 +1,15 @@
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
-import { ifSeen } from "../../hosts/probeError.ts";
-import { endAt, isAstray, type PathEndpoint, traceBetween } from "../../network/trace/ends.ts";
+import { ignoreProbeError } from "../../hosts/probeError.ts";
+import {
+  isMisrouted,
+  type PathEndpoint,
+  pathEndpointOf,
+  traceBetween,
+} from "../../network/trace/ends.ts";
 import { certainDrop } from "../../network/trace/firewall.ts";
 import type { NamespaceGraph } from "../../network/trace/namespaceGraph.ts";
-import { objectOf } from "../../network/trace/objects.ts";
-import { endingOf, nameOf } from "../../network/trace/path.ts";
+import { nodeIdOfHop } from "../../network/trace/objects.ts";
+import { describePathEnding, interfacePhrase } from "../../network/trace/path.ts";
 import type { EnvironmentContext } from "../../verify/findings/context.ts";
 import { environmentNamespaceGraph } from "../../verify/findings/inventory.ts";
 import type { LivePath, LivePaths, Model } from "./model.ts";
@@ -20,13 +25,17 @@ export async function livePaths(context: EnvironmentContext, { nodes }: Model): 
   const wanted = nodes.filter(
     ({ id, kind }) => ["host", "container", "namespace"].includes(kind) && isUp(hostOf(id)),
   );
-  const found = await Promise.all(wanted.map(({ id }) => ifSeen(endAt(graph, id))));
+  const found = await Promise.all(
+    wanted.map(({ id }) => ignoreProbeError(pathEndpointOf(graph, id))),
+  );
   const ends = found.flatMap((end) => (end?.netns.inode === undefined ? [] : end));
   const drawn = new Set(nodes.map(({ id }) => id));
   const pairs = ends.flatMap((from) =>
     ends.map(async (to) => {
       const path =
-        from.netns === to.netns ? undefined : await ifSeen(pathOf(graph, from, to, drawn));
+        from.netns === to.netns
+          ? undefined
+          : await ignoreProbeError(pathOf(graph, from, to, drawn));
       return path ? [[`${from.id} ${to.id}`, path] as const] : [];
     }),
   );
@@ -48,18 +57,18 @@ async function pathOf(
   const steps: { to: string; by: string }[] = [];
   let entries: string[] = [];
   for (const hop of reachedHops.filter(({ isTunnelled }) => !isTunnelled)) {
-    const id = await objectOf(graph, hop, path.hops);
+    const id = await nodeIdOfHop(graph, hop, path.hops);
     entries.push([hop.device.name, ...hop.entries].join("; "));
     if (!drawn.has(id) || id === (steps.at(-1)?.to ?? from.id)) continue;
     steps.push({ to: id, by: entries.join(" → ") });
     entries = [];
   }
   if (down && path.hops[blockedIndex] === down)
-    return { steps, blocked: `${nameOf(down)} is down` };
+    return { steps, blocked: `${interfacePhrase(down)} is down` };
   if (blockedIndex >= 0) return { steps, blocked: `a rule drops it: ${drop?.rule.text}` };
   const blocked =
-    endingOf(path) ??
-    (isAstray(path, to.netns) ? `${path.flow.destination} leads to ${path.at.name}` : undefined);
+    describePathEnding(path) ??
+    (isMisrouted(path, to.netns) ? `${path.flow.destination} leads to ${path.at.name}` : undefined);
   if (blocked === undefined && steps.at(-1)?.to !== to.id)
     steps.push({ to: to.id, by: entries.join(" → ") || "the same network namespace" });
   return { steps, blocked };

@@ -1,7 +1,7 @@
 import { COLOURS, linkLook, NODE_LOOKS } from "./looks.ts";
 import type { Model, ModelLink, ModelNode, State } from "./model.ts";
-import { type Frame, placesOf, routesOf } from "./places.ts";
-import { alongLink, wordsOf } from "./words.ts";
+import { type Frame, pictureLayoutOf, routesOf } from "./places.ts";
+import { linkLabelOf, nodeLabelOf } from "./words.ts";
 
 /**
  * The Mermaid style for each kind of fault. The styles change only the outline, so that they work
@@ -20,14 +20,14 @@ const CLASSES: Readonly<Record<Exclude<State, "up" | "unknown"> | "failed", stri
  * (https://mermaid.js.org/syntax/flowchart.html).
  */
 export function drawMermaid(model: Model): string {
-  const { paper, endOf, alone } = placesOf(model);
+  const { paper, endOf, alone } = pictureLayoutOf(model);
   // Number the nodes instead of using the model's ids, because a Mermaid id cannot contain
   // punctuation or begin with a Mermaid keyword.
   const names = new Map(model.nodes.map(({ id }, index) => [id, `n${index}`]));
   const nameOf = (id: string) => names.get(id) ?? "";
   const drawNode = (node: ModelNode) => {
     const [open, close] = NODE_LOOKS[node.kind].mermaid;
-    const { name, lines } = wordsOf(node, model);
+    const { name, lines } = nodeLabelOf(node, model);
     const label = [`<b>${escaped(name)}</b>`, ...lines.map(escaped)].join("<br/>");
     return `${nameOf(node.id)}${open}"${label}"${close}`;
   };
@@ -39,7 +39,7 @@ export function drawMermaid(model: Model): string {
     return [head, ...[...hostNode, ...within].map((line) => `  ${line}`), "end"];
   };
   const drawLink = (link: ModelLink) => {
-    const words = alongLink(link);
+    const words = linkLabelOf(link);
     const { mermaid } = linkLook(link.kind);
     const arrow = words === "" ? mermaid : `${mermaid}|"${escaped(words)}"|`;
     return join(endOf(link.from), arrow, endOf(link.to));

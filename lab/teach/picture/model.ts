@@ -107,7 +107,7 @@ export const factOf = ({ live, facts }: ModelNode | ModelLink, name: string): st
  * Filters a topology model to the given labs. Keeps the labs' nodes, the nodes that contain those
  * nodes, the connected nodes that belong to no lab, and the links between all kept nodes.
  */
-export function ofLabs(model: Model, labs: readonly string[]): Model {
+export function filterModelToLabs(model: Model, labs: readonly string[]): Model {
   const byId = new Map(model.nodes.map((node) => [node.id, node]));
   const kept = new Set<string>();
   const keep = (id: string | undefined) => {

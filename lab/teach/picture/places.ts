@@ -30,7 +30,7 @@ export interface PictureLayout {
  * both share one frame, and links to that host end at the container. Links to any other host end at
  * the host's Docker network named `host`.
  */
-export function placesOf({ nodes, links }: Model): PictureLayout {
+export function pictureLayoutOf({ nodes, links }: Model): PictureLayout {
   const byId = new Map(nodes.map((node) => [node.id, node]));
   const hostByContainer = new Map<string | undefined, string>();
   for (const node of nodes) {

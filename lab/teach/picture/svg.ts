@@ -6,7 +6,7 @@ import { drawDot } from "./dot.ts";
 import { drawLegend } from "./legend.ts";
 import { COLOURS, NODE_LOOKS } from "./looks.ts";
 import type { Model } from "./model.ts";
-import { sentenceOf } from "./words.ts";
+import { tooltipOf } from "./words.ts";
 
 /**
  * Returns the diagram's CSS: colour variables that follow the reader's light or dark theme, and the
@@ -46,7 +46,7 @@ export async function drawSvgWithLegend(model: Model): Promise<string> {
 export async function drawSvg(model: Model): Promise<string> {
   const drawn = (await instance()).renderString(drawDot(model), { format: "svg" });
   const titles = new Map(
-    [...model.nodes, ...model.links].map((part) => [part.id, sentenceOf(part, model)]),
+    [...model.nodes, ...model.links].map((part) => [part.id, tooltipOf(part, model)]),
   );
   const { nodes, links, environment, generatedAt, checks } = model;
   const failed = checks.filter(({ passed }) => !passed);

@@ -8,12 +8,12 @@ export interface NodeLabel {
   readonly lines: readonly string[];
 }
 
-export function wordsOf(node: ModelNode, model: Model): NodeLabel {
+export function nodeLabelOf(node: ModelNode, model: Model): NodeLabel {
   const ends = model.links.flatMap((link) => interfaceLines(link, node.id));
   return {
     // An etcd member has the same name as its host, so label the member "etcd" instead.
     name: node.kind === "member" ? "etcd" : node.name,
-    lines: [...detailLines(node), ...ends, ...troubleOf(node), ...symptomOf(node)].filter(
+    lines: [...detailLines(node), ...ends, ...faultLinesOf(node), ...symptomOf(node)].filter(
       (line) => line !== "",
     ),
   };
@@ -84,12 +84,12 @@ function interfaceLines({ from, to, kind, ...link }: ModelLink, id: string): str
   return to === id && fact("toAddress") !== undefined ? [end("to")] : [];
 }
 
-export function troubleOf({ state, failed }: ModelNode | ModelLink): string[] {
+export function faultLinesOf({ state, failed }: ModelNode | ModelLink): string[] {
   const states = state === "up" || state === "unknown" ? [] : [state];
   return [...states, ...failed.map((id) => `failed: ${id}`)];
 }
 
-export function alongLink(link: ModelLink): string {
+export function linkLabelOf(link: ModelLink): string {
   const fact = (name: string) => factOf(link, name) ?? "";
   if (link.state === "undeclared") return link.state;
   if (link.kind === "veth")
@@ -101,9 +101,9 @@ export function alongLink(link: ModelLink): string {
 }
 
 /** Describes a node or link in one line of text, for screen readers and tooltips. */
-export function sentenceOf(part: ModelNode | ModelLink, model: Model): string {
+export function tooltipOf(part: ModelNode | ModelLink, model: Model): string {
   if (!("from" in part)) {
-    const { name, lines } = wordsOf(part, model);
+    const { name, lines } = nodeLabelOf(part, model);
     return [`${part.kind} ${name}`, ...lines].join(", ");
   }
   const nameOf = (id: string) => model.nodes.find((node) => node.id === id)?.name ?? id;
@@ -116,6 +116,6 @@ export function sentenceOf(part: ModelNode | ModelLink, model: Model): string {
   return [
     `${part.kind} from ${nameOf(part.from)} to ${nameOf(part.to)}`,
     ...facts,
-    ...troubleOf(part),
+    ...faultLinesOf(part),
   ].join(", ");
 }

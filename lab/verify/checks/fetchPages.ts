@@ -2,10 +2,10 @@ import type { Source } from "../../../stacks/checks/fields.ts";
 import { PATIENCE_SEC } from "../../hosts/ping.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
 import type { HostSessions } from "../../hosts/session.ts";
-import { sayFrom } from "./from.ts";
+import { commandOutcomeFrom } from "./from.ts";
 
 /** Timeout, in seconds, of an HTTP request to a web server that must query its back end first. */
-export const PAGE_SEC = 2 * PATIENCE_SEC;
+export const PAGE_TIMEOUT_SEC = 2 * PATIENCE_SEC;
 
 /**
  * Marks an HTTP request as a check, so that the hit counter (images/web) does not count a visit.
@@ -73,7 +73,14 @@ async function fetchWithCurl(
   if (urls.length > 1) {
     options.push("--parallel", "--parallel-immediate", "--parallel-max", String(urls.length));
   }
-  const { ok, text } = await sayFrom(sessions, from, ["sh", "-c", CURL, "sh", ...options, ...urls]);
+  const { ok, text } = await commandOutcomeFrom(sessions, from, [
+    "sh",
+    "-c",
+    CURL,
+    "sh",
+    ...options,
+    ...urls,
+  ]);
   if (!ok) throw new ProbeError(`no request was sent: ${text.split("\n")[0]}`);
   return text || undefined;
 }

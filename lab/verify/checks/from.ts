@@ -4,7 +4,7 @@ import { LabError } from "../../hosts/errors.ts";
 import { readInterfaces } from "../../hosts/interfaces.ts";
 import { needsRoot, netnsExec, netnsExecOfContainer } from "../../hosts/netnsExec.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
-import { networkOf, running } from "../../hosts/required.ts";
+import { requireNetwork, requireRunningContainer } from "../../hosts/required.ts";
 import type { CommandOutcome, HostSession, HostSessions } from "../../hosts/session.ts";
 
 /**
@@ -18,7 +18,7 @@ export interface ProbeResult {
 /**
  * A shell exits with 126 if a command is not executable, and with 127 if a command is not found.
  */
-export const NOT_RUN = ["126", "127"];
+export const COMMAND_NOT_RUN_CODES = ["126", "127"];
 
 /**
  * Returns the current address of a check's target. Throws a ProbeError if the target has no
@@ -26,16 +26,19 @@ export const NOT_RUN = ["126", "127"];
  */
 export async function addressOf(sessions: HostSessions, target: Target): Promise<string> {
   if ("address" in target) {
-    if (target.of !== undefined) await running(sessions(target.on), target.of);
+    if (target.of !== undefined) await requireRunningContainer(sessions(target.on), target.of);
     return target.address;
   }
   if ("gateway" in target) {
-    const { gateway, bridge } = await networkOf(sessions(target.on), target.gateway);
+    const { gateway, bridge } = await requireNetwork(sessions(target.on), target.gateway);
     if (gateway === undefined)
       throw new ProbeError(`the bridge ${bridge} of the network ${target.gateway} has no address`);
     return gateway;
   }
-  const { addresses, details } = await running(sessions(target.on), target.container);
+  const { addresses, details } = await requireRunningContainer(
+    sessions(target.on),
+    target.container,
+  );
   // If the container is on several networks, prefer the network that the container was created on.
   const address =
     addresses[details.networkMode] || Object.values(addresses).find((each) => each !== "");
@@ -58,12 +61,12 @@ export async function runFrom(
   command: readonly string[],
   mode: ExecMode = "container",
 ): Promise<string | undefined> {
-  const { ok, text } = await sayFrom(sessions, source, command, mode);
+  const { ok, text } = await commandOutcomeFrom(sessions, source, command, mode);
   return ok ? text : undefined;
 }
 
 /** Runs a command as {@link runFrom} does, but returns the output even if the command fails. */
-export async function sayFrom(
+export async function commandOutcomeFrom(
   sessions: HostSessions,
   source: Source,
   command: readonly string[],
@@ -75,7 +78,7 @@ export async function sayFrom(
     await assertCanEnterNamespace(session, source.namespace);
     return session.outcome([...netnsExec(source.namespace), ...command]);
   }
-  const container = await running(session, source.container);
+  const container = await requireRunningContainer(session, source.container);
   const enter = mode === "network" ? netnsExecOfContainer(session, container) : undefined;
   // The network namespace of a paused container still works, but `docker exec` does not, because
   // the container's processes are frozen.

@@ -31,7 +31,7 @@ import swarmService from "./kinds/swarmService.ts";
 import tcp from "./kinds/tcp.ts";
 import versions from "./kinds/versions.ts";
 import vxlan from "./kinds/vxlan.ts";
-import { namedIn, type Participant } from "./participants.ts";
+import { type Participant, participantsNamedIn } from "./participants.ts";
 
 /** The implementation of each kind of check, keyed by the check's `kind` field. */
 export const KINDS = {
@@ -72,4 +72,4 @@ export const kindOf = ({ kind }: Check): CheckImplementation<Check> => KINDS[kin
 
 /** Returns the containers, networks, namespaces and hosts whose faults can make a check fail. */
 export const participantsOf = (check: Check): readonly Participant[] =>
-  kindOf(check).participants?.(check) ?? namedIn(check);
+  kindOf(check).participants?.(check) ?? participantsNamedIn(check);

@@ -3,7 +3,7 @@ import { hasAddress, observe } from "../../hosts/observe.ts";
 import { VXLAN_BYTES } from "../../hosts/overlayFacts.ts";
 import { ECHO_BYTES } from "../../hosts/ping.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
-import { running } from "../../hosts/required.ts";
+import { requireRunningContainer } from "../../hosts/required.ts";
 import type { HostSessions } from "../../hosts/session.ts";
 
 /**
@@ -11,14 +11,16 @@ import type { HostSessions } from "../../hosts/session.ts";
  * host's MTU is too small for that packet. A ping alone cannot detect the problem: after one
  * oversized packet, the kernel caches the path MTU for some minutes and fragments later packets.
  */
-export async function overlayFit(
+export async function checkOverlayMtu(
   sessions: HostSessions,
   { container, on }: { readonly container: string; readonly on?: string | undefined },
   address: string,
   hosts: Readonly<Record<string, string>>,
 ): Promise<{ readonly size: number; readonly problem: string | undefined }> {
   const session = sessions(on);
-  const interfaces = await observe(session).inside(await running(session, container));
+  const interfaces = await observe(session).inside(
+    await requireRunningContainer(session, container),
+  );
   const mtu = mtuAt(interfaces, address);
   const problems = Object.entries(hosts).map(async ([name, hostAddress]) => {
     const hostMtu = mtuAt(await interfacesOf(sessions(name)), hostAddress);

@@ -22,7 +22,7 @@ export function sourceOf({ id, kind, name, in: inside }: TopologyNode): Source |
  * namespace. If the destination has several addresses, picks the address on the network that the
  * packet arrives from. Returns undefined if the destination has no address.
  */
-export async function addressOn(
+export async function destinationAddressOnPath(
   topology: Topology,
   sessions: HostSessions,
   { hops }: Path,

@@ -31,7 +31,7 @@ export interface ParticipantFields {
   readonly hosts?: readonly string[];
 }
 
-export function namedIn(check: ParticipantFields): Participant[] {
+export function participantsNamedIn(check: ParticipantFields): Participant[] {
   const {
     from,
     to,
@@ -45,10 +45,10 @@ export function namedIn(check: ParticipantFields): Participant[] {
   } = check;
   const participants: Participant[] = [];
   for (const end of [from, to, at]) {
-    if (end !== undefined) participants.push(...endOf(end));
+    if (end !== undefined) participants.push(...endpointParticipants(end));
   }
   if (rest.container !== undefined) {
-    participants.push(...endOf({ container: rest.container, on: holder }));
+    participants.push(...endpointParticipants({ container: rest.container, on: holder }));
   }
   if (like !== undefined) participants.push(container(like, on));
   if (network !== undefined) {
@@ -66,7 +66,7 @@ export function namedIn(check: ParticipantFields): Participant[] {
  * Returns the objects that the source or target of a check involves: a host, a network, or a
  * container or namespace together with its host.
  */
-export function endOf(end: Source | Target): Participant[] {
+export function endpointParticipants(end: Source | Target): Participant[] {
   if (end === "host") return [];
   if ("host" in end) return [host(end.host)];
   if ("gateway" in end) return [{ kind: "network", name: end.gateway, on: end.on }];

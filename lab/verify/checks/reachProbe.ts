@@ -17,12 +17,12 @@ import {
   type Violation,
   violationsOf,
 } from "../../../components/reachability/expectation.ts";
-import type { Probed } from "../../../stacks/checks/fields.ts";
+import type { ProbedContainer } from "../../../stacks/checks/fields.ts";
 import type { CheckOf } from "../../../stacks/checks/kinds.ts";
 import { LOCAL } from "../../../stacks/settings/fields.ts";
 import { type Container, publishedPorts } from "../../hosts/containers.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
-import { running } from "../../hosts/required.ts";
+import { requireRunningContainer } from "../../hosts/required.ts";
 import type { HostSession, HostSessions } from "../../hosts/session.ts";
 
 // Runs the probe of the component `Reachability` for the `reaches` and `blocked` checks of the lab
@@ -81,7 +81,7 @@ export async function probeReach(check: ReachCheck, sessions: HostSessions): Pro
 
 async function probeService(
   check: ReachCheck,
-  to: Probed,
+  to: ProbedContainer,
   sessions: HostSessions,
   connect: Connect,
 ): Promise<Verdict> {
@@ -118,7 +118,7 @@ async function probeOutside(
   connect: Connect,
 ): Promise<Verdict> {
   const endpoint = { address, port };
-  const { id } = await running(sessions(from.on), from.container);
+  const { id } = await requireRunningContainer(sessions(from.on), from.container);
   const printed = await connect(from.on, `container:${id}`, PROBES.sender, [endpoint]);
   const tried = outcomesOf([endpoint], printed);
   if (expect === "open") return { breaches: unreached(from, endpoint, printed), tried };
@@ -148,7 +148,11 @@ async function probeOutside(
   };
 }
 
-function unreached({ container }: Probed, endpoint: Endpoint, printed: string): Violation[] {
+function unreached(
+  { container }: ProbedContainer,
+  endpoint: Endpoint,
+  printed: string,
+): Violation[] {
   const outcome = outcomeIn(printed, PROBES.sender, endpoint);
   if (outcome === "open") return [];
   const reason = outcome === "unknown" ? "the name does not resolve" : `the port is ${outcome}`;
@@ -167,11 +171,14 @@ interface Joined {
   readonly owner: Container;
 }
 
-async function joined(sessions: HostSessions, { container, on, owner }: Probed): Promise<Joined> {
+async function joined(
+  sessions: HostSessions,
+  { container, on, owner }: ProbedContainer,
+): Promise<Joined> {
   const session = sessions(on);
   return {
-    container: await running(session, container),
-    owner: await running(session, owner?.container ?? container),
+    container: await requireRunningContainer(session, container),
+    owner: await requireRunningContainer(session, owner?.container ?? container),
   };
 }
 
@@ -185,7 +192,7 @@ const endOf = ({ container, owner }: Joined): ContainerEndpoint => ({
 
 async function questionOf(
   { from, port, targetHost }: ReachCheck,
-  to: Probed,
+  to: ProbedContainer,
   sender: Joined,
   target: Joined,
   sessions: HostSessions,

@@ -6,7 +6,7 @@ import { LabError } from "../../hosts/errors.ts";
  * Returns the checks that match any of the patterns, or all checks if no pattern is given. Throws
  * if a pattern matches no check.
  */
-export function select(checks: readonly Check[], patterns: readonly string[]): Check[] {
+export function selectChecks(checks: readonly Check[], patterns: readonly string[]): Check[] {
   const unknown = patterns.filter((pattern) => !checks.some((check) => matches(check, pattern)));
   if (unknown.length > 0)
     throw new LabError(

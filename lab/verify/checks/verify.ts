@@ -9,7 +9,7 @@ import { engineAnswers } from "../../hosts/sessions.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";
 import type { ProbeResult } from "./from.ts";
 import { kindOf, participantsOf } from "./kinds.ts";
-import { probe, slowest, timeLimit } from "./probe.ts";
+import { checkTimeoutSec, maxHostSlowness, probe } from "./probe.ts";
 
 export interface CheckResult extends ProbeResult {
   readonly check: Check;
@@ -44,7 +44,7 @@ export interface VerifyOptions {
  */
 const CONCURRENCY = { max: 8, min: 2 };
 const concurrencyFor = (hosts: Environment["hosts"]): number =>
-  Math.max(CONCURRENCY.min, Math.floor(CONCURRENCY.max / slowest(hosts)));
+  Math.max(CONCURRENCY.min, Math.floor(CONCURRENCY.max / maxHostSlowness(hosts)));
 
 /**
  * Runs checks in parallel, and returns the results in the order of the checks. Checks of a
@@ -58,7 +58,7 @@ export async function verify(
     throw new LabError("no Docker engine answers, so nothing can be verified");
   }
   const sessions = await preloadSessions({ checks, hosts });
-  const limitSec = timeLimit(hosts, options.timeoutSec);
+  const limitSec = checkTimeoutSec(hosts, options.timeoutSec);
   const runCheck = async (check: Check): Promise<CheckResult> => {
     options.observer?.begins(check);
     const began = performance.now();

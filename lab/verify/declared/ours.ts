@@ -5,7 +5,8 @@ import { PROJECT_NAME } from "../../../toolchain/environment.ts";
  * Returns an environment's owner mark, `project/stack`. Host scripts put the mark on the objects
  * that they create.
  */
-export const markOf = (environment: string): string => ownerOf(identityOf(environment));
+export const environmentOwnerMark = (environment: string): string =>
+  ownerOf(identityOf(environment));
 
 /**
  * Identifies an object's owner. A Docker object has `labels`; any other object has an owner `mark`.

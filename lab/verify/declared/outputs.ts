@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { Check } from "../../../stacks/checks/kinds.ts";
 import { HostAccess } from "../../../stacks/settings/access.ts";
-import { HERE } from "../../../stacks/topology/parts.ts";
+import { WORKSTATION_NODE } from "../../../stacks/topology/parts.ts";
 import { Topology } from "../../../stacks/topology/topology.ts";
 
 /**
@@ -28,8 +28,8 @@ export const hasStore = ({ checks }: Pick<Outputs, "checks">, host?: string): bo
  * True if all objects of an environment are on remote hosts. The workstation then needs neither
  * Docker nor Linux.
  */
-export const isWhollyOnHosts = ({
+export const usesOnlyRemoteHosts = ({
   hosts,
   topology,
 }: Pick<Outputs, "hosts" | "topology">): boolean =>
-  Object.keys(hosts).length > 0 && !topology.nodes.some((node) => node.in === HERE.id);
+  Object.keys(hosts).length > 0 && !topology.nodes.some((node) => node.in === WORKSTATION_NODE.id);

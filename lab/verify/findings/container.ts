@@ -1,30 +1,30 @@
 import { GWBRIDGE } from "../../../components/lib/util/dockerNames.ts";
 import { type Container, hasCompleted } from "../../hosts/containers.ts";
-import { type Finding, onHost, problem, warning } from "../../hosts/finding.ts";
+import { type Finding, problem, warning, withHostInFixes } from "../../hosts/finding.ts";
 import { observe } from "../../hosts/observe.ts";
 import { operands, sh } from "../../hosts/shell.ts";
 import { cableFaults } from "../../network/faults/cable.ts";
 import { pausedFaults, stoppedFault } from "../../network/faults/containerState.ts";
-import { type EnvironmentContext, type EnvironmentHost, upAgain } from "./context.ts";
-import { type ExpectedContainer, expectedOf } from "./expected.ts";
+import { type EnvironmentContext, type EnvironmentHost, upWithRefreshCommand } from "./context.ts";
+import { type ExpectedContainer, expectedContainerOf } from "./expected.ts";
 import { foreignObject } from "./foreign.ts";
 import { hostsFileFaults } from "./hostsFile.ts";
 import { isTask } from "./swarm.ts";
-import { judged } from "./unseen.ts";
+import { findingsOrSkipped } from "./unseen.ts";
 
 /** Returns the faults of an environment's container, with the likeliest cause first. */
 export const containerFaults = (
   context: EnvironmentContext,
   host: EnvironmentHost,
   name: string,
-): Promise<Finding[]> => judged(host, faultsOf(context, host, name));
+): Promise<Finding[]> => findingsOrSkipped(host, faultsOf(context, host, name));
 
 async function faultsOf(
   context: EnvironmentContext,
   host: EnvironmentHost,
   name: string,
 ): Promise<Finding[]> {
-  const expected = expectedOf(context.outputs.topology, name, host.on);
+  const expected = expectedContainerOf(context.outputs.topology, name, host.on);
   const container = (await observe(host.session).containers()).get(name);
   // A swarm never restarts a task's container, but starts a new container. So only warn about a
   // stopped or missing task; the swarm's managers report the cause.
@@ -34,21 +34,21 @@ async function faultsOf(
   }
   if (!container) {
     const what = `there is no container ${name} on ${host.name}`;
-    return [problem("container-missing", what, upAgain(context))];
+    return [problem("container-missing", what, upWithRefreshCommand(context))];
   }
   const ownership = expected ? ownerFaults(context, container) : [];
-  if (expected?.isOneOff && hasCompleted(container)) return onHost(host.on, ownership);
-  if (!container.running) return onHost(host.on, [...ownership, stoppedFault(container)]);
+  if (expected?.isOneOff && hasCompleted(container)) return withHostInFixes(host.on, ownership);
+  if (!container.running) return withHostInFixes(host.on, [...ownership, stoppedFault(container)]);
 
   const faults = [...ownership, ...pausedFaults(container)];
   if (expected) {
     faults.push(...networkFaults(context, container, expected));
     faults.push(...publishFaults(container, expected));
   }
-  return onHost(host.on, [
+  return withHostInFixes(host.on, [
     ...faults,
-    ...(await judged(host, cableFaults(host, container, expected))),
-    ...(await judged(host, hostsFileFaults(host, container, expected?.links ?? []))),
+    ...(await findingsOrSkipped(host, cableFaults(host, container, expected))),
+    ...(await findingsOrSkipped(host, hostsFileFaults(host, container, expected?.links ?? []))),
     ...nameFaults(context, container),
     ...environmentFaults(context, container),
     ...healthFaults(container),
@@ -58,7 +58,7 @@ async function faultsOf(
 const ownerFaults = (context: EnvironmentContext, container: Container): Finding[] =>
   foreignObject(context.environment, "container", container).map((each) => ({
     ...each,
-    fix: [each.fix, upAgain(context)].join(" && "),
+    fix: [each.fix, upWithRefreshCommand(context)].join(" && "),
     isPlaced: true,
   }));
 
@@ -84,7 +84,7 @@ export async function lostNetworks(
   host: EnvironmentHost,
   name: string,
 ): Promise<string[]> {
-  const expected = expectedOf(outputs.topology, name, host.on);
+  const expected = expectedContainerOf(outputs.topology, name, host.on);
   const container = (await observe(host.session).containers()).get(name);
   return container?.running && expected ? missingNetworks(container, expected) : [];
 }
@@ -103,12 +103,12 @@ function networkFaults(
     const what =
       `the container ${name} runs with the host's network, ` +
       `but the state says ${missing.join(", ")}`;
-    return [problem("container-network", what, upAgain(context))];
+    return [problem("container-network", what, upWithRefreshCommand(context))];
   }
   if (missing.length > 0) {
     const actual = extra.length > 0 ? `is on the network ${extra.join(", ")}` : "is on no network";
     const what = `the container ${name} ${actual}, but the state says ${missing.join(", ")}`;
-    return [problem("container-network", what, upAgain(context))];
+    return [problem("container-network", what, upWithRefreshCommand(context))];
   }
   return extra.map((network) => {
     const what =
@@ -153,7 +153,7 @@ function nameFaults(
   const missingNames = outputs.checks.flatMap((check) => {
     if (check.kind !== "dns" || check.expect === "unknown" || check.expect.container !== name)
       return [];
-    const client = expectedOf(outputs.topology, check.from.container, check.from.on);
+    const client = expectedContainerOf(outputs.topology, check.from.container, check.from.on);
     const isLinkAlias = client?.links.includes(check.name);
     return isLinkAlias || known.includes(check.name) ? [] : [check.name];
   });
@@ -180,7 +180,7 @@ function environmentFaults(context: EnvironmentContext, { name, details }: Conta
     const what =
       `the container ${name} was created with ${actual}, ` +
       `but the lab has ${check.variable}=${check.expect}`;
-    return [problem("container-environment", what, upAgain(context))];
+    return [problem("container-environment", what, upWithRefreshCommand(context))];
   });
 }
 

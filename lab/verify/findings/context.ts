@@ -3,12 +3,12 @@ import type { Finding } from "../../hosts/finding.ts";
 import { expectedMachines, machineNames, readMachines } from "../../hosts/machines.ts";
 import { shellOn } from "../../hosts/overSsh.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
-import { placed, type Shell, sh } from "../../hosts/shell.ts";
+import { markAsPlaced, type Shell, sh } from "../../hosts/shell.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";
 import { hostIn, type Inventory } from "../../network/inventory.ts";
-import { slowest } from "../checks/probe.ts";
-import { identityOf, markOf } from "../declared/ours.ts";
-import { isWhollyOnHosts, type Outputs } from "../declared/outputs.ts";
+import { maxHostSlowness } from "../checks/probe.ts";
+import { environmentOwnerMark, identityOf } from "../declared/ours.ts";
+import { type Outputs, usesOnlyRemoteHosts } from "../declared/outputs.ts";
 import { machineFaults } from "./machine.ts";
 
 export interface EnvironmentHost extends ObservedHost {
@@ -34,7 +34,7 @@ export function contextOf(environment: string, outputs: Outputs): EnvironmentCon
   const machines = machineNames(outputs.topology);
   const machine = (host: string) => async () => {
     const seen = await readMachines(here.session);
-    const owner = markOf(environment);
+    const owner = environmentOwnerMark(environment);
     const found = expectedMachines(machines, owner, seen)?.find((each) => each.host === host);
     return found ? machineFaults(found, environment) : [];
   };
@@ -48,8 +48,8 @@ export function contextOf(environment: string, outputs: Outputs): EnvironmentCon
     environment,
     outputs,
     here,
-    hosts: isWhollyOnHosts(outputs) ? hosts : [here, ...hosts],
-    slowness: slowest(outputs.hosts),
+    hosts: usesOnlyRemoteHosts(outputs) ? hosts : [here, ...hosts],
+    slowness: maxHostSlowness(outputs.hosts),
     sshTo: (on) => {
       const access = on === undefined ? undefined : outputs.hosts[on];
       return access && { shell: shellOn(access), port: access.port };
@@ -68,12 +68,13 @@ export const environmentHost = (
  * environment-specific name comes first, because the name as typed may belong to an object of the
  * `practice` environment.
  */
-export const namesOf = ({ environment }: EnvironmentContext, base: string): string[] => [
-  ...new Set([objectName(identityOf(environment), base), base]),
-];
+export const candidateObjectNames = (
+  { environment }: EnvironmentContext,
+  base: string,
+): string[] => [...new Set([objectName(identityOf(environment), base), base])];
 
 /**
  * Returns the `pulumi up --refresh` command, which restores an environment to its declared state.
  */
-export const upAgain = ({ environment }: EnvironmentContext): Shell =>
-  placed(sh`npx pulumi up -s ${environment} --refresh`);
+export const upWithRefreshCommand = ({ environment }: EnvironmentContext): Shell =>
+  markAsPlaced(sh`npx pulumi up -s ${environment} --refresh`);

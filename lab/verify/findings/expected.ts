@@ -24,7 +24,7 @@ const CONNECTIONS: readonly TopologyLink["kind"][] = INTERFACE_LINKS;
  * Returns the expected properties of a container, or undefined if the topology in the Pulumi state
  * has no such container.
  */
-export function expectedOf(
+export function expectedContainerOf(
   { nodes, links }: Topology,
   name: string,
   on: string | undefined,
@@ -61,7 +61,7 @@ export function expectedOf(
 }
 
 /** One end of a veth pair between two network namespaces, as recorded in the Pulumi state. */
-export interface ExpectedEnd {
+export interface ExpectedVethEnd {
   readonly interface: string;
   /** The IP address of this end of the veth pair, in CIDR notation. */
   readonly address: string;
@@ -73,15 +73,15 @@ export interface ExpectedEnd {
  * Returns the veth ends that a network namespace should have, or undefined if the topology in the
  * Pulumi state has no such namespace.
  */
-export function endsOf(
+export function expectedVethEnds(
   { nodes, links }: Topology,
   name: string,
   on: string | undefined,
-): ExpectedEnd[] | undefined {
+): ExpectedVethEnd[] | undefined {
   const id = nodeId("namespace", name, on);
   if (!nodes.some((each) => each.id === id)) return undefined;
   const nameOf = (other: string) => nodes.find((each) => each.id === other)?.name ?? other;
-  const end = (near: "from" | "to", { from, to, facts }: TopologyLink): ExpectedEnd => {
+  const end = (near: "from" | "to", { from, to, facts }: TopologyLink): ExpectedVethEnd => {
     const far = near === "from" ? "to" : "from";
     return {
       interface: facts[`${near}Interface`] ?? "",
@@ -92,7 +92,7 @@ export function endsOf(
       },
     };
   };
-  const ends: ExpectedEnd[] = [];
+  const ends: ExpectedVethEnd[] = [];
   for (const link of links) {
     if (link.kind !== "veth") continue;
     if (link.from === id) ends.push(end("from", link));

@@ -1,23 +1,23 @@
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
 import { hostOfSource, isHost, type Source } from "../../../stacks/checks/fields.ts";
 import type { Check, CheckOf } from "../../../stacks/checks/kinds.ts";
-import { unfitOn } from "../../hosts/engineVerdicts.ts";
-import { distinct, type Finding, problem } from "../../hosts/finding.ts";
+import { incompatibleSettingsOn } from "../../hosts/engineVerdicts.ts";
+import { distinctFindings, type Finding, problem } from "../../hosts/finding.ts";
 import { observe } from "../../hosts/observe.ts";
 import type { Diagnosis } from "../../network/diagnosis/reach.ts";
 import { participantsOf } from "../checks/kinds.ts";
 import { probeReach } from "../checks/reachProbe.ts";
-import { settingsThatSpoil } from "../declared/labNeeds.ts";
+import { engineSettingsThatBreakLab } from "../declared/labNeeds.ts";
 import { type EnvironmentContext, environmentHost } from "./context.ts";
-import { expectedOf } from "./expected.ts";
+import { expectedContainerOf } from "./expected.ts";
 import { foreignInterfaces } from "./foreign.ts";
 import { gossipFaults, memberFaults, storedFaults, withoutWaitingEngines } from "./host.ts";
 import { type ObjectRef, objectFaults } from "./object.ts";
 import { hostPortFaults, listenerFaults } from "./packet.ts";
 import { portFaults } from "./port.ts";
 import { serviceFaults, swarmNodeFaults } from "./swarm.ts";
-import { diagnoseCheck, withObserved } from "./traffic.ts";
-import { judged } from "./unseen.ts";
+import { diagnoseCheck, mergeWithProbeFindings } from "./traffic.ts";
+import { findingsOrSkipped } from "./unseen.ts";
 
 /** Ids of the findings that are only symptoms: they report where something fails, but not why. */
 const SYMPTOMS = [
@@ -50,22 +50,24 @@ export async function causesOf(
     hostPortFaults(context, check.lab),
   ]);
   const isSymptom = ({ id, level }: Finding) => level === "warning" || SYMPTOMS.includes(id);
-  const faults = withObserved(withoutWaitingEngines(found.flat()), observed).sort(
+  const faults = mergeWithProbeFindings(withoutWaitingEngines(found.flat()), observed).sort(
     (a, b) => Number(isSymptom(a)) - Number(isSymptom(b)),
   );
-  if (faults.some((each) => !isSymptom(each))) return distinct(faults);
+  if (faults.some((each) => !isSymptom(each))) return distinctFindings(faults);
   const hosts = [...new Set(participants.map(({ on }) => environmentHost(context, on)))];
   const settingFaultsByHost = await Promise.all(
-    hosts.map(({ session }) => unfitOn(session, settingsThatSpoil(check.lab))),
+    hosts.map(({ session }) =>
+      incompatibleSettingsOn(session, engineSettingsThatBreakLab(check.lab)),
+    ),
   );
   const settingFaults = settingFaultsByHost.flat();
-  if (settingFaults.length > 0) return distinct([...settingFaults, ...faults]);
+  if (settingFaults.length > 0) return distinctFindings([...settingFaults, ...faults]);
   const gossip = await gossipFaults(hosts);
-  if (gossip.length > 0) return distinct([...gossip, ...faults]);
+  if (gossip.length > 0) return distinctFindings([...gossip, ...faults]);
   const rest = await Promise.all(
     objectsOf(context, check.lab).map((each) => objectFaults(context, each)),
   );
-  return distinct([...rest.flat(), ...faults]);
+  return distinctFindings([...rest.flat(), ...faults]);
 }
 
 const objectsOf = ({ outputs: { topology } }: EnvironmentContext, lab: string): ObjectRef[] =>
@@ -89,12 +91,15 @@ async function kindSpecificFaults(context: EnvironmentContext, check: Check): Pr
       const holder = "address" in to ? to.of : undefined;
       if (holder === undefined) return isHost(from) ? portFaults(context, host, port) : [];
       return check.kind === "tcp" && check.expect === "closed"
-        ? judged(host, listenerFaults(host, holder, port))
+        ? findingsOrSkipped(host, listenerFaults(host, holder, port))
         : [];
     }
     case "reach":
       return check.expect === "blocked"
-        ? judged(environmentHost(context, check.from.on), isolationFaults(context, check))
+        ? findingsOrSkipped(
+            environmentHost(context, check.from.on),
+            isolationFaults(context, check),
+          )
         : [];
     case "published": {
       const ports = check.expect.map((each) => Number(/:(\d+)->/.exec(each)?.[1]));
@@ -135,7 +140,7 @@ async function isolationFaults(
       // If a container shares another container's network namespace, the first container's findings
       // do not cover the networks of that namespace. Report the network now.
       if (end.owner) return true;
-      const expected = expectedOf(context.outputs.topology, end.container, end.on);
+      const expected = expectedContainerOf(context.outputs.topology, end.container, end.on);
       return expected?.networks.includes(network);
     });
   return breaches
@@ -150,7 +155,7 @@ async function extraInterface(
 ): Promise<Finding[]> {
   const host = environmentHost(context, hostOfSource(at));
   const interfaces = observe(host.session).interfaces();
-  return judged(
+  return findingsOrSkipped(
     host,
     interfaces.then((all) => foreignInterfaces(host.name, [name], all)),
   );

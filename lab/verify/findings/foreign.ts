@@ -2,14 +2,14 @@ import { isEngineNetwork } from "../../../components/lib/util/dockerNames.ts";
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
 import { hostOfSource } from "../../../stacks/checks/fields.ts";
 import type { Container } from "../../hosts/containers.ts";
-import { type Finding, onHost, problem } from "../../hosts/finding.ts";
+import { type Finding, problem, withHostInFixes } from "../../hosts/finding.ts";
 import { foreignRules } from "../../hosts/firewall/foreignRules.ts";
 import { firewallOf } from "../../hosts/firewall/read.ts";
-import { between } from "../../hosts/firewall/ways.ts";
+import { packetsBetween } from "../../hosts/firewall/ways.ts";
 import { isClusterLab } from "../../hosts/hostPorts.ts";
 import { type Interface, interfacesOf } from "../../hosts/interfaces.ts";
 import type { Network } from "../../hosts/networks.ts";
-import { ifSeen } from "../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { operands, sh } from "../../hosts/shell.ts";
 import type { CheckResult } from "../checks/verify.ts";
@@ -24,7 +24,7 @@ type Named = Pick<Container | Network, "name" | "labels">;
  * were not created by that environment. dockernet never removes these foreign objects. Returns an
  * empty list if all checks pass.
  */
-export async function foreigners(
+export async function foreignObjectFindings(
   environment: string,
   outputs: Outputs,
   results: readonly CheckResult[],
@@ -41,8 +41,8 @@ export async function foreigners(
     const pending = foreignersOn(host, environment, outputs, results);
     // Ignore a remote host or engine that does not respond, because the failed checks already
     // report that.
-    const findings = await (host.on === undefined ? pending : ifSeen(pending));
-    return onHost(host.on, findings ?? []);
+    const findings = await (host.on === undefined ? pending : ignoreProbeError(pending));
+    return withHostInFixes(host.on, findings ?? []);
   });
   return (await Promise.all(found)).flat();
 }
@@ -76,16 +76,16 @@ async function foreignersOn(
   }
   const firewall = await firewallOf(session);
   return [
-    ...inTheWay(environment, outputs, containers, networks, on),
+    ...nameConflictFindings(environment, outputs, containers, networks, on),
     ...foreignInterfaces(name, unwanted, await interfacesOf(session)),
-    ...(firewall ? foreignRules(firewall, between(blocks, bridges)) : []),
+    ...(firewall ? foreignRules(firewall, packetsBetween(blocks, bridges)) : []),
   ];
 }
 
 /**
  * Reports containers and networks that have a name the environment needs, but a different owner.
  */
-export function inTheWay(
+export function nameConflictFindings(
   environment: string,
   { topology }: Pick<Outputs, "topology">,
   containers: ReadonlyMap<string, Named>,

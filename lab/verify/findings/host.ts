@@ -1,19 +1,23 @@
 import { failureTolerance } from "../../../components/etcd-cluster/settings.ts";
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
 import { clusterStore, lacksEngine } from "../../hosts/engineInfo.ts";
-import { enginesOf, gossipProblems, restartOf } from "../../hosts/engineSettings.ts";
+import {
+  engineRestartAdvice,
+  engineSettingsByHost,
+  gossipProblems,
+} from "../../hosts/engineSettings.ts";
 import { hostCertificates, judgeCertificates } from "../../hosts/etcd/certificates.ts";
-import { etcdRoom, roomProblems } from "../../hosts/etcd/room.ts";
+import { etcdStorageProblems, readEtcdStorage } from "../../hosts/etcd/room.ts";
 import { etcdHealthy, etcdStopped, etcdVersion, storedNetwork } from "../../hosts/etcd.ts";
-import { type Finding, onHost, problem, skipped } from "../../hosts/finding.ts";
-import { ifSeen, ProbeError } from "../../hosts/probeError.ts";
-import { placed, runOn, type Shell, sh } from "../../hosts/shell.ts";
+import { type Finding, problem, skipped, withHostInFixes } from "../../hosts/finding.ts";
+import { ignoreProbeError, ProbeError } from "../../hosts/probeError.ts";
+import { markAsPlaced, runOn, type Shell, sh } from "../../hosts/shell.ts";
 import { hasStore } from "../declared/outputs.ts";
 import {
   type EnvironmentContext,
   type EnvironmentHost,
   environmentHost,
-  upAgain,
+  upWithRefreshCommand,
 } from "./context.ts";
 
 /**
@@ -46,7 +50,7 @@ export async function hostFaults(host: EnvironmentHost): Promise<Finding[]> {
     if (!(error instanceof ProbeError)) throw error;
     const isEngineRunning = await session.containers().then(Boolean, () => false);
     const fix = isEngineRunning ? undefined : "systemctl start docker";
-    return onHost(on, [skipped("engine", error.message, fix)]);
+    return withHostInFixes(on, [skipped("engine", error.message, fix)]);
   }
 }
 
@@ -67,10 +71,10 @@ export function withoutWaitingEngines(findings: readonly Finding[]): Finding[] {
  * though each engine responds.
  */
 export async function gossipFaults(hosts: readonly EnvironmentHost[]): Promise<Finding[]> {
-  const engines = await enginesOf(hosts.filter(({ on }) => on !== undefined));
+  const engines = await engineSettingsByHost(hosts.filter(({ on }) => on !== undefined));
   const found = gossipProblems(engines);
   return [...engines].flatMap(([name, settings]) => {
-    const { fix, caution } = restartOf(settings);
+    const { fix, caution } = engineRestartAdvice(settings);
     return (found.get(name) ?? []).map((what) =>
       problem("engine-gossip", what, { fix: runOn(name, fix), caution }),
     );
@@ -91,7 +95,7 @@ export async function memberFaults(
   if (!member) return [];
   const unreached = await reachFaults(host);
   if (unreached.length > 0) return unreached;
-  const room = await etcdRoom(
+  const room = await readEtcdStorage(
     session,
     member.name,
     members.map(({ client }) => client),
@@ -103,7 +107,7 @@ export async function memberFaults(
     name,
     lostDataFix(context.environment, members, silent, member),
   );
-  const storageFaults = (room ? roomProblems(room) : []).map(({ id, what }) =>
+  const storageFaults = (room ? etcdStorageProblems(room) : []).map(({ id, what }) =>
     problem(id, `etcd on ${name}: ${what}`, fixes[id]),
   );
   const stopped = await stoppedFaults(context, host, member.name);
@@ -122,7 +126,7 @@ export async function memberFaults(
     if (finding.level === "problem") faults.push({ ...finding, what: `${name}: ${finding.what}` });
   }
   if (!(await etcdHealthy(session))) {
-    const counts = arithmetic(members.length, members.length - silent.length);
+    const counts = describeQuorumCounts(members.length, members.length - silent.length);
     const what =
       `the member ${member.name} has no quorum: ${counts}. ` +
       "If the other members have lost their data for good, " +
@@ -135,7 +139,7 @@ export async function memberFaults(
   }
   if (store?.url === "") {
     const what = `the engine of ${name} has no cluster store, so it cannot see the other hosts' networks`;
-    faults.push(problem("engine-store", what, upAgain(context)));
+    faults.push(problem("engine-store", what, upWithRefreshCommand(context)));
   }
   return faults;
 }
@@ -148,7 +152,7 @@ async function stoppedFaults(
   if (!(await etcdStopped(session))) return [];
   const unit = `dockernet-etcd-${member}`;
   const hasUnit = (await session.readOrUndefined(["systemctl", "cat", unit])) !== undefined;
-  const fix = hasUnit ? runOn(name, sh`systemctl start ${unit}`) : upAgain(context);
+  const fix = hasUnit ? runOn(name, sh`systemctl start ${unit}`) : upWithRefreshCommand(context);
   return [
     problem(
       "etcd-stopped",
@@ -173,11 +177,11 @@ function lostDataFix(
   damaged: Member,
 ): Shell {
   if (silent.length <= failureTolerance(members.length))
-    return placed(sh`npx lab recover ${environment}`);
+    return markAsPlaced(sh`npx lab recover ${environment}`);
   const survivor = members.find((each) => each !== damaged && !silent.includes(each));
-  const restore = placed(sh`npx lab restore ${environment}`);
+  const restore = markAsPlaced(sh`npx lab restore ${environment}`);
   return survivor
-    ? placed(
+    ? markAsPlaced(
         sh`npx lab recover ${environment} --from ${survivor.name}, or from a backup: ${restore}`,
       )
     : restore;
@@ -192,9 +196,9 @@ const storageFixes = (
     host,
     sh`free disk space, for example with journalctl --vacuum-size=50M; etcd then starts by itself`,
   ),
-  "etcd-compact": placed(sh`npx lab recover ${environment}`),
+  "etcd-compact": markAsPlaced(sh`npx lab recover ${environment}`),
   "etcd-replace": withoutData,
-  "etcd-restore": placed(sh`npx lab restore ${environment}`),
+  "etcd-restore": markAsPlaced(sh`npx lab restore ${environment}`),
 });
 
 /**
@@ -208,7 +212,7 @@ export async function storedFaults(
 ): Promise<Finding[]> {
   const known = (await session.networks().catch(() => undefined))?.get(network);
   if (!known || !(await etcdHealthy(session))) return [];
-  const isStored = await ifSeen(
+  const isStored = await ignoreProbeError(
     storedNetwork(session, known.id).then((stored) => stored?.id === known.id),
   );
   if (isStored === undefined)
@@ -217,7 +221,7 @@ export async function storedFaults(
   const what =
     `etcd has no key with the id that the engine of ${name} shows for ${network}, ` +
     `${known.id}: the key was removed or changed by hand`;
-  return [problem("etcd-network", what, placed(sh`npx lab recover ${environment}`))];
+  return [problem("etcd-network", what, markAsPlaced(sh`npx lab recover ${environment}`))];
 }
 
 export const membersOf = ({ outputs: { topology } }: EnvironmentContext) =>
@@ -231,7 +235,7 @@ export const membersOf = ({ outputs: { topology } }: EnvironmentContext) =>
     }));
 
 /** Returns a sentence that compares the number of responding etcd members with the quorum. */
-export function arithmetic(size: number, answering: number): string {
+export function describeQuorumCounts(size: number, answering: number): string {
   const tolerated = failureTolerance(size);
   const quorum = size - tolerated;
   return `${answering} of ${size} members answer; a quorum needs ${quorum}, so ${tolerated} may fail`;

@@ -1,6 +1,6 @@
 import { type Finding, problem, skipped } from "../../hosts/finding.ts";
 import type { HostMachine } from "../../hosts/machines.ts";
-import { placed, sh } from "../../hosts/shell.ts";
+import { markAsPlaced, sh } from "../../hosts/shell.ts";
 
 const STATES: Readonly<Record<HostMachine["state"], string>> = {
   running: "is running",
@@ -25,5 +25,7 @@ export function machineTitle({ host, name, state, what }: HostMachine): string {
 export function machineFaults(machine: HostMachine, environment: string): Finding[] {
   if (machine.state === "running") return [];
   const finding = machine.state === "unsupervised" ? problem : skipped;
-  return [finding("machine", machineTitle(machine), placed(sh`npx lab recover ${environment}`))];
+  return [
+    finding("machine", machineTitle(machine), markAsPlaced(sh`npx lab recover ${environment}`)),
+  ];
 }

@@ -1,13 +1,13 @@
-import { type Finding, onHost, problem } from "../../hosts/finding.ts";
+import { type Finding, problem, withHostInFixes } from "../../hosts/finding.ts";
 import type { Interface } from "../../hosts/interfaces.ts";
 import { netnsExec } from "../../hosts/netnsExec.ts";
 import { observe } from "../../hosts/observe.ts";
 import { sh } from "../../hosts/shell.ts";
 import { interfaceDown } from "../../network/faults/interfaceDown.ts";
 import { neighbourFaults } from "../../network/faults/routes.ts";
-import { type EnvironmentContext, type EnvironmentHost, upAgain } from "./context.ts";
-import { type ExpectedEnd, endsOf } from "./expected.ts";
-import { judged } from "./unseen.ts";
+import { type EnvironmentContext, type EnvironmentHost, upWithRefreshCommand } from "./context.ts";
+import { type ExpectedVethEnd, expectedVethEnds } from "./expected.ts";
+import { findingsOrSkipped } from "./unseen.ts";
 
 const LOOPBACK = { interface: "lo", address: "127.0.0.1/8" };
 
@@ -15,7 +15,7 @@ export const namespaceFaults = (
   context: EnvironmentContext,
   host: EnvironmentHost,
   name: string,
-): Promise<Finding[]> => judged(host, faultsOf(context, host, name));
+): Promise<Finding[]> => findingsOrSkipped(host, faultsOf(context, host, name));
 
 async function faultsOf(
   context: EnvironmentContext,
@@ -27,15 +27,15 @@ async function faultsOf(
     const what =
       `there is no network namespace ${name} on ${host.name}: ` +
       "it was deleted, or the host was rebooted";
-    return [problem("namespace-missing", what, upAgain(context))];
+    return [problem("namespace-missing", what, upWithRefreshCommand(context))];
   }
   const inside = await seen.inside(name);
-  const ends = endsOf(context.outputs.topology, name, host.on);
+  const ends = expectedVethEnds(context.outputs.topology, name, host.on);
   if (!ends) return [];
   const unexpected = inside.filter(
     (each) => each.name !== "lo" && !ends.some((end) => end.interface === each.name),
   );
-  return onHost(host.on, [
+  return withHostInFixes(host.on, [
     ...addressFaults(name, inside, LOOPBACK),
     ...ends.flatMap((end) => [...carrierFaults(inside, end), ...addressFaults(name, inside, end)]),
     ...unexpected.map((each) => {
@@ -55,7 +55,7 @@ const downFault = (namespace: string, name: string, otherEnd: string | undefined
 
 const carrierFaults = (
   inside: readonly Interface[],
-  { interface: own, other }: ExpectedEnd,
+  { interface: own, other }: ExpectedVethEnd,
 ): Finding[] =>
   inside.some((each) => each.name === own && each.state === "unplugged")
     ? [downFault(other.namespace, other.interface, own)]
@@ -65,7 +65,7 @@ const carrierFaults = (
 function addressFaults(
   namespace: string,
   inside: readonly Interface[],
-  wanted: Omit<ExpectedEnd, "other"> & Partial<ExpectedEnd>,
+  wanted: Omit<ExpectedVethEnd, "other"> & Partial<ExpectedVethEnd>,
 ): Finding[] {
   const found = inside.find((each) => each.name === wanted.interface);
   const subject = `${wanted.interface} in the namespace ${namespace}`;

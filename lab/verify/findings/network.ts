@@ -1,15 +1,15 @@
 import { nodeId } from "../../../components/lib/util/nodeId.ts";
-import { type Finding, onHost, problem } from "../../hosts/finding.ts";
+import { type Finding, problem, withHostInFixes } from "../../hosts/finding.ts";
 import { observe } from "../../hosts/observe.ts";
 import { driverOf } from "../../network/drivers/drivers.ts";
-import { type EnvironmentContext, type EnvironmentHost, upAgain } from "./context.ts";
-import { judged } from "./unseen.ts";
+import { type EnvironmentContext, type EnvironmentHost, upWithRefreshCommand } from "./context.ts";
+import { findingsOrSkipped } from "./unseen.ts";
 
 export const networkFaults = (
   context: EnvironmentContext,
   host: EnvironmentHost,
   name: string,
-): Promise<Finding[]> => judged(host, faultsOf(context, host, name));
+): Promise<Finding[]> => findingsOrSkipped(host, faultsOf(context, host, name));
 
 async function faultsOf(
   context: EnvironmentContext,
@@ -19,7 +19,11 @@ async function faultsOf(
   const network = (await observe(host.session).networks()).get(name);
   if (!network) {
     return [
-      problem("network-missing", `there is no network ${name} on ${host.name}`, upAgain(context)),
+      problem(
+        "network-missing",
+        `there is no network ${name} on ${host.name}`,
+        upWithRefreshCommand(context),
+      ),
     ];
   }
   const { findings } = driverOf(network);
@@ -32,8 +36,8 @@ async function faultsOf(
   const subnetFaults: Finding[] = [];
   if (expected !== undefined && expected !== subnet) {
     const what = `the network ${name} has the subnet ${subnet}, but the state says ${expected}`;
-    subnetFaults.push(problem("network-block", what, upAgain(context)));
+    subnetFaults.push(problem("network-block", what, upWithRefreshCommand(context)));
   }
-  const driverFaults = onHost(host.on, await findings(host, network));
+  const driverFaults = withHostInFixes(host.on, await findings(host, network));
   return [...subnetFaults, ...driverFaults];
 }

@@ -1,15 +1,15 @@
 import { hostId } from "../../../components/lib/util/nodeId.ts";
-import { distinct, type Finding, onHost, problem } from "../../hosts/finding.ts";
+import { distinctFindings, type Finding, problem, withHostInFixes } from "../../hosts/finding.ts";
 import { peerFaults } from "../../hosts/firewall/peers.ts";
 import { HOST_PORTS, isClusterLab } from "../../hosts/hostPorts.ts";
 import { listeners } from "../../hosts/listeners.ts";
 import { netnsExecOfProcess } from "../../hosts/netnsExec.ts";
 import { hasAddress, observe } from "../../hosts/observe.ts";
-import { ifSeen, ProbeError } from "../../hosts/probeError.ts";
+import { ignoreProbeError, ProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { runOn, sh } from "../../hosts/shell.ts";
 import type { EnvironmentContext } from "./context.ts";
-import { judged } from "./unseen.ts";
+import { findingsOrSkipped } from "./unseen.ts";
 
 /**
  * Reports programs that listen on a port that should be closed. Searches the network namespace of
@@ -27,7 +27,7 @@ export async function listenerFaults(
   const pids = top.split("\n").filter((line) => /^\d+$/.test(line.trim()));
   // Ignore a process whose sockets cannot be listed, because it may have exited since `docker top`.
   const queries = pids.map((pid) =>
-    ifSeen(listeners(session, port, netnsExecOfProcess(Number(pid)))),
+    ignoreProbeError(listeners(session, port, netnsExecOfProcess(Number(pid)))),
   );
   const found = (await Promise.all(queries)).filter((each) => each !== undefined);
   if (found.length === 0)
@@ -63,13 +63,13 @@ export async function hostPortFaults(
     const faults = peers.flatMap((peer) =>
       ports.flatMap((port) => peerFaults(firewall, { own, device, peer, port })),
     );
-    return onHost(on, distinct(faults)).map((each) => ({
+    return withHostInFixes(on, distinctFindings(faults)).map((each) => ({
       ...each,
       what: `on ${name}, ${each.what}`,
     }));
   };
   const faultsByHost = await Promise.all(
-    members.map(({ host, own }) => judged(host, faultsOn(host, own))),
+    members.map(({ host, own }) => findingsOrSkipped(host, faultsOn(host, own))),
   );
   return faultsByHost.flat();
 }

@@ -7,10 +7,10 @@ import type { ObservedHost } from "../../hosts/session.ts";
 import { containerFaults } from "./container.ts";
 import type { EnvironmentContext, EnvironmentHost } from "./context.ts";
 import { hostFaults } from "./host.ts";
-import { judged } from "./unseen.ts";
+import { findingsOrSkipped } from "./unseen.ts";
 
 /** Returns the containers that currently publish a host port, according to the Docker engine. */
-export const behind = async ({ session }: ObservedHost, port: number) =>
+export const containersPublishingPort = async ({ session }: ObservedHost, port: number) =>
   [...(await observe(session).containers()).values()].flatMap((container) =>
     container.published.flatMap((published) => {
       const [, address = "", hostPort, inside = ""] = /^(.*):(\d+)->(.*)$/.exec(published) ?? [];
@@ -19,7 +19,7 @@ export const behind = async ({ session }: ObservedHost, port: number) =>
   );
 
 /** Returns the containers that should publish a host port, according to the Pulumi state. */
-export const meantAt = (
+export const expectedPortPublishers = (
   { outputs: { topology } }: EnvironmentContext,
   { on }: ObservedHost,
   port: number,
@@ -37,12 +37,12 @@ export async function portFaults(
   host: EnvironmentHost,
   port: number,
 ): Promise<Finding[]> {
-  const expected = meantAt(context, host, port);
+  const expected = expectedPortPublishers(context, host, port);
   if (expected.length === 0) return [];
   const down = await hostFaults(host);
   if (down.length > 0) return down;
-  const found = await behind(host, port);
-  const taken = found.length === 0 ? await judged(host, takenFaults(host, port)) : [];
+  const found = await containersPublishingPort(host, port);
+  const taken = found.length === 0 ? await findingsOrSkipped(host, takenFaults(host, port)) : [];
   const faults = await Promise.all(
     expected.map(({ container }) => containerFaults(context, host, container)),
   );

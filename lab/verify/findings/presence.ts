@@ -1,14 +1,14 @@
 import { stackLabels } from "../../../components/lib/util/identity.ts";
 import { hostId, nodeId } from "../../../components/lib/util/nodeId.ts";
 import type { Topology, TopologyNode } from "../../../stacks/topology/topology.ts";
-import { type Container, ownContainers } from "../../hosts/containers.ts";
+import { type Container, containersWithLabels } from "../../hosts/containers.ts";
 import { isUp } from "../../hosts/interfaces.ts";
-import { labelled } from "../../hosts/labels.ts";
+import { filterByLabels } from "../../hosts/labels.ts";
 import { needsRoot } from "../../hosts/netnsExec.ts";
 import { observe } from "../../hosts/observe.ts";
-import { ifSeen } from "../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
-import { identityOf, markOf } from "../declared/ours.ts";
+import { environmentOwnerMark, identityOf } from "../declared/ours.ts";
 
 /**
  * The status of a container, network or namespace on a host.
@@ -32,7 +32,7 @@ export const presenceOf = async (
   host: ObservedHost,
   kind: Listed,
   name: string,
-): Promise<Presence> => (await ifSeen(observedPresence(host, kind, name))) ?? "unknown";
+): Promise<Presence> => (await ignoreProbeError(observedPresence(host, kind, name))) ?? "unknown";
 
 async function observedPresence(
   { session }: ObservedHost,
@@ -60,7 +60,7 @@ function containerPresence(container: Container | undefined): Presence {
  * Returns a topology node for each object on a host that has an environment's owner mark but is not
  * in the environment's topology.
  */
-export async function unexpectedOn(
+export async function unexpectedObjectsOn(
   environment: string,
   { nodes }: Topology,
   host: ObservedHost,
@@ -75,10 +75,10 @@ export async function unexpectedOn(
     facts,
   });
   return [
-    ...labelled(await networks(), labels).map(({ name, driver }) =>
+    ...filterByLabels(await networks(), labels).map(({ name, driver }) =>
       node("network", name, { driver }),
     ),
-    ...ownContainers(await containers(), labels).map(({ name }) => node("container", name)),
+    ...containersWithLabels(await containers(), labels).map(({ name }) => node("container", name)),
     ...(await markedNamespaces(environment, host)).map((name) => node("namespace", name)),
   ].filter(({ id }) => !nodes.some((each) => each.id === id));
 }
@@ -96,7 +96,7 @@ export async function markedNamespaces(
   const marked = (await namespaces()).map(async (name) => {
     const interfaces = await inside(name);
     const isMarked = interfaces.some(
-      (each) => each.name === "lo" && each.alias === markOf(environment),
+      (each) => each.name === "lo" && each.alias === environmentOwnerMark(environment),
     );
     return isMarked ? [name] : [];
   });

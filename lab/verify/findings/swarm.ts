@@ -1,6 +1,6 @@
 import { type Finding, problem, warning } from "../../hosts/finding.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
-import { placed, type Shell, sh } from "../../hosts/shell.ts";
+import { markAsPlaced, type Shell, sh } from "../../hosts/shell.ts";
 import {
   managersOf,
   missingLabels,
@@ -17,7 +17,7 @@ import { type EnvironmentContext, type EnvironmentHost, environmentHost } from "
 
 /** Returns the `lab recover` command, which reverts manual changes to a swarm. */
 const recoverCommand = ({ environment }: EnvironmentContext): Shell =>
-  placed(sh`npx lab recover ${environment}`);
+  markAsPlaced(sh`npx lab recover ${environment}`);
 
 /**
  * True if the named container is a task of a swarm service. The swarm replaces a task that stops.

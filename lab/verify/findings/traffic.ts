@@ -9,14 +9,14 @@ import {
   type Target,
 } from "../../../stacks/checks/fields.ts";
 import type { Check } from "../../../stacks/checks/kinds.ts";
-import { distinct, type Finding, skipped } from "../../hosts/finding.ts";
+import { distinctFindings, type Finding, skipped } from "../../hosts/finding.ts";
 import { bypassingRules } from "../../network/diagnosis/causes/rules.ts";
 import { lookUp } from "../../network/diagnosis/lookup.ts";
 import { reachName, reachObject } from "../../network/diagnosis/questions.ts";
-import { type Diagnosis, merged, notProbed, reach } from "../../network/diagnosis/reach.ts";
-import { endAt, traceBetween } from "../../network/trace/ends.ts";
+import { type Diagnosis, mergeDiagnoses, notProbed, reach } from "../../network/diagnosis/reach.ts";
+import { pathEndpointOf, traceBetween } from "../../network/trace/ends.ts";
 import type { NamespaceGraph } from "../../network/trace/namespaceGraph.ts";
-import { type EnvironmentContext, namesOf } from "./context.ts";
+import { candidateObjectNames, type EnvironmentContext } from "./context.ts";
 import { environmentNamespaceGraph } from "./inventory.ts";
 
 // A lab's checks declare which packets must arrive. This file uses those declarations to choose the
@@ -85,20 +85,23 @@ async function probeTraffic(
   graph: NamespaceGraph,
   { from: source, to, port, wants }: Traffic,
 ): Promise<Diagnosis> {
-  const from = await endAt(graph, idOf(source));
+  const from = await pathEndpointOf(graph, idOf(source));
   if (wants === "nothing") {
     const path =
-      "address" in to ? undefined : await traceBetween(graph, from, await endAt(graph, idOf(to)));
-    return merged({ faults: path ? await bypassingRules(graph, path) : [] });
+      "address" in to
+        ? undefined
+        : await traceBetween(graph, from, await pathEndpointOf(graph, idOf(to)));
+    return mergeDiagnoses({ faults: path ? await bypassingRules(graph, path) : [] });
   }
-  if (!("address" in to)) return reachObject(graph, from, await endAt(graph, idOf(to)), { port });
+  if (!("address" in to))
+    return reachObject(graph, from, await pathEndpointOf(graph, idOf(to)), { port });
   const { address, of } = to;
   if (wants === "name") return lookUp(graph, from, address);
   if (of === undefined) return reachName(graph, from, address, { port });
   return reach(graph, from.netns, {
     address,
     port,
-    netns: (await endAt(graph, nodeId("namespace", of, to.on))).netns,
+    netns: (await pathEndpointOf(graph, nodeId("namespace", of, to.on))).netns,
   });
 }
 
@@ -108,7 +111,7 @@ async function probeTraffic(
  */
 export async function diagnoseCheck(context: EnvironmentContext, check: Check): Promise<Diagnosis> {
   const traffic = trafficOf(check);
-  if (!traffic) return merged();
+  if (!traffic) return mergeDiagnoses();
   return probeTraffic(environmentNamespaceGraph(context), traffic).catch(notProbed);
 }
 
@@ -124,7 +127,8 @@ function involvedIds(context: EnvironmentContext, { from, to, port }: Traffic): 
     for (const { id, name, kind, facts } of nodes) {
       const isPort =
         isOnSender(id) && of === undefined && kind === "port" && facts.port === String(port);
-      const hasTargetName = !isAddress(address) && namesOf(context, address).includes(name);
+      const hasTargetName =
+        !isAddress(address) && candidateObjectNames(context, address).includes(name);
       if (isPort || name === of || hasTargetName) ids.push(id);
     }
     for (const link of links) {
@@ -171,8 +175,8 @@ export async function withTrafficFaults(
   const found = await pMap(checks, (check) => diagnoseCheck(context, check), {
     concurrency: CONCURRENCY,
   });
-  const { faults, unsent } = merged(...found);
-  const all = withObserved(own, faults);
+  const { faults, unsent } = mergeDiagnoses(...found);
+  const all = mergeWithProbeFindings(own, faults);
   // If a probe could not be sent, report that. An object without any finding would count as
   // healthy.
   return all.length === 0 && unsent
@@ -199,7 +203,7 @@ const FOLLOWS_FROM: Readonly<Record<string, RegExp>> = {
  * Merges the differences from the Pulumi state with the findings of network probes, so that each
  * cause is reported only once.
  */
-export function withObserved(
+export function mergeWithProbeFindings(
   declared: readonly Finding[],
   observed: readonly Finding[],
 ): Finding[] {
@@ -207,5 +211,5 @@ export function withObserved(
     declared.some(
       ({ id, fix }) => FOLLOWS_FROM[id]?.test(found.id) || (fix !== undefined && fix === found.fix),
     );
-  return distinct([...declared, ...observed.filter((each) => !isKnown(each))]);
+  return distinctFindings([...declared, ...observed.filter((each) => !isKnown(each))]);
 }

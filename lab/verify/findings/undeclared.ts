@@ -1,11 +1,11 @@
 import { stackLabels } from "../../../components/lib/util/identity.ts";
 import type { Topology } from "../../../stacks/topology/topology.ts";
-import { ownContainers } from "../../hosts/containers.ts";
-import { labelled } from "../../hosts/labels.ts";
+import { containersWithLabels } from "../../hosts/containers.ts";
+import { filterByLabels } from "../../hosts/labels.ts";
 import { observe } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { identityOf } from "../declared/ours.ts";
-import { expectedOf } from "./expected.ts";
+import { expectedContainerOf } from "./expected.ts";
 
 /** A connection between a container and a network that the environment does not declare. */
 export interface UndeclaredAttachment {
@@ -30,7 +30,7 @@ const INGRESS = "ingress";
  * Returns the undeclared network connections on a host: foreign containers on the environment's
  * networks, and extra networks of the environment's containers.
  */
-export async function undeclaredOn(
+export async function undeclaredAttachmentsOn(
   environment: string,
   topology: Topology,
   host: ObservedHost,
@@ -38,12 +38,12 @@ export async function undeclaredOn(
   const seen = observe(host.session);
   const [containers, networks] = await Promise.all([seen.containers(), seen.networks()]);
   const labels = stackLabels(identityOf(environment));
-  const ownNetworks = labelled(networks, labels).map(({ name }) => name);
-  const ownIds = new Set(ownContainers(containers, labels).map(({ id }) => id));
+  const ownNetworks = filterByLabels(networks, labels).map(({ name }) => name);
+  const ownIds = new Set(containersWithLabels(containers, labels).map(({ id }) => id));
 
   const found: UndeclaredAttachment[] = [];
   for (const [name, { id, running, addresses }] of containers) {
-    const declared = expectedOf(topology, name, host.on)?.networks;
+    const declared = expectedContainerOf(topology, name, host.on)?.networks;
     const isForeign = declared === undefined && !ownIds.has(id);
     for (const [network, address] of Object.entries(addresses)) {
       const isIntruder = isForeign && running && ownNetworks.includes(network);

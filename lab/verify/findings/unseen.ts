@@ -8,7 +8,10 @@ import { hostFaults } from "./host.ts";
  * "skipped" finding with the reason, so that the failure is mistaken neither for a problem nor for
  * a clean result.
  */
-export const judged = (host: EnvironmentHost, findings: Promise<Finding[]>): Promise<Finding[]> =>
+export const findingsOrSkipped = (
+  host: EnvironmentHost,
+  findings: Promise<Finding[]>,
+): Promise<Finding[]> =>
   findings.catch(async (error) => {
     if (!(error instanceof ProbeError)) throw error;
     const causes = await hostFaults(host);

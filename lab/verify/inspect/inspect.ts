@@ -15,7 +15,7 @@ export function inspect(environment: string, outputs: Outputs): Promise<Inspecte
  * Returns the exit code of `lab inspect`: 0 if all hosts match the Pulumi state, 1 if a host
  * differs from the state, and 2 if a host could not be inspected.
  */
-export function inspectCode(
+export function inspectExitCode(
   found: readonly Pick<InspectedHost, "seen" | "missing" | "unexpected" | "undeclared">[],
 ): 0 | 1 | 2 {
   if (found.some(({ seen }) => !seen)) return 2;

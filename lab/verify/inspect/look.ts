@@ -1,10 +1,10 @@
 import { ownerOf, stackLabels } from "../../../components/lib/util/identity.ts";
 import { hostId } from "../../../components/lib/util/nodeId.ts";
-import { type Container, ownContainers } from "../../hosts/containers.ts";
+import { type Container, containersWithLabels } from "../../hosts/containers.ts";
 import { clusterStore, engineVersion, lacksEngine } from "../../hosts/engineInfo.ts";
 import { etcdMember, storeKeys } from "../../hosts/etcd.ts";
 import type { Interface } from "../../hosts/interfaces.ts";
-import { labelFilters, labelled } from "../../hosts/labels.ts";
+import { filterByLabels, labelFilters } from "../../hosts/labels.ts";
 import {
   expectedMachines,
   type HostMachine,
@@ -19,9 +19,14 @@ import { ProbeError } from "../../hosts/probeError.ts";
 import type { HostSession, ObservedHost } from "../../hosts/session.ts";
 import { swarmRole } from "../../hosts/swarm.ts";
 import { identityOf } from "../declared/ours.ts";
-import { isWhollyOnHosts, type Outputs } from "../declared/outputs.ts";
-import { isListed, markedNamespaces, presenceOf, unexpectedOn } from "../findings/presence.ts";
-import { type UndeclaredAttachment, undeclaredOn } from "../findings/undeclared.ts";
+import { type Outputs, usesOnlyRemoteHosts } from "../declared/outputs.ts";
+import {
+  isListed,
+  markedNamespaces,
+  presenceOf,
+  unexpectedObjectsOn,
+} from "../findings/presence.ts";
+import { type UndeclaredAttachment, undeclaredAttachmentsOn } from "../findings/undeclared.ts";
 
 export interface NamedObject {
   readonly kind: string;
@@ -105,7 +110,7 @@ export async function inspectHost(
     host: name,
     address: on === undefined ? "-" : (outputs.hosts[on]?.address ?? "-"),
   };
-  if (on === undefined && isWhollyOnHosts(outputs))
+  if (on === undefined && usesOnlyRemoteHosts(outputs))
     return { ...known, seen: true, engine: "not used", ...NO_OBJECTS };
   try {
     return { ...known, seen: true, ...(await objectsOn(environment, outputs, host)) };
@@ -136,9 +141,11 @@ async function objectsOn(environment: string, { topology }: Outputs, host: Obser
   ]);
   // Do not read keys from an etcd member that does not respond. The member is reported as missing.
   const keys = member ? await storeKeys(session) : [];
-  const own = ownContainers(containers, labels).map(({ details: _, ...container }) => container);
+  const own = containersWithLabels(containers, labels).map(
+    ({ details: _, ...container }) => container,
+  );
   const networks = await Promise.all(
-    labelled(allNetworks, labels).map(async (network) => {
+    filterByLabels(allNetworks, labels).map(async (network) => {
       const count = [...containers.values()].filter(
         ({ addresses }) => network.name in addresses,
       ).length;
@@ -154,7 +161,7 @@ async function objectsOn(environment: string, { topology }: Outputs, host: Obser
   const missing = await Promise.all(
     expected.map(async (each) => ((await isMissing(each)) ? [each] : [])),
   );
-  const unexpected = await unexpectedOn(environment, topology, host);
+  const unexpected = await unexpectedObjectsOn(environment, topology, host);
   const lost = machines.filter(({ state }) => state !== "running").map(({ name }) => name);
   return {
     engine: engine ?? "no answer",
@@ -168,7 +175,7 @@ async function objectsOn(environment: string, { topology }: Outputs, host: Obser
     member,
     missing: [...missing.flat(), ...lost.map((name) => ({ kind: "machine", name }))],
     unexpected: unexpected.map(({ kind, name }) => ({ kind, name })),
-    undeclared: await undeclaredOn(environment, topology, host),
+    undeclared: await undeclaredAttachmentsOn(environment, topology, host),
   };
 }
 

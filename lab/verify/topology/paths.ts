@@ -1,5 +1,5 @@
 import { overlap } from "../../../components/lib/cidr.ts";
-import { aDriver, GWBRIDGE } from "../../../components/lib/util/dockerNames.ts";
+import { driverWithArticle, GWBRIDGE } from "../../../components/lib/util/dockerNames.ts";
 import type { Topology, TopologyNode } from "../../../stacks/topology/topology.ts";
 import { type Adjacency, adjacencyOf, bridgeOf, type Hop, type Neighbour } from "./adjacency.ts";
 
@@ -165,7 +165,7 @@ function obstacleAt(
   if (parent && way === undefined) {
     const { driver, parent: name } = parent.facts;
     return dropped(
-      `a host and the containers of ${aDriver(driver)} network cannot ` +
+      `a host and the containers of ${driverWithArticle(driver)} network cannot ` +
         `reach each other through the parent ${name}`,
     );
   }

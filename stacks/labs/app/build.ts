@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { ComposeProject } from "../../../components/compose/ComposeProject.ts";
 import type { ComposeSite, Placement } from "../../../components/compose/sites.ts";
-import { blocksOf } from "../../../components/compose/subnets.ts";
+import { composeSubnetsOf } from "../../../components/compose/subnets.ts";
 import { ImageCopy } from "../../../components/image-copy/ImageCopy.ts";
 import { digest } from "../../../components/lib/util/digest.ts";
 import { ownerLabels } from "../../../components/lib/util/identity.ts";
@@ -38,7 +38,7 @@ export function buildApp(lab: Lab, settings: AppSettings, shared: SharedResource
       if (!shared.overlay?.addNetwork)
         throw new Error("only the lab swarm supplies further overlays");
       const args = {
-        subnet: blocksOf(network).subnet,
+        subnet: composeSubnetsOf(network).subnet,
         internal: network.internal,
         labels: { ...network.labels, ...ownerLabels(shared.identity, "app") },
       };

@@ -1,5 +1,5 @@
 import type { ComposeModel } from "../../../components/compose/model.ts";
-import type { Probed } from "../../checks/fields.ts";
+import type { ProbedContainer } from "../../checks/fields.ts";
 import type { LabCheck } from "../../checks/schema.ts";
 import { reachableAddress } from "../../settings/config.ts";
 import type { HostName } from "../../topology/parts.ts";
@@ -67,7 +67,7 @@ export function checksOfExpectation(
   );
 }
 
-const probed = ({ name, on, joins }: AppContainer): Probed => ({
+const probed = ({ name, on, joins }: AppContainer): ProbedContainer => ({
   container: name,
   ...(on !== undefined && { on }),
   ...(joins !== undefined && { owner: { container: joins } }),

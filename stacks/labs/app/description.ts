@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { LOCAL, text } from "../../settings/fields.ts";
 import { expected } from "../../settings/words.ts";
-import { BRIDGED, describeSingleHostLab } from "../describe.ts";
+import { BRIDGE_LAB_NEEDS, describeSingleHostLab } from "../describe.ts";
 import { expectSetting } from "./expectations.ts";
 
 const list = (what: string) => z.array(text(what), expected(`a list such as [${what}]`));
@@ -37,6 +37,6 @@ export const app = describeSingleHostLab({
     host === LOCAL ? undefined : [...new Set([host, ...Object.values(placement)])],
   problems: ({ files }) =>
     files.length === 0 ? ["files: expected a Compose file, such as [../shop/compose.yaml]"] : [],
-  needs: { ...BRIDGED, images: [], hasUserImages: true },
+  needs: { ...BRIDGE_LAB_NEEDS, images: [], hasUserImages: true },
   presets: {},
 });

@@ -6,7 +6,7 @@ import {
   namedVolumesOf,
   runningServices,
 } from "../../../components/compose/services.ts";
-import { blocksOf } from "../../../components/compose/subnets.ts";
+import { composeSubnetsOf } from "../../../components/compose/subnets.ts";
 import { labelLinesProblem } from "../../../components/lib/util/labelLines.ts";
 import { type AppSettings, hostOfService, type PlacedNetwork, placedNetworks } from "./networks.ts";
 
@@ -14,7 +14,7 @@ import { type AppSettings, hostOfService, type PlacedNetwork, placedNetworks } f
  * Returns an error message for each reason why the Compose services cannot run on the hosts that
  * the settings assign to them. Each message starts with the key of the offending setting.
  */
-export function spreadProblems(
+export function servicePlacementProblems(
   project: Project,
   settings: AppSettings,
   hasSwarm: boolean,
@@ -41,7 +41,7 @@ function overlayProblems({ key, declared, hosts }: PlacedNetwork, hasSwarm: bool
   const subject = `networks.${key}: its services are on ${hosts.join(" and ")}, so it is an overlay`;
   if (!hasSwarm)
     return [`${subject}. Add swarm to dockernet:labs, or place these services on one host`];
-  const { gateway, ipRange, ipv6 } = blocksOf(declared);
+  const { gateway, ipRange, ipv6 } = composeSubnetsOf(declared);
   const given = {
     driver_opts: declared.driver_opts,
     gateway,

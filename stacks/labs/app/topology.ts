@@ -7,10 +7,10 @@ import {
   networkKeysOf,
   networkOwnerOf,
   publishedPortsOf,
-  restartOf,
+  restartPolicyOf,
   runningServices,
 } from "../../../components/compose/services.ts";
-import { blocksOf } from "../../../components/compose/subnets.ts";
+import { composeSubnetsOf } from "../../../components/compose/subnets.ts";
 import { GWBRIDGE, isEngineNetwork } from "../../../components/lib/util/dockerNames.ts";
 import type { LabHost } from "../../environment/labDependencies.ts";
 import { overlayNetworkParts } from "../../topology/ofComponents.ts";
@@ -90,7 +90,7 @@ function mayComplete(model: ComposeModel, name: string, service: Service): boole
   const isNeeded =
     isAwaitedAs(model, name, "service_started") || isAwaitedAs(model, name, "service_healthy");
   const isServer = hasCheck || isNeeded || Boolean(service.ports?.length || service.expose?.length);
-  return !isServer && ["no", "on-failure"].includes(restartOf(service).policy);
+  return !isServer && ["no", "on-failure"].includes(restartPolicyOf(service).policy);
 }
 
 /** Returns the topology parts for the application's networks, containers and published ports. */
@@ -110,7 +110,7 @@ function networkParts(
   { name, driver, declared, hosts }: PlacedNetwork,
   hostNamed: (name: HostName) => LabHost[],
 ): TopologyPart[] {
-  const { subnet, ipv6 } = blocksOf(declared);
+  const { subnet, ipv6 } = composeSubnetsOf(declared);
   const isolation = declared.internal ? { internal: "true" } : undefined;
   if (driver === "overlay")
     return overlayNetworkParts(name, subnet, hosts.flatMap(hostNamed), isolation);

@@ -3,18 +3,23 @@ import { interfaceName, ownerOf } from "../../../components/lib/util/identity.ts
 import { OutsideHost } from "../../../components/OutsideHost.ts";
 import {
   attached,
+  doesNotResolveCheck,
   driver,
+  httpBodyCheck,
   interfaces,
-  knows,
-  knowsNot,
-  page,
+  networkNamespaceCheck,
+  noPingReplyCheck,
   ping,
-  silence,
-  stack,
+  resolvesCheck,
   tcp,
 } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
-import { type CreatedContainer, ENGINE, type Lab, type Network } from "../../environment/lab.ts";
+import {
+  BUILT_IN_NETWORKS,
+  type CreatedContainer,
+  type Lab,
+  type Network,
+} from "../../environment/lab.ts";
 import type { SharedResources } from "../../environment/shared.ts";
 import { outsideHostParts } from "../../topology/ofComponents.ts";
 import type { LabSettings } from "../index.ts";
@@ -52,8 +57,8 @@ export function buildBridge(
 ): LabOutputs {
   const box = (base: string, on: Network) =>
     lab.container(base, { image: "box", hostname: base, network: on });
-  const test5 = box("test5", ENGINE.bridge);
-  const test6 = box("test6", ENGINE.bridge);
+  const test5 = box("test5", BUILT_IN_NETWORKS.bridge);
+  const test6 = box("test6", BUILT_IN_NETWORKS.bridge);
   const userDefined = lab.network("bridge", "bridge-net", settings);
   const peer5 = box("peer5", userDefined);
   const peer6 = box("peer6", userDefined);
@@ -79,9 +84,16 @@ export function buildBridge(
       ),
       ...pingAndTcpChecks(outside),
       ...[test5, test6].map(({ base, name }) =>
-        stack(`3.1-stack-${base}`, `${name} has a network namespace of its own`, name, "own"),
+        networkNamespaceCheck(
+          `3.1-stack-${base}`,
+          `${name} has a network namespace of its own`,
+          name,
+          "own",
+        ),
       ),
-      ...[test5, test6].flatMap((container) => portChecks(container, ENGINE.bridge.name)),
+      ...[test5, test6].flatMap((container) =>
+        portChecks(container, BUILT_IN_NETWORKS.bridge.name),
+      ),
       ...[peer5, peer6].flatMap((container) => portChecks(container, userDefined.name)),
       ...nameChecks(test5.name, test6.name, peer5.name, peer6.name),
       ...[test5, peer5].flatMap((container) => outsideChecks(container, host, outside)),
@@ -133,7 +145,7 @@ const pingAndTcpChecks = (to: Outside): LabCheck[] => [
 ];
 
 function portChecks({ base, name }: Named, network: string): LabCheck[] {
-  const bridge = network === ENGINE.bridge.name ? "docker0" : `the bridge of ${network}`;
+  const bridge = network === BUILT_IN_NETWORKS.bridge.name ? "docker0" : `the bridge of ${network}`;
   const title = `the other end of ${name}'s eth0 is a port of ${bridge}`;
   return [
     interfaces(`3.1-interfaces-${base}`, `${name} has a loopback and one eth0`, name, [
@@ -157,13 +169,13 @@ function portChecks({ base, name }: Named, network: string): LabCheck[] {
  */
 const nameChecks = (test5: string, test6: string, peer5: string, peer6: string): LabCheck[] => [
   ping("4.2-reach", `${test5} reaches ${test6} by its address`, test5, test6),
-  knowsNot(
+  doesNotResolveCheck(
     "4.2-no-name",
     `${test5} cannot resolve the name test6, since docker0 has no name server`,
     test5,
     "test6",
   ),
-  knows(
+  resolvesCheck(
     "4.2-name",
     `${peer5} resolves the name peer6: a user-defined bridge has a name server`,
     peer5,
@@ -171,13 +183,18 @@ const nameChecks = (test5: string, test6: string, peer5: string, peer6: string):
     peer6,
   ),
   ping("4.2-peers", `${peer5} reaches ${peer6}`, peer5, peer6),
-  silence("4.2-apart", `${test5} does not reach ${peer5} on the other bridge`, test5, peer5),
+  noPingReplyCheck(
+    "4.2-apart",
+    `${test5} does not reach ${peer5} on the other bridge`,
+    test5,
+    peer5,
+  ),
 ];
 
 function outsideChecks({ base, name }: Named, host: string, to: Outside): LabCheck[] {
   const title = `the outside host sees ${name} as the host's address ${host}`;
   return [
     ping(`4.3-ping-${base}`, `${name} reaches the outside host, ${to.address}`, name, to),
-    page(`4.3-nat-${base}`, title, name, to, OPEN, `^${host.replaceAll(".", "\\.")}$`),
+    httpBodyCheck(`4.3-nat-${base}`, title, name, to, OPEN, `^${host.replaceAll(".", "\\.")}$`),
   ];
 }

@@ -1,8 +1,8 @@
 import * as z from "zod";
 import { subBlock } from "../../../components/lib/cidr.ts";
 import { defaultSubnet } from "../../../components/lib/util/identity.ts";
-import { block, network, networkProblems, withNetwork } from "../../settings/fields.ts";
-import { BRIDGED, describeSingleHostLab } from "../describe.ts";
+import { network, networkProblems, subnetSchema, withNetwork } from "../../settings/fields.ts";
+import { BRIDGE_LAB_NEEDS, describeSingleHostLab } from "../describe.ts";
 
 /**
  * The host-side interface of the veth pair to the outside host. This is the name in the environment
@@ -20,7 +20,7 @@ export const bridge = describeSingleHostLab({
   row: 4,
   settings: z.strictObject({
     ...network,
-    outside: block(8, 30).optional().describe("Subnet of the veth pair to the outside host"),
+    outside: subnetSchema(8, 30).optional().describe("Subnet of the veth pair to the outside host"),
   }),
   resolve: (own, { identity, subnet }) => ({
     ...withNetwork(own, subnet),
@@ -34,7 +34,7 @@ export const bridge = describeSingleHostLab({
     interface: [OUTSIDE_INTERFACE],
   },
   needs: {
-    ...BRIDGED,
+    ...BRIDGE_LAB_NEEDS,
     images: ["box"],
     spoiledBy: ["bridge", "icc", "bip", "iptables", "ip-masq", "userns-remap"],
   },

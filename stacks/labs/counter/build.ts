@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { HitCounter } from "../../../components/HitCounter.ts";
 import { REDIS, WEB } from "../../../components/hit-counter/services.ts";
-import { counts, GREETING } from "../../checks/hitCounter.ts";
-import { knows, page, ping, published, tcp } from "../../checks/lines.ts";
+import { GREETING, hitCountCheck } from "../../checks/hitCounter.ts";
+import { httpBodyCheck, ping, published, resolvesCheck, tcp } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
 import { attachedNames, type Lab } from "../../environment/lab.ts";
 import type { SharedResources } from "../../environment/shared.ts";
@@ -99,7 +99,7 @@ const serviceChecks = (redis: Redis, web: string, neighbour: string): LabCheck[]
     REDIS.port,
     "open",
   ),
-  page(
+  httpBodyCheck(
     "8.2-greeting",
     `${web} answers with the tutorial's sentence`,
     neighbour,
@@ -121,7 +121,7 @@ function linkChecks(redis: Redis, web: string): LabCheck[] {
       variable: "REDIS_HOST",
       expect: "redis",
     },
-    knows(
+    resolvesCheck(
       "8.3-dns",
       `inside ${web} the name redis resolves to the address of ${redis.container}`,
       web,
@@ -129,7 +129,7 @@ function linkChecks(redis: Redis, web: string): LabCheck[] {
       redis,
     ),
     ping("8.3-ping", `${web} reaches ${redis.container}`, web, redis),
-    page("8.3-http", httpTitle, web, { address: "127.0.0.1" }, WEB.port, GREETING),
+    httpBodyCheck("8.3-http", httpTitle, web, { address: "127.0.0.1" }, WEB.port, GREETING),
   ];
 }
 
@@ -137,6 +137,6 @@ function portChecks(web: string, { address, port }: { address: string; port: num
   const title = `port ${port} of ${address} forwards to ${web}, and no other port does`;
   return [
     published("8.4-published", title, web, `${address}:${port}->${WEB.port}/tcp`),
-    counts("8.4-counts", `port ${port}`, reachableAddress(address), port),
+    hitCountCheck("8.4-counts", `port ${port}`, reachableAddress(address), port),
   ];
 }

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { LOCAL, network, networkProblems, port, text, withNetwork } from "../../settings/fields.ts";
-import { BRIDGED, describeSingleHostLab } from "../describe.ts";
+import { BRIDGE_LAB_NEEDS, describeSingleHostLab } from "../describe.ts";
 
 export const counter = describeSingleHostLab({
   row: 8,
@@ -25,7 +25,7 @@ export const counter = describeSingleHostLab({
     ports: { port },
   }),
   problems: networkProblems,
-  needs: { ...BRIDGED, images: ["redis", "web"] },
+  needs: { ...BRIDGE_LAB_NEEDS, images: ["redis", "web"] },
   objects: {
     container: ["redis", "flask-redis"],
     network: ["counter-net"],

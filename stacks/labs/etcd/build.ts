@@ -15,7 +15,7 @@ export function buildEtcd(
   settings: LabSettings["etcd"],
   shared: SharedResources,
 ): LabOutputs {
-  const { etcd, members } = clusterOf(lab, settings, shared);
+  const { etcd, members } = createEtcdCluster(lab, settings, shared);
   lab.record(...etcdClusterParts(members));
   return {
     urls: Object.fromEntries(
@@ -42,7 +42,11 @@ function howToConnect(
  * Creates an etcd cluster with one member on each host. The labs `etcd` and `overlay` give the
  * cluster the same resource name, so switching between the two labs keeps etcd's data.
  */
-export function clusterOf(lab: Lab, settings: LabSettings["etcd"], shared: SharedResources) {
+export function createEtcdCluster(
+  lab: Lab,
+  settings: LabSettings["etcd"],
+  shared: SharedResources,
+) {
   const { supervisor, archive, certificates } = settings;
   const hosts = shared.hosts();
   // By default etcd uses TLS on the user's hosts, and no TLS on practice nodes, as in the tutorial.

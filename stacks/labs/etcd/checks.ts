@@ -1,7 +1,7 @@
 import {
   clientUrl,
+  loopbackClientUrl,
   type MemberIdentity,
-  ownUrl,
   peerUrl,
 } from "../../../components/etcd-cluster/settings.ts";
 import type { LabCheck } from "../../checks/schema.ts";
@@ -36,7 +36,7 @@ function memberChecks(self: MemberIdentity, members: readonly MemberIdentity[]):
         `--name=${name}`,
         `--initial-advertise-peer-urls=${peerUrl(self)}`,
         `--listen-peer-urls=${peerUrl(self)}`,
-        `--listen-client-urls=${clientUrl(self)},${ownUrl(self)}`,
+        `--listen-client-urls=${clientUrl(self)},${loopbackClientUrl(self)}`,
         `--advertise-client-urls=${clientUrl(self)}`,
         ...(tls ? TLS_FLAGS : []),
       ],

@@ -2,14 +2,14 @@ import {
   attached,
   driver,
   interfaces,
+  networkNamespaceCheck,
+  noPingReplyCheck,
   ping,
   published,
-  silence,
-  stack,
   tcp,
 } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
-import { ENGINE, type Lab } from "../../environment/lab.ts";
+import { BUILT_IN_NETWORKS, type Lab } from "../../environment/lab.ts";
 import { reachableAddress } from "../../settings/config.ts";
 import type { LabSettings } from "../index.ts";
 
@@ -23,11 +23,11 @@ export function buildIsolation(lab: Lab, { port }: LabSettings["isolation"]): La
   const test10 = lab.container("test10", {
     image: "box",
     hostname: "test10",
-    network: ENGINE.none,
+    network: BUILT_IN_NETWORKS.none,
   });
   const test11 = lab.container("test11", {
     image: "box",
-    network: ENGINE.host,
+    network: BUILT_IN_NETWORKS.host,
     listens: port,
     command: ["listen.sh", String(port), publishAddress],
     // On the host's network, a container needs this capability to listen on a port below 1024.
@@ -56,9 +56,9 @@ const noneChecks = (name: string): LabCheck[] => [
     false,
   ),
   interfaces("7.1-interfaces", `${name} has only a loopback interface`, name, ["lo"]),
-  stack("7.1-stack", `${name} has a network namespace of its own`, name, "own"),
+  networkNamespaceCheck("7.1-stack", `${name} has a network namespace of its own`, name, "own"),
   ping("7.1-loopback", `${name} reaches itself`, name, { address: "127.0.0.1" }),
-  silence("7.1-silence", `${name} does not reach even the host's docker0`, name, {
+  noPingReplyCheck("7.1-silence", `${name} does not reach even the host's docker0`, name, {
     gateway: "bridge",
   }),
   published("7.1-unpublished", `no host port forwards to ${name}`, name),
@@ -75,7 +75,7 @@ function hostChecks(name: string, address: string, port: number): LabCheck[] {
       "host",
       false,
     ),
-    stack("7.2-stack", `${name} is in the host's network namespace`, name, "host"),
+    networkNamespaceCheck("7.2-stack", `${name} is in the host's network namespace`, name, "host"),
     interfaces("7.2-interfaces", `${name} sees the host's interfaces`, name, "host"),
     published("7.2-published", `nothing is published for ${name}`, name),
     tcp("7.2-socket", title, "host", { address }, port, "open"),

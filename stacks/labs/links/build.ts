@@ -1,11 +1,11 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { LinkedContainer } from "../../../components/linked-container/LinkedContainer.ts";
-import { knows, knowsNot, ping, tcp } from "../../checks/lines.ts";
+import { doesNotResolveCheck, ping, resolvesCheck, tcp } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
 import {
+  BUILT_IN_NETWORKS,
   type ContainerSettings,
   type CreatedContainer,
-  ENGINE,
   type Lab,
 } from "../../environment/lab.ts";
 import { linkedContainerParts } from "../../topology/ofComponents.ts";
@@ -32,7 +32,11 @@ export function buildLinks(lab: Lab, settings: LabSettings["links"]): LabOutputs
     command: ["listen.sh", String(PORT)],
     healthcheck: `curl -fsS -o /dev/null http://127.0.0.1:${PORT}/`,
   } satisfies Partial<ContainerSettings>;
-  const test7 = lab.container("test7", { ...listening, hostname: "test7", network: ENGINE.bridge });
+  const test7 = lab.container("test7", {
+    ...listening,
+    hostname: "test7",
+    network: BUILT_IN_NETWORKS.bridge,
+  });
   const test8 = createLinkedContainer(lab, lab.site.image("box"), "test8", test7, "test7");
 
   const network = lab.network("links", "links-net", settings);
@@ -67,8 +71,14 @@ function createLinkedContainer(
 
 const linkChecks = ({ test7, test8 }: Names): LabCheck[] => [
   ping("5.1-ping", `${test8} reaches ${test7} by its address`, test8, test7),
-  knows("5.1-name", `${test8} resolves the name test7 through its link`, test8, "test7", test7),
-  knowsNot(
+  resolvesCheck(
+    "5.1-name",
+    `${test8} resolves the name test7 through its link`,
+    test8,
+    "test7",
+    test7,
+  ),
+  doesNotResolveCheck(
     "5.2-no-name",
     `${test7} cannot resolve the name test8: a link is one-way`,
     test7,
@@ -89,8 +99,8 @@ function networkChecks({ peer7, peer8 }: Names): LabCheck[] {
   const title = `on the user-defined network ${peer8} resolves the name peer7 without a link`;
   const service = `${peer8} reaches the service at peer7:${PORT}`;
   return [
-    knows("5.1-network-name", title, peer8, "peer7", peer7),
-    knows(
+    resolvesCheck("5.1-network-name", title, peer8, "peer7", peer7),
+    resolvesCheck(
       "5.2-network-name",
       `and ${peer7} resolves the name peer8: DNS works in both directions`,
       peer7,

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { network, networkProblems, withNetwork } from "../../settings/fields.ts";
-import { BRIDGED, describeSingleHostLab } from "../describe.ts";
+import { BRIDGE_LAB_NEEDS, describeSingleHostLab } from "../describe.ts";
 
 export const links = describeSingleHostLab({
   row: 5,
@@ -9,7 +9,7 @@ export const links = describeSingleHostLab({
   reserves: ({ subnet }) => ({ subnets: { subnet } }),
   problems: networkProblems,
   needs: {
-    ...BRIDGED,
+    ...BRIDGE_LAB_NEEDS,
     images: ["box"],
     before: { major: 30, because: "links on the default bridge were removed in 30.0" },
     spoiledBy: ["bridge", "icc"],

@@ -2,14 +2,22 @@ import { parseCidr } from "../../../components/lib/cidr.ts";
 import { interfaceName, ownerOf } from "../../../components/lib/util/identity.ts";
 import { MacvlanNetwork } from "../../../components/MacvlanNetwork.ts";
 import { OutsideHost } from "../../../components/OutsideHost.ts";
-import { driver, knows, page, ping, published, silence, up } from "../../checks/lines.ts";
+import {
+  driver,
+  httpBodyCheck,
+  interfaceUpCheck,
+  noPingReplyCheck,
+  ping,
+  published,
+  resolvesCheck,
+} from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
 import type { CreatedContainer, Lab } from "../../environment/lab.ts";
 import type { SharedResources } from "../../environment/shared.ts";
 import { outsideHostParts } from "../../topology/ofComponents.ts";
 import { parentNetworkPart } from "../../topology/parts.ts";
 import type { LabSettings } from "../index.ts";
-import { PARENT } from "./description.ts";
+import { MACVLAN_PARENT_INTERFACE } from "./description.ts";
 
 /**
  * The port of the web server on the simulated LAN. The server responds with the client's source
@@ -99,7 +107,7 @@ export function buildMacvlan(
  */
 function createLan(lab: Lab, subnet: string, { identity }: SharedResources) {
   const machine = lab.named("lan");
-  const cable = { interface: interfaceName(identity, PARENT), subnet };
+  const cable = { interface: interfaceName(identity, MACVLAN_PARENT_INTERFACE), subnet };
   const { interface: output } = new OutsideHost(
     "lan",
     {
@@ -129,7 +137,7 @@ const interfaceChecks = (
     parent,
     expect: "bridge",
   },
-  up(
+  interfaceUpCheck(
     `10.1-address-${base}`,
     `${name} has an address on the LAN`,
     name,
@@ -142,7 +150,7 @@ function reachChecks({ base, name }: OnLan, to: OnLan): LabCheck[] {
   const title = `${name} resolves the name ${to.base}: a macvlan network has Docker's name server`;
   return [
     ping(`10.2-ping-${base}`, `${name} reaches ${to.name} by its address`, name, to.name),
-    knows(`10.2-name-${base}`, title, name, to.base, to.name),
+    resolvesCheck(`10.2-name-${base}`, title, name, to.base, to.name),
   ];
 }
 
@@ -150,15 +158,22 @@ function lanChecks({ base, name, address }: OnLan, to: LanAddress): LabCheck[] {
   const title = `that machine sees ${name} with its own address ${address}: there is no NAT`;
   return [
     ping(`10.3-ping-${base}`, `${name} reaches the machine on the LAN, ${to.address}`, name, to),
-    page(`10.3-source-${base}`, title, name, to, PORT, `^${address.replaceAll(".", "\\.")}$`),
+    httpBodyCheck(
+      `10.3-source-${base}`,
+      title,
+      name,
+      to,
+      PORT,
+      `^${address.replaceAll(".", "\\.")}$`,
+    ),
   ];
 }
 
 function hostIsolationChecks({ base, name }: OnLan, host: LanAddress): LabCheck[] {
   const title = `the host does not reach ${name}: a parent cannot talk to its own macvlan interfaces`;
   return [
-    silence(`10.4-apart-${base}`, title, "host", name),
-    silence(
+    noPingReplyCheck(`10.4-apart-${base}`, title, "host", name),
+    noPingReplyCheck(
       `10.4-back-${base}`,
       `nor does ${name} reach the host's address on the LAN, ${host.address}`,
       name,

@@ -1,18 +1,18 @@
 import * as z from "zod";
 import { hostAddress, parseCidr, subBlock } from "../../../components/lib/cidr.ts";
-import { block } from "../../settings/fields.ts";
+import { subnetSchema } from "../../settings/fields.ts";
 import { describeSingleHostLab } from "../describe.ts";
 
 /**
  * The macvlan parent: the host-side interface of the veth pair to the simulated LAN. This is the
  * name in the environment `practice`; other environments derive a name from it.
  */
-export const PARENT = "veth-lan";
+export const MACVLAN_PARENT_INTERFACE = "veth-lan";
 
 export const macvlan = describeSingleHostLab({
   row: 10,
   settings: z.strictObject({
-    subnet: block(8, 28)
+    subnet: subnetSchema(8, 28)
       .optional()
       .describe("Subnet of the LAN; containers get addresses from the upper half of the subnet"),
   }),
@@ -37,6 +37,10 @@ export const macvlan = describeSingleHostLab({
     engine: true,
     spoiledBy: ["userns-remap"],
   },
-  objects: { container: ["lan", "mac1", "mac2"], network: ["macvlan-net"], interface: [PARENT] },
+  objects: {
+    container: ["lan", "mac1", "mac2"],
+    network: ["macvlan-net"],
+    interface: [MACVLAN_PARENT_INTERFACE],
+  },
   presets: {},
 });

@@ -2,11 +2,11 @@ import { withoutPrefix } from "../../../components/lib/cidr.ts";
 import { ownerOf } from "../../../components/lib/util/identity.ts";
 import { NetworkNamespace } from "../../../components/network-namespace/NetworkNamespace.ts";
 import { VethPair } from "../../../components/veth-pair/VethPair.ts";
-import { absent, ping, up } from "../../checks/lines.ts";
+import { interfaceAbsentCheck, interfaceUpCheck, ping } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
 import type { Lab } from "../../environment/lab.ts";
 import type { SharedResources } from "../../environment/shared.ts";
-import { CABLE_ENDS, namespaceNames } from "../../environment/unlabelled.ts";
+import { namespaceNames, VETH_END_NAMES } from "../../environment/unlabelled.ts";
 import { type NamespaceEnd, vethPairPart } from "../../topology/ofComponents.ts";
 import type { LabSettings } from "../index.ts";
 
@@ -26,7 +26,7 @@ export function buildNamespaces(
   const names = namespaceNames(identity);
   const end = (index: 0 | 1) => ({
     namespace: names[index],
-    interface: CABLE_ENDS[index],
+    interface: VETH_END_NAMES[index],
     address: addresses[index],
   });
   const createNamespace = (base: string, { namespace, ...rest }: NamespaceEnd) => {
@@ -51,26 +51,31 @@ export function buildNamespaces(
 /** Returns the checks for one end of the veth pair and for the namespace that contains that end. */
 function endChecks(names: Pair, addresses: Pair, end: 0 | 1): LabCheck[] {
   const namespace = names[end];
-  const name = CABLE_ENDS[end];
+  const name = VETH_END_NAMES[end];
   const address = addresses[end];
   const other = withoutPrefix(addresses[end === 0 ? 1 : 0]);
   const at = { namespace };
   return [
-    up(
+    interfaceUpCheck(
       `3.2-loopback-${end + 1}`,
       `the loopback of namespace ${namespace} is up`,
       at,
       "lo",
       "127.0.0.1/8",
     ),
-    up(
+    interfaceUpCheck(
       `3.3-end-${end + 1}`,
       `${name} is in namespace ${namespace}, up, with address ${address}`,
       at,
       name,
       address,
     ),
-    absent(`3.4-moved-${end + 1}`, `${name} is not among the host's own interfaces`, "host", name),
+    interfaceAbsentCheck(
+      `3.4-moved-${end + 1}`,
+      `${name} is not among the host's own interfaces`,
+      "host",
+      name,
+    ),
     ping(
       `3.5-ping-${end + 1}`,
       `namespace ${namespace} reaches ${other} through the veth pair`,

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { withoutPrefix } from "../../../components/lib/cidr.ts";
-import { cable } from "../../settings/fields.ts";
+import { vethAddressesSchema } from "../../settings/fields.ts";
 import { describeSingleHostLab } from "../describe.ts";
 
 /** The addresses that the tutorial gives to the two ends of the veth pair. */
@@ -9,7 +9,7 @@ const CABLE: readonly [string, string] = ["192.168.1.1/24", "192.168.1.2/24"];
 export const namespaces = describeSingleHostLab({
   row: 3,
   settings: z.strictObject({
-    addresses: cable
+    addresses: vethAddressesSchema
       .default(CABLE)
       .describe("Addresses of the two ends of the veth pair, in the same subnet"),
   }),

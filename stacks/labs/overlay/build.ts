@@ -6,16 +6,16 @@ import { ownerOf } from "../../../components/lib/util/identity.ts";
 import { OverlayNetwork } from "../../../components/overlay-network/OverlayNetwork.ts";
 import { DEMO, OUTSIDER, overlayContainer } from "../../checks/overlay.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
-import { ENGINE, type Lab, TINY } from "../../environment/lab.ts";
+import { BUILT_IN_NETWORKS, type Lab, TINY } from "../../environment/lab.ts";
 import { containerHost, isAlive } from "../../environment/labHosts.ts";
 import type { SharedResources } from "../../environment/shared.ts";
-import { MOST_HOSTS } from "../../settings/fields.ts";
+import { MAX_HOSTS } from "../../settings/fields.ts";
 import {
   clusterStorePart,
   etcdClusterParts,
   overlayNetworkParts,
 } from "../../topology/ofComponents.ts";
-import { clusterOf } from "../etcd/build.ts";
+import { createEtcdCluster } from "../etcd/build.ts";
 import type { LabSettings } from "../index.ts";
 import { overlayChecks } from "./checks.ts";
 
@@ -34,7 +34,7 @@ export function buildOverlay(
 
   // Run one etcd member on each host. The hosts are either the user's hosts or practice nodes.
   const hosts = shared.hosts();
-  const { etcd, members } = clusterOf(lab, settings, shared);
+  const { etcd, members } = createEtcdCluster(lab, settings, shared);
 
   // Configure each Docker engine to use the etcd member on the same host as its cluster store.
   const { token: clusterToken, caCertificate, clientCertificate, clientKey } = etcd;
@@ -88,7 +88,7 @@ export function buildOverlay(
   // Add a container outside the overlay network, to check that it cannot reach the overlay
   // containers.
   const [first] = places;
-  if (first) lab.container(OUTSIDER, { ...TINY, network: ENGINE.bridge }, first);
+  if (first) lab.container(OUTSIDER, { ...TINY, network: BUILT_IN_NETWORKS.bridge }, first);
 
   // Make other labs on these hosts wait for the overlay network, because the network's scripts may
   // restart the Docker engines.
@@ -102,7 +102,7 @@ export function buildOverlay(
   );
   return {
     urls: {},
-    overlay: lab.offer(network, (index) => addressAt(MOST_HOSTS + index)),
+    overlay: lab.offer(network, (index) => addressAt(MAX_HOSTS + index)),
     checks: overlayChecks(members, containers, OUTSIDER),
     quorum: etcd.quorum,
   };

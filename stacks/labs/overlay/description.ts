@@ -1,23 +1,23 @@
 import * as z from "zod";
 import { engineSourceProblem } from "../../../components/docker-engine/source.ts";
 import {
-  block,
   engineArchive,
-  MOST_HOSTS,
+  MAX_HOSTS,
   mtu,
   nodeSlowness,
+  subnetSchema,
   text,
 } from "../../settings/fields.ts";
 import { expected } from "../../settings/words.ts";
-import { BRIDGED, describeLab } from "../describe.ts";
+import { BRIDGE_LAB_NEEDS, describeLab } from "../describe.ts";
 import { CLUSTER_SETTINGS } from "../etcd/description.ts";
 
 const settings = z.strictObject({
-  subnet: block(8, 24).optional().describe("LAN of the practice nodes"),
+  subnet: subnetSchema(8, 24).optional().describe("LAN of the practice nodes"),
   nodes: z
     .int(expected("a whole number"))
     .min(1, expected("1 to 7 nodes"))
-    .max(MOST_HOSTS, expected("1 to 7 nodes"))
+    .max(MAX_HOSTS, expected("1 to 7 nodes"))
     .default(2)
     .describe("Number of practice nodes"),
   practiceNodes: z
@@ -25,7 +25,7 @@ const settings = z.strictObject({
     .default("container")
     .describe("Kind of practice node"),
   slowness: nodeSlowness,
-  network: block(8, 28).default("10.10.0.0/24").describe("Subnet of the overlay network"),
+  network: subnetSchema(8, 28).default("10.10.0.0/24").describe("Subnet of the overlay network"),
   mtu,
   engine: engineArchive.optional(),
   listen: z
@@ -51,9 +51,9 @@ export const overlay = describeLab({
   hosts: () => "all",
   hostEngine: ({ engine: archive }) => ({ clusterStore: true, archive }),
   needs: {
-    ...BRIDGED,
+    ...BRIDGE_LAB_NEEDS,
     images: ["tiny"],
-    modules: [...BRIDGED.modules, "vxlan"],
+    modules: [...BRIDGE_LAB_NEEDS.modules, "vxlan"],
     spoiledBy: ["userns-remap"],
   },
   presets: { practice: { subnet: "192.168.174.0/24" } },

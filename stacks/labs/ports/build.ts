@@ -1,4 +1,4 @@
-import { page, ping, published } from "../../checks/lines.ts";
+import { httpBodyCheck, ping, published } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
 import type { ContainerSettings, Lab } from "../../environment/lab.ts";
 import type { SharedResources } from "../../environment/shared.ts";
@@ -44,7 +44,7 @@ export function buildPorts(
 
 const unpublishedChecks = (name: string): LabCheck[] => [
   ping("6.1-ping", `the host reaches ${name} by its container address`, "host", name),
-  page(
+  httpBodyCheck(
     "6.1-http",
     `${name} serves its welcome page at its container address`,
     "host",
@@ -60,7 +60,7 @@ function publishedChecks(name: string, address: string, port: number): LabCheck[
   const host = { address: reachableAddress(address) };
   return [
     published("6.2-published", title, name, `${address}:${port}->80/tcp`),
-    page(
+    httpBodyCheck(
       "6.2-http",
       `port ${port} of the host serves the welcome page`,
       "host",

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { network, networkProblems, port, withNetwork } from "../../settings/fields.ts";
-import { BRIDGED, describeSingleHostLab } from "../describe.ts";
+import { BRIDGE_LAB_NEEDS, describeSingleHostLab } from "../describe.ts";
 
 export const ports = describeSingleHostLab({
   row: 6,
@@ -8,7 +8,7 @@ export const ports = describeSingleHostLab({
   resolve: (own, share) => ({ ...withNetwork(own, share.subnet), port: own.port ?? share.port }),
   reserves: ({ subnet, port }) => ({ subnets: { subnet }, ports: { port } }),
   problems: networkProblems,
-  needs: { ...BRIDGED, images: ["nginx"] },
+  needs: { ...BRIDGE_LAB_NEEDS, images: ["nginx"] },
   objects: { container: ["web", "web-unpublished"], network: ["ports-net"] },
   presets: { practice: { port: 80 }, basics: {} },
 });

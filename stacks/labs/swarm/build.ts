@@ -10,8 +10,8 @@ import { SwarmService } from "../../../components/swarm-service/SwarmService.ts"
 import { DEMO, OUTSIDER, overlayContainer } from "../../checks/overlay.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
 import {
+  BUILT_IN_NETWORKS,
   type ContainerHost,
-  ENGINE,
   type Lab,
   type Network,
   type Overlay,
@@ -27,7 +27,7 @@ import { overlayNetworkParts } from "../../topology/ofComponents.ts";
 import { containerPart, publishPart } from "../../topology/parts.ts";
 import type { LabSettings } from "../index.ts";
 import { SERVICES, STORE_LABEL, swarmChecks } from "./checks.ts";
-import { HITS, POOL_PREFIX } from "./description.ts";
+import { HITS_VOLUME, POOL_PREFIX } from "./description.ts";
 
 type Settings = LabSettings["swarm"];
 /** A host, together with the id of the `tiny` image on the host's engine. */
@@ -64,7 +64,7 @@ export function buildSwarm(lab: Lab, settings: Settings, shared: SharedResources
     return { container: name, on: engine.on };
   });
   const [engine] = engines;
-  if (engine) lab.container(OUTSIDER, { ...TINY, network: ENGINE.bridge }, engine);
+  if (engine) lab.container(OUTSIDER, { ...TINY, network: BUILT_IN_NETWORKS.bridge }, engine);
   if (settings.services)
     hitCounter(lab, settings, shared, { hosts, first, engine, clusterId, network, isPublished });
 
@@ -156,8 +156,8 @@ function hitCounter(
   const hits =
     engine &&
     new docker.Volume(
-      HITS,
-      { name: HITS, labels: labelList(lab.labels) },
+      HITS_VOLUME,
+      { name: HITS_VOLUME, labels: labelList(lab.labels) },
       // Ignore label changes, because Pulumi would replace the volume and the hit count would be
       // lost.
       { parent: lab, deleteBeforeReplace: true, ignoreChanges: ["labels"], ...engine.options },
@@ -175,7 +175,7 @@ function hitCounter(
       capabilities: [...REDIS.capabilities],
       // Give the service the volume's labels too. When the host of redis is gone, the swarm may
       // start redis on the next host, and create the volume there, before Pulumi does.
-      volume: { name: hits?.name ?? HITS, path: REDIS.data, labels: lab.labels },
+      volume: { name: hits?.name ?? HITS_VOLUME, path: REDIS.data, labels: lab.labels },
     },
     { parent: lab },
   );

@@ -1,6 +1,6 @@
 import { REDIS, WEB } from "../../../components/hit-counter/services.ts";
-import { counts, GREETING } from "../../checks/hitCounter.ts";
-import { knows, page } from "../../checks/lines.ts";
+import { GREETING, hitCountCheck } from "../../checks/hitCounter.ts";
+import { httpBodyCheck, resolvesCheck } from "../../checks/lines.ts";
 import { type ContainerOnHost, DEMO, overlayNetworkChecks } from "../../checks/overlay.ts";
 import type { LabCheck } from "../../checks/schema.ts";
 import type { LabHost } from "../../environment/labDependencies.ts";
@@ -92,8 +92,15 @@ function counterChecks(hosts: readonly LabHost[], on: string): LabCheck[] {
       const dnsTitle = `inside ${web} on ${each} the name ${redis} resolves to the address of the task on ${on}`;
       const httpTitle = `and the application there answers on 127.0.0.1:${WEB.port}`;
       return [
-        knows(`11.5-dns-${each}`, dnsTitle, task, redis, { container: redis, on }),
-        page(`11.5-http-${each}`, httpTitle, task, { address: "127.0.0.1" }, WEB.port, GREETING),
+        resolvesCheck(`11.5-dns-${each}`, dnsTitle, task, redis, { container: redis, on }),
+        httpBodyCheck(
+          `11.5-http-${each}`,
+          httpTitle,
+          task,
+          { address: "127.0.0.1" },
+          WEB.port,
+          GREETING,
+        ),
       ];
     }),
   ];
@@ -110,12 +117,14 @@ function publishedChecks(port: number, hosts: readonly LabHost[]): LabCheck[] {
     ...hosts.map(({ name, address }, index) => {
       const other = { host: names[(index + 1) % names.length] ?? name };
       const title = `port ${port} of ${name} forwards to its own task of ${SERVICES.web}`;
-      return page(`11.6-published-${name}`, title, other, { address }, port, GREETING);
+      return httpBodyCheck(`11.6-published-${name}`, title, other, { address }, port, GREETING);
     }),
     // The `counts` check sends requests from the workstation, so run it only against a practice
     // node. The user's hosts may be reachable only over SSH.
     ...practiceNodes
       .slice(0, 1)
-      .map(({ name, address }) => counts("11.6-counts", `port ${port} of ${name}`, address, port)),
+      .map(({ name, address }) =>
+        hitCountCheck("11.6-counts", `port ${port} of ${name}`, address, port),
+      ),
   ];
 }

@@ -3,21 +3,21 @@ import { engineSourceProblem } from "../../../components/docker-engine/source.ts
 import { poolsProblem } from "../../../components/swarm-cluster/settings.ts";
 import { overlayObjects } from "../../checks/overlayNames.ts";
 import {
-  block,
   engineArchive,
-  MOST_HOSTS,
+  MAX_HOSTS,
   mtu,
   nodeSlowness,
   port,
+  subnetSchema,
 } from "../../settings/fields.ts";
 import { expected } from "../../settings/words.ts";
-import { BRIDGED, describeLab } from "../describe.ts";
+import { BRIDGE_LAB_NEEDS, describeLab } from "../describe.ts";
 
 const count = (range: ReturnType<typeof expected>) =>
-  z.int(expected("a whole number")).min(1, range).max(MOST_HOSTS, range);
+  z.int(expected("a whole number")).min(1, range).max(MAX_HOSTS, range);
 
 const settings = z.strictObject({
-  subnet: block(8, 24).optional().describe("LAN of the practice nodes"),
+  subnet: subnetSchema(8, 24).optional().describe("LAN of the practice nodes"),
   nodes: count(expected("1 to 7 nodes")).default(2).describe("Number of practice nodes"),
   managers: count(expected("1 to 7 managers")).default(1).describe("How many hosts are managers"),
   debian: z
@@ -25,10 +25,10 @@ const settings = z.strictObject({
     .default(13)
     .describe("Debian release of the practice nodes: Debian 13 has Docker 26.1, and 12 has 20.10"),
   slowness: nodeSlowness,
-  network: block(8, 28).default("10.10.0.0/24").describe("Subnet of the overlay network"),
+  network: subnetSchema(8, 28).default("10.10.0.0/24").describe("Subnet of the overlay network"),
   mtu,
   engine: engineArchive.optional(),
-  pool: block(8, 24)
+  pool: subnetSchema(8, 24)
     .default("10.20.0.0/16")
     .describe("Address pool for networks that set no subnet"),
   services: z
@@ -47,7 +47,7 @@ const settings = z.strictObject({
 });
 
 /** The name of the volume in which redis stores the hit count. The volume is on the first host. */
-export const HITS = "hits";
+export const HITS_VOLUME = "hits";
 /** The prefix length of the subnets that the swarm allocates from its address pool. */
 export const POOL_PREFIX = 24;
 
@@ -85,7 +85,7 @@ export const swarm = describeLab({
   hostEngine: ({ engine: archive }) => ({ archive }),
   hostObjects: ({ services }, host, isFirst) => ({
     ...overlayObjects(host, isFirst),
-    ...(services && isFirst && { volume: [HITS], service: ["redis", "web"] }),
+    ...(services && isFirst && { volume: [HITS_VOLUME], service: ["redis", "web"] }),
   }),
   needs: {
     without: {
@@ -93,9 +93,9 @@ export const swarm = describeLab({
         "services have no virtual address and there is no routing mesh, so names resolve to the tasks' addresses (DNS round robin), and each host publishes its own tasks",
       esp4: "an encrypted network would carry no packets, so the lab has none",
     },
-    ...BRIDGED,
+    ...BRIDGE_LAB_NEEDS,
     images: ["tiny", "redis", "web"],
-    modules: [...BRIDGED.modules, "vxlan"],
+    modules: [...BRIDGE_LAB_NEEDS.modules, "vxlan"],
     spoiledBy: ["userns-remap"],
   },
   presets: { swarm: {} },

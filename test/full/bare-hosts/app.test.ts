@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import { nodeId } from "../../../components/lib/util/nodeId.ts";
 import { run } from "../../../components/lib/util/run.ts";
 import type { Model } from "../../../lab/teach/picture/model.ts";
-import { OWN_COMPOSE, PROJECT } from "../../../toolchain/environment.ts";
+import { CHECKOUT_COMPOSE, PROJECT } from "../../../toolchain/environment.ts";
 import { which } from "../../../toolchain/run.ts";
 import { naming } from "../../support/assertions.ts";
 import { composeCommand, writeFiles } from "../../support/compose/projects.ts";
@@ -107,7 +107,7 @@ describe("the app lab on two bare hosts, run by two users who have no local Dock
     second = await makeUser("second", team, hosts);
     for (const user of [first, second]) {
       giveShop(user);
-      const program = OWN_COMPOSE.replace(PROJECT, user.clone);
+      const program = CHECKOUT_COMPOSE.replace(PROJECT, user.clone);
       await user.runs(`mkdir -p '${dirname(program)}'`);
       copyFileSync(await composeProgram(), program);
     }

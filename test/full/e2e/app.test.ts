@@ -19,7 +19,7 @@ import {
 } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
 import { expectNoStrayOverlayPackets } from "../../support/hosts/overlayPool.ts";
-import { shownAsPrinted } from "../../support/lessons/shown.ts";
+import { assertLessonOutput } from "../../support/lessons/shown.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import { scratchFolder } from "../../support/workshop.ts";
@@ -47,7 +47,7 @@ describe("the app lab on practice nodes", function () {
   after(() => lab.remove());
 
   it("prints the output that docs/course/app.md shows for each command", () =>
-    shownAsPrinted("app", lab));
+    assertLessonOutput("app", lab));
 
   it("previews no changes after the lesson", () => unchanged(lab));
 

@@ -12,10 +12,10 @@ import { imageSource } from "../../../stacks/environment/images.ts";
 import {
   type EtcdClient,
   memberNames,
+  readWrittenNumbers,
   startWriter,
   tlsClient,
   type Writer,
-  written,
 } from "../../support/etcd/client.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
@@ -140,7 +140,7 @@ describe("changing the members of a running etcd cluster", function () {
   it("shrinks from three members to only the third without losing an acknowledged write", async () => {
     await up({ members: [3], flags: { "snapshot-count": "5000" }, rotation: "2" });
     const { acknowledged } = await writer.stop();
-    const there = await written(client, url(3));
+    const there = await readWrittenNumbers(client, url(3));
     const lost = acknowledged.filter((each) => !there.has(each));
     assert.deepEqual(
       lost,

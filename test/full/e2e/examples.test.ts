@@ -9,7 +9,7 @@ import { sourceHere } from "../../support/package/examples.ts";
 import { moduleFromGit, templateFromTarball } from "../../support/package/installed.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import { type TestStack, testStack } from "../../support/stacks/stack.ts";
-import { leftOf, workshop } from "../../support/workshop.ts";
+import { objectsNamedLike, workshop } from "../../support/workshop.ts";
 
 const COMPONENTS = new URL("../../../components/", import.meta.url);
 
@@ -109,7 +109,7 @@ describe("the OverlayNetwork doc example (practice nodes, etcd, engines, a netwo
 
   it("leaves no container, network or volume after a destroy", async () => {
     await stack.destroy();
-    assert.deepEqual(await leftOf(name), []);
+    assert.deepEqual(await objectsNamedLike(name), []);
   });
 });
 
@@ -152,6 +152,6 @@ describe("the SwarmService doc example on a practice node, as CommonJS installed
 
   it("leaves no container, network or volume after a destroy", async () => {
     await stack.destroy();
-    assert.deepEqual(await leftOf(name), []);
+    assert.deepEqual(await objectsNamedLike(name), []);
   });
 });

@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Page } from "playwright-core";
 import { drawPage } from "../../../lab/teach/page/page.ts";
-import { type Model, offlineModel, ofLabs } from "../../../lab/teach/picture/model.ts";
+import { filterModelToLabs, type Model, offlineModel } from "../../../lab/teach/picture/model.ts";
 import { type Browser, openBrowser } from "../../support/browser.ts";
 import { scratchFolder } from "../../support/workshop.ts";
-import { ALL_LABS, built } from "../../unit/built.ts";
+import { ALL_LABS, buildWithMocks } from "../../unit/built.ts";
 
 const require = createRequire(import.meta.url);
 /** The source of axe-core, which checks a page against WCAG 2.2 level AA and best practices. */
@@ -21,7 +21,7 @@ const PEER6 = "container:peer6";
  * checks fails.
  */
 async function everything(): Promise<Model> {
-  const { topology } = await built("practice", ALL_LABS);
+  const { topology } = await buildWithMocks("practice", ALL_LABS);
   const model = offlineModel("practice", topology);
   const check = (row: string, passed: boolean, nodes: string[]) => ({
     id: `${row}-x`,
@@ -337,7 +337,7 @@ describe("the HTML page that `lab graph` draws for an environment", function () 
     const all = model.nodes.length;
     assert.equal(
       await page.locator("#matches").innerText(),
-      `${ofLabs(model, ["bridge"]).nodes.length} objects of ${all}`,
+      `${filterModelToLabs(model, ["bridge"]).nodes.length} objects of ${all}`,
     );
     assert.equal(await inList("container:web").isVisible(), false);
     assert.equal(

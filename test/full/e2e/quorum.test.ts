@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { type Environment, makeEnvironment } from "../../support/environment/environment.ts";
-import { shownAsPrinted } from "../../support/lessons/shown.ts";
+import { assertLessonOutput } from "../../support/lessons/shown.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 
 describe("the etcd quorum lesson, with all of its commands run in order", function () {
@@ -23,7 +23,7 @@ describe("the etcd quorum lesson, with all of its commands run in order", functi
   after(() => lab.remove());
 
   it("prints the output that docs/course/quorum.md shows for each command", () =>
-    shownAsPrinted("quorum", lab, ["docker-node3"]));
+    assertLessonOutput("quorum", lab, ["docker-node3"]));
 
   it("previews no changes after the lesson", () => unchanged(lab));
 });

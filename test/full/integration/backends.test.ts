@@ -10,12 +10,12 @@ import {
 import { join } from "node:path";
 import { type CommandFailure, run } from "../../../components/lib/util/run.ts";
 import type { Finding } from "../../../lab/hosts/finding.ts";
-import { OWN } from "../../../toolchain/environment.ts";
+import { CHECKOUT_DATA_FOLDER } from "../../../toolchain/environment.ts";
 import { stateFile } from "../../../toolchain/fileBackend.ts";
 import { naming } from "../../support/assertions.ts";
 import { makeClone } from "../../support/clone.ts";
 import { type PulumiCloud, servePulumiCloud } from "../../support/pulumiCloud.ts";
-import { leftOf, scratchFolder, uniqueName } from "../../support/workshop.ts";
+import { objectsNamedLike, scratchFolder, uniqueName } from "../../support/workshop.ts";
 
 /**
  * A small Pulumi program that stands in for the labs. The program declares one network with the
@@ -114,7 +114,10 @@ describe("choosing an environment's state backend for a Pulumi Cloud user", func
     [clone, cloud] = await Promise.all([makeClone(), servePulumiCloud("acme")]);
     checkoutBackend = join(clone.folder, ".dockernet", "state");
     mkdirSync(checkoutBackend, { recursive: true });
-    copyFileSync(join(OWN, "machine"), join(clone.folder, ".dockernet", "machine"));
+    copyFileSync(
+      join(CHECKOUT_DATA_FOLDER, "machine"),
+      join(clone.folder, ".dockernet", "machine"),
+    );
     writeFileSync(join(clone.folder, ".dockernet", "passphrase"), "the clone's passphrase");
     writeFileSync(join(clone.folder, "main.js"), PROGRAM);
     writeSettings(local, { "dockernet:labs": ["bridge"] });
@@ -302,7 +305,7 @@ describe("choosing an environment's state backend for a Pulumi Cloud user", func
 
   it("destroys in the checkout's backend after `pulumi login`, and uses Pulumi Cloud once the local stack is removed", async () => {
     await runs(ann, `npx pulumi login; npx pulumi destroy -s ${local} --yes --skip-preview`);
-    assert.deepEqual(await leftOf(local), []);
+    assert.deepEqual(await objectsNamedLike(local), []);
     await runs(
       ann,
       `npx pulumi stack rm ${local} --yes --preserve-config; npx pulumi stack init ${local}`,

@@ -7,12 +7,17 @@ import { run } from "../../../components/lib/util/run.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import { messageOf, naming } from "../../support/assertions.ts";
 import { comparableContainers, comparableNetworks } from "../../support/compose/comparable.ts";
-import { compose, everything, writeFiles, writeProject } from "../../support/compose/projects.ts";
+import {
+  compose,
+  copyAllKeysProject,
+  writeFiles,
+  writeProject,
+} from "../../support/compose/projects.ts";
 import { bringImages } from "../../support/images/bring.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
-import { leftOf, scratchFolder, uniqueName, workshop } from "../../support/workshop.ts";
+import { objectsNamedLike, scratchFolder, uniqueName, workshop } from "../../support/workshop.ts";
 
 const docker = (...words: string[]) => run("docker", words);
 
@@ -61,7 +66,11 @@ describe("ComposeProject on a real Docker engine", function () {
     let ofCompose: { containers: unknown; networks: unknown; files: string };
 
     before(async () => {
-      file = everything(name, { IMAGE: image, SUBNET: subnet.replace(".0/24", ""), PORT: port });
+      file = copyAllKeysProject(name, {
+        IMAGE: image,
+        SUBNET: subnet.replace(".0/24", ""),
+        PORT: port,
+      });
       program = programOf({ files: [file] });
       stack = await inlineStack("compose", name, work);
       await docker("network", "create", `${name}-outer`);
@@ -79,7 +88,7 @@ describe("ComposeProject on a real Docker engine", function () {
       await stack.destroy();
       await docker("network", "rm", `${name}-outer`);
       await removeVolumes(name);
-      assert.deepEqual(await leftOf(name), []);
+      assert.deepEqual(await objectsNamedLike(name), []);
     });
 
     it("refuses to deploy while Compose's containers exist, and names their anonymous volume", async () => {
@@ -206,7 +215,7 @@ describe("ComposeProject on a real Docker engine", function () {
     afterEach(async () => {
       await stack.destroy({ refresh: true });
       await removeVolumes(name);
-      assert.deepEqual(await leftOf(name), []);
+      assert.deepEqual(await objectsNamedLike(name), []);
     });
 
     it("refuses a missing external volume, a missing external network and a foreign platform before creating anything", async () => {
@@ -219,7 +228,7 @@ describe("ComposeProject on a real Docker engine", function () {
         upWith(model),
         naming("services.db.volumes", `${name}-data`, `${name}-net`, "services.db.platform"),
       );
-      assert.deepEqual(await leftOf(name), []);
+      assert.deepEqual(await objectsNamedLike(name), []);
     });
 
     it("refuses to deploy when an unrelated network already has the name of the project's network", async () => {

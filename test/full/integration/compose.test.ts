@@ -13,7 +13,7 @@ import { sourceHere } from "../../support/package/examples.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
-import { leftOf, scratchFolder, uniqueName } from "../../support/workshop.ts";
+import { objectsNamedLike, scratchFolder, uniqueName } from "../../support/workshop.ts";
 
 describe("Containers that use the options of a Compose service", function () {
   this.timeout(300_000);
@@ -188,7 +188,7 @@ describe("Containers that use the options of a Compose service", function () {
     await stack.destroy();
     await runOrUndefined("docker", ["volume", "rm", `${name}-data`]);
     await runOrUndefined("docker", ["image", "rm", reference]);
-    assert.deepEqual(await leftOf(name), []);
+    assert.deepEqual(await objectsNamedLike(name), []);
   });
 
   /**

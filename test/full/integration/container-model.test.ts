@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { hostAddress } from "../../../components/lib/cidr.ts";
-import { describeModel, onlyAsListed } from "../../support/container/model.ts";
+import { assertOnlyPreviewedChanges, describeModel } from "../../support/container/model.ts";
 import { makeRig, type Program, type Rig } from "../../support/container/rig.ts";
 import { workshop } from "../../support/workshop.ts";
 
@@ -21,7 +21,7 @@ describe("changing Container arguments that the randomized model test does not c
 
   async function change(args: Program["args"]) {
     const { steps } = await rig.preview(program(args));
-    await onlyAsListed(rig, steps, () => rig.up(program(args)), !args?.containerName);
+    await assertOnlyPreviewedChanges(rig, steps, () => rig.up(program(args)), !args?.containerName);
     await rig.unchanged(program(args));
   }
   const undo = () => change({}).then(rig.hasData);

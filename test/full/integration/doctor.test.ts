@@ -6,9 +6,9 @@ import { delimiter, join } from "node:path";
 import { run } from "../../../components/lib/util/run.ts";
 import type { Finding } from "../../../lab/hosts/finding.ts";
 import { fingerprint } from "../../../lab/operate/doctor/access.ts";
-import { lookBetween } from "../../../lab/operate/doctor/between.ts";
+import { inspectBetweenHosts } from "../../../lab/operate/doctor/between.ts";
 import { runDoctor } from "../../../lab/operate/doctor/doctor.ts";
-import { lookAtHost } from "../../../lab/operate/doctor/host.ts";
+import { inspectPlannedHost } from "../../../lab/operate/doctor/host.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
@@ -324,7 +324,11 @@ describe("lab doctor on a user's hosts", function () {
       sudo: false,
       ...change,
     };
-    return lookAtHost(config, { name: `node${index + 1}`, address, access, labs }, { up: false });
+    return inspectPlannedHost(
+      config,
+      { name: `node${index + 1}`, address, access, labs },
+      { up: false },
+    );
   };
   const refused = async (change: Partial<HostAccess>) =>
     bad((await look(0, change)).findings).join("\n");
@@ -344,7 +348,7 @@ describe("lab doctor on a user's hosts", function () {
     const state = async () =>
       `${await atIndex(0, "sh", "-c", files)}\n${await net(0, "sh", "-c", network)}`.split("\n");
     const before = await state();
-    await lookBetween([await look(0), await look(1)], config);
+    await inspectBetweenHosts([await look(0), await look(1)], config);
     assert.deepEqual(await state(), before);
   });
 
@@ -465,7 +469,7 @@ describe("lab doctor on a user's hosts", function () {
 
   it("reports blocked peer ports, a small MTU, a duplicate hostname and clock skew between two hosts", async () => {
     const both = async () => Promise.all([look(0), look(1)]);
-    const whole = bad(await lookBetween(await both(), config));
+    const whole = bad(await inspectBetweenHosts(await both(), config));
     assert.deepEqual(whole, [], whole.join("\n"));
 
     await net(1, "iptables", "-I", "INPUT", "-p", "tcp", "--dport", "2380", "-j", "DROP");
@@ -483,7 +487,7 @@ describe("lab doctor on a user's hosts", function () {
         script,
       );
     }
-    const broken = bad(await lookBetween(await both(), config));
+    const broken = bad(await inspectBetweenHosts(await both(), config));
     for (const expected of [
       /^problem hostname: .* node1$/m,
       /^warning clock: .* (5\d|60) s behind/m,

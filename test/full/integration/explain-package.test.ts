@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { chmodSync, copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { readFacts } from "../../../lab/hosts/facts.ts";
-import { dropping } from "../../../lab/hosts/firewall/foreignRules.ts";
+import { dropPolicyFindings } from "../../../lab/hosts/firewall/foreignRules.ts";
 import { readFirewall } from "../../../lab/hosts/firewall/read.ts";
 import { bundle } from "../../../toolchain/package/bundle.js";
 import { VPN, WITH_CHECKED_ADVICE } from "../../support/explain/advice.ts";
 import { type Cause, NO_TABLE, nft } from "../../support/explain/causes.ts";
 import { type Fixture, fixtureIn } from "../../support/explain/fixture.ts";
-import { itMends } from "../../support/explain/mending.ts";
+import { itExplainsAndFixes } from "../../support/explain/mending.ts";
 import { DOWNLOAD, ON_REAL_HOSTS, WIDE_UPLINK } from "../../support/explain/realHosts.ts";
 import { ON_A_SERVER, SERVER, UNDER_FIREWALLD, UNDER_UFW } from "../../support/explain/servers.ts";
 import { bringImages } from "../../support/images/bring.ts";
@@ -41,7 +41,8 @@ describe("the dockernet command, bundled into one file for copying to a server",
   after(() => world?.remove());
 
   function itMendsForAClient(causes: readonly Cause[]): void {
-    for (const cause of causes) itMends(() => fixture, { client: 'connects "$1" "$2"', ...cause });
+    for (const cause of causes)
+      itExplainsAndFixes(() => fixture, { client: 'connects "$1" "$2"', ...cause });
   }
 
   itMendsForAClient(ON_REAL_HOSTS);
@@ -66,7 +67,7 @@ describe("the dockernet command, bundled into one file for copying to a server",
 
   it("has a doctor fix for a forward chain with a drop policy that allows outbound container traffic but no inbound traffic", async () => {
     const policies = async () =>
-      dropping(
+      dropPolicyFindings(
         readFirewall(readFacts(await fixture.sh(". lab/hosts/firewall/read.sh; firewall"))) ??
           assert.fail(),
         {},

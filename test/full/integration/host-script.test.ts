@@ -12,7 +12,7 @@ import { run } from "../../../components/lib/util/run.ts";
 import { runOverSsh } from "../../../lab/hosts/overSsh.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import { messageOf } from "../../support/assertions.ts";
-import { previewed } from "../../support/environment/drift.ts";
+import { previewChanges } from "../../support/environment/drift.ts";
 import { type SshServer, startSshServer } from "../../support/hosts/sshServer.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
@@ -103,10 +103,10 @@ describe("HostScript, run locally and over SSH", function () {
     const program = file(one, "changed");
     for (const _ of [1, 2]) {
       await both("sh", "-c", `rm ${one}; touch ${one}.unreadable`);
-      const unseen = await previewed(stack, { program });
+      const unseen = await previewChanges(stack, { program });
       assert.deepEqual([unseen.operations, unseen.unknown.length > 0], [["same"], true]);
       await both("rm", `${one}.unreadable`);
-      const { updated, drifted, stdout } = await previewed(stack, { program });
+      const { updated, drifted, stdout } = await previewChanges(stack, { program });
       assert.deepEqual(
         [stdout.includes(one), stdout.includes("[secret] is missing")],
         [false, true],

@@ -11,7 +11,7 @@ import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { HostScript, type SshHost } from "../../../components/host-script/HostScript.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import { eventually, messageOf } from "../../support/assertions.ts";
-import { previewed } from "../../support/environment/drift.ts";
+import { previewChanges } from "../../support/environment/drift.ts";
 import { type SshServer, startSshServer } from "../../support/hosts/sshServer.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
@@ -76,7 +76,7 @@ describe("HostScript's connection to its host", function () {
       const program = onHost(login);
       await stack.up({ program });
       await server.exec("rm", "/tmp/file");
-      const { drifted, stdout } = await previewed(stack, { program });
+      const { drifted, stdout } = await previewChanges(stack, { program });
       assert.deepEqual(drifted, ["file"], stdout);
     }
     await journal();

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { interfaceName, ownerOf } from "../../../components/lib/util/identity.ts";
 import { run } from "../../../components/lib/util/run.ts";
-import { explain, explainWay } from "../../../lab/commands/explain/explain.ts";
+import { explain, explainBetweenObjects } from "../../../lab/commands/explain/explain.ts";
 import type { Outputs } from "../../../lab/verify/declared/outputs.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import { eventually } from "../../support/assertions.ts";
-import { accusations } from "../../support/environment/accusations.ts";
+import { reportedFaults } from "../../support/environment/accusations.ts";
 import { noticesEachCutOff } from "../../support/environment/cutOff.ts";
 import {
   type Environment,
@@ -13,7 +13,7 @@ import {
   makeEnvironment,
   recovers,
 } from "../../support/environment/environment.ts";
-import { shownAsPrinted } from "../../support/lessons/shown.ts";
+import { assertLessonOutput } from "../../support/lessons/shown.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 
 describe("an environment with the macvlan lab", function () {
@@ -74,14 +74,14 @@ describe("an environment with the macvlan lab", function () {
   });
 
   it("describes the network, a container and their paths in `lab explain`, and reports no fault for any object", async () => {
-    assert.deepEqual(await accusations(lab.name, outputs), []);
+    assert.deepEqual(await reportedFaults(lab.name, outputs), []);
     assert.match(
       await tell("macvlan-net"),
       new RegExp(`^Parent: +${parent} up .*, veth; it cannot reach`, "m"),
     );
     assert.match(await tell("mac1"), new RegExp(`mac1 eth0 +macvlan.* ${parent} .*lan eth0 `, "s"));
     const way = async (from: string, to: string) =>
-      (await explainWay(lab.name, outputs, from, to)).text;
+      (await explainBetweenObjects(lab.name, outputs, from, to)).text;
     assert.match(
       await way("mac1", "mac2"),
       new RegExp(`mac1 eth0 .* ${parent} .*mac2 eth0 .*none found`, "s"),
@@ -200,7 +200,7 @@ describe("an environment with the macvlan lab", function () {
   });
 
   it("prints the output that docs/course/macvlan.md shows for each command", () =>
-    shownAsPrinted("macvlan", lab)).timeout(400_000);
+    assertLessonOutput("macvlan", lab)).timeout(400_000);
 
   it("recreates the macvlan containers when the `lan` container, which holds the parent's veth peer, is replaced", async () => {
     const before = await inspect("mac1", "{{.Id}}");

@@ -5,7 +5,7 @@ import { delimiter, dirname, join } from "node:path";
 import { run } from "../../../components/lib/util/run.ts";
 import { presentCli } from "../../../toolchain/cli.ts";
 import { makeClone } from "../../support/clone.ts";
-import { conclusive } from "../../support/stacks/previews.ts";
+import { conclusivePreview } from "../../support/stacks/previews.ts";
 import { installStock, NODE_20 } from "../../support/stock.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
@@ -62,7 +62,7 @@ describe("a clean checkout that skips the set-up and uses the user's own Node.js
   it("deploys with `pulumi up`, passes `lab verify`, and then previews no changes", async () => {
     await pulumi("up", "--yes", "--skip-preview");
     assert.match(await lab("verify", STACK), /^\d+ passed, 0 failed$/m);
-    await conclusive(() => pulumi("preview", "--expect-no-changes"));
+    await conclusivePreview(() => pulumi("preview", "--expect-no-changes"));
   });
 
   it("passes commands straight to Pulumi for another project's stack that has the same name", async () => {

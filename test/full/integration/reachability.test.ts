@@ -15,7 +15,7 @@ import { bringImages } from "../../support/images/bring.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
-import { leftOf, workshop } from "../../support/workshop.ts";
+import { objectsNamedLike, workshop } from "../../support/workshop.ts";
 
 const docker = (...words: string[]) => run("docker", words);
 
@@ -106,7 +106,7 @@ describe("Reachability on a real Docker engine", function () {
   });
   after(async () => {
     await stack.destroy();
-    assert.deepEqual(await leftOf(name), []);
+    assert.deepEqual(await objectsNamedLike(name), []);
   });
 
   it("succeeds when an `open` and a `blocked` expectation both hold, and then previews no changes", async () => {

@@ -14,10 +14,10 @@ import { delimiter, join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { DEFAULT_ENGINE } from "../../../components/lib/util/dockerNames.ts";
 import { run } from "../../../components/lib/util/run.ts";
-import { labelled } from "../../../lab/hosts/labels.ts";
+import { filterByLabels } from "../../../lab/hosts/labels.ts";
 import { orphans, processes } from "../../../lab/hosts/processes.ts";
-import { here } from "../../../lab/hosts/sessions.ts";
-import { lookAtState } from "../../../lab/operate/state/copies.ts";
+import { localHostSession } from "../../../lab/hosts/sessions.ts";
+import { inspectStateFile } from "../../../lab/operate/state/copies.ts";
 import { nameOf, parseExport } from "../../../lab/operate/state/stackExport.ts";
 import { RECORD_TYPE } from "../../../stacks/settings/lastOutputs.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
@@ -50,7 +50,7 @@ describe("lab recover after an interrupted update or a damaged Pulumi state", fu
   };
   const ids = async () => {
     const labels = { "dockernet.project": "dockernet", "dockernet.stack": lab.name };
-    return labelled(await here().containers(), labels).map(({ id }) => id);
+    return filterByLabels(await localHostSession().containers(), labels).map(({ id }) => id);
   };
   const owner = () => ({ checkout: PROJECT, backendUrl: lab.env.PULUMI_BACKEND_URL ?? "" });
   const lock = (content: string) => {
@@ -139,7 +139,7 @@ describe("lab recover after an interrupted update or a damaged Pulumi state", fu
       async () => {
         process.kill(pid, "SIGSTOP");
         await setTimeout(200);
-        const isBetweenWrites = lookAtState(backend, lab.name).kind === "good" && isCreating();
+        const isBetweenWrites = inspectStateFile(backend, lab.name).kind === "good" && isCreating();
         process.kill(pid, isBetweenWrites ? "SIGKILL" : "SIGCONT");
         assert.ok(isBetweenWrites);
       },

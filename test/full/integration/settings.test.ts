@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { run } from "../../../components/lib/util/run.ts";
 import { settingsOf } from "../../../lab/operate/state/environments.ts";
 import { parseSettingsFile, readSettingsFile } from "../../../lab/operate/state/settingsFile.ts";
-import { configOf, parseStackConfig } from "../../../lab/operate/state/stackConfig.ts";
+import { parseStackConfig, stackConfigArguments } from "../../../lab/operate/state/stackConfig.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { scratchFolder, uniqueName } from "../../support/workshop.ts";
 
@@ -80,7 +80,7 @@ describe("the settings file parser, compared with the real Pulumi CLI", function
   const pulumi = (...args: string[]) => run("pulumi", [...args, "--non-interactive"], { cwd, env });
   const read = async (content: string | Buffer) => {
     writeFileSync(file, content);
-    return parseStackConfig(JSON.parse(await pulumi(...configOf("mine"))));
+    return parseStackConfig(JSON.parse(await pulumi(...stackConfigArguments("mine"))));
   };
 
   before(async () => {

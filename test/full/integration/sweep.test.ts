@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { interfaceName } from "../../../components/lib/util/identity.ts";
 import { run } from "../../../components/lib/util/run.ts";
 import { removeLeftovers } from "../../../lab/operate/orphans/remove.ts";
-import { findLeftovers, survey } from "../../../lab/operate/orphans/survey.ts";
+import { findLeftovers, surveyOrphans } from "../../../lab/operate/orphans/survey.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import { type Environment, makeEnvironment } from "../../support/environment/environment.ts";
@@ -145,7 +145,7 @@ describe("lab sweep", function () {
   });
 
   it("reports no leftovers for environments that are not named and have no state in this backend, but counts their objects", async () => {
-    const { leftovers, alone } = await survey({}, elsewhere);
+    const { leftovers, alone } = await surveyOrphans({}, elsewhere);
     assert.deepEqual(leftovers, []);
     const found = new Map(alone.map(({ environment, objects }) => [environment, objects]));
     assert.equal(found.get(lab.name), (await own()).length);

@@ -13,10 +13,10 @@ import { NETWORK_TYPE } from "../../../components/network/declareNetwork.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { messageOf, naming } from "../../support/assertions.ts";
 import { IMAGES, makeRig, type Program, type Rig } from "../../support/container/rig.ts";
-import { adding } from "../../support/container/steps.ts";
+import { addOptionsToType } from "../../support/container/steps.ts";
 import { writeProject } from "../../support/package/installed.ts";
-import { conclusive } from "../../support/stacks/previews.ts";
-import { leftOf, workshop } from "../../support/workshop.ts";
+import { conclusivePreview } from "../../support/stacks/previews.ts";
+import { objectsNamedLike, workshop } from "../../support/workshop.ts";
 
 const GUIDE = "docs/guides/existing-containers.md";
 
@@ -33,7 +33,9 @@ describe("taking over an existing container or network", function () {
       new docker.Container(resource, { name: containerName, image, ...args }),
   });
   const byType = { aliases: [{ type: CONTAINER_TYPE }] };
-  const toRoot = adding(CONTAINER_TYPE, { aliases: [{ parent: pulumi.rootStackResource }] });
+  const toRoot = addOptionsToType(CONTAINER_TYPE, {
+    aliases: [{ parent: pulumi.rootStackResource }],
+  });
 
   /**
    * Runs the two updates of a take-over: the first adopts the container, and the second replaces
@@ -64,7 +66,9 @@ describe("taking over an existing container or network", function () {
       await rig.docker("rename", rig.name, `${rig.name}-old`);
       await rig.refresh();
       const aliases = [{ name: "old", parent: pulumi.rootStackResource }];
-      const program = { opts: { transformations: [adding(CONTAINER_TYPE, { aliases })] } };
+      const program = {
+        opts: { transformations: [addOptionsToType(CONTAINER_TYPE, { aliases })] },
+      };
       await rig.up(program);
       await rig.up(program);
       await rig.hasData();
@@ -126,12 +130,17 @@ describe("taking over an existing container or network", function () {
 
     it("keeps the anonymous volume when the container is adopted with the `import` option", async () => {
       const id = await runByHand();
-      await takesOver({ opts: { transformations: [adding(CONTAINER_TYPE, { import: id })] } }, {});
+      await takesOver(
+        { opts: { transformations: [addOptionsToType(CONTAINER_TYPE, { import: id })] } },
+        {},
+      );
     });
 
     it("refuses the second update until the program mounts the named volume as the error shows", async () => {
       const id = await runByHand("--volume", `${rig.name}:/data`);
-      await rig.up({ opts: { transformations: [adding(CONTAINER_TYPE, { import: id })] } });
+      await rig.up({
+        opts: { transformations: [addOptionsToType(CONTAINER_TYPE, { import: id })] },
+      });
       let refusal = "";
       await rig.untouched(async () => {
         refusal = await messageOf(rig.up({}));
@@ -157,7 +166,9 @@ describe("taking over an existing container or network", function () {
     it("imports a network that was created with only --subnet, and replaces the network only for a non-default gateway", async () => {
       await rig.stack.destroy();
       const id = await rig.docker("network", "create", "--subnet", subnet, rig.name);
-      await rig.up(component({}, { transformations: [adding(NETWORK_TYPE, { import: id })] }));
+      await rig.up(
+        component({}, { transformations: [addOptionsToType(NETWORK_TYPE, { import: id })] }),
+      );
       for (const refresh of [false, true]) await rig.unchanged(component({}), refresh);
       await rig.unchanged(component({ gateway: hostAddress(subnet, 1) }));
       assert.equal(await networkId(), id);
@@ -245,9 +256,9 @@ describe("taking over an existing container or network", function () {
       assert.equal(await shell(`docker network inspect --format '{{.Id}}' ${name}`), networkId);
       assert.notEqual(await shell(`docker inspect --format '{{.Id}}' ${name}-db`), containerId);
       assert.equal(await shell(`docker exec ${name}-db cat /data/file`), "kept");
-      await conclusive(() => shell("pulumi preview --expect-no-changes"));
+      await conclusivePreview(() => shell("pulumi preview --expect-no-changes"));
       await shell("pulumi destroy --yes --skip-preview");
-      assert.deepEqual(await leftOf(name), []);
+      assert.deepEqual(await objectsNamedLike(name), []);
     } finally {
       await shell(
         `docker rm --force ${name}-db; docker network rm ${name} || :; docker volume rm ${volume}`,

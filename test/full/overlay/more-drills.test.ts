@@ -6,13 +6,13 @@ import fc from "fast-check";
 import { run } from "../../../components/lib/util/run.ts";
 import { readJournal } from "../../../lab/operate/state/journal.ts";
 import { DRILLS } from "../../../lab/teach/drills/catalogue.ts";
-import { changeOf, start } from "../../../lab/teach/drills/drill.ts";
+import { faultScriptsOf, injectDrillFault } from "../../../lab/teach/drills/drill.ts";
 import { contextOf } from "../../../lab/verify/findings/context.ts";
 import {
   describeDrills,
   inProcess,
   isInGate,
-  says,
+  labJson,
   snapshot,
   stopDrill,
   undoesDrill,
@@ -48,7 +48,7 @@ describe("a running drill", function () {
       fc.nat(60),
       async (drill, afterMs) => {
         const now = await contextIn(lab);
-        const { on } = await changeOf(now, drill);
+        const { on } = await faultScriptsOf(now, drill);
         const whole = await snapshot(now, on);
         const child = spawn(
           process.execPath,
@@ -62,7 +62,7 @@ describe("a running drill", function () {
         await setTimeout(afterMs);
         child.kill("SIGKILL");
         await ended;
-        assert.deepEqual(await says(lab, 0, "drill", "--stop"), { undone: drill.name });
+        assert.deepEqual(await labJson(lab, 0, "drill", "--stop"), { undone: drill.name });
         assert.equal(await snapshot(now, on), whole);
       },
     );
@@ -71,10 +71,10 @@ describe("a running drill", function () {
 
   it("gives one more hint per --hint, appears in `lab graph`, blocks a second drill, and counts an ACCEPT rule as a solution", async () => {
     const { hints, symptom } = named("invisible");
-    await says(lab, 0, "drill", "--start", "invisible");
-    await says(lab, 2, "drill", "--start", "self");
+    await labJson(lab, 0, "drill", "--start", "invisible");
+    await labJson(lab, 2, "drill", "--start", "self");
     for (const count of [1, 2])
-      assert.deepEqual((await says(lab, 0, "drill", "--hint")).hint, hints.slice(0, count));
+      assert.deepEqual((await labJson(lab, 0, "drill", "--hint")).hint, hints.slice(0, count));
     const picture = JSON.parse(
       (await labCommand(lab, "graph", "--live", "--format", "json")).stdout,
     );
@@ -82,10 +82,10 @@ describe("a running drill", function () {
       picture.nodes.find(({ id }: { id: string }) => id.endsWith("web-unpublished")).live.symptom,
       symptom,
     );
-    assert.equal((await says(lab, 1, "drill", "--check")).failed.length, 1);
-    const workaround = (await says(lab, 0, "drill", "--solve")).fix[0].replace("DROP", "ACCEPT");
+    assert.equal((await labJson(lab, 1, "drill", "--check")).failed.length, 1);
+    const workaround = (await labJson(lab, 0, "drill", "--solve")).fix[0].replace("DROP", "ACCEPT");
     await run("sh", ["-c", workaround.replace(" -D ", " -I ")]);
-    const { result } = await says(lab, 0, "drill", "--check").finally(() =>
+    const { result } = await labJson(lab, 0, "drill", "--check").finally(() =>
       run("sh", ["-c", workaround]),
     );
     assert.equal(result, "solved");
@@ -95,7 +95,7 @@ describe("a running drill", function () {
   it("refuses to change another environment's objects, or a user's own host without --yes-on-my-hosts", async () => {
     const now = await contextIn(lab);
     await assert.rejects(
-      changeOf({ ...now, environment: "other" }, named("cut-off")),
+      faultScriptsOf({ ...now, environment: "other" }, named("cut-off")),
       /demo .* other/,
     );
     const nodes = now.outputs.topology.nodes.map((node) =>
@@ -105,6 +105,6 @@ describe("a running drill", function () {
       ...now.outputs,
       topology: { ...now.outputs.topology, nodes },
     });
-    await assert.rejects(start(own, named("wall"), false), /--yes-on-my-hosts/);
+    await assert.rejects(injectDrillFault(own, named("wall"), false), /--yes-on-my-hosts/);
   });
 });

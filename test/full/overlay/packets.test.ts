@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
-import { KEPT_SEC } from "../../../components/host-script/sshOptions.ts";
+import { SSH_CONTROL_PERSIST_SEC } from "../../../components/host-script/sshOptions.ts";
 import { noticesEachCutOff } from "../../support/environment/cutOff.ts";
-import { says } from "../../support/environment/drills.ts";
+import { labJson } from "../../support/environment/drills.ts";
 import type { Environment } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
 import { runOn } from "../../support/environment/onNode.ts";
@@ -21,17 +21,17 @@ describe("packet faults in the labs", function () {
   it("are diagnosed by `lab explain` for an object, a pair and a check when a node's MTU is 1300", async () => {
     const questions = [["test12"], ["test12", "test13"], ["9.8-full-test12"]];
     const fix = "ip link set dev eth0 mtu 1500";
-    await says(lab, 0, "explain", "test12");
+    await labJson(lab, 0, "explain", "test12");
     await runOn(lab, 2, "ip", "link", "set", "eth0", "mtu", "1300");
     try {
       // The previous command's SSH connection is still open. With the smaller MTU, that connection
       // hangs at its first large TCP segment.
       const early = await labCommand(lab, "explain", "test12", "--json");
       assert.notEqual(early.code, 0, early.stdout);
-      await sleep((KEPT_SEC + 2) * 1_000);
+      await sleep((SSH_CONTROL_PERSIST_SEC + 2) * 1_000);
 
       for (const question of questions) {
-        const { faults, text } = await says(lab, 1, "explain", ...question);
+        const { faults, text } = await labJson(lab, 1, "explain", ...question);
         assert.ok(
           faults.some(
             (each: { id: string; fix: string }) =>
@@ -43,6 +43,6 @@ describe("packet faults in the labs", function () {
     } finally {
       await runOn(lab, 2, "sh", "-c", fix);
     }
-    for (const question of questions) await says(lab, 0, "explain", ...question);
+    for (const question of questions) await labJson(lab, 0, "explain", ...question);
   });
 });

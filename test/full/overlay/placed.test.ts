@@ -4,7 +4,7 @@ import { run } from "../../../components/lib/util/run.ts";
 import { findLeftovers } from "../../../lab/operate/orphans/survey.ts";
 import { identityOf } from "../../../lab/verify/declared/ours.ts";
 import { naming } from "../../support/assertions.ts";
-import { accusations } from "../../support/environment/accusations.ts";
+import { reportedFaults } from "../../support/environment/accusations.ts";
 import {
   type Environment,
   explains,
@@ -60,7 +60,7 @@ describe("single-host labs on practice nodes", function () {
       [],
     );
     await unchanged(lab);
-    assert.deepEqual(await accusations(lab.name, await lab.outputs()), []);
+    assert.deepEqual(await reportedFaults(lab.name, await lab.outputs()), []);
     assert.deepEqual(await findLeftovers(lab.name, lab.env), []);
     const { stdout } = await labCommand(lab, "capture", "flask-redis", "redis", "--ping");
     assert.match(stdout, /docker-node2 eth0 .* VXLAN/);

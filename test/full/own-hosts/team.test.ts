@@ -7,7 +7,7 @@ import type { Finding } from "../../../lab/hosts/finding.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { naming } from "../../support/assertions.ts";
 import {
-  admitting,
+  authorizeKeysScript,
   type Colleague,
   makeColleague,
   makeTeam,
@@ -16,7 +16,7 @@ import { IMAGES, NAMES, sharedHosts, shop, TRACES } from "../../support/hosts/ow
 import { containerOf, type PracticeNodes } from "../../support/hosts/practiceNodes.ts";
 import { UFW_LIMIT } from "../../support/hosts/ufwLimit.ts";
 import { type HostRegistry, serveImages } from "../../support/online/hostRegistry.ts";
-import { conclusive } from "../../support/stacks/previews.ts";
+import { conclusivePreview } from "../../support/stacks/previews.ts";
 
 const PAGE = readFileSync(join(PROJECT, "docs/guides/teams.md"), "utf8");
 const JOB = /`ci\.sh`.*?```sh\n(.*?)```/s.exec(PAGE)?.[1] ?? assert.fail("the page has no ci.sh");
@@ -78,7 +78,7 @@ describe("an environment on one host, shared by a CI job and two users who have 
     const team = makeTeam();
     [ann, bob] = await Promise.all([makeColleague("ann", team), makeColleague("bob", team)]);
     writeFileSync(join(bob.clone, "ci.sh"), JOB);
-    await onHost(`${admitting(ann, bob)}\n${registry.connect}`);
+    await onHost(`${authorizeKeysScript(ann, bob)}\n${registry.connect}`);
     clean = await traces();
     for (const each of [ann, bob])
       await each.runs('umask 077; echo "$KEY" >~/.ssh/team', { KEY: keyOf(ann) });
@@ -94,7 +94,7 @@ describe("an environment on one host, shared by a CI job and two users who have 
     await ann.runs("npm start -- team");
     await redis("set kept yes");
     bob.pull(ann, "team");
-    await conclusive(() =>
+    await conclusivePreview(() =>
       bob.runs("npm run setup -- team; npx pulumi preview -s team --expect-no-changes"),
     );
     assert.equal((await findings("stored-key")).length, 1);

@@ -11,7 +11,7 @@ import { runOverSsh } from "../../../lab/hosts/overSsh.ts";
 import { readSshBanner } from "../../../lab/hosts/sshBanner.ts";
 import { readBackup } from "../../../lab/operate/backup/backupFile.ts";
 import { runDoctor } from "../../../lab/operate/doctor/doctor.ts";
-import { lookAtHost } from "../../../lab/operate/doctor/host.ts";
+import { inspectPlannedHost } from "../../../lab/operate/doctor/host.ts";
 import { findLeftovers } from "../../../lab/operate/orphans/survey.ts";
 import { inspect } from "../../../lab/verify/inspect/inspect.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
@@ -233,7 +233,7 @@ describe("an environment on hosts behind a jump host, with one host's key only i
         access: { ...access, ...change },
         labs: [],
       };
-      const { findings } = await lookAtHost(config, host, { up: true });
+      const { findings } = await inspectPlannedHost(config, host, { up: true });
       return findings.map(({ id, level, what }) => `${level} ${id}: ${what}`).join("\n");
     };
     const stranger = join(work, "stranger");

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { run } from "../../../components/lib/util/run.ts";
-import { here } from "../../../lab/hosts/sessions.ts";
+import { localHostSession } from "../../../lab/hosts/sessions.ts";
 import { liveModel } from "../../../lab/teach/picture/liveModel.ts";
 import type { Model } from "../../../lab/teach/picture/model.ts";
 import type { UndeclaredAttachment } from "../../../lab/verify/findings/undeclared.ts";
@@ -31,8 +31,8 @@ describe("lab graph", function () {
       broken.map(({ id, state }) => [id, state]),
       [],
     );
-    const containers = await here().containers();
-    const networks = await here().networks();
+    const containers = await localHostSession().containers();
+    const networks = await localHostSession().networks();
     const { live } = find(model, cable("peer5", name("bridge-net"))) ?? {
       live: {} as Record<string, string>,
     };

@@ -1,7 +1,7 @@
 import { LESSONS } from "../../../docgen/lessons.ts";
 import type { Environment } from "../../support/environment/environment.ts";
 import { LABS, sharedEnvironment } from "../../support/environment/singleHost.ts";
-import { shownAsPrinted } from "../../support/lessons/shown.ts";
+import { assertLessonOutput } from "../../support/lessons/shown.ts";
 
 describe("the single-host lessons that the gate tier does not run, with all of their commands run in order", function () {
   this.timeout(300_000);
@@ -12,6 +12,6 @@ describe("the single-host lessons that the gate tier does not run, with all of t
 
   for (const lesson of LESSONS.filter((each) => LABS.includes(each) && each !== "bridge")) {
     it(`prints the output that docs/course/${lesson}.md shows for each command`, () =>
-      shownAsPrinted(lesson, lab));
+      assertLessonOutput(lesson, lab));
   }
 });

@@ -1,7 +1,11 @@
 import assert from "node:assert/strict";
 import { run } from "../../../components/lib/util/run.ts";
 import { type Environment, failures } from "../../support/environment/environment.ts";
-import { labCommand, type Outcome, planned } from "../../support/environment/labCommand.ts";
+import {
+  labCommand,
+  type Outcome,
+  plannedRecoverySteps,
+} from "../../support/environment/labCommand.ts";
 import { mutationsOf } from "../../support/environment/mutations.ts";
 import { sharedEnvironment } from "../../support/environment/singleHost.ts";
 
@@ -132,7 +136,7 @@ describe("lab recover on an environment that was broken by hand", function () {
 
   it("prints removal commands for containers and rules that the environment does not own, and recovers once they are run", async () => {
     await breakBy(FOREIGN);
-    assert.ok((await planned(lab)).includes("container-detached"));
+    assert.ok((await plannedRecoverySteps(lab)).includes("container-detached"));
     const plan = JSON.parse((await recover("--json")).stdout) as { foreign: { fix: string }[] };
     const commands = plan.foreign.map(({ fix }) => fix);
     try {

@@ -7,7 +7,7 @@ import { defaultPort, defaultSubnet } from "../../../components/lib/util/identit
 import { run } from "../../../components/lib/util/run.ts";
 import { explain } from "../../../lab/commands/explain/explain.ts";
 import { findAddress } from "../../../lab/commands/explain/kinds/address.ts";
-import { here } from "../../../lab/hosts/sessions.ts";
+import { localHostSession } from "../../../lab/hosts/sessions.ts";
 import { contextOf } from "../../../lab/verify/findings/context.ts";
 import { keysAt } from "../../../stacks/settings/schema.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
@@ -19,7 +19,7 @@ import {
   makeEnvironment,
 } from "../../support/environment/environment.ts";
 import { LABS, sharedEnvironment } from "../../support/environment/singleHost.ts";
-import { conclusive, unchanged } from "../../support/stacks/previews.ts";
+import { conclusivePreview, unchanged } from "../../support/stacks/previews.ts";
 
 const ALL = { labs: LABS };
 const twiceUnchanged = async (lab: Environment) => {
@@ -56,7 +56,7 @@ describe("two environments with all single-host labs, and a third that conflicts
       const settings = join("stacks", `Pulumi.${one.name}.yaml`);
       copyFileSync(join(PROJECT, settings), join(folder, settings));
       const preview = ["preview", "--expect-no-changes", "--non-interactive", "--stack", one.name];
-      await conclusive(() => run("pulumi", preview, { cwd: folder, env: one.env }));
+      await conclusivePreview(() => run("pulumi", preview, { cwd: folder, env: one.env }));
     } finally {
       remove();
     }
@@ -79,7 +79,7 @@ describe("two environments with all single-host labs, and a third that conflicts
     );
     const address =
       Object.values(
-        (await here().containers()).get(`dockernet-${one.name}-test5`)?.addresses ?? {},
+        (await localHostSession().containers()).get(`dockernet-${one.name}-test5`)?.addresses ?? {},
       )[0] ?? "";
     assert.match(await tell(address), /^Owner: .*-test5 .* bridge$/m);
     assert.match(await tell("127.0.0.1"), /^127\.0\.0\.1 is a loopback address/);

@@ -5,8 +5,8 @@ import { eventually } from "../../support/assertions.ts";
 import { noticesEachCutOff } from "../../support/environment/cutOff.ts";
 import { repairedByUp } from "../../support/environment/drift.ts";
 import { type Environment, explains, failures } from "../../support/environment/environment.ts";
-import { planned, recovered } from "../../support/environment/labCommand.ts";
-import { keepsLatecomer } from "../../support/environment/latecomer.ts";
+import { plannedRecoverySteps, runRecoverAndAssert } from "../../support/environment/labCommand.ts";
+import { assertKeepsRacingContainer } from "../../support/environment/latecomer.ts";
 import { NODES, runOn } from "../../support/environment/onNode.ts";
 import { sharedEnvironment } from "../../support/environment/swarm.ts";
 import { losingImageOf } from "../../support/swarm/lostImage.ts";
@@ -42,7 +42,7 @@ describe("the swarm lab after manual changes", function () {
     noticesEachCutOff(lab));
 
   it("keeps a container that someone creates under the name that a check is about to use", () =>
-    keepsLatecomer(lab, "namesake"));
+    assertKeepsRacingContainer(lab, "namesake"));
 
   it("explains a manually scaled service and a manually drained node, and repairs both in one update", async () => {
     await runOn(lab, 1, "docker", "service", "scale", "--detach", "web=1");
@@ -52,7 +52,7 @@ describe("the swarm lab after manual changes", function () {
     assert.deepEqual(failures(await verify({ checks: own, hosts })), ["11.1-nodes", "11.4-web"]);
     await explains(lab, "11.1-nodes", "swarm-availability docker-node2 drain");
     await explains(lab, "11.4-web", "service-scale web");
-    assert.deepEqual((await planned(lab)).slice(0, 2), ["swarm-nodes", "swarm-parts"]);
+    assert.deepEqual((await plannedRecoverySteps(lab)).slice(0, 2), ["swarm-nodes", "swarm-parts"]);
     await repairedByUp(lab, ["swarm-roles", "web"]);
   });
 
@@ -78,18 +78,18 @@ describe("the swarm lab after manual changes", function () {
   it("recovers a worker that has lost a service's image and has then left the swarm", async () => {
     await runOn(lab, 2, "sh", "-c", losingImageOf("web"));
     await eventually(
-      async () => assert.ok((await planned(lab)).includes("image-missing")),
+      async () => assert.ok((await plannedRecoverySteps(lab)).includes("image-missing")),
       120_000,
     );
     await runOn(lab, 2, "docker", "swarm", "leave");
-    await recovered(lab, "node-left");
+    await runRecoverAndAssert(lab, "node-left");
   });
 
   it("recovers a worker with the same swarm node id after its practice node container is removed", async () => {
     const id = () => runOn(lab, 1, "docker", "node", "inspect", "--format", "{{.ID}}", NODES[1]);
     const before = await id();
     await run("docker", ["rm", "--force", `dockernet-${lab.name}-${NODES[1]}`]);
-    await recovered(lab);
+    await runRecoverAndAssert(lab);
     assert.equal(await id(), before);
   });
 });

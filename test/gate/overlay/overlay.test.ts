@@ -7,10 +7,10 @@ import { inspectTables } from "../../../lab/commands/terminal/inspectTables.ts";
 import { runDoctor } from "../../../lab/operate/doctor/doctor.ts";
 import { inspect } from "../../../lab/verify/inspect/inspect.ts";
 import { debianImage } from "../../../stacks/environment/images.ts";
-import { accusations } from "../../support/environment/accusations.ts";
+import { reportedFaults } from "../../support/environment/accusations.ts";
 import { type Environment, failures } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
-import { keepsLatecomer } from "../../support/environment/latecomer.ts";
+import { assertKeepsRacingContainer } from "../../support/environment/latecomer.ts";
 import { containerOf, NODES, runOn } from "../../support/environment/onNode.ts";
 import { sharedEnvironment } from "../../support/environment/overlay.ts";
 import { imagesFrom } from "../../support/images/origin.ts";
@@ -52,7 +52,7 @@ describe("an environment with the overlay lab, on practice nodes", function () {
   });
 
   it("does not remove a user's container that takes the name which the duplicate-name check is about to use", () =>
-    keepsLatecomer(lab, "duplicate"));
+    assertKeepsRacingContainer(lab, "duplicate"));
 
   it("passes lab doctor, with one warning that two etcd members tolerate no failure", async () => {
     const findings = await runDoctor(lab.name, lab.env);
@@ -101,7 +101,7 @@ describe("an environment with the overlay lab, on practice nodes", function () {
   });
 
   it("lab explain reports no fault for any object", async () => {
-    assert.deepEqual(await accusations(lab.name, await lab.outputs()), []);
+    assert.deepEqual(await reportedFaults(lab.name, await lab.outputs()), []);
   });
 
   it("lab explain shows that an overlay container's packets use VXLAN and a bridge container's use NAT", async () => {

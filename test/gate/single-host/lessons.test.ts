@@ -1,5 +1,5 @@
 import { sharedEnvironment } from "../../support/environment/singleHost.ts";
-import { shownAsPrinted } from "../../support/lessons/shown.ts";
+import { assertLessonOutput } from "../../support/lessons/shown.ts";
 
 // Each lesson takes about a minute, so the gate runs only one. The full suite runs the other
 // lessons.
@@ -7,5 +7,5 @@ describe("a lesson whose commands are run in order", function () {
   this.timeout(600_000);
 
   it("docs/course/bridge.md shows the output that its commands really print", async () =>
-    shownAsPrinted("bridge", await sharedEnvironment()));
+    assertLessonOutput("bridge", await sharedEnvironment()));
 });

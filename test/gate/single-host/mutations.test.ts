@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { run } from "../../../components/lib/util/run.ts";
-import { explain, explainWay } from "../../../lab/commands/explain/explain.ts";
+import { explain, explainBetweenObjects } from "../../../lab/commands/explain/explain.ts";
 import { verify } from "../../../lab/verify/checks/verify.ts";
 import type { Outputs } from "../../../lab/verify/declared/outputs.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import { eventually } from "../../support/assertions.ts";
-import { accusations, namesIn } from "../../support/environment/accusations.ts";
+import { namesIn, reportedFaults } from "../../support/environment/accusations.ts";
 import { type Environment, failures, faultIn } from "../../support/environment/environment.ts";
 import { mutationsOf } from "../../support/environment/mutations.ts";
 import { sharedEnvironment } from "../../support/environment/singleHost.ts";
@@ -28,7 +28,7 @@ describe("lab verify and lab explain on the single-host labs, with each check br
     const [from = "", to] = objects.split(" ");
     return to === undefined
       ? explain(lab.name, outputs, from)
-      : explainWay(lab.name, outputs, from, to);
+      : explainBetweenObjects(lab.name, outputs, from, to);
   };
   const names = async (objects: string, cause: string) => {
     const told = await tell(objects);
@@ -68,7 +68,7 @@ describe("lab verify and lab explain on the single-host labs, with each check br
     await run("ip", ["address", "add", "192.0.2.1/30", "dev", link]);
     try {
       for (const rule of rules) await run("iptables", ["--wait", "--insert", ...rule]);
-      assert.deepEqual(await accusations(lab.name, outputs), []);
+      assert.deepEqual(await reportedFaults(lab.name, outputs), []);
     } finally {
       for (const rule of rules) await runOrUndefined("iptables", ["--wait", "--delete", ...rule]);
       await run("ip", ["link", "delete", link]);
@@ -100,7 +100,7 @@ describe("lab verify and lab explain on the single-host labs, with each check br
         // Run the explanations in parallel, because they mostly wait for probes to time out.
         const [answers, accused] = await Promise.all([
           Promise.all(Object.entries(causes).map(([objects, cause]) => names(objects, cause))),
-          accusations(lab.name, outputs, broken),
+          reportedFaults(lab.name, outputs, broken),
         ]);
         const named = broken.flatMap(namesIn);
         for (const { id, what: title } of accused) {

@@ -3,7 +3,7 @@ import { inspectTables } from "../../../lab/commands/terminal/inspectTables.ts";
 import { runDoctor } from "../../../lab/operate/doctor/doctor.ts";
 import { liveModel } from "../../../lab/teach/picture/liveModel.ts";
 import { inspect } from "../../../lab/verify/inspect/inspect.ts";
-import { accusations } from "../../support/environment/accusations.ts";
+import { reportedFaults } from "../../support/environment/accusations.ts";
 import { type Environment, failures } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
 import { NODES } from "../../support/environment/onNode.ts";
@@ -72,6 +72,6 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
   });
 
   it("lab explain reports no fault for any object", async () => {
-    assert.deepEqual(await accusations(lab.name, await lab.outputs()), []);
+    assert.deepEqual(await reportedFaults(lab.name, await lab.outputs()), []);
   });
 });

@@ -11,11 +11,11 @@ import {
   type EtcdClient,
   memberNames,
   plainClient,
+  readWrittenNumbers,
   startWriter,
   tlsClient,
   versionsOf,
   type Writer,
-  written,
 } from "../../support/etcd/client.ts";
 import { makePracticeNodes, type PracticeNodes } from "../../support/hosts/practiceNodes.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
@@ -186,7 +186,7 @@ describe("upgrades of a running etcd cluster", function () {
     await isUnchanged(options);
     for (const which of ["plain", "store"] as const) {
       const { acknowledged } = await writers[which].stop();
-      const there = await written(clients[which], urls[which][0] ?? "");
+      const there = await readWrittenNumbers(clients[which], urls[which][0] ?? "");
       const lost = acknowledged.filter((each) => !there.has(each));
       assert.deepEqual(
         lost,

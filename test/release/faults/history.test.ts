@@ -15,8 +15,8 @@ import { firewall, on } from "../../support/environment/onNode.ts";
 import {
   type Operation,
   readLocally,
+  servesQuorumReads,
   startClients,
-  takesPart,
 } from "../../support/etcd/historyClients.ts";
 
 const MEMBERS = [1, 2, 3] as const;
@@ -121,7 +121,7 @@ describe("an etcd cluster that serves clients while its members are killed, part
         const before = operations.length;
         await disturb();
         const allTakePart = async () =>
-          assert.ok((await Promise.all(urls.map(takesPart))).every(Boolean), what);
+          assert.ok((await Promise.all(urls.map(servesQuorumReads))).every(Boolean), what);
         await eventually(allTakePart, SETTLING_MS);
         assert.ok(
           operations.length - before > 100,

@@ -12,7 +12,7 @@ import {
   makeEnvironment,
   recovers,
 } from "../../support/environment/environment.ts";
-import { planned, recovered } from "../../support/environment/labCommand.ts";
+import { plannedRecoverySteps, runRecoverAndAssert } from "../../support/environment/labCommand.ts";
 import { containerOf, NODES, runOn } from "../../support/environment/onNode.ts";
 import { PUT_ENDPOINT_BACK, TAKE_ENDPOINT } from "../../support/environment/storedEndpoint.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
@@ -164,7 +164,7 @@ describe("faults in an environment with the overlay lab", function () {
       assert.ok(!failed.some((id) => /^9\.8-(name|full)/.test(id)), failed.join());
       await explains(lab, "9.2-member-docker-node2", "etcd-stopped docker-node2");
       await explains(lab, "9.3-health-docker-node1", "etcd-silent docker-node2");
-      await recovered(lab, "member-stopped");
+      await runRecoverAndAssert(lab, "member-stopped");
       assert.equal(await containers(), before);
     } finally {
       await runOn(lab, 2, "systemctl", "start", unit);
@@ -240,8 +240,8 @@ describe("faults in an environment with the overlay lab", function () {
       failed.join(),
     );
     await explains(lab, "9.8-name-test12", "container-missing test12");
-    assert.equal((await planned(lab))[0], "engine-gossip");
-    await recovered(lab);
+    assert.equal((await plannedRecoverySteps(lab))[0], "engine-gossip");
+    await runRecoverAndAssert(lab);
   });
 
   it("has seen every check fail in at least one of the tests above", async () => {
@@ -254,7 +254,7 @@ describe("faults in an environment with the overlay lab", function () {
 
   it("lab recover repairs the environment after a node was removed manually", async () => {
     await run("docker", ["rm", "--force", "--volumes", containerOf(lab, 2)]);
-    await recovered(lab);
+    await runRecoverAndAssert(lab);
   });
 
   it("refuses a new LAN subnet, which would replace the nodes and lose their data", async () => {
@@ -277,7 +277,7 @@ describe("faults in an environment with the overlay lab", function () {
     await interrupt(lab, "SIGKILL");
     // A killed update leaves behind Pulumi's lock, pending operations and, rarely, an empty state
     // file.
-    await recovered(lab);
+    await runRecoverAndAssert(lab);
     await unchanged(lab);
   });
 });

@@ -5,8 +5,12 @@ import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import fc from "fast-check";
 import { run } from "../../../components/lib/util/run.ts";
-import { end, processes } from "../../../lab/hosts/processes.ts";
-import { isMade, parseExport, urnsOf } from "../../../lab/operate/state/stackExport.ts";
+import { processes, terminateProcesses } from "../../../lab/hosts/processes.ts";
+import {
+  isCreatedByProvider,
+  parseExport,
+  urnsOf,
+} from "../../../lab/operate/state/stackExport.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import { eventually } from "../../support/assertions.ts";
 import { begin, beginPulumi, NPX_PULUMI } from "../../support/environment/begin.ts";
@@ -48,7 +52,7 @@ const signals = (...names: readonly NodeJS.Signals[]) =>
 async function refusedUp(lab: Environment) {
   const up = beginPulumi(lab, "up");
   assert.notEqual(await up.ended, 0);
-  await end(processes().filter(({ session }) => session === up.pid));
+  await terminateProcesses(processes().filter(({ session }) => session === up.pid));
 }
 
 /** Starts a fake Docker engine that responds to pings and fails all other requests. */
@@ -130,7 +134,8 @@ survives(
       title: "lab recover completes an update that SIGKILL stopped at a random step",
       cause: async (lab) => {
         const made =
-          parseExport(await lab.stack.exportStack())?.resources.filter(isMade) ?? assert.fail();
+          parseExport(await lab.stack.exportStack())?.resources.filter(isCreatedByProvider) ??
+          assert.fail();
         // Choose from the first half of the resources, because at a late step the update could
         // finish before the signal arrives.
         const early = urnsOf(made.slice(0, made.length / 2)).sort();

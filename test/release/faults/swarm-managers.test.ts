@@ -9,7 +9,7 @@ import {
   makeEnvironment,
   recovers,
 } from "../../support/environment/environment.ts";
-import { planned, recovered } from "../../support/environment/labCommand.ts";
+import { plannedRecoverySteps, runRecoverAndAssert } from "../../support/environment/labCommand.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 
 const NODES = [1, 2, 3] as const;
@@ -115,7 +115,7 @@ describe("the managers of a swarm on three practice nodes", function () {
   it("reports the first manager as silent after it is lost with its data, and lab recover rejoins it", async () => {
     await lose(1);
     await explains(lab, "11.1-nodes", "swarm-silent docker-node1", NOTICE_MS);
-    await recovered(lab, "first-manager-left");
+    await runRecoverAndAssert(lab, "first-manager-left");
     assert.deepEqual(await nodesFrom(1), ALL);
     assert.deepEqual(await keptBy(1), kept);
   });
@@ -125,9 +125,9 @@ describe("the managers of a swarm on three practice nodes", function () {
     await explains(lab, "11.1-nodes", "swarm-managers docker-node1", NOTICE_MS);
     const copies = () =>
       on(1, "sh", "-c", "ls -d /var/lib/docker/dockernet-swarm/before-*/raft 2>/dev/null || :");
-    assert.ok((await planned(lab)).includes("majority-lost"));
+    assert.ok((await plannedRecoverySteps(lab)).includes("majority-lost"));
     assert.equal(await copies(), "");
-    await recovered(lab);
+    await runRecoverAndAssert(lab);
     assert.match(await copies(), /^\S+$/);
     assert.deepEqual(await nodesFrom(1), ALL);
     assert.deepEqual(await keptBy(1), kept);
@@ -167,7 +167,7 @@ describe("the managers of a swarm on three practice nodes", function () {
     settle(2);
     await assert.rejects(lab.stack.up(), /docker swarm ca --rotate/);
     const harmful = ["majority-lost", "first-manager-left", "swarm-lost", "node-excluded"];
-    const steps = await planned(lab);
+    const steps = await plannedRecoverySteps(lab);
     assert.deepEqual(
       [steps.filter((id) => harmful.includes(id)), steps.at(-1)],
       [[], "swarm-held"],

@@ -3,13 +3,13 @@ import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { run } from "../../../components/lib/util/run.ts";
 import { CAPABILITIES } from "../../../components/practice-node/PracticeNode.ts";
-import { goProgramNamed, isBuilt } from "../../../offline/build.ts";
+import { builtBinaryPath, goProgramNamed } from "../../../offline/build.ts";
 import { debianImage } from "../../../stacks/environment/images.ts";
 import { imageOrigin } from "../../../toolchain/baseImage.ts";
 import { cacheFolder } from "../../../toolchain/cache.ts";
 import { presentCli } from "../../../toolchain/cli.ts";
 import { composeDownloadPath } from "../../../toolchain/compose.ts";
-import { OWN_COMPOSE, PROJECT } from "../../../toolchain/environment.ts";
+import { CHECKOUT_COMPOSE, PROJECT } from "../../../toolchain/environment.ts";
 import { pulumiHome } from "../../../toolchain/plugins.ts";
 import { runOrUndefined, which } from "../../../toolchain/run.ts";
 import { VERSIONS } from "../../../toolchain/versions.ts";
@@ -141,7 +141,7 @@ async function toolchainFiles(): Promise<(readonly [from: string, to: string])[]
   const cached = (path: string) =>
     [path, join(".cache", "dockernet", relative(cacheFolder(), path))] as const;
   const builds = (...names: string[]) =>
-    names.map((name) => cached(isBuilt(goProgramNamed(name)) ?? assert.fail(name)));
+    names.map((name) => cached(builtBinaryPath(goProgramNamed(name)) ?? assert.fail(name)));
   const downloaded = (file: string) =>
     [file, join(".pulumi", "versions", VERSIONS.pulumi, "bin", basename(file))] as const;
   const plugins = (["docker", "command"] as const).map((name) =>
@@ -153,7 +153,9 @@ async function toolchainFiles(): Promise<(readonly [from: string, to: string])[]
       ? [...builds("cli", "language-nodejs"), ...programs.map(cached)]
       : programs.map(downloaded)),
     ...(built ? builds("docker", "command") : []),
-    ...(existsSync(OWN_COMPOSE) ? [[OWN_COMPOSE, cached(composeDownloadPath())[1]] as const] : []),
+    ...(existsSync(CHECKOUT_COMPOSE)
+      ? [[CHECKOUT_COMPOSE, cached(composeDownloadPath())[1]] as const]
+      : []),
     ...plugins.map((each) =>
       built ? cached(join(home, each)) : ([join(home, each), join(".pulumi", each)] as const),
     ),

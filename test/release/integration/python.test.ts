@@ -21,7 +21,7 @@ import { installPythonSdk, pythonToolchain } from "../../support/package/python/
 import { NEWEST } from "../../support/released/releases.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import { type TestStack, testStack } from "../../support/stacks/stack.ts";
-import { leftOf, scratchFolder, uniqueName } from "../../support/workshop.ts";
+import { objectsNamedLike, scratchFolder, uniqueName } from "../../support/workshop.ts";
 
 const PROGRAM = fileURLToPath(new URL("../../support/package/python/__main__.py", import.meta.url));
 
@@ -97,7 +97,7 @@ describe("a Python program that uses the npm package's provider with the last re
 
   /** Returns the Docker objects and SSH key files of the Python program that currently exist. */
   const made = async () => [
-    ...(await leftOf(name)),
+    ...(await objectsNamedLike(name)),
     ...["", ".pub"].map((end) => join(scratch, `id_ed25519${end}`)).filter(existsSync),
   ];
 

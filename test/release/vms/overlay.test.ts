@@ -11,7 +11,7 @@ import {
   failures,
   makeEnvironment,
 } from "../../support/environment/environment.ts";
-import { labCommand, planned } from "../../support/environment/labCommand.ts";
+import { labCommand, plannedRecoverySteps } from "../../support/environment/labCommand.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 
 /** How long a VM may take to reboot and start its services. */
@@ -89,7 +89,7 @@ describe("an environment with the overlay lab, on two virtual machines", functio
       /docker-node2 .* stopped +none of its processes is running/,
       inspected.stderr,
     );
-    assert.equal((await planned(lab))[0], "machine-stopped");
+    assert.equal((await plannedRecoverySteps(lab))[0], "machine-stopped");
     const recovered = await labCommand(lab, "recover", "--yes");
     assert.match(
       recovered.stdout,

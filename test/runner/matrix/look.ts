@@ -6,16 +6,16 @@ import type { LabName } from "../../../stacks/labs/index.ts";
 import { PRESETS } from "../../../stacks/settings/presets.ts";
 import { setUp } from "../../../toolchain/machine.ts";
 import { main } from "../../../toolchain/main.ts";
-import { accusations } from "../../support/environment/accusations.ts";
+import { reportedFaults } from "../../support/environment/accusations.ts";
 import { type Environment, makeEnvironment } from "../../support/environment/environment.ts";
-import { conclusive } from "../../support/stacks/previews.ts";
+import { conclusivePreview } from "../../support/stacks/previews.ts";
 
 /** A Docker engine's version and image store, as `docker info` reports them. */
-export const Self = z.object({ version: z.string(), store: z.string() });
+export const MatrixEngineInfo = z.object({ version: z.string(), store: z.string() });
 
 /** The result of running all labs together on one engine. */
-export const Whole = z.object({
-  self: Self,
+export const AllLabsResult = z.object({
+  self: MatrixEngineInfo,
   passed: z.number(),
   /** One line for each problem on the engine. Empty if all labs passed. */
   wrong: z.array(z.string()),
@@ -24,8 +24,8 @@ export const Whole = z.object({
 /**
  * The result of running each lab separately on an engine whose daemon.json makes some labs fail.
  */
-export const Each = z.object({
-  self: Self,
+export const PerLabResult = z.object({
+  self: MatrixEngineInfo,
   /** The labs that `lab doctor` predicted would fail. */
   said: z.array(z.string()),
   /** The labs that really failed. */
@@ -34,7 +34,7 @@ export const Each = z.object({
   wrong: z.array(z.string()),
 });
 
-async function engineInfo(): Promise<z.infer<typeof Self>> {
+async function engineInfo(): Promise<z.infer<typeof MatrixEngineInfo>> {
   const { ServerVersion, Driver, DriverStatus } = JSON.parse(
     await run("docker", ["info", "--format", "{{json .}}"]),
   );
@@ -46,7 +46,7 @@ async function engineInfo(): Promise<z.infer<typeof Self>> {
  * Tests all labs in one environment with the `practice` preset. Runs `lab doctor`, an update, the
  * checks, a second preview, `lab explain` and a destroy.
  */
-async function testAllLabsTogether(): Promise<z.infer<typeof Whole>> {
+async function testAllLabsTogether(): Promise<z.infer<typeof AllLabsResult>> {
   const environment = await makeEnvironment(PRESETS.practice);
   const wrong: string[] = [];
   let passed = 0;
@@ -63,11 +63,13 @@ async function testAllLabsTogether(): Promise<z.infer<typeof Whole>> {
         .filter((each) => !each.passed)
         .map(({ check, actual }) => `${check.id}: ${actual}`),
     );
-    const { changeSummary } = await conclusive(() => environment.stack.preview({ refresh: true }));
+    const { changeSummary } = await conclusivePreview(() =>
+      environment.stack.preview({ refresh: true }),
+    );
     const changes = Object.keys(changeSummary).filter((each) => each !== "same");
     if (changes.length > 0) wrong.push(`a second preview: ${changes.join()}`);
     wrong.push(
-      ...(await accusations(environment.name, await environment.outputs())).map(
+      ...(await reportedFaults(environment.name, await environment.outputs())).map(
         ({ what }) => `explain: ${what}`,
       ),
     );
@@ -89,7 +91,7 @@ function errorsOf(error: Error): string[] {
 
 const SINGLE_HOST: readonly LabName[] = ["bridge", "links", "ports", "isolation", "counter"];
 
-async function testEachLabSeparately(): Promise<z.infer<typeof Each>> {
+async function testEachLabSeparately(): Promise<z.infer<typeof PerLabResult>> {
   const said: string[] = [];
   const seen: string[] = [];
   const wrong: string[] = [];

@@ -9,12 +9,12 @@ import { main } from "../../../toolchain/main.ts";
 import { SetupError } from "../../../toolchain/step.ts";
 import { canMakeWorld, makeWorld } from "../../support/world.ts";
 import { ENGINES } from "./engines.ts";
-import { Each, Whole } from "./look.ts";
-import { isRight, keep, writeDocs } from "./results.ts";
-import { FIT, type Row, UNFIT } from "./rows.ts";
+import { AllLabsResult, PerLabResult } from "./look.ts";
+import { hasExpectedOutcome, saveMatrixResult, writeDocs } from "./results.ts";
+import { MISCONFIGURED_ROWS, PASSING_ROWS, type Row } from "./rows.ts";
 
 const USAGE = "usage: npm run matrix [-- ROW... | --list | --docs]";
-const ROWS = [...FIT, ...UNFIT];
+const ROWS = [...PASSING_ROWS, ...MISCONFIGURED_ROWS];
 const LOOK = join(PROJECT, "test", "runner", "matrix", "look.ts");
 const LIMIT_MS = 15 * 60_000;
 
@@ -85,19 +85,19 @@ async function runRow(row: Row): Promise<boolean> {
   const began = performance.now();
   try {
     const result = { ...row, at: new Date().toISOString(), ...(await verifyRow(row)) };
-    keep(result);
+    saveMatrixResult(result);
     const seconds = ((performance.now() - began) / 1000).toFixed(0);
     console.log(
-      `${isRight(result) ? "passed" : "FAILED"} in ${seconds} s, engine ${result.look.self.version}`,
+      `${hasExpectedOutcome(result) ? "passed" : "FAILED"} in ${seconds} s, engine ${result.look.self.version}`,
     );
-    if (!isRight(result)) {
+    if (!hasExpectedOutcome(result)) {
       if ("said" in result.look)
         console.log(
           `  the doctor says ${result.look.said.join()}, and these fail: ${result.look.seen.join()}`,
         );
       for (const line of result.look.wrong) console.log(`  ${line}`);
     }
-    return isRight(result);
+    return hasExpectedOutcome(result);
   } catch (error) {
     console.log(`FAILED: ${errorTail(error as Error, 12)}`);
     return false;
@@ -114,7 +114,7 @@ async function verifyRow({ engine, settings, id }: Row) {
   writeFileSync(daemon, JSON.stringify({ ...cgroups, ...settings }));
   const world = await makeWorld({ ...env, ENGINE_SETTINGS: daemon });
   try {
-    const isFit = FIT.some((row) => row.id === id);
+    const isFit = PASSING_ROWS.some((row) => row.id === id);
     const [program = "", ...rest] = [
       ...world.inside,
       process.execPath,
@@ -127,7 +127,7 @@ async function verifyRow({ engine, settings, id }: Row) {
       ...(env.PATH !== undefined && { env: { PATH: env.PATH } }),
     });
     const printed = JSON.parse(readFileSync(seen, "utf8"));
-    return { look: isFit ? Whole.parse(printed) : Each.parse(printed) };
+    return { look: isFit ? AllLabsResult.parse(printed) : PerLabResult.parse(printed) };
   } finally {
     world.remove();
   }

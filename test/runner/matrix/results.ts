@@ -2,14 +2,14 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type * as z from "zod";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import type { Each, Whole } from "./look.ts";
-import { FIT, type Row, UNFIT } from "./rows.ts";
+import type { AllLabsResult, PerLabResult } from "./look.ts";
+import { MISCONFIGURED_ROWS, PASSING_ROWS, type Row } from "./rows.ts";
 
 /** The result of running one matrix row. */
 export interface Result extends Row {
   /** When the matrix row was run, in ISO 8601 format. */
   readonly at: string;
-  readonly look: z.infer<typeof Whole> | z.infer<typeof Each>;
+  readonly look: z.infer<typeof AllLabsResult> | z.infer<typeof PerLabResult>;
 }
 
 const DOCS = join(PROJECT, "docs/reference/engines.md");
@@ -18,7 +18,7 @@ const KEPT = join(PROJECT, ".dockernet", "matrix.json");
 const kept = (): Result[] => (existsSync(KEPT) ? JSON.parse(readFileSync(KEPT, "utf8")) : []);
 
 /** Stores a matrix row's result, replacing the row's previous result. */
-export const keep = (result: Result): void =>
+export const saveMatrixResult = (result: Result): void =>
   writeFileSync(
     KEPT,
     JSON.stringify([...kept().filter(({ id }) => id !== result.id), result], undefined, 2),
@@ -28,7 +28,7 @@ export const keep = (result: Result): void =>
  * True if a matrix row had the expected result: either all labs passed, or exactly the labs that
  * `lab doctor` predicted have failed.
  */
-export const isRight = ({ look }: Result): boolean =>
+export const hasExpectedOutcome = ({ look }: Result): boolean =>
   "said" in look ? look.said.join() === look.seen.join() : look.wrong.length === 0;
 
 /** Writes docs/reference/engines.md from the latest result of each matrix row. */
@@ -37,7 +37,7 @@ export function writeDocs(): void {
   const days = [...new Set([...results.values()].map(({ at }) => at.slice(0, 10)))]
     .sort()
     .join(", ");
-  const [fit, unfit] = [FIT, UNFIT].map((rows) =>
+  const [fit, unfit] = [PASSING_ROWS, MISCONFIGURED_ROWS].map((rows) =>
     rows.map((row) => rowOf(row, results.get(row.id))).join("\n"),
   );
   writeFileSync(
@@ -88,7 +88,9 @@ function rowOf({ engine, settings }: Row, result: Result | undefined): string {
           look.self.version,
           daemon,
           look.seen.join(", "),
-          isRight(result) ? "as the doctor says" : `the doctor says ${look.said.join(", ")}`,
+          hasExpectedOutcome(result)
+            ? "as the doctor says"
+            : `the doctor says ${look.said.join(", ")}`,
         ];
   return `| ${cells.join(" | ")} |`;
 }

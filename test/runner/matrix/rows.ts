@@ -12,7 +12,7 @@ const PLAIN_STORE = { features: { "containerd-snapshotter": false } };
 const NFTABLES = { "firewall-backend": "nftables" };
 
 /** The matrix rows on which all labs must pass. */
-export const FIT: readonly Row[] = [
+export const PASSING_ROWS: readonly Row[] = [
   { id: "20", engine: "own", settings: {} },
   {
     id: "20-ipv6",
@@ -51,7 +51,7 @@ export const FIT: readonly Row[] = [
  * The matrix rows whose daemon.json makes some labs fail. `lab doctor` must predict which labs
  * fail.
  */
-export const UNFIT: readonly Row[] = [
+export const MISCONFIGURED_ROWS: readonly Row[] = [
   { id: "20-icc", engine: "own", settings: { icc: false } },
   { id: "20-bridge", engine: "own", settings: { bridge: "none" } },
   { id: "20-bip", engine: "own", settings: { bip: "198.51.100.1/24" } },

@@ -53,7 +53,7 @@ export const readFile = (file: string, more = {}) =>
  * Copies the example project that uses every supported Compose key into a temporary folder called
  * `name`, and returns the path of the copy's compose.yaml.
  */
-export function everything(
+export function copyAllKeysProject(
   name: string,
   variables: { IMAGE: string; SUBNET: string; PORT: number },
 ): string {

@@ -4,7 +4,7 @@ import fc from "fast-check";
 import type { ContainerArgs } from "../../../components/Container.ts";
 import { CONTAINER_TYPE } from "../../../components/container/context.ts";
 import { IMAGES, makeRig, type Program, type Rig } from "./rig.ts";
-import { adding, retained } from "./steps.ts";
+import { addOptionsToType, retained } from "./steps.ts";
 import { SHARED, VALUES } from "./values.ts";
 
 // A model-based test of `Container`. The test generates random user actions on a Pulumi program
@@ -73,7 +73,7 @@ const CAUSES: readonly (readonly [event: RegExp, step: RegExp])[] = [
   [/^network (create|destroy)$/, /^(create|replace) net$/],
 ];
 
-export async function onlyAsListed(
+export async function assertOnlyPreviewedChanges(
   rig: Rig,
   steps: readonly string[],
   work: () => Promise<unknown>,
@@ -141,7 +141,13 @@ async function take(
     each: Program,
     options = {},
     work: () => Promise<unknown> = () => rig.up(each, options),
-  ) => onlyAsListed(rig, (await rig.preview(each, options)).steps, work, way !== "Ctrl-C");
+  ) =>
+    assertOnlyPreviewedChanges(
+      rig,
+      (await rig.preview(each, options)).steps,
+      work,
+      way !== "Ctrl-C",
+    );
   switch (way) {
     case "failed start": {
       const broken: Program = {
@@ -156,10 +162,12 @@ async function take(
       return false;
     case "refresh":
     case "refresh with the program":
-      await onlyAsListed(rig, [], () => rig.refresh(way === "refresh" ? undefined : program));
+      await assertOnlyPreviewedChanges(rig, [], () =>
+        rig.refresh(way === "refresh" ? undefined : program),
+      );
       return false;
     case "target other":
-      await onlyAsListed(rig, [], () => rig.up(program, { target: ["**::other"] }));
+      await assertOnlyPreviewedChanges(rig, [], () => rig.up(program, { target: ["**::other"] }));
       return false;
     case "target it":
       await up(before);
@@ -179,8 +187,9 @@ async function take(
     case "rename": {
       await up(before);
       const renamed = { ...before, resource: "renamed" };
-      if (isCareless) await onlyAsListed(rig, [], () => assert.rejects(rig.up(renamed), /aliases/));
-      await onlyAsListed(rig, [], () =>
+      if (isCareless)
+        await assertOnlyPreviewedChanges(rig, [], () => assert.rejects(rig.up(renamed), /aliases/));
+      await assertOnlyPreviewedChanges(rig, [], () =>
         rig.up({ ...renamed, opts: { aliases: [{ name: "it" }] } }),
       );
       await up({ ...program, opts: { aliases: [{ name: "renamed" }] } });
@@ -188,11 +197,11 @@ async function take(
     }
     case "retain": {
       await up({ ...before, opts: { transforms: [retained] } });
-      await onlyAsListed(rig, [], () =>
+      await assertOnlyPreviewedChanges(rig, [], () =>
         rig.up({ network: before.network, instead: () => undefined }),
       );
-      const imported = adding(CONTAINER_TYPE, { import: await rig.inspect("{{.Id}}") });
-      await onlyAsListed(rig, [], () =>
+      const imported = addOptionsToType(CONTAINER_TYPE, { import: await rig.inspect("{{.Id}}") });
+      await assertOnlyPreviewedChanges(rig, [], () =>
         rig.up({ ...before, opts: { transformations: [imported] } }),
       );
       await up(before);
@@ -201,7 +210,7 @@ async function take(
     case "exclude": {
       await up(before);
       const exclude = isCareless ? ["**/container:Container::it"] : ["**::it", "**::it-*"];
-      await onlyAsListed(rig, [], () =>
+      await assertOnlyPreviewedChanges(rig, [], () =>
         rig.up({ ...program, network: before.network }, { exclude }),
       );
       return false;
@@ -210,7 +219,7 @@ async function take(
       await up(before);
       const dependency = () => new local.Command("failing", { create: "echo no luck >&2; false" });
       const failing = { ...program, network: before.network, dependency };
-      await onlyAsListed(rig, [], () =>
+      await assertOnlyPreviewedChanges(rig, [], () =>
         assert.rejects(rig.up(failing, { continueOnError: true }), /no luck/),
       );
       return false;

@@ -20,13 +20,13 @@ export const version = (number: number, more: Program = {}): Program => ({
  * Returns a callback for Pulumi's `transformations` or `transforms` option that adds the options
  * `more` to every resource of the type `wanted`.
  */
-export const adding =
+export const addOptionsToType =
   (wanted: string, more: pulumi.CustomResourceOptions) =>
   ({ type, props, opts }: { type: string; props: pulumi.Inputs; opts: pulumi.ResourceOptions }) =>
     type === wanted ? { props, opts: { ...opts, ...more } } : undefined;
 
 /** A Pulumi transform that keeps a container on the engine when the program drops the container. */
-export const retained = adding(CONTAINER_TYPE, { retainOnDelete: true });
+export const retained = addOptionsToType(CONTAINER_TYPE, { retainOnDelete: true });
 
 export const FAILING_INSPECT =
   'case "$*" in *container*inspect*) echo "engine is busy" >&2; exit 1 ;; esac';

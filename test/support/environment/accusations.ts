@@ -1,6 +1,6 @@
 import pMap from "p-map";
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
-import { distinct, type Finding } from "../../../lab/hosts/finding.ts";
+import { distinctFindings, type Finding } from "../../../lab/hosts/finding.ts";
 import type { Outputs } from "../../../lab/verify/declared/outputs.ts";
 import {
   contextOf,
@@ -21,7 +21,7 @@ const AT_ONCE = 4;
  * Returns every distinct fault that `lab explain` would report in an environment: the faults of
  * each object, and the causes found for each of `checks`, even for a check that passes.
  */
-export async function accusations(
+export async function reportedFaults(
   environment: string,
   outputs: Outputs,
   checks: readonly Check[] = oneOfEachKind(outputs.checks),
@@ -32,7 +32,7 @@ export async function accusations(
   );
   const faults = await pMap(nodes, (node) => faultsOf(context, node), { concurrency: AT_ONCE });
   const causes = await pMap(checks, (check) => causesOf(context, check), { concurrency: AT_ONCE });
-  return distinct([...faults.flat(), ...causes.flat()]);
+  return distinctFindings([...faults.flat(), ...causes.flat()]);
 }
 
 function faultsOf(

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { endAt } from "../../../lab/network/trace/ends.ts";
+import { pathEndpointOf } from "../../../lab/network/trace/ends.ts";
 import { verify } from "../../../lab/verify/checks/verify.ts";
 import { environmentNamespaceGraph } from "../../../lab/verify/findings/inventory.ts";
 import { eventually } from "../assertions.ts";
@@ -21,7 +21,7 @@ export async function noticesEachCutOff(lab: Environment): Promise<void> {
   assert.notEqual(containers.length, 0);
   for (const node of containers) {
     const kept = nodes.find(({ facts }) => facts.keeper === node.name);
-    const { netns } = await endAt(
+    const { netns } = await pathEndpointOf(
       environmentNamespaceGraph(await contextIn(lab)),
       (kept ?? node).id,
     );

@@ -3,14 +3,14 @@ import type { EngineEvent, PreviewOptions } from "@pulumi/pulumi/automation/inde
 import { run } from "../../../components/lib/util/run.ts";
 import { nameIn } from "../../../components/lib/util/urn.ts";
 import { eventually, messageOf } from "../assertions.ts";
-import { conclusive, unchanged } from "../stacks/previews.ts";
+import { conclusivePreview, unchanged } from "../stacks/previews.ts";
 import type { TestStack } from "../stacks/stack.ts";
 
 /**
  * Runs a preview, and returns which resources are updated, removed, reported as drifted, or left
  * unchecked. The resource names have no `@HOST` suffix.
  */
-export async function previewed(stack: TestStack, options: PreviewOptions = {}) {
+export async function previewChanges(stack: TestStack, options: PreviewOptions = {}) {
   const events: EngineEvent[] = [];
   const { stdout, changeSummary } = await stack.preview({
     ...options,
@@ -52,8 +52,8 @@ export async function repairedByUp(
   names: readonly string[],
   options: Pick<PreviewOptions, "refresh"> = {},
 ): Promise<void> {
-  const last = await conclusive(async () => {
-    const { stdout, removed, updated, drifted } = await previewed(stack, options);
+  const last = await conclusivePreview(async () => {
+    const { stdout, removed, updated, drifted } = await previewChanges(stack, options);
     assert.deepEqual(removed, [], stdout);
     const unnamed = names.filter((name) => !updated.includes(name) || !drifted.includes(name));
     // A drift probe often gets no response if its resource depends on a drifted object. Pass the
@@ -183,11 +183,11 @@ export function itLeavesSilentHost(fixture: () => Fixture): void {
       `${FILL}; on 2 'iptables --insert INPUT ! --in-interface lo --jump DROP'`,
     );
     try {
-      const { stdout, updated, removed, unknown } = await previewed(stack);
+      const { stdout, updated, removed, unknown } = await previewChanges(stack);
       assert.deepEqual([updated, removed], [["etcd-docker-node1", "etcd-quorum"], []], stdout);
       assert.ok(unknown.includes("tiny-docker-node2-sent"), stdout);
       await assert.rejects(
-        conclusive(async () => stdout, 1),
+        conclusivePreview(async () => stdout, 1),
         /docker-node2/,
       );
       await stack.setConfig("dockernet:probes", { value: "strict" });

@@ -4,7 +4,11 @@ import { explain } from "../../../lab/commands/explain/explain.ts";
 import type { Explanation } from "../../../lab/commands/explain/format.ts";
 import { readJournal, runLocked } from "../../../lab/operate/state/journal.ts";
 import type { Drill } from "../../../lab/teach/drills/catalogue.ts";
-import { changeOf, failing, start } from "../../../lab/teach/drills/drill.ts";
+import {
+  faultScriptsOf,
+  injectDrillFault,
+  runAndListFailedChecks,
+} from "../../../lab/teach/drills/drill.ts";
 import { type EnvironmentContext, environmentHost } from "../../../lab/verify/findings/context.ts";
 import { contextIn, type Environment } from "./environment.ts";
 import { labCommand } from "./labCommand.ts";
@@ -33,7 +37,7 @@ export const snapshot = (context: EnvironmentContext, on?: string): Promise<stri
   environmentHost(context, on).session.run(["sh", "-c", SNAPSHOT, context.environment], 60_000);
 
 /** Runs a `lab` subcommand with `--json`, asserts the exit code, and returns the parsed output. */
-export async function says(lab: Environment, expected: number, verb: string, ...args: string[]) {
+export async function labJson(lab: Environment, expected: number, verb: string, ...args: string[]) {
   const { code, stdout, stderr } = await labCommand(lab, verb, ...args, "--json");
   assert.equal(code, expected, stdout + stderr);
   return stdout && JSON.parse(stdout);
@@ -41,7 +45,7 @@ export async function says(lab: Environment, expected: number, verb: string, ...
 
 /** Stops the running drill, if a failed test has left a drill running. */
 export const stopDrill = (lab: Environment) =>
-  readJournal(lab.name) && says(lab, 0, "drill", "--stop");
+  readJournal(lab.name) && labJson(lab, 0, "drill", "--stop");
 
 /**
  * A function that starts a drill, and returns the explanation of the first failing check in the
@@ -50,9 +54,9 @@ export const stopDrill = (lab: Environment) =>
 type Diagnosis = (lab: Environment, drill: Drill) => Promise<Explanation>;
 
 export const byCommands: Diagnosis = async (lab, drill) => {
-  const { next } = await says(lab, 0, "drill", "--start", drill.name);
+  const { next } = await labJson(lab, 0, "drill", "--start", drill.name);
   for (const option of ["--hint", "--check", "--stop"]) assert.ok(next.includes(option), next);
-  const results: { id: string; passed: boolean }[] = await says(
+  const results: { id: string; passed: boolean }[] = await labJson(
     lab,
     1,
     "verify",
@@ -69,8 +73,9 @@ export const byCommands: Diagnosis = async (lab, drill) => {
  */
 export const inProcess: Diagnosis = async (lab, drill) => {
   const context = await contextIn(lab);
-  await start(context, drill, false);
-  const { check } = (await failing(context, drill.lab))[0] ?? assert.fail("no check fails");
+  await injectDrillFault(context, drill, false);
+  const { check } =
+    (await runAndListFailedChecks(context, drill.lab))[0] ?? assert.fail("no check fails");
   return explain(lab.name, context.outputs, check.id);
 };
 
@@ -87,7 +92,7 @@ export function describeDrills(title: string, drills: readonly Drill[], diagnose
     for (const drill of drills) {
       it(`${drill.name}: undoing the fault restores the host exactly, and the fixes from lab explain solve the drill`, async () => {
         const now = await contextIn(lab);
-        const { on, apply, undo } = await changeOf(now, drill);
+        const { on, apply, undo } = await faultScriptsOf(now, drill);
         const whole = await snapshot(now, on);
         const script = `(${undo}\n); (${apply}\n); (${undo}\n); (${undo}\n)`;
         await runLocked(environmentHost(now, on).session, script);
@@ -102,7 +107,7 @@ export function describeDrills(title: string, drills: readonly Drill[], diagnose
           const [, host, command = ""] = /^(?:on (\S+): )?(.*)$/.exec(fix) ?? [];
           await environmentHost(now, host).session.run(["sh", "-c", command], 90_000);
         }
-        assert.equal((await says(lab, 0, "drill", "--check")).result, "solved");
+        assert.equal((await labJson(lab, 0, "drill", "--check")).result, "solved");
         assert.equal(readJournal(lab.name), undefined);
       });
     }
@@ -122,7 +127,7 @@ export async function undoesDrill(
     run("sh", ["-c", `node_modules/.bin/${line} ${lab.name}`], { env: lab.env });
   const isBroken = async () =>
     (await run("iptables", ["-S", "OUTPUT"])).includes("-p icmp -j DROP");
-  await says(lab, 0, "drill", "--start", "invisible");
+  await labJson(lab, 0, "drill", "--start", "invisible");
   if (earlier) await npx(earlier);
   assert.ok(await isBroken());
   await npx(command);

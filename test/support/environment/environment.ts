@@ -6,8 +6,8 @@ import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
 import { run } from "../../../components/lib/util/run.ts";
 import { explain } from "../../../lab/commands/explain/explain.ts";
 import type { Explanation } from "../../../lab/commands/explain/format.ts";
-import { labelFilters, labelled } from "../../../lab/hosts/labels.ts";
-import { here } from "../../../lab/hosts/sessions.ts";
+import { filterByLabels, labelFilters } from "../../../lab/hosts/labels.ts";
+import { localHostSession } from "../../../lab/hosts/sessions.ts";
 import { readOutputs } from "../../../lab/operate/state/outputs.ts";
 import { type CheckResult, verify } from "../../../lab/verify/checks/verify.ts";
 import type { Outputs } from "../../../lab/verify/declared/outputs.ts";
@@ -122,7 +122,9 @@ async function listObjects(name: string): Promise<string[]> {
   const list = (kind: string) =>
     run("docker", [kind, "ls", "--format", "{{.Name}}", ...labelFilters(labels)]);
   const others = await Promise.all([list("network"), list("volume")]);
-  const containers = labelled(await here().containers(), labels).map((container) => container.name);
+  const containers = filterByLabels(await localHostSession().containers(), labels).map(
+    (container) => container.name,
+  );
   return [
     ...containers,
     ...others.flatMap((text) => text.split("\n").filter((each) => each !== "")),

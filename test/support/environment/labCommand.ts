@@ -31,8 +31,8 @@ export async function labCommand(
  * Runs `lab recover` and asserts that every check passes afterwards. The recovery plan must include
  * the given step ids in the given order.
  */
-export async function recovered(lab: Environment, ...steps: string[]): Promise<void> {
-  const plan = steps.length > 0 ? await planned(lab) : [];
+export async function runRecoverAndAssert(lab: Environment, ...steps: string[]): Promise<void> {
+  const plan = steps.length > 0 ? await plannedRecoverySteps(lab) : [];
   assert.deepEqual(
     plan.filter((id) => steps.includes(id)),
     steps,
@@ -43,7 +43,7 @@ export async function recovered(lab: Environment, ...steps: string[]): Promise<v
 }
 
 /** Returns the ids of the steps that `lab recover` would take. */
-export async function planned(lab: Environment): Promise<string[]> {
+export async function plannedRecoverySteps(lab: Environment): Promise<string[]> {
   const { stdout, stderr } = await labCommand(lab, "recover", "--json");
   assert.notEqual(stdout, "", stderr);
   return JSON.parse(stdout).steps.map(({ id }: { id: string }) => id);

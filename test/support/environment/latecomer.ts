@@ -9,7 +9,7 @@ import { on } from "./onNode.ts";
  * creates a test12 after the check has listed the host's containers. The check must then fail, and
  * must not remove that container.
  */
-export async function keepsLatecomer(
+export async function assertKeepsRacingContainer(
   lab: Environment,
   kind: "duplicate" | "namesake",
 ): Promise<void> {

@@ -1,16 +1,16 @@
 import { run } from "../../../components/lib/util/run.ts";
 import {
   addressOf,
-  down,
+  detachedFromBridge,
   extraInterface,
   type FaultPlanner,
+  insertedFirewallRule,
   loopbackDown,
   nameAdded,
   nameRemoved,
-  rule,
-  unplugged,
+  ownInterfaceDown,
 } from "../../../lab/teach/drills/breaks.ts";
-import { changeOf } from "../../../lab/teach/drills/drill.ts";
+import { faultScriptsOf } from "../../../lab/teach/drills/drill.ts";
 import { contextIn, type Environment } from "./environment.ts";
 
 /**
@@ -58,7 +58,7 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
       apply: async () => {
         const context = await contextIn(lab());
         for (const breaks of all) {
-          const { apply, undo } = await changeOf(context, { breaks });
+          const { apply, undo } = await faultScriptsOf(context, { breaks });
           undos.push(undo);
           await script(apply);
         }
@@ -136,7 +136,7 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
     },
   });
 
-  const endDown = by(down("test2"));
+  const endDown = by(ownInterfaceDown("test2"));
   const REACH = ["4.3-ping", "4.3-nat"];
   return [
     {
@@ -190,14 +190,19 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
     },
     {
       what: "packets to the outside keep their private source address",
-      ...by(rule("test5", (test5) => `nat POSTROUTING -s ${addressOf(test5)} -p tcp -j RETURN`)),
+      ...by(
+        insertedFirewallRule(
+          "test5",
+          (test5) => `nat POSTROUTING -s ${addressOf(test5)} -p tcp -j RETURN`,
+        ),
+      ),
       causes: { "4.3-nat-test5": "firewall-rule POSTROUTING RETURN" },
       fails: ["4.3-nat-test5"],
     },
     {
       what: "one bridge lets the other's containers in",
       ...by(
-        rule(
+        insertedFirewallRule(
           "bridge-net",
           ({ subnet }) => `filter DOCKER-USER -p icmp -m conntrack --ctorigdst ${subnet} -j ACCEPT`,
         ),
@@ -234,7 +239,7 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
     },
     {
       what: "veth ends of containers are removed from docker0",
-      ...by(...["test5", "test6", "test7"].map((base) => unplugged(base))),
+      ...by(...["test5", "test6", "test7"].map((base) => detachedFromBridge(base))),
       causes: { test5: "cable-unplugged test5", "test7 test8": "cable-unplugged test7" },
       fails: [
         "4.2-port-test5",
@@ -249,7 +254,9 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
     },
     {
       what: "veth ends of containers are removed from user-defined bridges",
-      ...by(...["peer5", "peer6", "web-unpublished", "redis"].map((base) => unplugged(base))),
+      ...by(
+        ...["peer5", "peer6", "web-unpublished", "redis"].map((base) => detachedFromBridge(base)),
+      ),
       causes: { "8.4-counts": "cable-unplugged redis", "8.2": "cable-unplugged redis" },
       fails: [
         "4.2-port-peer5",

@@ -39,7 +39,7 @@ const REPAIRS = {
 };
 
 /** Describes the environment in which a suite causes faults. */
-export interface World {
+export interface FaultSuiteSetup {
   readonly settings: Readonly<Record<string, unknown>>;
   /** Writes test data into a newly created environment. */
   readonly fill?: (lab: Environment) => Promise<unknown>;
@@ -61,7 +61,7 @@ const RECOVERY_MS = 180_000;
  */
 export function survives(
   title: string,
-  { settings, fill, kept }: World,
+  { settings, fill, kept }: FaultSuiteSetup,
   faults: readonly Fault[],
 ): void {
   describe(title, function () {

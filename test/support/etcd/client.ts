@@ -10,7 +10,7 @@ import { Agent as TlsAgent, request as tlsRequest } from "node:https";
 import { performance } from "node:perf_hooks";
 import { setTimeout } from "node:timers/promises";
 import * as z from "zod";
-import { parsed } from "../../../lab/hosts/readJson.ts";
+import { parseJsonOrUndefined } from "../../../lab/hosts/readJson.ts";
 
 /** A client of an etcd cluster: an HTTP connection pool, and the etcd API version to use. */
 export interface EtcdClient {
@@ -57,7 +57,7 @@ export async function versionsOf(client: EtcdClient, url: string): Promise<strin
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
 /** Reads the numbers that {@link startWriter} has stored in etcd. The read requires a quorum. */
-export async function written(client: EtcdClient, url: string): Promise<Set<number>> {
+export async function readWrittenNumbers(client: EtcdClient, url: string): Promise<Set<number>> {
   if (client.api === "v2") {
     const { node } = await ask(client, "GET", `${url}/v2/keys/written?quorum=true`, "", V2);
     return new Set(node.nodes.map(({ value }) => Number(value)));
@@ -87,7 +87,7 @@ async function ask<T extends z.ZodType>(
   as: T,
 ) {
   const { text } = await send(client, method, url, body);
-  const answer = as.safeParse(parsed(text));
+  const answer = as.safeParse(parseJsonOrUndefined(text));
   if (!answer.success) throw new Error(`${url} answered ${text}`);
   return answer.data;
 }

@@ -187,7 +187,7 @@ export async function readLocally(client: number, url: string): Promise<Operatio
 }
 
 /** Returns true if the etcd member can serve a linearizable read, which requires a quorum. */
-export const takesPart = async (url: string): Promise<boolean> =>
+export const servesQuorumReads = async (url: string): Promise<boolean> =>
   read(url, KEYS[0] ?? "").then(
     () => true,
     () => false,

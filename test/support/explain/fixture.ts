@@ -11,7 +11,7 @@ export interface Fault {
   readonly connectTo?: string;
 }
 
-export interface Told {
+export interface ExplainResult {
   readonly faults: readonly Fault[];
   readonly untested?: readonly string[];
   readonly lost?: { readonly last?: string; readonly next?: string; readonly reply: boolean };
@@ -33,7 +33,7 @@ export function fixtureIn(
   const prelude = `. test/support/explain/fixture.sh; lab() { ${command} "$@"; }`;
   const sh = (script: string) =>
     run(program, [...args, "sh", "-euc", `${prelude}\n${script}`], { cwd: PROJECT, env });
-  const explain = async (words: string, prefix = ""): Promise<Told> => {
+  const explain = async (words: string, prefix = ""): Promise<ExplainResult> => {
     const { stdout, stderr, code } = await sh(`${prefix} ${command} explain ${words} --json`).then(
       (stdout) => ({ stdout, code: 0 }),
       (error) => error,

@@ -19,7 +19,7 @@ const EXPOSING =
  * Defines a test that `lab explain` reports the expected finding, and that the suggested fix
  * repairs the fault without allowing any other traffic.
  */
-export function itMends(fixtureOf: () => Fixture, cause: Cause): void {
+export function itExplainsAndFixes(fixtureOf: () => Fixture, cause: Cause): void {
   const { what, breaks = ":", finds, tidies = ":", client, blocked, survives } = cause;
   it(`reports ${finds} when ${what}, and no fault after the fix`, async () => {
     const fixture = fixtureOf();

@@ -2,7 +2,7 @@
  * A fault in the network of fixture.sh for which `lab explain` has no diagnosis. The command must
  * still report where the packet was last seen.
  */
-export interface Surprise {
+export interface UndiagnosedFault {
   readonly what: string;
   readonly breaks: string;
   readonly undo: string;
@@ -15,7 +15,7 @@ export interface Surprise {
 
 const FORGET = "inside app ip neigh flush all; inside db ip neigh flush all";
 
-export const SURPRISES: readonly Surprise[] = [
+export const SURPRISES: readonly UndiagnosedFault[] = [
   {
     what: "ARP is off on the target's interface",
     breaks: `inside db ip link set eth0 arp off; ${FORGET}`,

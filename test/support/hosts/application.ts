@@ -6,7 +6,13 @@ import { PROJECT } from "../../../toolchain/environment.ts";
 import { eventually, naming } from "../assertions.ts";
 import { uniqueName } from "../workshop.ts";
 import { type BareHosts, isAsItWas } from "./bareHosts.ts";
-import { admitting, type Colleague, makeColleague, makeTeam, type Team } from "./colleague.ts";
+import {
+  authorizeKeysScript,
+  type Colleague,
+  makeColleague,
+  makeTeam,
+  type Team,
+} from "./colleague.ts";
 
 /**
  * Linux programs that a user's workstation may lack, and that the simulated users therefore lack.
@@ -38,7 +44,7 @@ const BOTH = ["h1", "h2"];
  */
 export async function makeUser(name: string, team: Team, hosts: BareHosts): Promise<Colleague> {
   const user = await makeColleague(name, team, LINUX);
-  for (const host of BOTH) await hosts.on(host, admitting(user));
+  for (const host of BOTH) await hosts.on(host, authorizeKeysScript(user));
   return user;
 }
 

@@ -81,7 +81,7 @@ export function makeTeam(): Team {
 }
 
 /** Returns a script that authorizes the users' SSH keys. Run the script as root on a test host. */
-export const admitting = (...colleagues: readonly Colleague[]): string =>
+export const authorizeKeysScript = (...colleagues: readonly Colleague[]): string =>
   `printf '\\n%s\\n' ${colleagues.map(({ publicKey }) => quote(publicKey)).join(" ")} >>/etc/ssh/authorized_keys`;
 
 /**

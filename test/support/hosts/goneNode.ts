@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { run } from "../../../components/lib/util/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { recovered } from "../environment/labCommand.ts";
+import { runRecoverAndAssert } from "../environment/labCommand.ts";
 import { unchanged } from "../stacks/previews.ts";
 import type { FreshPair } from "./freshPair.ts";
 
@@ -45,7 +45,7 @@ export function itOutlivesNodes(pair: FreshPair): void {
     await hosts().cutPower("h1");
     settle(2, "h1");
     await assert.rejects(start(), /--force-new-cluster/);
-    await recovered(lab());
+    await runRecoverAndAssert(lab());
     assert.deepEqual([await nodes("h2"), await swarmId("h2")], ["h2", id]);
     await unchanged(lab());
   });
@@ -69,7 +69,7 @@ export function itOutlivesNodes(pair: FreshPair): void {
     await hosts().cutPower("h2");
     settle(1, "h2");
     await assert.rejects(start(), /docker swarm leave/);
-    await recovered(lab());
+    await runRecoverAndAssert(lab());
     assert.equal(await nodes("h1"), "h1");
     await unchanged(lab());
   });

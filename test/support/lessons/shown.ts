@@ -8,9 +8,9 @@ import {
   objectName,
 } from "../../../components/lib/util/identity.ts";
 import { quote } from "../../../components/lib/util/quote.ts";
-import { type LESSONS, retell } from "../../../docgen/lessons.ts";
+import { type LESSONS, rerunLesson } from "../../../docgen/lessons.ts";
 import { withTerminal } from "../../../docgen/terminal.ts";
-import { here } from "../../../lab/hosts/sessions.ts";
+import { localHostSession } from "../../../lab/hosts/sessions.ts";
 import { LAB_NAMES } from "../../../stacks/labs/index.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import type { Environment } from "../environment/environment.ts";
@@ -19,11 +19,11 @@ import { copyOfExamples, destroyExamples } from "./examples.ts";
 import { watchHandMade } from "./handMade.ts";
 import {
   difference,
-  inbound,
-  type Journey,
   type LessonEnvironment,
-  outbound,
+  type LessonTranslation,
   prefixOf,
+  translateCommand,
+  translateOutput,
 } from "./translate.ts";
 
 /** The prefix of the docker0 addresses that the lesson pages show. */
@@ -50,16 +50,16 @@ const STACKS: Partial<Record<Page, string>> = {
  * lesson's page. `later` lists the objects that do not exist yet because the lesson creates them,
  * by name without the environment's prefix.
  */
-export async function shownAsPrinted(
+export async function assertLessonOutput(
   lesson: Page,
   lab: Environment,
   later: readonly string[] = [],
 ): Promise<void> {
   const page = readFileSync(join(PROJECT, "docs/course", `${lesson}.md`), "utf8");
-  const gateway = (await here().networks()).get("bridge")?.gateway;
+  const gateway = (await localHostSession().networks()).get("bridge")?.gateway;
   assert.ok(gateway, "docker0 has an address");
   const identity = { project: "dockernet", stack: lab.name };
-  const journey: Journey = {
+  const journey: LessonTranslation = {
     from: placeOf({ project: "dockernet", stack: STACKS[lesson] ?? "practice" }),
     to: { ...placeOf(identity), docker0: gateway.replace(/\d+$/, "") },
   };
@@ -71,12 +71,14 @@ export async function shownAsPrinted(
   // overwrite a learner's files in the checkout.
   const saved = join(scratchFolder(), "ping.");
   const translated = (line: string) =>
-    outbound(line, journey, bases)
+    translateCommand(line, journey, bases)
       .replace("-C examples", examples)
       .replaceAll(".dockernet/ping.", quote(saved));
   const removeHandMade = await watchHandMade();
   const now = await withTerminal(lab.stack.workspace.envVars, (terminal) =>
-    retell(page, async (code) => inbound(await terminal(code.replace(/.+/g, translated)), journey)),
+    rerunLesson(page, async (code) =>
+      translateOutput(await terminal(code.replace(/.+/g, translated)), journey),
+    ),
   ).catch(async (error: Error) => {
     // The lesson failed before reaching its own cleanup commands, so clean up here.
     const removals = await Promise.allSettled([removeHandMade(), destroyExamples(copy, lab.env)]);

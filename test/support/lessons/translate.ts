@@ -23,7 +23,7 @@ export interface LessonEnvironment {
  * A translation between the environment that a lesson's page shows (`from`) and the test
  * environment in which the commands really run (`to`).
  */
-export interface Journey {
+export interface LessonTranslation {
   readonly from: LessonEnvironment;
   readonly to: LessonEnvironment;
 }
@@ -40,7 +40,11 @@ const INSIDE = /(?<=docker exec \S+ )[^|)$]+/g;
  * Translates a command from a lesson's page so that the command runs in the test environment.
  * `bases` lists the names of the environment's objects without the environment's prefix.
  */
-export function outbound(command: string, { from, to }: Journey, bases: readonly string[]): string {
+export function translateCommand(
+  command: string,
+  { from, to }: LessonTranslation,
+  bases: readonly string[],
+): string {
   const insides = command.match(INSIDE) ?? [];
   const outside = command.split(INSIDE).map((part) => {
     const named = part.replace(/[\w-]+/g, (word) => {
@@ -63,7 +67,7 @@ export function outbound(command: string, { from, to }: Journey, bases: readonly
 }
 
 /** Translates a command's output from the test environment back to the environment on the page. */
-export function inbound(output: string, { from, to }: Journey): string {
+export function translateOutput(output: string, { from, to }: LessonTranslation): string {
   const named = output.replaceAll(objectName(to.identity, ""), objectName(from.identity, ""));
   const ported = to.published.reduce(
     (sum, port, index) => replace(sum, `${port}`, `${from.published[index]}`),

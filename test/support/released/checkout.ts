@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { errorTail, run } from "../../../components/lib/util/run.ts";
-import { COMPILER } from "../../../offline/build.ts";
+import { GO_COMPILER_FLAGS } from "../../../offline/build.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { pulumiHome } from "../../../toolchain/plugins.ts";
 import { copyCheckout } from "../clone.ts";
@@ -44,7 +44,7 @@ export async function checkOut(commit: string): Promise<Checkout> {
     ...Object.fromEntries(foreign.map((name) => [name, undefined])),
     PATH: path.join(":"),
     // A release builds its providers from source, so pass this checkout's Go compiler flags.
-    GOFLAGS: [process.env.GOFLAGS, ...COMPILER].join(" "),
+    GOFLAGS: [process.env.GOFLAGS, ...GO_COMPILER_FLAGS].join(" "),
   };
   const shell: Checkout["shell"] = (commands) =>
     run("sh", ["-euc", commands], { cwd: folder, env, timeoutMs: 15 * MINUTE }).catch((error) => {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { defaultPort, defaultSubnet } from "../../../components/lib/util/identity.ts";
 import { nameIn } from "../../../components/lib/util/urn.ts";
-import { conclusive } from "../stacks/previews.ts";
+import { conclusivePreview } from "../stacks/previews.ts";
 import { type Checkout, checkOut } from "./checkout.ts";
 import { jsonKeys } from "./jsonKeys.ts";
 import { writeProgram } from "./program.ts";
@@ -159,7 +159,9 @@ export function describeUpgrade({
         await startsAsPreviewed(swarm);
         assert.equal(await clone.shell(held), swarmHeld);
         assert.match(await clone.shell(visit), /seen 7001 times/);
-        await conclusive(() => clone.shell(`npx pulumi preview --expect-no-changes -s ${swarm}`));
+        await conclusivePreview(() =>
+          clone.shell(`npx pulumi preview --expect-no-changes -s ${swarm}`),
+        );
         await clone.shell(`npx pulumi destroy --yes -s ${swarm}`);
         assert.equal(await clone.shell(`docker volume ls --quiet --filter name=${swarm}`), "");
       });
@@ -201,7 +203,7 @@ export function describeUpgrade({
 
     it("previews no change after the upgrade, and lab recover replaces no container", async () => {
       const now = await clone.shell(`${labelled("ps")} | sort`);
-      await conclusive(async () => {
+      await conclusivePreview(async () => {
         const printed = await clone.shell(`npx pulumi preview --refresh --json -s ${name}`);
         assert.deepEqual(Object.keys(JSON.parse(printed).changeSummary), ["same"]);
         return printed;
@@ -221,7 +223,7 @@ export function describeUpgrade({
       await clone.shell(builds);
       await clone.shell(program("up --yes --skip-preview"));
       assert.match(await clone.shell(welcome), /Welcome to nginx!/);
-      await conclusive(() => clone.shell(program("preview --expect-no-changes")));
+      await conclusivePreview(() => clone.shell(program("preview --expect-no-changes")));
       await clone.shell(program("destroy --yes --skip-preview"));
     });
 

@@ -14,7 +14,7 @@ const LATE = /no answer|timed out/;
  * machine, which proves nothing, so a preview with timeouts is logged and retried. An error that
  * `preview` throws is not retried.
  */
-export async function conclusive<T extends string | { readonly stdout: string }>(
+export async function conclusivePreview<T extends string | { readonly stdout: string }>(
   preview: () => Promise<T>,
   attempts = 3,
 ): Promise<T> {
@@ -34,7 +34,7 @@ export async function unchanged(
   { stack }: { readonly stack: Pick<TestStack, "preview"> },
   options: PreviewOptions = {},
 ): Promise<void> {
-  await conclusive(async () => {
+  await conclusivePreview(async () => {
     const { changeSummary, stdout, stderr } = await stack.preview({ diff: true, ...options });
     assert.deepEqual(Object.keys(changeSummary), ["same"], stdout);
     // Include stderr, because the Pulumi CLI writes warnings to stderr when `diff` is set.

@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { bareScript } from "../../../components/host-script/scriptText.ts";
-import { fakeProgramsHere } from "../fakes.ts";
+import { readScriptWithoutComments } from "../../../components/host-script/scriptText.ts";
+import { fakeProgramsOnPath } from "../fakes.ts";
 
 const LATE =
   "attaching to network failed, make sure your network options are correct: context deadline exceeded";
 
 describe("starting a container that was reconnected to a network", () => {
-  const { folder, program } = fakeProgramsHere();
+  const { folder, program } = fakeProgramsOnPath();
 
   /**
    * Starts a container with a fake `docker` that fails `failures` times with `cause`. Returns the
@@ -23,7 +23,9 @@ describe("starting a container that was reconnected to a network", () => {
       "docker",
       `printf x >>${log}; [ $(wc -c <${log}) -gt ${failures} ] || { printf '${said}' >&2; exit 1; }`,
     );
-    const script = bareScript(new URL("../../../components/container/repair.sh", import.meta.url));
+    const script = readScriptWithoutComments(
+      new URL("../../../components/container/repair.sh", import.meta.url),
+    );
     const { status, stderr } = spawnSync("sh", {
       input: `${script}attach start web`,
       encoding: "utf8",

@@ -3,10 +3,10 @@ import { execFileSync } from "node:child_process";
 import { readFileSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { ComposeError, composeConfig, findCompose } from "../../../components/compose/command.ts";
-import { SUPPORTED, type SupportedKeys } from "../../../components/compose/keys.ts";
+import { SUPPORTED_COMPOSE_KEYS, type SupportedKeys } from "../../../components/compose/keys.ts";
 import {
-  MOST_COPIED_FILES,
-  MOST_COPIED_MIB,
+  MAX_COPIED_FILES,
+  MAX_COPIED_MIB,
   readMountedFiles,
 } from "../../../components/compose/mountedFiles.ts";
 import { readProject } from "../../../components/compose/readProject.ts";
@@ -14,11 +14,11 @@ import { ComposeProject, RemoteEngine } from "../../../components/index.ts";
 import { naming } from "../../support/assertions.ts";
 import {
   composeCommand,
-  everything,
+  copyAllKeysProject,
   readFile,
   writeProject,
 } from "../../support/compose/projects.ts";
-import { fakeProgramsHere } from "../fakes.ts";
+import { fakeProgramsOnPath } from "../fakes.ts";
 import { inputsOf, recordResources, resolved, settled, textOf } from "../mocks.ts";
 
 const CONTAINER = "docker:index/container:Container";
@@ -27,7 +27,7 @@ const withWeb = (web: object, more: object = {}) => ({
   services: { web: { image, ...web } },
   ...more,
 });
-const fixture = () => everything("shop", { IMAGE: image, SUBNET: "10.64.1", PORT: 8080 });
+const fixture = () => copyAllKeysProject("shop", { IMAGE: image, SUBNET: "10.64.1", PORT: 8080 });
 
 describe("ComposeProject", function () {
   this.timeout(30_000);
@@ -234,7 +234,7 @@ describe("ComposeProject", function () {
   });
 
   describe("when searching for the Compose program", () => {
-    const { program } = fakeProgramsHere();
+    const { program } = fakeProgramsOnPath();
     const VERSIONS = {
       "1.29.2": false,
       "2.0.0": true,
@@ -282,7 +282,9 @@ describe("ComposeProject", function () {
     // `compose config` prints create_host_path only if it is false, so search the fixture's text.
     assert.match(readFileSync(file, "utf8"), /create_host_path: true/);
     assert.deepEqual(
-      unused(SUPPORTED, [model], "").filter((path) => !path.endsWith(".create_host_path")),
+      unused(SUPPORTED_COMPOSE_KEYS, [model], "").filter(
+        (path) => !path.endsWith(".create_host_path"),
+      ),
       [],
     );
   });
@@ -418,16 +420,16 @@ describe("ComposeProject", function () {
     });
 
     it("refuses files that exceed the limit on total size or on the number of files", () => {
-      assert.equal(read({ "site/a": Buffer.alloc(MOST_COPIED_MIB * 2 ** 20) }).files.length, 1);
+      assert.equal(read({ "site/a": Buffer.alloc(MAX_COPIED_MIB * 2 ** 20) }).files.length, 1);
       assert.throws(
-        () => read({ "site/a": Buffer.alloc(MOST_COPIED_MIB * 2 ** 20 + 1) }),
+        () => read({ "site/a": Buffer.alloc(MAX_COPIED_MIB * 2 ** 20 + 1) }),
         naming("services.web.volumes", "site", "MiB"),
       );
-      const many = Array.from({ length: MOST_COPIED_FILES + 1 }, (_, index) => [
+      const many = Array.from({ length: MAX_COPIED_FILES + 1 }, (_, index) => [
         `site/${index}`,
         "",
       ]);
-      assert.throws(() => read(Object.fromEntries(many)), naming(`${MOST_COPIED_FILES}`));
+      assert.throws(() => read(Object.fromEntries(many)), naming(`${MAX_COPIED_FILES}`));
     });
 
     it("refuses a symlink, a named pipe, a newline in a name, and an open SQLite database", () => {

@@ -3,7 +3,7 @@ import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import { Container, type ContainerArgs } from "../../../components/Container.ts";
 import { digestsOf } from "../../../components/container/changes.ts";
-import { mounted } from "../../../components/container/mounts.ts";
+import { anonymousVolumesToMount } from "../../../components/container/mounts.ts";
 import { startReport } from "../../../components/container/report.ts";
 import { timeLimitSec } from "../../../components/container/wait.ts";
 import { naming } from "../../support/assertions.ts";
@@ -144,7 +144,7 @@ describe("an existing anonymous volume", () => {
   for (const [title, ofImage, wanted, isMounted] of cases) {
     it(title, () => {
       const all = [{ source: "abc", target: "/data", ofImage }];
-      assert.deepEqual(mounted(all, wanted as object), isMounted ? all : []);
+      assert.deepEqual(anonymousVolumesToMount(all, wanted as object), isMounted ? all : []);
     });
   }
 });

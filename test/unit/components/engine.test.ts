@@ -5,11 +5,11 @@ import * as pulumi from "@pulumi/pulumi";
 import { Engine } from "../../../components/lib/pulumi/engine.ts";
 import { engineShellOf } from "../../../components/lib/pulumi/engineShell.ts";
 import { RemoteEngine } from "../../../components/RemoteEngine.ts";
-import { fakeProgramsHere } from "../fakes.ts";
+import { fakeProgramsOnPath } from "../fakes.ts";
 import { recordResources } from "../mocks.ts";
 
 describe("Engine, which queries the engine of a Docker provider", () => {
-  const { program } = fakeProgramsHere();
+  const { program } = fakeProgramsOnPath();
   async function engineWith(
     script: string,
     settings: docker.ProviderArgs = { host: "unix:///none.sock" },

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { etcdText } from "../../../lab/hosts/etcd/script.ts";
+import { etcdScriptText } from "../../../lab/hosts/etcd/script.ts";
 import { naming } from "../../support/assertions.ts";
 import { fakePrograms } from "../fakes.ts";
 
@@ -46,7 +46,7 @@ function failure(
     TIMEOUT: "0",
     OWNER: "dockernet/vms",
   };
-  const { status, stderr } = sh(etcdText(QUORUM, noQuorum, variables));
+  const { status, stderr } = sh(etcdScriptText(QUORUM, noQuorum, variables));
   assert.equal(status, 1, stderr);
   return stderr;
 }

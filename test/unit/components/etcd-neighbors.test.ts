@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { etcdText } from "../../../lab/hosts/etcd/script.ts";
+import { etcdScriptText } from "../../../lab/hosts/etcd/script.ts";
 import { fakePrograms } from "../fakes.ts";
 
 const MEMBER = new URL("../../../components/etcd-cluster/member.sh", import.meta.url);
@@ -44,7 +44,9 @@ function host(files: Files) {
   utimesSync(path("dockernet-etcd-a/bootstrap"), 1000, 1000);
   program("systemctl", SYSTEMCTL);
   const run = (script: string) =>
-    sh(etcdText(MEMBER, `cd ${folder}; ${PATHS}\nask() { cat answer; }\n${script}`, VARIABLES));
+    sh(
+      etcdScriptText(MEMBER, `cd ${folder}; ${PATHS}\nask() { cat answer; }\n${script}`, VARIABLES),
+    );
   const unitAfter = (script: string): string => {
     const { status, stdout, stderr } = run(`${script}; packaged_state`);
     assert.equal(status, 0, stderr);

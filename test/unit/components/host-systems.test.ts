@@ -6,7 +6,7 @@ import { assignments, readScript, withVerbs } from "../../../components/host-scr
 import { shellScript } from "../../../lab/hosts/facts.ts";
 import { runOverSsh } from "../../../lab/hosts/overSsh.ts";
 import { scratchFolder } from "../../support/workshop.ts";
-import { fakePrograms, fakeProgramsHere } from "../fakes.ts";
+import { fakePrograms, fakeProgramsOnPath } from "../fakes.ts";
 
 const urlOf = (path: string): URL => new URL(`../../../${path}`, import.meta.url);
 const scriptWith = (up: string): string =>
@@ -15,7 +15,7 @@ const scriptWith = (up: string): string =>
   );
 
 describe("on a host whose sudo leaves /usr/local out of PATH", () => {
-  const { program, sh } = fakeProgramsHere();
+  const { program, sh } = fakeProgramsOnPath();
   const env = { PATH: "/usr/bin:/bin" };
   const TELL = "printenv PATH";
   const COMPLETE = /^\/usr\/bin:\/bin:.*\/usr\/local\/bin:\/usr\/sbin/m;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { assess } from "../../../components/host-script/drift.ts";
-import { masked, secretsOf } from "../../../components/host-script/masking.ts";
+import { assessDrift } from "../../../components/host-script/drift.ts";
+import { maskProbeSecrets, secretsOf } from "../../../components/host-script/masking.ts";
 import { assignments, withVerbs } from "../../../components/host-script/scriptText.ts";
 
 describe("masking secrets in a drift probe's message", () => {
@@ -10,7 +10,7 @@ describe("masking secrets in a drift probe's message", () => {
    */
   async function answerOf(holds: string, SECRET: string) {
     const stdin = `${assignments({ NAME: "db", SECRET })}\n${withVerbs(`holds() { ${holds}; }`)}`;
-    const { answer } = await assess({
+    const { answer } = await assessDrift({
       host: { kind: "local" },
       subject: undefined,
       last: { urn: "", stdin, stdout: "<dockernet:1>\ntoken 0123456789abcdef\n</dockernet:1>" },
@@ -59,9 +59,9 @@ describe("masking secrets in a drift probe's message", () => {
   });
 
   it("masks overlapping secrets entirely, and the credentials of a URL whose {arch} was filled in", () => {
-    assert.equal(masked("<abcdefgh>", ["abcde", "defgh", ""]), "<[secret]>");
+    assert.equal(maskProbeSecrets("<abcdefgh>", ["abcde", "defgh", ""]), "<[secret]>");
     assert.equal(
-      masked("https://me:pw@mirror/arm64", ["https://me:pw@mirror/{arch}"]),
+      maskProbeSecrets("https://me:pw@mirror/arm64", ["https://me:pw@mirror/{arch}"]),
       "https://[secret]@mirror/arm64",
     );
   });

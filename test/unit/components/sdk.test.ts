@@ -44,7 +44,7 @@ describe("the Pulumi SDK's internals", function () {
   it("cause an error if a private field is missing, or ignoreChanges is read too early", () => {
     const changed = component("App", "changed");
     Reflect.deleteProperty(changed, "__data");
-    assert.throws(() => sdk.declaredLater(changed, async () => undefined), /__data/);
-    assert.throws(() => [...sdk.lateList().list], /ignoreChanges/);
+    assert.throws(() => sdk.declareChildrenAsync(changed, async () => undefined), /__data/);
+    assert.throws(() => [...sdk.deferredIgnoreChanges().list], /ignoreChanges/);
   });
 });

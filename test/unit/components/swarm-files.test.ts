@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import {
   filesProblem,
-  type KnownFile,
   nameInSwarm,
+  type ResolvedServiceFile,
 } from "../../../components/swarm-service/files.ts";
 import {
   SwarmService,
@@ -48,7 +48,10 @@ describe("secrets and configs of SwarmService", () => {
     const files = value("FILES").split("\n");
     return { made, stdin, files, container: JSON.parse(value("SPEC")).TaskTemplate.ContainerSpec };
   };
-  const known = (content: string, more: Partial<KnownFile> = {}): KnownFile => ({
+  const known = (
+    content: string,
+    more: Partial<ResolvedServiceFile> = {},
+  ): ResolvedServiceFile => ({
     name: "password",
     content,
     ...more,

@@ -12,13 +12,13 @@ import {
   type SwarmServiceArgs,
 } from "../../../components/swarm-service/SwarmService.ts";
 import {
-  type ServiceShape,
+  type ResolvedServiceArgs,
   serviceParts,
   updateDelaySec,
 } from "../../../components/swarm-service/spec.ts";
 import { buildLabs } from "../../../stacks/environment/buildLabs.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
-import { publicAddresses } from "../../../stacks/settings/publicAddresses.ts";
+import { publicAddressWarnings } from "../../../stacks/settings/publicAddresses.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 import { inputsOf, type Registered, recordResources, resolved, settled, textOf } from "../mocks.ts";
 
@@ -148,7 +148,7 @@ describe("the components of Swarm mode", () => {
 
   it("a service's spec matches earlier releases byte for byte, so an upgrade replaces no task", () => {
     const labels = { a: "b" };
-    const shape: ServiceShape = {
+    const shape: ResolvedServiceArgs = {
       serviceName: "web",
       image: "sha256:0",
       networks: ["demo"],
@@ -205,7 +205,7 @@ describe("the components of Swarm mode", () => {
   });
 
   /** Returns the parsed Swarm spec of a service with the given arguments. */
-  const specOf = (args: Partial<ServiceShape>) =>
+  const specOf = (args: Partial<ResolvedServiceArgs>) =>
     JSON.parse(serviceParts({ serviceName: "web", image: "sha256:0", ...args }, "c1").spec);
 
   it("a service takes the same ports, mounts, capabilities and limits as a Container", () => {
@@ -310,7 +310,7 @@ describe("the swarm lab on the user's own hosts", () => {
       assert.equal(JSON.parse(variable("SPEC", "web@h1")).EndpointSpec.Ports.length, ports);
       assert.equal(Object.keys(urls).length, ports);
       assert.equal(checks.filter(({ id }) => id.startsWith("11.6")).length, 2 * ports);
-      assert.equal(publicAddresses(config(publishAddress)).length, warnings);
+      assert.equal(publicAddressWarnings(config(publishAddress)).length, warnings);
     }
   });
 });

@@ -5,7 +5,7 @@ import { delimiter, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { unframed } from "../../../components/host-script/frame.ts";
 import { HostScript, type HostScriptArgs } from "../../../components/host-script/HostScript.ts";
-import { ask } from "../../../components/host-script/probe.ts";
+import { runDriftProbe } from "../../../components/host-script/probe.ts";
 import { LOCAL_PREAMBLE, withVerbs } from "../../../components/host-script/scriptText.ts";
 import { pathWithoutGnu } from "../../support/withoutGnu.ts";
 import { fakePrograms } from "../fakes.ts";
@@ -83,7 +83,7 @@ describe("a workstation without GNU tools", function () {
   });
 
   it("can run a drift probe", async () => {
-    const { answer } = ask({
+    const { answer } = runDriftProbe({
       script: withVerbs("holds() { drifted gone; }"),
       place: { slowness: 1 },
     });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { LESSONS, retell, withExamples } from "../../../docgen/lessons.ts";
+import { LESSONS, rerunLesson, withExamples } from "../../../docgen/lessons.ts";
 import { withTerminal } from "../../../docgen/terminal.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { difference } from "../../support/lessons/translate.ts";
@@ -40,7 +40,7 @@ describe("the pages of the lessons", () => {
 describe("running the commands of a lesson page", () => {
   const block = (language: string, ...lines: string[]) =>
     [`\`\`\`${language}`, ...lines, "```\n"].join("\n");
-  const run = (page: string) => withTerminal({}, (terminal) => retell(page, terminal));
+  const run = (page: string) => withTerminal({}, (terminal) => rerunLesson(page, terminal));
 
   it("keeps variables between blocks, and updates each command's output even if it fails", async () => {
     const setUp = block("sh", "for n in 1 2; do", "  ALL=$ALL$n; echo hidden", "done");

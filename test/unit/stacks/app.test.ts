@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { nodeId } from "../../../components/lib/util/nodeId.ts";
 import { deletedBy } from "../../../lab/operate/state/dataLoss.ts";
-import { expectedOf } from "../../../lab/verify/findings/expected.ts";
+import { expectedContainerOf } from "../../../lab/verify/findings/expected.ts";
 import { pathBetween } from "../../../lab/verify/topology/paths.ts";
 import { Check } from "../../../stacks/checks/kinds.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
@@ -12,7 +12,7 @@ import type { ExistingResource } from "../../../stacks/settings/lastOutputs.ts";
 import { naming } from "../../support/assertions.ts";
 import { writeProject } from "../../support/compose/projects.ts";
 import { scratchFolder } from "../../support/workshop.ts";
-import { built } from "../built.ts";
+import { buildWithMocks } from "../built.ts";
 import { inputsOf, textOf } from "../mocks.ts";
 
 const image = "example/web";
@@ -67,7 +67,7 @@ describe("the app lab, which runs a Compose project", function () {
    * `settings`.
    */
   async function stateAfter(settings: Record<string, string>): Promise<ExistingResource[]> {
-    const { seen, requests } = await built("vms", settings);
+    const { seen, requests } = await buildWithMocks("vms", settings);
     const project = "urn:pulumi:vms::dockernet::dockernet:index:ComposeProject";
     return requests.map((request) => {
       const type = request.getType();
@@ -219,18 +219,20 @@ describe("the app lab, which runs a Compose project", function () {
   });
 
   it("uses an overlay for a network that spans hosts, and a bridge otherwise", async () => {
-    const { seen, topology } = await built("vms", raw(ACROSS));
+    const { seen, topology } = await buildWithMocks("vms", raw(ACROSS));
     const script = textOf(inputsOf(seen, "command:remote:Command", "app-back@node1").stdin);
     assert.match(script, /^INTERNAL='true'$[\s\S]*^NAME='shop_back-overlay'$/m);
     assert.equal(
       inputsOf(seen, "docker:index/network:Network", "app-front-node1").name,
       "shop_front",
     );
-    assert.deepEqual(expectedOf(topology, "shop-web-1", "node1")?.networks, [
+    assert.deepEqual(expectedContainerOf(topology, "shop-web-1", "node1")?.networks, [
       "shop_back-overlay",
       "shop_front",
     ]);
-    assert.deepEqual(expectedOf(topology, "shop-db-1", "node2")?.networks, ["shop_back-overlay"]);
+    assert.deepEqual(expectedContainerOf(topology, "shop-db-1", "node2")?.networks, [
+      "shop_back-overlay",
+    ]);
   });
 
   it("runs on two hosts without a swarm if no network spans them", () => {
@@ -247,7 +249,7 @@ describe("the app lab, which runs a Compose project", function () {
   });
 
   it("declares a check per container and published TCP port, and outputs web URLs", async () => {
-    const { checks, urls, notes, topology } = await built(
+    const { checks, urls, notes, topology } = await buildWithMocks(
       "vms",
       raw(ACROSS, SHOP, { publishAddress: "0.0.0.0" }),
     );
@@ -258,7 +260,8 @@ describe("the app lab, which runs a Compose project", function () {
     ]);
     assert.deepEqual(urls, { "app-proxy-80": "http://10.0.8.1:8080/" });
     assert.match(String(notes), /docker port shop-proxy-1 9000/);
-    const { published, anyPorts } = expectedOf(topology, "shop-proxy-1", "node1") ?? assert.fail();
+    const { published, anyPorts } =
+      expectedContainerOf(topology, "shop-proxy-1", "node1") ?? assert.fail();
     assert.deepEqual(
       [published, anyPorts],
       [["0.0.0.0:53->53/tcp", "0.0.0.0:53->53/udp", "0.0.0.0:8080->80/tcp"], ["9000/tcp"]],
@@ -274,7 +277,7 @@ describe("the app lab, which runs a Compose project", function () {
       db: { image, networks: ["back"], scale: 2 },
       sidecar: { image, network_mode: "service:web" },
     });
-    const { checks, seen } = await built("vms", raw({ ...ACROSS, expect }, model));
+    const { checks, seen } = await buildWithMocks("vms", raw({ ...ACROSS, expect }, model));
     const reaches = checks
       .map((check) => Check.parse(check))
       .filter((check) => check.kind === "reach");
@@ -293,7 +296,7 @@ describe("the app lab, which runs a Compose project", function () {
   });
 
   it("expects no route out of an internal network; a sidecar shares its owner's routes", async () => {
-    const { topology } = await built(
+    const { topology } = await buildWithMocks(
       "vms",
       raw({ host: "node1" }, shopWith({ sidecar: { image, network_mode: "service:web" } })),
     );
@@ -314,7 +317,7 @@ describe("the app lab, which runs a Compose project", function () {
       [reaches("proxy", "db"), reaches("db", "proxy"), reaches("db", "host:node2")],
       [false, false, false],
     );
-    assert.deepEqual(expectedOf(topology, "shop-sidecar-1", "node1")?.networks, []);
+    assert.deepEqual(expectedContainerOf(topology, "shop-sidecar-1", "node1")?.networks, []);
   });
 
   it("lets only jobs and services with no sign of being a server exit with code 0", async () => {
@@ -329,7 +332,7 @@ describe("the app lab, which runs a Compose project", function () {
       },
       worker: { image, restart: "always" },
     };
-    const { checks } = await built("vms", raw({}, { services }));
+    const { checks } = await buildWithMocks("vms", raw({}, { services }));
     const oneOffs = checks.flatMap((check) =>
       check.kind === "ready" && check.isOneOff ? check.container : [],
     );
@@ -337,7 +340,10 @@ describe("the app lab, which runs a Compose project", function () {
   });
 
   it("copies images from the local engine to practice nodes", async () => {
-    const { seen } = await built("vms", raw({ host: "docker-node1" }, SHOP, { hosts: [] }));
+    const { seen } = await buildWithMocks(
+      "vms",
+      raw({ host: "docker-node1" }, SHOP, { hosts: [] }),
+    );
     assert.equal(
       seen.filter(({ type, name }) => type.endsWith(":ImageCopy") && name.startsWith("app-"))
         .length,

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { parseConfig } from "../../../stacks/settings/config.ts";
 import { PRESETS, withPreset } from "../../../stacks/settings/presets.ts";
-import { publicAddresses } from "../../../stacks/settings/publicAddresses.ts";
+import { publicAddressWarnings } from "../../../stacks/settings/publicAddresses.ts";
 import { reservationsOn } from "../../../stacks/settings/reservations.ts";
 import { keysAt } from "../../../stacks/settings/schema.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { asPulumi, BAD_SETTINGS, refused } from "../../support/badSettings.ts";
+import { BAD_SETTINGS, refused, toPulumiConfig } from "../../support/badSettings.ts";
 
 const BASICS = { project: "dockernet", stack: "basics" };
 const parse = (raw: Record<string, string>) => parseConfig(BASICS, raw);
@@ -92,15 +92,15 @@ describe("parseConfig", () => {
 
   for (const [setting, settings] of BAD_SETTINGS) {
     it(`refuses ${setting} in ${JSON.stringify(settings)}`, () => {
-      assert.throws(() => parse(asPulumi(settings)), refused(setting));
+      assert.throws(() => parse(toPulumiConfig(settings)), refused(setting));
     });
   }
 
   it("warns about public IP addresses in selected labs, but not about private ones", () => {
     const warnings = (raw: Record<string, string>) =>
-      publicAddresses(parse({ labs: '["ports","bridge","namespaces","overlay"]', ...raw })).map(
-        (each) => / is public,/.test(each) && each.split(" is public")[0],
-      );
+      publicAddressWarnings(
+        parse({ labs: '["ports","bridge","namespaces","overlay"]', ...raw }),
+      ).map((each) => / is public,/.test(each) && each.split(" is public")[0]);
     const block = (lab: string, key: string, value: string) => ({
       [lab]: JSON.stringify({ [key]: value }),
     });

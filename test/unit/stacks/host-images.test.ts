@@ -8,7 +8,7 @@ import { usesLocalEngine } from "../../../stacks/settings/hostNeeds.ts";
 import { withRecordedImages } from "../../../stacks/settings/recordedImages.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { scratchFolder } from "../../support/workshop.ts";
-import { built } from "../built.ts";
+import { buildWithMocks } from "../built.ts";
 
 describe("the container images for the user's own hosts", () => {
   const keyFile = join(scratchFolder(), "key");
@@ -57,7 +57,11 @@ describe("the container images for the user's own hosts", () => {
 
   it("are set up once per host, whatever the lab order or local image source", async () => {
     const scripts = async (labs: readonly string[], origin: string) => {
-      const { seen } = await built("vms", raw({ labs, counter: { host: "node1" } }), origin);
+      const { seen } = await buildWithMocks(
+        "vms",
+        raw({ labs, counter: { host: "node1" } }),
+        origin,
+      );
       const images = seen.filter(({ name }) => name.includes("-image@"));
       return images.map(({ name, inputs }) => [name.split("-image@")[0], inputs.stdin]).sort();
     };

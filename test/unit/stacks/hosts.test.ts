@@ -8,7 +8,7 @@ import { InferredHostRecord } from "../../../stacks/compat/inferredHosts.ts";
 import type { HostSettings } from "../../../stacks/settings/fields.ts";
 import { knownHostKey } from "../../../stacks/settings/hostKeys.ts";
 import type { HostRecord } from "../../../stacks/settings/hostRecord.ts";
-import { accessToOwn, type OwnHost, ownHost } from "../../../stacks/settings/hosts.ts";
+import { accessToOwnHost, type OwnHost, ownHost } from "../../../stacks/settings/hosts.ts";
 import { knownHosts, nodesProblem } from "../../../stacks/settings/knownHosts.ts";
 import { naming } from "../../support/assertions.ts";
 import { withAgent } from "../../support/hosts/sshAgent.ts";
@@ -274,7 +274,7 @@ describe("ownHost, which resolves the SSH login of a user's host", () => {
 
     it("passes the jump host's login to the lab command without the private key", () => {
       const jump = { address: "192.0.2.7", user: "ann", port: 2222, hostKey };
-      const access = accessToOwn(ownHost({ ...SETTINGS, keyFile: key, jump }));
+      const access = accessToOwnHost(ownHost({ ...SETTINGS, keyFile: key, jump }));
       assert.deepEqual(access.jump, { ...jump, keyFile: key });
     });
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { deletedBy } from "../../../lab/operate/state/dataLoss.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
-import { displacementProblem } from "../../../stacks/settings/displaced.ts";
+import { lostSettingsProblem } from "../../../stacks/settings/displaced.ts";
 import type { ExistingResource } from "../../../stacks/settings/lastOutputs.ts";
 import { withPreset } from "../../../stacks/settings/presets.ts";
 import { RELEASES } from "../../support/released/releases.ts";
@@ -12,7 +12,7 @@ const stateOf = (commit: string): ExistingResource[] =>
 
 function problemOf(stack: string, own: Record<string, string>, state: readonly ExistingResource[]) {
   const config = parseConfig({ project: "dockernet", stack }, withPreset(stack, own));
-  return displacementProblem({ ...config, given: Object.keys(own) }, state);
+  return lostSettingsProblem({ ...config, given: Object.keys(own) }, state);
 }
 
 const resource = (types: string, name: string, outputs = {}): ExistingResource => ({

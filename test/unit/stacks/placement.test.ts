@@ -4,7 +4,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
 import { judgePlacement } from "../../../lab/operate/doctor/placement.ts";
-import { runsClusterStore, wayToSwarm } from "../../../lab/operate/doctor/wayToSwarm.ts";
+import { runsClusterStore, swarmMigrationAdvice } from "../../../lab/operate/doctor/wayToSwarm.ts";
 import { settingsOf } from "../../../lab/operate/state/environments.ts";
 import { needsNoEngineHere } from "../../../lab/operate/state/labelled.ts";
 import { participantsOf } from "../../../lab/verify/checks/kinds.ts";
@@ -24,7 +24,7 @@ import { naming } from "../../support/assertions.ts";
 import { RELEASES } from "../../support/released/releases.ts";
 import { readStored } from "../../support/released/stored.ts";
 import { scratchFolder, uniqueName } from "../../support/workshop.ts";
-import { built } from "../built.ts";
+import { buildWithMocks } from "../built.ts";
 import { inputsOf } from "../mocks.ts";
 
 const hostKey = `ssh-ed25519 ${"AAAAC3NzaC1lZDI1NTE5AAAAI".padEnd(68, "B")}`;
@@ -57,7 +57,7 @@ describe("placing labs on the user's hosts", () => {
    * fields that the guards against data loss read.
    */
   const stateAfter = async (settings: object) => {
-    const { seen, requests } = await built("vms", raw(settings));
+    const { seen, requests } = await buildWithMocks("vms", raw(settings));
     const typeOf = (parent: string) => parent.split("::")[2] ?? "";
     return requests.map((request) => {
       const type = request.getType();
@@ -91,7 +91,7 @@ describe("placing labs on the user's hosts", () => {
 
   for (const lab of ["namespaces", "bridge", "links", "ports", "isolation", "counter", "macvlan"]) {
     it(`puts all resources, checks and topology nodes of ${lab} on the chosen host`, async () => {
-      const { requests, checks, topology, hosts } = await built(
+      const { requests, checks, topology, hosts } = await buildWithMocks(
         "vms",
         raw({ labs: [lab], [lab]: { host: "node2" } }),
       );
@@ -160,7 +160,11 @@ describe("placing labs on the user's hosts", () => {
   it("refuses to move redis to another machine, but lets the web app move", async () => {
     const refusalsAfter = async (settings: object) => {
       const type = "docker:index/volume:Volume";
-      const outputs = inputsOf((await built("vms", raw(settings))).seen, type, "hit-counter-hits");
+      const outputs = inputsOf(
+        (await buildWithMocks("vms", raw(settings))).seen,
+        type,
+        "hit-counter-hits",
+      );
       const volume = { type, urn: `urn:pulumi:vms::dockernet::${type}::hit-counter-hits`, outputs };
       return (...next: object[]) =>
         next.map((each) => redisMoveProblem(configOf(each), [volume]) !== undefined);
@@ -180,7 +184,7 @@ describe("placing labs on the user's hosts", () => {
 
   for (const settings of [ACROSS, ON_SWARM]) {
     it(`builds one hit counter for ${settings.labs}, chained after each host's containers`, async () => {
-      const { seen, requests, urls } = await built(
+      const { seen, requests, urls } = await buildWithMocks(
         "vms",
         raw({ ...settings, publishAddress: "0.0.0.0" }),
       );
@@ -224,13 +228,19 @@ describe("placing labs on the user's hosts", () => {
   it("suggests switching to a swarm in one update if the overlay lab is not running", async () => {
     const refused = { ...ACROSS, labs: ["overlay", "counter", "ports"] };
     const state = await stateAfter(ON_SWARM);
-    const updates = settingsAfter(wayToSwarm(configOf(refused), runsClusterStore(state)), refused);
+    const updates = settingsAfter(
+      swarmMigrationAdvice(configOf(refused), runsClusterStore(state)),
+      refused,
+    );
     assert.deepEqual(updates, [{ ...ACROSS, labs: ["etcd", "swarm", "counter", "ports"] }]);
   });
 
   it("suggests two updates from a running overlay to a swarm, keeping redis's volume", async () => {
     let state = await stateAfter(ACROSS);
-    const updates = settingsAfter(wayToSwarm(configOf(ACROSS), runsClusterStore(state)), ACROSS);
+    const updates = settingsAfter(
+      swarmMigrationAdvice(configOf(ACROSS), runsClusterStore(state)),
+      ACROSS,
+    );
     assert.deepEqual(
       updates.map(({ labs }) => labs),
       [["etcd", "counter"], ON_SWARM.labs],
@@ -259,7 +269,7 @@ describe("placing labs on the user's hosts", () => {
   for (const lab of ["overlay", "swarm"]) {
     it(`keeps the numbers of ${lab}'s hosts when hosts are reordered, added or removed`, async () => {
       const settings = (...all: number[]) => ({ labs: [lab], hosts: all.map((n) => host(n)) });
-      const { config, topology } = await built("vms", raw(settings(1, 2, 3)));
+      const { config, topology } = await buildWithMocks("vms", raw(settings(1, 2, 3)));
       const last = hostRecordOf(config);
       const inferred = InferredHostRecord.parse({ hosts: {}, topology });
       const essence = ({ hosts, swarmFirstHost }: HostRecord) => [

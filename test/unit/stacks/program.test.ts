@@ -9,9 +9,9 @@ import { LAB_NAMES } from "../../../stacks/labs/index.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
 import { reservationsOn } from "../../../stacks/settings/reservations.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { ALL_LABS, built } from "../built.ts";
+import { ALL_LABS, buildWithMocks } from "../built.ts";
 import { type Registered, recordResources, resolved, settled, textOf } from "../mocks.ts";
-import { TOGETHER } from "../together.ts";
+import { COMPATIBLE_LABS } from "../together.ts";
 
 const BASICS = { project: "dockernet", stack: "basics" };
 const SWARM = { project: "dockernet", stack: "swarm" };
@@ -25,7 +25,7 @@ const namesOf = (seen: readonly Registered[]) =>
 describe("the Pulumi program", () => {
   for (const origin of ["official", "debian"]) {
     it(`labels Docker objects with their owner, and stringifies no Output (${origin})`, async () => {
-      const { seen } = await built("practice", TUTORIAL_PORTS, origin);
+      const { seen } = await buildWithMocks("practice", TUTORIAL_PORTS, origin);
       const kinds = /^docker:.*:(Container|Network|Volume)$/;
       for (const { type, inputs } of seen.filter((each) => kinds.test(each.type))) {
         const labels = Object.fromEntries(
@@ -40,7 +40,7 @@ describe("the Pulumi program", () => {
   }
 
   it("pins official images by tag and digest, and builds the box and web images", async () => {
-    const { seen } = await built("practice", {}, "official");
+    const { seen } = await buildWithMocks("practice", {}, "official");
     const images = seen.filter(({ type }) => type.endsWith(":RemoteImage"));
     const pulled = images.filter(({ inputs }) => !inputs.build);
     assert.deepEqual(
@@ -56,7 +56,7 @@ describe("the Pulumi program", () => {
   for (const lab of LAB_NAMES.filter((name) => name !== "app")) {
     it(`creates exactly the images that lab doctor expects for the ${lab} lab`, async () => {
       const raw = { labs: JSON.stringify([lab]) };
-      const { seen } = await built("basics", raw);
+      const { seen } = await buildWithMocks("basics", raw);
       assert.deepEqual(
         seen
           .filter(({ type }) => type.endsWith(":RemoteImage"))
@@ -68,8 +68,8 @@ describe("the Pulumi program", () => {
   }
 
   it("uses the tutorial's names in the practice stack, and prefixed names in others", async () => {
-    const practice = namesOf((await built("practice", TUTORIAL_PORTS)).seen);
-    const basics = namesOf((await built("basics")).seen);
+    const practice = namesOf((await buildWithMocks("practice", TUTORIAL_PORTS)).seen);
+    const basics = namesOf((await buildWithMocks("basics")).seen);
     assert.deepEqual([...practice].sort(), [
       "bridge-net",
       "counter-net",
@@ -103,7 +103,7 @@ describe("the Pulumi program", () => {
     { labs: '["overlay"]', overlay: '{"practiceNodes":"vm"}' },
   ]) {
     it(`reserves the name of every local object it creates for ${JSON.stringify(settings)}`, async () => {
-      const { seen, requests, config } = await built("basics", settings);
+      const { seen, requests, config } = await buildWithMocks("basics", settings);
       const local = requests.filter(
         (each) => each.getType().startsWith("docker:") && each.getProvider() === "",
       );
@@ -144,16 +144,16 @@ describe("the Pulumi program", () => {
   });
 
   it("builds only the labs that the settings list", async () => {
-    const { seen, ...outputs } = await built("basics", { labs: '["ports"]' });
+    const { seen, ...outputs } = await buildWithMocks("basics", { labs: '["ports"]' });
     assert.deepEqual(Object.keys(outputs.urls), ["web"]);
     assert.ok(seen.every(({ name }) => !name.includes("redis")));
   });
 
   it("declares valid, unique checks for every row of tutorial-coverage.md, in order", async () => {
-    const labs = JSON.stringify(TOGETHER.toReversed());
-    const outputs = await built("practice", { ...TUTORIAL_PORTS, labs });
-    const swarm = await built("swarm", { labs: '["swarm"]' });
-    const app = await built("app", {
+    const labs = JSON.stringify(COMPATIBLE_LABS.toReversed());
+    const outputs = await buildWithMocks("practice", { ...TUTORIAL_PORTS, labs });
+    const swarm = await buildWithMocks("swarm", { labs: '["swarm"]' });
+    const app = await buildWithMocks("app", {
       labs: '["app"]',
       app: JSON.stringify({
         files: ["examples/shop/compose.yaml"],
@@ -196,13 +196,16 @@ describe("the Pulumi program", () => {
 
   it("builds the namespaces lab: two namespaces, a veth pair and the checks of row 3", async () => {
     const labs = { labs: '["namespaces"]' };
-    const { seen, ...outputs } = await built("basics", labs);
+    const { seen, ...outputs } = await buildWithMocks("basics", labs);
     assert.deepEqual(
       seen.filter(({ type }) => type.startsWith("command:")).map(({ type, name }) => [type, name]),
       ["addresses", "test1", "test2", "veth-test"].map((name) => ["command:local:Command", name]),
     );
     assert.match(JSON.stringify(seen), /A_NAMESPACE='dockernet-basics-test1'/);
-    assert.match(JSON.stringify((await built("practice", labs)).seen), /A_NAMESPACE='test1'/);
+    assert.match(
+      JSON.stringify((await buildWithMocks("practice", labs)).seen),
+      /A_NAMESPACE='test1'/,
+    );
     for (const check of outputs.checks)
       assert.deepEqual(Check.parse(JSON.parse(JSON.stringify(check))), check);
     assert.deepEqual(
@@ -212,7 +215,7 @@ describe("the Pulumi program", () => {
   });
 
   it("builds the macvlan lab on its own parent interface, in the subnet's upper half", async () => {
-    const { seen, ...outputs } = await built("basics", {
+    const { seen, ...outputs } = await buildWithMocks("basics", {
       labs: '["macvlan"]',
       macvlan: '{"subnet":"10.1.2.0/24"}',
     });
@@ -260,7 +263,7 @@ describe("the Pulumi program", () => {
       /^ADDRESS='tcp:\/\/10\.1\.2\.3:2375'\nOWNER='dockernet\/basics'$/m,
     );
     assert.equal(stdin(elsewhere)?.inputs.addPreviousOutputInEnv, true);
-    const { seen } = await built("practice", ALL_LABS);
+    const { seen } = await buildWithMocks("practice", ALL_LABS);
     const made = seen.filter(
       ({ type }) => /^(docker|command):/.test(type) && !type.endsWith(":RemoteImage"),
     );
@@ -268,12 +271,12 @@ describe("the Pulumi program", () => {
       made.slice(0, 2).map(({ name }) => name),
       ["engine", "addresses"],
     );
-    const none = await built("basics", { labs: '["namespaces"]' });
+    const none = await buildWithMocks("basics", { labs: '["namespaces"]' });
     assert.equal(stdin(none.seen), undefined);
   });
 
   it("keeps the checkout's path out of all inputs, so another clone shows no diff", async () => {
-    const { seen, ...outputs } = await built("practice", ALL_LABS);
+    const { seen, ...outputs } = await buildWithMocks("practice", ALL_LABS);
     const hosts = await Promise.all(
       Object.values(outputs.hosts).map((host) => resolved(output(host))),
     );
@@ -287,7 +290,7 @@ describe("the Pulumi program", () => {
   });
 
   it("sets replaceOnChanges, ignoreChanges and replaceWith on Docker resources", async () => {
-    const { requests } = await built("practice", ALL_LABS);
+    const { requests } = await buildWithMocks("practice", ALL_LABS);
     const containers = requests.filter(
       (request) => request.getType() === "docker:index/container:Container",
     );
@@ -317,13 +320,13 @@ describe("the Pulumi program", () => {
   });
 
   it("creates one Lab component per lab, and shared resources at the top level", async () => {
-    const { requests } = await built("practice", ALL_LABS);
+    const { requests } = await buildWithMocks("practice", ALL_LABS);
     const top = requests
       .filter((request) => request.getParent() === "")
       .map((each) => [each.getType(), each.getName()]);
     const named = (type: string) =>
       top.filter((each) => each[0] === `dockernet:index:${type}`).map(([, name]) => name);
-    assert.deepEqual(named("Lab").sort(), [...TOGETHER].sort());
+    assert.deepEqual(named("Lab").sort(), [...COMPATIBLE_LABS].sort());
     assert.deepEqual(["AddressReservation", "EngineIdentity", "PracticeNodes"].flatMap(named), [
       "addresses",
       "engine",
@@ -331,13 +334,13 @@ describe("the Pulumi program", () => {
     ]);
     assert.equal(
       top.length,
-      TOGETHER.length + 3 + ["ServiceImage", "ImageCopy"].flatMap(named).length,
+      COMPATIBLE_LABS.length + 3 + ["ServiceImage", "ImageCopy"].flatMap(named).length,
     );
   });
 
   it("creates VMs for practiceNodes: vm, at the addresses that containers would get", async () => {
     const vms = { labs: '["overlay"]', overlay: '{"practiceNodes":"vm","subnet":"10.9.0.0/24"}' };
-    const { seen, ...outputs } = await built("basics", vms);
+    const { seen, ...outputs } = await buildWithMocks("basics", vms);
     const types = seen.map(({ type }) => type);
     assert.equal(types.filter((type) => type === "dockernet:index:PracticeVm").length, 2);
     assert.equal(types.filter((type) => type === "dockernet:index:VmDisk").length, 1);
@@ -359,7 +362,7 @@ describe("the Pulumi program", () => {
 
   it("passes a lab's slowness to its practice nodes, and scales their start timeout", async () => {
     for (const lab of ["overlay", "swarm"]) {
-      const { seen, hosts } = await built("basics", {
+      const { seen, hosts } = await buildWithMocks("basics", {
         labs: `["${lab}"]`,
         [lab]: '{"slowness":2.5}',
       });
@@ -375,7 +378,7 @@ describe("the Pulumi program", () => {
   });
 
   it("chains containers on a user-defined network, not on docker0 or across hosts", async () => {
-    const { requests } = await built("practice", ALL_LABS);
+    const { requests } = await buildWithMocks("practice", ALL_LABS);
     const pairs = requests
       .filter((request) => request.getType() === "docker:index/container:Container")
       .flatMap((request) =>

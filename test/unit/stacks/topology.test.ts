@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { Topology } from "../../../stacks/topology/topology.ts";
-import { built, EVERYTHING } from "../built.ts";
+import { ALL_LABS_WITH_NODE_NAMESPACES, buildWithMocks } from "../built.ts";
 import type { Registered } from "../mocks.ts";
-import { TOGETHER } from "../together.ts";
+import { COMPATIBLE_LABS } from "../together.ts";
 
-const everything = () => built("basics", EVERYTHING);
+const everything = () => buildWithMocks("basics", ALL_LABS_WITH_NODE_NAMESPACES);
 
 /** Returns the distinct string values of `field` at any depth in the checks. */
 const valuesOf = (checks: unknown, field: string): string[] => {
@@ -85,11 +85,11 @@ describe("the topology", () => {
   });
 
   it("tags each object with its lab, and leaves shared objects untagged", async () => {
-    for (const lab of TOGETHER) {
-      const { topology } = await built("basics", { labs: JSON.stringify([lab]) });
+    for (const lab of COMPATIBLE_LABS) {
+      const { topology } = await buildWithMocks("basics", { labs: JSON.stringify([lab]) });
       assert.deepEqual([...new Set(topology.nodes.flatMap((node) => node.lab ?? []))], [lab]);
     }
-    const { topology } = await built("basics", { labs: '["bridge","links"]' });
+    const { topology } = await buildWithMocks("basics", { labs: '["bridge","links"]' });
     assert.deepEqual(
       topology.nodes.filter(({ lab }) => lab === undefined).map(({ id }) => id),
       ["host:", "network:bridge", "network:host"],
@@ -104,7 +104,10 @@ describe("the topology", () => {
     const hosts = [
       { name: "vm", address: "10.9.9.9", hostKey: "ssh-ed25519 AAAA", keyFile: "x", gone: true },
     ];
-    const own = await built("basics", { labs: '["overlay"]', hosts: JSON.stringify(hosts) });
+    const own = await buildWithMocks("basics", {
+      labs: '["overlay"]',
+      hosts: JSON.stringify(hosts),
+    });
     assert.equal(own.topology.nodes.find(({ id }) => id === "host:vm")?.in, undefined);
   });
 
@@ -122,7 +125,10 @@ describe("the topology", () => {
   });
 
   it("links each pair of etcd members and of VXLAN endpoints once, for 4 nodes", async () => {
-    const { topology } = await built("basics", { labs: '["overlay"]', overlay: '{"nodes":4}' });
+    const { topology } = await buildWithMocks("basics", {
+      labs: '["overlay"]',
+      overlay: '{"nodes":4}',
+    });
     for (const kind of ["peer", "vxlan"])
       assert.equal(topology.links.filter((link) => link.kind === kind).length, 6);
   });

@@ -3,12 +3,12 @@ import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from "no
 import { join, relative } from "node:path";
 import { run } from "../../../components/lib/util/run.ts";
 import { readArguments } from "../../runner/arguments.ts";
-import { sourceOf } from "../../runner/conditions.ts";
+import { sourceFingerprint } from "../../runner/conditions.ts";
 import type { Result } from "../../runner/count.ts";
 import { type Run, runSuite } from "../../runner/mocha.ts";
 import { phasesOf } from "../../runner/phases.ts";
 import { type Mode, resultsIn } from "../../runner/results.ts";
-import { namesOf, sharesOf, suitesOf } from "../../runner/suites.ts";
+import { expandStages, splitUnitTests, suitesOf } from "../../runner/suites.ts";
 import { summary } from "../../runner/summary.ts";
 import { TIERS } from "../../runner/tiers.ts";
 import { eventually, naming } from "../../support/assertions.ts";
@@ -17,7 +17,7 @@ import { scratchFolder } from "../../support/workshop.ts";
 describe("the test runner's scheduling", () => {
   it("runs all files of one environment in one process, with the teardown file last", () => {
     const suites = suitesOf(
-      namesOf(["test/{gate,full}/overlay/*.test.ts", "./test/gate/labs.test.ts"]),
+      expandStages(["test/{gate,full}/overlay/*.test.ts", "./test/gate/labs.test.ts"]),
       () => 1,
     );
     assert.deepEqual(suites.map(({ name }) => name).sort(), ["overlay", "test/gate/labs.test.ts"]);
@@ -37,7 +37,7 @@ describe("the test runner's scheduling", () => {
 
   it("splits the unit tests evenly by duration, and starts no process without a file", () => {
     const divided = (...seconds: string[]) =>
-      sharesOf(seconds, 2, Number).map(({ files }) => files);
+      splitUnitTests(seconds, 2, Number).map(({ files }) => files);
     assert.deepEqual(divided("1", "2", "3", "6"), [["6"], ["1", "2", "3"]]);
     assert.deepEqual(divided("0"), [["0"]]);
   });
@@ -136,7 +136,7 @@ describe("the results of earlier runs", () => {
     const sources = new Set();
     for (const change of [...changes, "touch a Pulumi.mine.yaml"]) {
       await run("sh", ["-euc", change], { cwd: folder });
-      sources.add(await sourceOf(folder));
+      sources.add(await sourceFingerprint(folder));
     }
     assert.equal(sources.size, changes.length);
   });

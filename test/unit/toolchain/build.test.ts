@@ -10,10 +10,10 @@ import {
 import { delimiter, join, relative } from "node:path";
 import {
   build,
+  builtBinaryPath,
   GO_PROGRAMS,
   type GoProgram,
   goProgramNamed,
-  isBuilt,
 } from "../../../offline/build.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { SetupError } from "../../../toolchain/step.ts";
@@ -79,7 +79,7 @@ describe("a Go program that is built from source", () => {
       error instanceof SetupError && naming(...named)(error);
 
   it("is compiled once, in its module folder, without cgo, keeping the user's GOFLAGS", async () => {
-    assert.equal(isBuilt(program), undefined);
+    assert.equal(builtBinaryPath(program), undefined);
     const lines: string[] = [];
     const path = await build(program, { log: (line) => lines.push(line) });
     assert.equal(readFileSync(path, "utf8"), "package main");
@@ -98,7 +98,7 @@ describe("a Go program that is built from source", () => {
     // With an empty PATH, any further call of `go` would fail.
     process.env.PATH = "";
     assert.equal(await build(program), path);
-    assert.equal(isBuilt(program), path);
+    assert.equal(builtBinaryPath(program), path);
   });
 
   it("is rebuilt if sources, go.sum or flags change, but not for docs or tests", async () => {

@@ -13,8 +13,13 @@ import { gzipSync } from "node:zlib";
 import { publint } from "publint";
 import { satisfies } from "semver";
 import { errorTail, run } from "../../../components/lib/util/run.ts";
-import { componentsOf, type PublicApi, publicApi, typesOf } from "../../../docgen/api.ts";
-import { NOT_OFFERED, schemaText } from "../../../docgen/providerSchema.ts";
+import {
+  componentsOf,
+  nonComponentExportsOf,
+  type PublicApi,
+  publicApi,
+} from "../../../docgen/api.ts";
+import { schemaText, TYPESCRIPT_ONLY_COMPONENTS } from "../../../docgen/providerSchema.ts";
 import { referencePages } from "../../../docgen/referencePages.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { type Installed, installPackage } from "../../support/package/built.ts";
@@ -368,7 +373,9 @@ describe("the npm package", function () {
       readFileSync(join(PROJECT, "components", "provider", "schema.json"), "utf8"),
     );
     const squeezed = (text: string) => text.replaceAll(/\s+/g, " ");
-    const offered = componentsOf(api).filter(({ name }) => !NOT_OFFERED.includes(name));
+    const offered = componentsOf(api).filter(
+      ({ name }) => !TYPESCRIPT_ONLY_COMPONENTS.includes(name),
+    );
     assert.deepEqual(
       Object.keys(resources),
       offered.map(({ name }) => `dockernet:index:${name}`),
@@ -377,7 +384,7 @@ describe("the npm package", function () {
       const { description, inputProperties, requiredInputs, properties } =
         resources[`dockernet:index:${name}`];
       assert.equal(description, text);
-      const args = typesOf(api).find((type) => type.name === argsType)?.members ?? [];
+      const args = nonComponentExportsOf(api).find((type) => type.name === argsType)?.members ?? [];
       assert.deepEqual(Object.keys(inputProperties).sort(), args.map((each) => each.name).sort());
       assert.deepEqual(
         [...requiredInputs].sort(),
@@ -406,7 +413,7 @@ describe("the npm package", function () {
   });
 
   it("has a doc comment for every member of a public component or type", () => {
-    const items = [...componentsOf(api), ...typesOf(api)];
+    const items = [...componentsOf(api), ...nonComponentExportsOf(api)];
     const members = items.flatMap(({ name, members }) =>
       members.map((each) => ({ ...each, of: name })),
     );
@@ -418,7 +425,7 @@ describe("the npm package", function () {
   });
 
   it("requires at most three arguments per component, apart from a list of exceptions", () => {
-    const types = typesOf(api);
+    const types = nonComponentExportsOf(api);
     const required = componentsOf(api).map(({ name, argsType }) => {
       const args = types.find((type) => type.name === argsType)?.members ?? [];
       return [

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { parse } from "yaml";
 import { z } from "zod";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { openSteps } from "../../../toolchain/package/readiness.ts";
-import { FIT } from "../../runner/matrix/rows.ts";
+import { remainingReleaseSteps } from "../../../toolchain/package/readiness.ts";
+import { PASSING_ROWS } from "../../runner/matrix/rows.ts";
 
 /** The fields of a GitHub Actions workflow that these tests read. */
 const Workflow = z.object({
@@ -29,12 +29,12 @@ describe("a release of the npm package", () => {
   };
 
   it("is ready with a clean checkout, a version tag and a changelog entry", () => {
-    assert.deepEqual(openSteps(ready), []);
+    assert.deepEqual(remainingReleaseSteps(ready), []);
   });
 
   it("lists uncommitted files, a missing changelog entry and a missing tag as steps", () => {
     assert.deepEqual(
-      openSteps({
+      remainingReleaseSteps({
         version: "1.2.4",
         changes: " M a\n?? b\n",
         tags: ["v1.2.3"],
@@ -77,7 +77,7 @@ describe("the GitHub Actions workflow test.yml", () => {
   });
 
   it("tests each major Docker version that the labs support", () => {
-    const generations = new Set(FIT.map(({ id }) => id.replace(/-.*/, "")));
+    const generations = new Set(PASSING_ROWS.map(({ id }) => id.replace(/-.*/, "")));
     const engines = jobs.engine?.strategy?.matrix.engine ?? [];
     assert.deepEqual(new Set(engines.map((engine) => engine.replace(/\..*/, ""))), generations);
   });

@@ -4,11 +4,11 @@ import { join } from "node:path";
 import { aptInstall } from "../../../toolchain/apt.ts";
 import { debianBase } from "../../../toolchain/baseImage.ts";
 import { installEnginePackages } from "../../../toolchain/engine.ts";
-import { bring, SetupError, type Step, type StepState } from "../../../toolchain/step.ts";
-import { fakePrograms, fakeProgramsHere } from "../fakes.ts";
+import { runSetupSteps, SetupError, type Step, type StepState } from "../../../toolchain/step.ts";
+import { fakePrograms, fakeProgramsOnPath } from "../fakes.ts";
 
 describe("the set-up", () => {
-  const { folder, program } = fakeProgramsHere();
+  const { folder, program } = fakeProgramsOnPath();
   let lines: string[];
   const { log } = console;
   beforeEach(() => {
@@ -37,7 +37,7 @@ describe("the set-up", () => {
           },
   });
   const run = (lanes: readonly (readonly Step[])[]) =>
-    bring(lanes).finally(() => {
+    runSetupSteps(lanes).finally(() => {
       console.log = log;
     });
 
@@ -98,7 +98,7 @@ describe("the set-up", () => {
     const built = join(folder, "built");
     program("mmdebstrap", `touch ${built}`);
     program("docker", "echo 'Error response from daemon: i/o timeout' >&2; exit 1");
-    await assert.rejects(bring([[debianBase]]), SetupError);
+    await assert.rejects(runSetupSteps([[debianBase]]), SetupError);
     assert.equal(existsSync(built), false);
 
     program(

@@ -4,14 +4,14 @@ import { addressClass } from "../../../hosts/addresses.ts";
 import type { Interface } from "../../../hosts/interfaces.ts";
 import { needsRoot } from "../../../hosts/netnsExec.ts";
 import { hasAddress, observe } from "../../../hosts/observe.ts";
-import { ifSeen } from "../../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../../hosts/probeError.ts";
 import { routeTo } from "../../../hosts/routes.ts";
 import type { EnvironmentContext, EnvironmentHost } from "../../../verify/findings/context.ts";
 import { labelled } from "../../terminal/table.ts";
-import { unseenRows } from "../diagnosis.ts";
+import { needsRootRows } from "../diagnosis.ts";
 import type { Finder } from "../finder.ts";
 import { type Explanation, explanation, faultRows } from "../format.ts";
-import { fromHere, servedPort } from "../probe.ts";
+import { probeFromWorkstation, servedPort } from "../probe.ts";
 
 export const findAddress: Finder = async (context, _, name) => {
   if (!isAddress(name)) return undefined;
@@ -44,11 +44,11 @@ async function explainAddress(
       head,
       labelled([ownerRow, ["route", `none from this host, and ${owner.only} may have one`]]),
     );
-  const found = await ifSeen(
+  const found = await ignoreProbeError(
     routeTo(here.session, address).then((route) => route ?? "none from this host"),
   );
   const route = ["route", found ?? "unknown: ip route failed"];
-  const { rows, faults } = await fromHere(
+  const { rows, faults } = await probeFromWorkstation(
     context,
     address,
     port ?? servedPort(context, owner?.id),
@@ -57,7 +57,7 @@ async function explainAddress(
   return explanation(
     faults,
     head,
-    labelled([ownerRow, route, ...rows, ...faultRows(faults), ...(await unseenRows(context))]),
+    labelled([ownerRow, route, ...rows, ...faultRows(faults), ...(await needsRootRows(context))]),
   );
 }
 
@@ -67,7 +67,7 @@ async function ownerOf(
 ): Promise<Owner | undefined> {
   const unseen: string[] = [];
   for (const host of hosts) {
-    const found = await ifSeen(ownerOn(host, address).then((owner) => ({ owner })));
+    const found = await ignoreProbeError(ownerOn(host, address).then((owner) => ({ owner })));
     if (found?.owner) return found.owner;
     if (!found) unseen.push(host.name);
   }

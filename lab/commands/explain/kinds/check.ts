@@ -1,14 +1,14 @@
 import type { Check } from "../../../../stacks/checks/kinds.ts";
 import { hostSessions } from "../../../hosts/sshSessions.ts";
 import { kindOf } from "../../../verify/checks/kinds.ts";
-import { probe, timeLimit } from "../../../verify/checks/probe.ts";
+import { checkTimeoutSec, probe } from "../../../verify/checks/probe.ts";
 import type { EnvironmentContext } from "../../../verify/findings/context.ts";
 import { causesOf } from "../../../verify/findings/failedCheck.ts";
 import { diagnoseCheck } from "../../../verify/findings/traffic.ts";
 import { labelled } from "../../terminal/table.ts";
-import { unseenRows } from "../diagnosis.ts";
+import { needsRootRows } from "../diagnosis.ts";
 import type { Finder } from "../finder.ts";
-import { type Explanation, explanation, faultRows, together } from "../format.ts";
+import { type Explanation, explanation, faultRows, mergeExplanations } from "../format.ts";
 
 /**
  * Finds the check whose id is `name`, or else all checks whose row number, such as 8.3, is `name`.
@@ -28,7 +28,7 @@ async function explainChecks(
   const explanations: Explanation[] = [];
   for (const check of checks)
     explanations.push(await explainCheck(context, check, checks.length > 1));
-  return together(explanations);
+  return mergeExplanations(explanations);
 }
 
 async function explainCheck(
@@ -39,7 +39,7 @@ async function explainCheck(
   const { hosts } = context.outputs;
   const probed = diagnoseCheck(context, check);
   const [{ passed, actual }, found] = await Promise.all([
-    probe(check, hostSessions(hosts), timeLimit(hosts)),
+    probe(check, hostSessions(hosts), checkTimeoutSec(hosts)),
     probed,
   ]);
   const head = `${check.id} (row ${check.row}, lab ${check.lab}): ${check.title}`;
@@ -64,7 +64,7 @@ async function explainCheck(
     ["possible causes", mayBe],
     ...found.rows,
     ...causeRows,
-    ...(await unseenRows(context)),
+    ...(await needsRootRows(context)),
   ];
   const result = explanation(causes, head, labelled(rows));
   return { ...result, code: result.code > 0 ? result.code : 1 };

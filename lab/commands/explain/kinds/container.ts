@@ -4,23 +4,23 @@ import { addressClass } from "../../../hosts/addresses.ts";
 import { type Container, nameInTopology, SERVICE_LABEL } from "../../../hosts/containers.ts";
 import { etcFile } from "../../../hosts/etc/read.ts";
 import { observe } from "../../../hosts/observe.ts";
-import { ifSeen } from "../../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../../hosts/probeError.ts";
 import { EMBEDDED_DNS, readResolvConf } from "../../../hosts/resolver.ts";
-import { merged } from "../../../network/diagnosis/reach.ts";
+import { mergeDiagnoses } from "../../../network/diagnosis/reach.ts";
 import { flowTo } from "../../../network/trace/ends.ts";
 import type { Path } from "../../../network/trace/path.ts";
 import { trace } from "../../../network/trace/trace.ts";
 import { containerFaults } from "../../../verify/findings/container.ts";
 import type { EnvironmentContext, EnvironmentHost } from "../../../verify/findings/context.ts";
 import { environmentNamespaceGraph } from "../../../verify/findings/inventory.ts";
-import { withObserved, withTrafficFaults } from "../../../verify/findings/traffic.ts";
+import { mergeWithProbeFindings, withTrafficFaults } from "../../../verify/findings/traffic.ts";
 import { labelled } from "../../terminal/table.ts";
 import { hopRows } from "../diagnosis.ts";
-import { onHosts } from "../finder.ts";
-import { type Explanation, explanation, faultRows, picture } from "../format.ts";
-import { fromHere, servedPort } from "../probe.ts";
+import { finderOnHosts } from "../finder.ts";
+import { type Explanation, explanation, faultRows, pathDiagram } from "../format.ts";
+import { probeFromWorkstation, servedPort } from "../probe.ts";
 
-export const findContainer = onHosts("container", async (context, host, names) => {
+export const findContainer = finderOnHosts("container", async (context, host, names) => {
   const containers = await observe(host.session).containers();
   const found = names.map((each) => containers.get(each)).find(Boolean);
   if (!found) return undefined;
@@ -46,7 +46,7 @@ async function explainContainer(
   const id = nodeId("container", service, host.on);
   const [ownFaults, networks] = await Promise.all([
     containerFaults(context, host, service),
-    ifSeen(observe(host.session).networks()),
+    ignoreProbeError(observe(host.session).networks()),
   ]);
   // The workstation has routes only to containers on local bridge networks, so probe only an
   // address on a local bridge network.
@@ -56,15 +56,19 @@ async function explainContainer(
     ) ?? [];
   const [known, seen] = await Promise.all([
     withTrafficFaults(context, id, ownFaults),
-    address ? fromHere(context, address, port ?? servedPort(context, id), id) : merged(),
+    address
+      ? probeFromWorkstation(context, address, port ?? servedPort(context, id), id)
+      : mergeDiagnoses(),
   ]);
-  const faults = withObserved(known, seen.faults);
+  const faults = mergeWithProbeFindings(known, seen.faults);
   const task = service === container.name ? "" : `, a task of the service ${service},`;
   const ofLab = lab ? `, of the lab ${lab}` : "";
   const status = running ? "running" : "stopped";
   const head = `${container.name} is a container${task} on ${host.name}${ofLab}, ${status}`;
   if (!running) return explanation(faults, head, labelled(faultRows(faults)));
-  const paths = ((await ifSeen(outboundPaths(context, host, container))) ?? []).map(hopRows);
+  const paths = ((await ignoreProbeError(outboundPaths(context, host, container))) ?? []).map(
+    hopRows,
+  );
   const facts = [
     ...Object.entries(addresses).map(([network, address]) => [
       "address",
@@ -78,7 +82,7 @@ async function explainContainer(
   return explanation(
     faults,
     head,
-    ...paths.map(picture),
+    ...paths.map(pathDiagram),
     labelled([...facts, ...seen.rows, ...faultRows(faults)]),
   );
 }
@@ -95,7 +99,7 @@ async function nameServer({ session }: EnvironmentHost, container: Container) {
   const { name, addresses, details, labels } = container;
   const { aliases, links } = details;
   const ownNames = [...Object.values(aliases).flat(), labels[SERVICE_LABEL] ?? name];
-  const resolv = await ifSeen(etcFile(session, "resolv.conf", container));
+  const resolv = await ignoreProbeError(etcFile(session, "resolv.conf", container));
   if (!resolv) return "its /etc/resolv.conf could not be read";
   const linked = [...links].map(
     ([alias, target]) => `${alias} (${target}, by its link in /etc/hosts)`,
@@ -125,7 +129,7 @@ async function outboundPaths(
 ): Promise<Path[]> {
   const graph = environmentNamespaceGraph(context);
   const netns = await graph.ofContainer(host, container);
-  const to = (address: string) => ifSeen(trace(graph, netns, flowTo(address)));
+  const to = (address: string) => ignoreProbeError(trace(graph, netns, flowTo(address)));
   const outward = await to(INTERNET_ADDRESS);
   const attached = (await graph.hostNamespaces(host)).networks.filter(
     ({ name }) => container.addresses[name],

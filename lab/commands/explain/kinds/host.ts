@@ -1,7 +1,7 @@
 import { hostId } from "../../../../components/lib/util/nodeId.ts";
 import { clusterStore, engineVersion } from "../../../hosts/engineInfo.ts";
 import { etcdSelf } from "../../../hosts/etcd.ts";
-import { inWords } from "../../../hosts/interfaces.ts";
+import { formatInterface } from "../../../hosts/interfaces.ts";
 import { machineNames } from "../../../hosts/machines.ts";
 import { observe } from "../../../hosts/observe.ts";
 import { routesOf } from "../../../hosts/routes.ts";
@@ -80,7 +80,8 @@ async function explainHost(
     rows.push(["swarm", `${role}: the managers store multi-host networks`]);
   }
   if (member) rows.push(["etcd", `member ${member.name}, ${member.role}`]);
-  for (const each of shown) rows.push(["interface", `${inWords(each)}${ofNetwork(each.name)}`]);
+  for (const each of shown)
+    rows.push(["interface", `${formatInterface(each)}${ofNetwork(each.name)}`]);
   const hiddenCount = interfaces.length - shown.length;
   rows.push(["not shown", `${hiddenCount} veth interfaces and bridges of unrelated networks`]);
   for (const route of routes) {

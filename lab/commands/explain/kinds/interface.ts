@@ -1,6 +1,6 @@
-import { type Interface, inWords } from "../../../hosts/interfaces.ts";
+import { formatInterface, type Interface } from "../../../hosts/interfaces.ts";
 import { observe } from "../../../hosts/observe.ts";
-import { ifSeen } from "../../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../../hosts/probeError.ts";
 import type { EnvironmentContext, EnvironmentHost } from "../../../verify/findings/context.ts";
 import { labelled } from "../../terminal/table.ts";
 import type { Finder } from "../finder.ts";
@@ -22,7 +22,7 @@ interface LocatedInterface {
  * namespaces. Skips a host that cannot be inspected.
  */
 async function allInterfaces({ hosts }: EnvironmentContext): Promise<LocatedInterface[]> {
-  const byHost = await Promise.all(hosts.map((host) => ifSeen(interfacesOn(host))));
+  const byHost = await Promise.all(hosts.map((host) => ignoreProbeError(interfacesOn(host))));
   return byHost.flatMap((found) => found ?? []);
 }
 
@@ -43,7 +43,7 @@ async function interfacesOn({ session, name }: EnvironmentHost): Promise<Located
         found: inside(each),
       })),
     ].map(async ({ where, found }) =>
-      ((await ifSeen(found)) ?? []).map((each) => ({ where, found: each })),
+      ((await ignoreProbeError(found)) ?? []).map((each) => ({ where, found: each })),
     ),
   );
   return all.flat();
@@ -60,12 +60,12 @@ function explainInterfaces(name: string, all: readonly LocatedInterface[]): stri
         other &&
         other.where !== where &&
         where.startsWith("this");
-      const rows = [["is", `${inWords(found)}, number ${found.index}`]];
+      const rows = [["is", `${formatInterface(found)}, number ${found.index}`]];
       if (found.peer !== undefined) rows.push(["veth pair", describePeer(found.peer, other)]);
       if (isLoose)
         rows.push(["bridge", "not a port of any bridge, so its frames reach only this host"]);
       const ports = all.filter((each) => each.found.master === name && each.where === where);
-      for (const port of ports) rows.push(["port", inWords(port.found)]);
+      for (const port of ports) rows.push(["port", formatInterface(port.found)]);
       return sections(`${name} is an interface of ${where}`, labelled(rows));
     });
   return descriptions.join("\n\n");
@@ -73,7 +73,7 @@ function explainInterfaces(name: string, all: readonly LocatedInterface[]): stri
 
 const describePeer = (peer: number, other: LocatedInterface | undefined): string =>
   other
-    ? `the other end is ${inWords(other.found)}, of ${other.where}`
+    ? `the other end is ${formatInterface(other.found)}, of ${other.where}`
     : `the other end is number ${peer}, elsewhere`;
 
 /**

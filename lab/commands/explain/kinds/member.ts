@@ -1,9 +1,9 @@
 import { nodeId } from "../../../../components/lib/util/nodeId.ts";
 import { hostCertificates, judgeCertificates } from "../../../hosts/etcd/certificates.ts";
 import { etcdHealthy, etcdMembers, etcdSelf, etcdVersion, storeKeys } from "../../../hosts/etcd.ts";
-import { ifSeen } from "../../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../../hosts/probeError.ts";
 import { type EnvironmentContext, environmentHost } from "../../../verify/findings/context.ts";
-import { arithmetic, memberFaults, membersOf } from "../../../verify/findings/host.ts";
+import { describeQuorumCounts, memberFaults, membersOf } from "../../../verify/findings/host.ts";
 import { labelled } from "../../terminal/table.ts";
 import type { Finder } from "../finder.ts";
 import { type Explanation, explanation, faultRows } from "../format.ts";
@@ -26,7 +26,7 @@ async function explainMember(context: EnvironmentContext, name: string): Promise
     etcdVersion(session),
     etcdHealthy(session),
     etcdMembers(session),
-    ifSeen(storeKeys(session)),
+    ignoreProbeError(storeKeys(session)),
     hostCertificates(session),
     Promise.all(members.map(({ client }) => etcdVersion(session, client))),
   ]);
@@ -45,7 +45,7 @@ async function explainMember(context: EnvironmentContext, name: string): Promise
         known?.map((each) => `${each.name} (${each.clientURLs.join(", ")})`).join(", ") ??
           "unknown: the member does not answer",
       ],
-      ["quorum", `${healthy ? "yes" : "no"}: ${arithmetic(members.length, answering)}`],
+      ["quorum", `${healthy ? "yes" : "no"}: ${describeQuorumCounts(members.length, answering)}`],
       ["keys", keys ? `${keys.length} below /docker` : "could not be read"],
       ["certificates", validity ?? "none: without TLS"],
       ...faultRows(faults),

@@ -1,18 +1,18 @@
 import { nodeId } from "../../../../components/lib/util/nodeId.ts";
-import { farNamespaces, stateInWords } from "../../../hosts/interfaces.ts";
+import { formatInterfaceState, vethPeerNamespaces } from "../../../hosts/interfaces.ts";
 import { netnsExec } from "../../../hosts/netnsExec.ts";
 import { observe } from "../../../hosts/observe.ts";
-import { ifSeen } from "../../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../../hosts/probeError.ts";
 import { routesOf } from "../../../hosts/routes.ts";
 import type { EnvironmentContext, EnvironmentHost } from "../../../verify/findings/context.ts";
-import { endsOf } from "../../../verify/findings/expected.ts";
+import { expectedVethEnds } from "../../../verify/findings/expected.ts";
 import { namespaceFaults } from "../../../verify/findings/namespace.ts";
 import { withTrafficFaults } from "../../../verify/findings/traffic.ts";
 import { labelled } from "../../terminal/table.ts";
-import { onHosts } from "../finder.ts";
+import { finderOnHosts } from "../finder.ts";
 import { type Explanation, explanation, faultRows } from "../format.ts";
 
-export const findNamespace = onHosts("namespace", async (context, host, names) => {
+export const findNamespace = finderOnHosts("namespace", async (context, host, names) => {
   const existing = await observe(host.session).namespaces();
   const name = names.find((each) => existing.includes(each));
   if (name === undefined) return undefined;
@@ -34,9 +34,9 @@ async function explainNamespace(
   // Every network namespace has a loopback interface, so no interfaces means that the namespace is
   // gone.
   const isGone = interfaces.length === 0;
-  const routes = isGone ? [] : await ifSeen(routesOf(session, inside));
-  const far = isGone ? new Map<string, string>() : await farNamespaces(session, inside);
-  const ends = endsOf(context.outputs.topology, namespace, host.on) ?? [];
+  const routes = isGone ? [] : await ignoreProbeError(routesOf(session, inside));
+  const far = isGone ? new Map<string, string>() : await vethPeerNamespaces(session, inside);
+  const ends = expectedVethEnds(context.outputs.topology, namespace, host.on) ?? [];
   const rows = interfaces.map((each) => {
     const where = far.get(each.name);
     const other =
@@ -44,7 +44,7 @@ async function explainNamespace(
       `interface number ${each.peer}`;
     const peerText =
       where === undefined ? "" : `, whose other end is ${other} in the namespace ${where}`;
-    return ["interface", `${stateInWords(each)}${peerText}`];
+    return ["interface", `${formatInterfaceState(each)}${peerText}`];
   });
   const faults = await withTrafficFaults(
     context,

@@ -6,11 +6,11 @@ import type { EnvironmentContext, EnvironmentHost } from "../../../verify/findin
 import { networkFaults } from "../../../verify/findings/network.ts";
 import { withTrafficFaults } from "../../../verify/findings/traffic.ts";
 import { labelled } from "../../terminal/table.ts";
-import { onHosts } from "../finder.ts";
+import { finderOnHosts } from "../finder.ts";
 import { type Explanation, explanation, faultRows } from "../format.ts";
 
 /** Finds a Docker network by the network's name, or by the name of its Linux bridge interface. */
-export const findNetwork = onHosts("network", async (context, host, names) => {
+export const findNetwork = finderOnHosts("network", async (context, host, names) => {
   const networks = await observe(host.session).networks();
   const found =
     names.map((each) => networks.get(each)).find(Boolean) ??

@@ -2,18 +2,22 @@ import { hostId, hostOf } from "../../../../components/lib/util/nodeId.ts";
 import { fromHost } from "../../../../stacks/checks/fields.ts";
 import type { TopologyNode } from "../../../../stacks/topology/topology.ts";
 import { problem } from "../../../hosts/finding.ts";
-import { publishing } from "../../../hosts/firewall/needed.ts";
+import { dnatRulesOfPort } from "../../../hosts/firewall/needed.ts";
 import { listeners } from "../../../hosts/listeners.ts";
 import { observe } from "../../../hosts/observe.ts";
-import { ifSeen } from "../../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../../hosts/probeError.ts";
 import { probeTcpFrom } from "../../../verify/checks/kinds/tcp.ts";
 import {
   type EnvironmentContext,
   type EnvironmentHost,
-  upAgain,
+  upWithRefreshCommand,
 } from "../../../verify/findings/context.ts";
 import { hostFaults } from "../../../verify/findings/host.ts";
-import { behind, meantAt, portFaults } from "../../../verify/findings/port.ts";
+import {
+  containersPublishingPort,
+  expectedPortPublishers,
+  portFaults,
+} from "../../../verify/findings/port.ts";
 import { withTrafficFaults } from "../../../verify/findings/traffic.ts";
 import { labelled } from "../../terminal/table.ts";
 import type { Finder } from "../finder.ts";
@@ -48,14 +52,14 @@ async function explainPort(
   if (unseen.length > 0)
     return explanation(unseen, `port ${port} of ${host.name}`, labelled(faultRows(unseen)));
   const [containers, programs, firewall] = await Promise.all([
-    behind(host, port),
-    ifSeen(listeners(host.session, port)),
+    containersPublishingPort(host, port),
+    ignoreProbeError(listeners(host.session, port)),
     observe(host.session).firewall(),
   ]);
   const [first] = containers;
-  const meant = meantAt(context, host, port);
+  const meant = expectedPortPublishers(context, host, port);
   const shared = hostNetworkListeners(context, host, port);
-  const dnat = firewall ? publishing(firewall, String(port)) : [];
+  const dnat = firewall ? dnatRulesOfPort(firewall, String(port)) : [];
   const at =
     first?.address === undefined || first.address === "0.0.0.0" ? "127.0.0.1" : first.address;
   const rows = containers.map(({ address, container, inside }) => [
@@ -75,7 +79,7 @@ async function explainPort(
   const noListener = `no process listens on port ${port}, which the lab publishes for ${meant[0]?.container}`;
   const missing =
     meant.length > 0 && programs?.length === 0
-      ? [problem("port-listener", noListener, upAgain(context))]
+      ? [problem("port-listener", noListener, upWithRefreshCommand(context))]
       : [];
   const faults = await withTrafficFaults(context, id, [
     ...missing,

@@ -1,4 +1,4 @@
-import { type Finding, onHost, problem } from "../../../hosts/finding.ts";
+import { type Finding, problem, withHostInFixes } from "../../../hosts/finding.ts";
 import { hasDockerZone } from "../../../hosts/firewall/managers.ts";
 import type { EngineRulePurpose } from "../../../hosts/firewall/needed.ts";
 import { engineRestart, ruleFaults } from "../../drivers/bridge.ts";
@@ -15,7 +15,7 @@ import type { Loss } from "../loss.ts";
  * Reports Docker's missing firewall rules or firewalld zone, if they would have accepted the packet
  * before `obstacle` dropped it.
  */
-export async function missingBefore(
+export async function missingEngineRuleFaults(
   graph: NamespaceGraph,
   request: Path,
   obstacle: BlockingRule,
@@ -34,7 +34,7 @@ export async function missingBefore(
  * Reports Docker's missing MASQUERADE rule, if a request left its bridge network and no reply came
  * back.
  */
-export function missingNat(
+export function missingNatFaults(
   graph: NamespaceGraph,
   { hops }: Path,
   loss: Loss | undefined,
@@ -54,7 +54,7 @@ async function missingOn(
     const network = hop.device.kind === "bridge" ? await graph.networkOf(hop) : undefined;
     const { host } = hop.netns;
     return network?.driver === "bridge"
-      ? onHost(host.on, await ruleFaults(host, network, [service]))
+      ? withHostInFixes(host.on, await ruleFaults(host, network, [service]))
       : [];
   });
   return (await Promise.all(found)).flat();
@@ -72,5 +72,7 @@ async function missingZone(graph: NamespaceGraph, bridge: Hop): Promise<Finding[
     `firewalld of ${host.name} forwards nothing from the network ${network.name}: ` +
     "the engine started before firewalld, " +
     "and has not put its bridges into the zone docker";
-  return onHost(host.on, [problem("engine-zone", what, await engineRestart(host, network))]);
+  return withHostInFixes(host.on, [
+    problem("engine-zone", what, await engineRestart(host, network)),
+  ]);
 }

@@ -1,5 +1,5 @@
-import { type Container, hasJoined, networkOwner } from "../../../hosts/containers.ts";
-import { type Finding, onHost, problem } from "../../../hosts/finding.ts";
+import { type Container, networkOwner, sharesContainerNetwork } from "../../../hosts/containers.ts";
+import { type Finding, problem, withHostInFixes } from "../../../hosts/finding.ts";
 import type { ObservedHost } from "../../../hosts/session.ts";
 import { type Shell, sh } from "../../../hosts/shell.ts";
 
@@ -7,15 +7,15 @@ import { type Shell, sh } from "../../../hosts/shell.ts";
  * Reports a `--network container:OWNER` container whose owner was stopped, restarted or removed.
  * The container stays in the owner's old network namespace, which has lost its interfaces.
  */
-export async function leftBehind(
+export async function staleNamespaceFaults(
   { on, session }: ObservedHost,
   container: Container,
 ): Promise<Finding[]> {
-  if (!hasJoined(container)) return [];
+  if (!sharesContainerNetwork(container)) return [];
   const { name, running, details } = container;
   const owner = networkOwner(container, [...(await session.containers()).values()]);
   const fault = (whose: string, fix: Shell) =>
-    onHost(on, [problem("network-stale", `${name} has the network of ${whose}`, fix)]);
+    withHostInFixes(on, [problem("network-stale", `${name} has the network of ${whose}`, fix)]);
   if (!owner) return fault("a container that was removed", sh`create ${name} again`);
   const restart = sh`docker restart ${name}`;
   if (!owner.running)
@@ -29,8 +29,11 @@ export async function leftBehind(
 }
 
 /** Reports the containers that joined `owner`'s network namespace and are stuck in an old one. */
-export async function leftBehindBy(host: ObservedHost, owner: Container): Promise<Finding[]> {
+export async function staleNamespaceFaultsOfJoiners(
+  host: ObservedHost,
+  owner: Container,
+): Promise<Finding[]> {
   const all = [...(await host.session.containers()).values()];
   const joined = all.filter((each) => networkOwner(each, all) === owner);
-  return (await Promise.all(joined.map((each) => leftBehind(host, each)))).flat();
+  return (await Promise.all(joined.map((each) => staleNamespaceFaults(host, each)))).flat();
 }

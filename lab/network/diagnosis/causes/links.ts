@@ -1,16 +1,16 @@
 import { type Finding, problem } from "../../../hosts/finding.ts";
-import { reachIn } from "../../../hosts/firewall/reach.ts";
+import { reachableRulesIn } from "../../../hosts/firewall/reach.ts";
 import { firewallIn } from "../../../hosts/firewall/read.ts";
 import { commandIn, readIn, sysctlIn } from "../../../hosts/netns.ts";
 import { VXLAN_BYTES } from "../../../hosts/overlayFacts.ts";
-import { ifSeen } from "../../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../../hosts/probeError.ts";
 import { type Shell, sh } from "../../../hosts/shell.ts";
 import { bridgePortsIn, fdbIn, neighboursIn } from "../../../hosts/tables.ts";
 import { interfaceDown } from "../../faults/interfaceDown.ts";
 import { firewallTraversalsOf, packetsAt } from "../../trace/firewall.ts";
 import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
-import { type Hop, nameOf, type Path } from "../../trace/path.ts";
-import { endingIsolation } from "../exposingFixes.ts";
+import { type Hop, interfacePhrase, type Path } from "../../trace/path.ts";
+import { endPortIsolationAdvice } from "../exposingFixes.ts";
 
 // Finds link-level causes of packet loss: interfaces that are down, MTU mismatches, wrong ARP or
 // FDB entries, and interface settings that drop frames.
@@ -22,7 +22,12 @@ export const downLinks = (hops: readonly Hop[]): Finding[] =>
   hops
     .filter(({ device }) => device.state === "down")
     .map((hop) =>
-      interfaceDown({ role: "hop", name: hop.device.name, netns: hop.netns, label: nameOf(hop) }),
+      interfaceDown({
+        role: "hop",
+        name: hop.device.name,
+        netns: hop.netns,
+        label: interfacePhrase(hop),
+      }),
     );
 
 const mtuOf = (hop: Hop): number =>
@@ -44,7 +49,7 @@ function linksOf(hops: readonly Hop[]): Hop[][] {
  * Returns the packet size for a full-size probe, normally the sender's MTU. If the path is a single
  * link, no router can report a smaller MTU, so returns the largest MTU on that link.
  */
-export function fullSize({ hops }: Path): number {
+export function fullSizeProbeBytes({ hops }: Path): number {
   const counted =
     linksOf(hops).length === 1 ? hops.filter(({ isTunnelled }) => !isTunnelled) : hops.slice(0, 1);
   return Math.max(...counted.map(mtuOf));
@@ -57,7 +62,7 @@ export function fullSize({ hops }: Path): number {
 export function bottleneckOf(path: Path): number | undefined {
   const plain = path.hops.filter(({ isTunnelled }) => !isTunnelled);
   const routed = linksOf(plain).slice(1).flat();
-  const ends = [fullSize(path)];
+  const ends = [fullSizeProbeBytes(path)];
   if (path.ending === "delivered") ends.push(...plain.slice(-1).map(mtuOf));
   const smallest = Math.min(...routed.map(mtuOf));
   return smallest < Math.min(...ends) ? smallest : undefined;
@@ -76,12 +81,13 @@ export async function bottleneckFaults(graph: NamespaceGraph, path: Path): Promi
     const reached = firewall.chains
       .filter(({ hook = "" }) => passage.hooks.includes(hook))
       .flatMap((base) => [
-        ...reachIn(firewall, base, { ...packetsAt(base, passage), protocol: ["tcp"] }).rules,
+        ...reachableRulesIn(firewall, base, { ...packetsAt(base, passage), protocol: ["tcp"] })
+          .rules,
       ]);
     if (reached.some(({ target, text }) => target === "TCPMSS" || text.includes("maxseg size set")))
       return [];
   }
-  const found = await narrowLinks(graph, path.hops, sender, fullSize(path));
+  const found = await smallMtuFaults(graph, path.hops, sender, fullSizeProbeBytes(path));
   return found.map((each) => ({
     ...each,
     what: `${each.what}; downloads hang unless the next router reports the limit with ICMP`,
@@ -92,7 +98,7 @@ export async function bottleneckFaults(graph: NamespaceGraph, path: Path): Promi
  * Reports the interface with the smallest MTU, if packets of `size` bytes do not fit. On a tie, a
  * port is reported instead of its bridge, because a bridge inherits the MTU of its ports.
  */
-export async function narrowLinks(
+export async function smallMtuFaults(
   graph: NamespaceGraph,
   hops: readonly Hop[],
   sender: Hop,
@@ -103,7 +109,7 @@ export async function narrowLinks(
   if (!hop) return [];
   const needed = size + (hop.isTunnelled ? VXLAN_BYTES : 0);
   const what =
-    `${nameOf(hop)} has the MTU ${hop.device.link.mtu}, ` +
+    `${interfacePhrase(hop)} has the MTU ${hop.device.link.mtu}, ` +
     `too small for packets of ${needed} bytes`;
   const peer = await graph.peerOf(hop);
   if (hop.device.kind === "bridge" || (peer?.device.link.mtu ?? 0) >= needed)
@@ -119,7 +125,7 @@ export async function narrowLinks(
  * Reports ARP and bridge FDB entries that send frames somewhere other than the interface that owns
  * the address.
  */
-export async function wrongEntries(hops: readonly Hop[]): Promise<Finding[]> {
+export async function wrongArpOrFdbFaults(hops: readonly Hop[]): Promise<Finding[]> {
   const found = linksOf(hops).map(async (link): Promise<Finding[]> => {
     const first = link[0];
     const owner = link.at(-1);
@@ -143,7 +149,7 @@ async function wrongPort(
   wanted: string,
 ): Promise<Finding[]> {
   if (direction !== "out" || device.master === undefined || isTunnelled) return [];
-  const entry = (await ifSeen(fdbIn(netns)))?.find(
+  const entry = (await ignoreProbeError(fdbIn(netns)))?.find(
     ({ mac, master }) => mac === wanted && master === device.master,
   );
   if (entry?.ifname === undefined || entry.ifname === device.name) return [];
@@ -169,11 +175,13 @@ export async function blockingSettings(hop: Hop): Promise<Finding[]> {
   const port =
     device.master === undefined
       ? undefined
-      : (await ifSeen(bridgePortsIn(netns)))?.find(({ ifname }) => ifname === device.name);
+      : (await ignoreProbeError(bridgePortsIn(netns)))?.find(
+          ({ ifname }) => ifname === device.name,
+        );
   const queues = (await readIn(netns, "tc", "-s", "qdisc", "show", "dev", device.name)) ?? "";
   const [, queue] = /^qdisc (\S+) (?!0:).*\n.*\(dropped [1-9]/m.exec(queues) ?? [];
   const fault = (id: string, what: string, fix: Shell) => [
-    problem(id, `${nameOf(hop)} ${what}`, commandIn(netns, fix)),
+    problem(id, `${interfacePhrase(hop)} ${what}`, commandIn(netns, fix)),
   ];
   if (port?.state !== undefined && port.state !== "forwarding")
     return fault(
@@ -183,7 +191,11 @@ export async function blockingSettings(hop: Hop): Promise<Finding[]> {
     );
   if (port?.isolated)
     return [
-      problem("bridge-port", `${nameOf(hop)} is an isolated bridge port`, endingIsolation(hop)),
+      problem(
+        "bridge-port",
+        `${interfacePhrase(hop)} is an isolated bridge port`,
+        endPortIsolationAdvice(hop),
+      ),
     ];
   if (queue === undefined) return [];
   return fault(

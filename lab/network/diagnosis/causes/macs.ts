@@ -1,5 +1,5 @@
 import type { Container } from "../../../hosts/containers.ts";
-import { type Finding, onHost, problem } from "../../../hosts/finding.ts";
+import { type Finding, problem, withHostInFixes } from "../../../hosts/finding.ts";
 import { sh } from "../../../hosts/shell.ts";
 import type { NamespaceGraph, Nic } from "../../trace/namespaceGraph.ts";
 import type { Hop } from "../../trace/path.ts";
@@ -29,7 +29,7 @@ export async function sharedMacs(
       `address ${end.device.link.mac}, and each gets frames for the other`;
     const fix =
       container && sh`create ${container.name} again with --mac-address ${unusedMac(container)}`;
-    return onHost(end.netns.host.on, [problem("mac-twice", what, fix)]);
+    return withHostInFixes(end.netns.host.on, [problem("mac-twice", what, fix)]);
   }
   return [];
 }

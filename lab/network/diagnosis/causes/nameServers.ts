@@ -1,10 +1,10 @@
 import { isIPv4 } from "node:net";
-import { type Container, hasJoined } from "../../../hosts/containers.ts";
+import { type Container, sharesContainerNetwork } from "../../../hosts/containers.ts";
 import { engineSettingsOf, settingOf } from "../../../hosts/engineSettings.ts";
 import { LabError } from "../../../hosts/errors.ts";
-import { type Finding, onHost, problem } from "../../../hosts/finding.ts";
+import { type Finding, problem, withHostInFixes } from "../../../hosts/finding.ts";
 import type { Netns } from "../../../hosts/netns.ts";
-import { ifSeen } from "../../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../../hosts/probeError.ts";
 import {
   EMBEDDED_DNS,
   type Resolver,
@@ -13,13 +13,13 @@ import {
 } from "../../../hosts/resolver.ts";
 import { sh } from "../../../hosts/shell.ts";
 import { decode } from "../../capture/decode.ts";
-import { listen } from "../../capture/tcpdump.ts";
+import { startTcpdump } from "../../capture/tcpdump.ts";
 import type { PathEndpoint } from "../../trace/ends.ts";
 import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 import { isLoopback } from "../../trace/path.ts";
-import { patienceOf } from "../experiment.ts";
+import { probeTimeoutSecOf } from "../experiment.ts";
 import { dnsProbe } from "../probes.ts";
-import { searchFor } from "../search.ts";
+import { resolveWithSearchDomains } from "../search.ts";
 
 /** The address of systemd-resolved's stub server, and the file that lists its upstream servers. */
 const RESOLVED = { stub: "127.0.0.53", file: "/run/systemd/resolve/resolv.conf" };
@@ -37,7 +37,7 @@ export async function staleNameServer(
 ): Promise<Finding[]> {
   const { container, netns } = from;
   if (!container || !(await inheritsServers(netns, container, own))) return [];
-  const current = await ifSeen(resolverAfterRestart(netns, own));
+  const current = await ignoreProbeError(resolverAfterRestart(netns, own));
   const [server] = current?.servers ?? [];
   if (!current || server === undefined || !isIPv4(server)) return [];
   const old =
@@ -45,10 +45,10 @@ export async function staleNameServer(
   if (old.length === 0 || old.includes(server)) return [];
 
   const asker = isLoopback(server) ? (await graph.hostNamespaces(netns.host)).root : netns;
-  const { addresses = [] } = await searchFor(
+  const { addresses = [] } = await resolveWithSearchDomains(
     name,
     { ...current, servers: [server] },
-    (_, candidate) => dnsProbe(server, candidate).send(asker, patienceOf(graph)),
+    (_, candidate) => dnsProbe(server, candidate).send(asker, probeTimeoutSecOf(graph)),
   );
   if (addresses.length === 0) return [];
   const what =
@@ -57,7 +57,7 @@ export async function staleNameServer(
   const caution =
     `the restart interrupts ${from.name}, ` +
     "and Docker reads the host's name servers again only at the next start";
-  return onHost(netns.host.on, [
+  return withHostInFixes(netns.host.on, [
     problem("name-stale", what, { fix: sh`docker restart ${container.name}`, caution }),
   ]);
 }
@@ -68,7 +68,11 @@ async function inheritsServers(
   container: Container,
   { settings }: Resolver,
 ): Promise<boolean> {
-  if (container.details.dns.length > 0 || hasJoined(container) || settings.copy === undefined)
+  if (
+    container.details.dns.length > 0 ||
+    sharesContainerNetwork(container) ||
+    settings.copy === undefined
+  )
     return false;
   const engine = await engineSettingsOf(host.session);
   return engine !== undefined && settingOf(engine, "dns") === undefined;
@@ -119,7 +123,7 @@ async function watchForwarding(
     .filter((device) => device.name !== "lo" && device.state === "up")
     .map((device) => {
       const tap = { name: device.name, on: host.on, enter, interface: device, isBrief: true };
-      return listen(
+      return startTcpdump(
         tap,
         graph.inventory.sshTo(host.on),
         "ip and udp dst port 53",
@@ -128,7 +132,7 @@ async function watchForwarding(
     });
   try {
     await Promise.all(listeners.map(({ listening, ended }) => Promise.race([listening, ended])));
-    await dnsProbe(EMBEDDED_DNS, name).send(netns, patienceOf(graph));
+    await dnsProbe(EMBEDDED_DNS, name).send(netns, probeTimeoutSecOf(graph));
   } catch (error) {
     // If tcpdump cannot run, return no upstream servers. The caller then reports no finding.
     if (!(error instanceof LabError)) throw error;

@@ -1,20 +1,29 @@
 import { distance } from "fastest-levenshtein";
 import { COMPOSE_PROJECT, COMPOSE_SERVICE } from "../../../../components/lib/util/dockerNames.ts";
-import { type Container, hasJoined, nameInTopology } from "../../../hosts/containers.ts";
+import {
+  type Container,
+  nameInTopology,
+  sharesContainerNetwork,
+} from "../../../hosts/containers.ts";
 import { changeMount, type EtcFile } from "../../../hosts/etc/read.ts";
-import { deliberate, type Finding, onHost, problem } from "../../../hosts/finding.ts";
+import {
+  type Finding,
+  markAsDeliberate,
+  problem,
+  withHostInFixes,
+} from "../../../hosts/finding.ts";
 import { isVpn } from "../../../hosts/interfaces.ts";
 import { EMBEDDED_DNS, type Resolver } from "../../../hosts/resolver.ts";
 import { operands, sh } from "../../../hosts/shell.ts";
 import { stoppedFault } from "../../faults/containerState.ts";
 import { nearestAddress, type PathEndpoint, sharedNetworks } from "../../trace/ends.ts";
 import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
-import { usingDockersNameServer } from "../exposingFixes.ts";
-import { leftBehind } from "./joined.ts";
-import { joining, keptApart } from "./networks.ts";
+import { useDockerDnsAdvice } from "../exposingFixes.ts";
+import { staleNamespaceFaults } from "./joined.ts";
+import { networkIsolationFaults, sharedNetworkAdvice } from "./networks.ts";
 import { targetFor } from "./targets.ts";
 
-export const HOST_NAME = "host.docker.internal";
+export const DOCKER_HOST_ALIAS = "host.docker.internal";
 
 /**
  * Returns every name that a user might use for a container, including names that DNS does not
@@ -32,7 +41,7 @@ const namesFor = (container: Container): string[] => [
  * Returns the container that `name` most likely refers to. Several Compose projects may each have a
  * `db`, so the sender's project wins, then an exact container name, then a running container.
  */
-export async function containerMeant(
+export async function likeliestContainerNamed(
   { netns, container }: PathEndpoint,
   name: string,
 ): Promise<Container | undefined> {
@@ -54,7 +63,10 @@ export const hasEmbeddedDns = ({ netns }: PathEndpoint): boolean =>
     (network) => !["bridge", "none"].includes(network),
   );
 
-export function wrongServer(from: PathEndpoint, { servers, settings }: Resolver): Finding[] {
+export function wrongNameServerFaults(
+  from: PathEndpoint,
+  { servers, settings }: Resolver,
+): Finding[] {
   if (!from.container || !hasEmbeddedDns(from) || servers[0] === EMBEDDED_DNS) return [];
   const what =
     `/etc/resolv.conf in ${from.name} names ${servers.join(", ") || "no server"}, ` +
@@ -64,14 +76,14 @@ export function wrongServer(from: PathEndpoint, { servers, settings }: Resolver)
   // container, so the fix does not overwrite /etc/resolv.conf.
   if (servers[0]?.startsWith("127.") || from.netns.interfaces.some(isVpn)) {
     const fix = sh`use an address, or let that server forward container names to ${EMBEDDED_DNS}`;
-    return [deliberate(problem("name-server", what, usingDockersNameServer(fix, from.name)))];
+    return [markAsDeliberate(problem("name-server", what, useDockerDnsAdvice(fix, from.name)))];
   }
   const fix =
     settings.copy === undefined
       ? changeMount(settings, from.container, sh`remove it, or use a file that has ${line}`)
       : sh`echo ${line} >${settings.copy}`;
-  return onHost(from.netns.host.on, [
-    deliberate(problem("name-server", what, usingDockersNameServer(fix, from.name))),
+  return withHostInFixes(from.netns.host.on, [
+    markAsDeliberate(problem("name-server", what, useDockerDnsAdvice(fix, from.name))),
   ]);
 }
 
@@ -82,26 +94,26 @@ export async function hostNameMissing(
   hosts: EtcFile | undefined,
 ): Promise<Finding[]> {
   const gateway = await nearestAddress(graph, netns, (await graph.hostNamespaces(netns.host)).root);
-  const what = `${name} does not know ${HOST_NAME}: on Linux, Docker adds that name only on request`;
+  const what = `${name} does not know ${DOCKER_HOST_ALIAS}: on Linux, Docker adds that name only on request`;
   if (gateway === undefined) return [problem("name-host", what)];
   if (!hosts)
     return [
       problem(
         "name-host",
         what,
-        sh`create ${container.name} again with --add-host ${HOST_NAME}:host-gateway`,
+        sh`create ${container.name} again with --add-host ${DOCKER_HOST_ALIAS}:host-gateway`,
       ),
     ];
-  const line = sh`${gateway} ${HOST_NAME}`;
+  const line = sh`${gateway} ${DOCKER_HOST_ALIAS}`;
   if (hosts.copy === undefined) {
-    return onHost(netns.host.on, [
+    return withHostInFixes(netns.host.on, [
       problem("name-host", what, changeMount(hosts, container, sh`use a file that has ${line}`)),
     ]);
   }
   const caution =
     `the entry lasts until ${name} restarts; ` +
-    `to keep it, add --add-host ${HOST_NAME}:host-gateway`;
-  return onHost(netns.host.on, [
+    `to keep it, add --add-host ${DOCKER_HOST_ALIAS}:host-gateway`;
+  return withHostInFixes(netns.host.on, [
     problem("name-host", what, { fix: sh`echo ${line} >>${hosts.copy}`, caution }),
   ]);
 }
@@ -110,24 +122,24 @@ export async function hostNameMissing(
  * Explains why Docker's DNS does not resolve `name` to the container `meant` for this sender.
  * Returns no findings if the name should resolve.
  */
-export async function unknownContainer(
+export async function unresolvedContainerFaults(
   graph: NamespaceGraph,
   from: PathEndpoint,
   name: string,
   meant: Container,
 ): Promise<Finding[]> {
   const { host } = from.netns;
-  if (!meant.running) return onHost(host.on, [stoppedFault(meant)]);
-  const stale = await leftBehind(host, meant);
+  if (!meant.running) return withHostInFixes(host.on, [stoppedFault(meant)]);
+  const stale = await staleNamespaceFaults(host, meant);
   if (stale.length > 0) return stale;
   const to = await graph.ofContainer(host, meant);
   const [owner] = to.containers;
-  if (hasJoined(meant) && owner && to.kind === "container") {
+  if (sharesContainerNetwork(meant) && owner && to.kind === "container") {
     const what = `${meant.name} uses the network of ${owner.name}, so it has no DNS name of its own`;
     const target = to === from.netns ? "127.0.0.1" : await targetFor(graph, from.netns, to);
     const advice = target
       ? sh`connect to ${target}`
-      : await joining(graph, from.netns, to, { target: name });
+      : await sharedNetworkAdvice(graph, from.netns, to, { target: name });
     return [problem("name-unknown", what, advice)];
   }
   if (from.netns.kind === "host" || to.kind === "host") {
@@ -138,12 +150,16 @@ export async function unknownContainer(
     return [problem("name-unknown", what, address && sh`connect to ${address}`)];
   }
   const shared = await sharedNetworks(graph, from.netns, to);
-  if (shared.length === 0) return keptApart(graph, from.netns, to, { target: name });
+  if (shared.length === 0) return networkIsolationFaults(graph, from.netns, to, { target: name });
   const network = shared.find((each) => each !== "bridge");
   if (network === undefined) {
     const what = `${from.name} and ${meant.name} share only the default bridge, which has no names`;
     return [
-      problem("name-default-bridge", what, await joining(graph, from.netns, to, { target: name })),
+      problem(
+        "name-default-bridge",
+        what,
+        await sharedNetworkAdvice(graph, from.netns, to, { target: name }),
+      ),
     ];
   }
   const aliases = (meant.details.aliases[network] ?? []).filter(
@@ -153,7 +169,7 @@ export async function unknownContainer(
   const what = `on the network ${network}, ${meant.name} does not have the name ${name}`;
   const options = [...aliases, name].map((each) => sh`--alias ${each}`);
   const both = operands(network, meant.name);
-  return onHost(host.on, [
+  return withHostInFixes(host.on, [
     problem(
       "container-name",
       what,

@@ -1,14 +1,24 @@
 import { COMPOSE_SERVICE } from "../../../../components/lib/util/dockerNames.ts";
 import { nameInTopology, serviceName } from "../../../hosts/containers.ts";
-import { type Advice, deliberate, type Finding, onHost, problem } from "../../../hosts/finding.ts";
-import { isOnParent } from "../../../hosts/interfaces.ts";
+import {
+  type Advice,
+  type Finding,
+  markAsDeliberate,
+  problem,
+  withHostInFixes,
+} from "../../../hosts/finding.ts";
+import { usesParentInterface } from "../../../hosts/interfaces.ts";
 import type { Netns } from "../../../hosts/netns.ts";
 import { keepsContainersApart, type Network } from "../../../hosts/networks.ts";
 import { chainedWithAnd, operands, runOn, type Shell, sh } from "../../../hosts/shell.ts";
 import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
-import { givingWayOut, joiningEachOther, joiningNetwork } from "../exposingFixes.ts";
+import {
+  joinNetworkAdvice,
+  newSharedNetworkAdvice,
+  outsideAccessAdvice,
+} from "../exposingFixes.ts";
 import { proxyOf } from "../proxy.ts";
-import { nameOn, networksBetween, targetFor } from "./targets.ts";
+import { dnsNameOnNetwork, networksBetween, targetFor } from "./targets.ts";
 
 // Finds causes in the configuration of Docker networks. In these cases nothing is broken: the
 // kernel blocks the packets because the networks' settings require that.
@@ -59,7 +69,7 @@ export interface ClientRequest {
  * Returns the fix that puts two containers on a common user-defined network. If the client must use
  * a different name afterwards, `connectTo` holds that name.
  */
-export async function joining(
+export async function sharedNetworkAdvice(
   graph: NamespaceGraph,
   from: Netns,
   to: Netns,
@@ -72,7 +82,10 @@ export async function joining(
   const aliases = container.details.aliases[network] ?? (await aliasOn(network, to)).slice(1);
   const names = closed.length > 0 ? [] : [nameInTopology(container), ...aliases];
   if ([container.addresses[network], ...names].includes(asked.target)) return advice;
-  return { ...advice, connectTo: withPort(nameOn(network, from, container, closed), asked) };
+  return {
+    ...advice,
+    connectTo: withPort(dnsNameOnNetwork(network, from, container, closed), asked),
+  };
 }
 
 const withPort = (target: string, { port }: ClientRequest): string =>
@@ -110,15 +123,15 @@ async function networkToShare(
   if (targetNetwork)
     return {
       network: targetNetwork.name,
-      advice: joiningNetwork(on(from, await connect(targetNetwork.name, from, own))),
+      advice: joinNetworkAdvice(on(from, await connect(targetNetwork.name, from, own))),
     };
   if (senderNetwork)
     return {
       network: senderNetwork.name,
-      advice: joiningNetwork(on(to, await connect(senderNetwork.name, to, theirs))),
+      advice: joinNetworkAdvice(on(to, await connect(senderNetwork.name, to, theirs))),
     };
   if (from.host !== to.host) {
-    return { advice: joiningNetwork(sh`connect both to an overlay network, or publish a port`) };
+    return { advice: joinNetworkAdvice(sh`connect both to an overlay network, or publish a port`) };
   }
   const name = `${from.name}-${to.name}`;
   const options = [own, theirs].some(isSealed) ? ["--internal"] : [];
@@ -127,7 +140,7 @@ async function networkToShare(
     ...(await connect(name, from, own)),
     ...(await connect(name, to, theirs)),
   ];
-  return { network: name, advice: joiningEachOther(on(from, commands), from, to) };
+  return { network: name, advice: newSharedNetworkAdvice(on(from, commands), from, to) };
 }
 
 const names = (networks: readonly Network[]): string =>
@@ -137,7 +150,7 @@ const names = (networks: readonly Network[]): string =>
  * Reports the Docker network settings that isolate a sender from its target. Returns no findings if
  * Docker allows the connection.
  */
-export async function keptApart(
+export async function networkIsolationFaults(
   graph: NamespaceGraph,
   from: Netns,
   to: Netns | undefined,
@@ -149,7 +162,7 @@ export async function keptApart(
   const inner = from.kind === "container" ? from : to;
   if (inner?.kind !== "container") return [];
   const isWithHost = from.host === to?.host && [from.kind, to.kind].includes("host");
-  return onHost(inner.host.on, await keptInside(graph, inner, isWithHost, inner === from));
+  return withHostInFixes(inner.host.on, await keptInside(graph, inner, isWithHost, inner === from));
 }
 
 async function containersApart(
@@ -160,10 +173,10 @@ async function containersApart(
 ): Promise<Finding[]> {
   const { open, closed } = await networksBetween(graph, from, to);
   if (open.length > 0) return asked ? addressElsewhere(graph, from, to, asked) : [];
-  const advice = await joining(graph, from, to, asked);
+  const advice = await sharedNetworkAdvice(graph, from, to, asked);
   if (closed.length > 0) {
     const what = `the network ${names(closed)} has enable_icc=false, which keeps its containers apart`;
-    return [deliberate(problem("network-icc", what, advice))];
+    return [markAsDeliberate(problem("network-icc", what, advice))];
   }
   const own = await networksOf(graph, from);
   const theirs = await networksOf(graph, to);
@@ -172,7 +185,7 @@ async function containersApart(
   if (!isSealed(own) && !isSealed(theirs)) return [found];
   const sealed = isSealed(own) ? from : to;
   return [
-    deliberate({
+    markAsDeliberate({
       ...found,
       caution: `${sealed.name} is cut off from the outside; ${advice.caution}`,
     }),
@@ -218,26 +231,34 @@ async function keptInside(
   const connect = sh`docker network connect bridge ${ownerOf(inner)}`;
   if (!first)
     return [
-      problem("network-none", `${inner.name} is on no network`, givingWayOut(connect, inner)),
+      problem(
+        "network-none",
+        `${inner.name} is on no network`,
+        outsideAccessAdvice(connect, inner),
+      ),
     ];
   if (first.driver === "null") {
     const fix = sh`docker network disconnect none ${ownerOf(inner)} && ${connect}`;
     return [
-      deliberate(
-        problem("network-none", `${inner.name} is on the network none`, givingWayOut(fix, inner)),
+      markAsDeliberate(
+        problem(
+          "network-none",
+          `${inner.name} is on the network none`,
+          outsideAccessAdvice(fix, inner),
+        ),
       ),
     ];
   }
-  if (isWithHost && networks.every(({ driver }) => isOnParent(driver))) {
+  if (isWithHost && networks.every(({ driver }) => usesParentInterface(driver))) {
     const what =
       `a host and its ${first.driver} containers cannot reach ` +
       `each other through the parent ${first.options.parent}`;
-    return [problem("network-parent", what, joiningNetwork(connect))];
+    return [problem("network-parent", what, joinNetworkAdvice(connect))];
   }
   if (isWithHost || !isSealed(networks)) return [];
   const fix = (isSender && (await throughProxy(graph, inner, networks))) || connect;
   const what = `${inner.name} is only on the internal network ${names(networks)}`;
-  return [deliberate(problem("network-internal", what, givingWayOut(fix, inner)))];
+  return [markAsDeliberate(problem("network-internal", what, outsideAccessAdvice(fix, inner)))];
 }
 
 /**

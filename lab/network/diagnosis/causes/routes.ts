@@ -8,9 +8,9 @@ import { routesCovering } from "../../../hosts/tables.ts";
 import { interfaceDown } from "../../faults/interfaceDown.ts";
 import { nearestAddress } from "../../trace/ends.ts";
 import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
-import { endingOf, type Path } from "../../trace/path.ts";
+import { describePathEnding, type Path } from "../../trace/path.ts";
 import { ownAddressFor } from "../../trace/trace.ts";
-import { forwarding, sendingAs } from "../exposingFixes.ts";
+import { enableForwardingAdvice, sourceNatAdvice } from "../exposingFixes.ts";
 
 const DISCARDING = ["blackhole", "unreachable", "prohibit"];
 
@@ -22,7 +22,7 @@ function routeArguments({ type, dst, gateway, dev, table }: Route): Shell {
   return sh`${type === "unicast" ? [] : type} ${dst} ${options}`;
 }
 
-export const attachedTo = ({ interfaces }: Netns, address: string): Interface[] =>
+export const interfacesOnSubnetOf = ({ interfaces }: Netns, address: string): Interface[] =>
   interfaces.filter(({ addresses }) => addresses.some((own) => isInside(networkOf(own), address)));
 
 export async function forwardingOff({ ending, at, hops }: Path): Promise<Finding[]> {
@@ -41,7 +41,7 @@ export async function forwardingOff({ ending, at, hops }: Path): Promise<Finding
     problem(
       "ip-forward",
       `${at.name} does not forward packets: ${setting} is 0`,
-      forwarding(at, setting),
+      enableForwardingAdvice(at, setting),
     ),
   ];
 }
@@ -59,7 +59,7 @@ export async function wrongRoutes(graph: NamespaceGraph, path: Path): Promise<Fi
     const hidden = others.find(({ dev }) => dev !== device.name);
     if (network && hidden && path.ending === "no-neighbour")
       return [await overlap(netns, network.name, hidden)];
-    const attached = attachedTo(netns, destination);
+    const attached = interfacesOnSubnetOf(netns, destination);
     const [link] = attached;
     if (!link || (attached.includes(device) && route.gateway === undefined)) continue;
     const taken = others.find(
@@ -143,7 +143,7 @@ export async function otherNatSource({ translations, hops }: Path): Promise<Find
   const what =
     `${made.netns.name} sends its own packets from ${own}, but NAT gives ` +
     `this packet the source ${made.after.source}, which gets no reply`;
-  return [problem("nat-source", what, sendingAs(exit, made.before.source, own))];
+  return [problem("nat-source", what, sourceNatAdvice(exit, made.before.source, own))];
 }
 
 /**
@@ -157,7 +157,8 @@ export async function deadEnd(
 ): Promise<Finding[]> {
   const { ending, at, flow } = path;
   const what =
-    endingOf(path) ?? `${flow.destination} is also an address of ${at.name}, which gets the packet`;
+    describePathEnding(path) ??
+    `${flow.destination} is also an address of ${at.name}, which gets the packet`;
   const last = path.hops.at(-1);
   const network =
     ending === "no-neighbour" &&
@@ -185,7 +186,7 @@ export async function deadEnd(
     };
     return [problem(ids[ending], what)];
   }
-  const [link] = attachedTo(at, flow.destination);
+  const [link] = interfacesOnSubnetOf(at, flow.destination);
   if (link?.state === "down")
     return [interfaceDown({ role: "way out", name: link.name, netns: at })];
   // A route to the destination exists, so the kernel refused the lookup for another reason, such as
@@ -203,7 +204,7 @@ export async function deadEnd(
   const gateway = neighbour && !isBackward && (await nearestAddress(graph, at, neighbour));
   let next: Shell | undefined;
   if (link) next = sh`dev ${link.name}`;
-  else if (gateway && attachedTo(at, gateway).length > 0) next = sh`via ${gateway}`;
+  else if (gateway && interfacesOnSubnetOf(at, gateway).length > 0) next = sh`via ${gateway}`;
   return [
     problem(
       "route-missing",

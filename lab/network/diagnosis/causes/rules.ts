@@ -1,8 +1,12 @@
-import { deliberate, type Finding, problem } from "../../../hosts/finding.ts";
-import { admittingReplies, isAimed } from "../../../hosts/firewall/admit.ts";
-import { foreignRules, isEngines, rulesThat } from "../../../hosts/firewall/foreignRules.ts";
+import { type Finding, markAsDeliberate, problem } from "../../../hosts/finding.ts";
+import { allowRepliesCommand, targetsSingleAddress } from "../../../hosts/firewall/admit.ts";
+import {
+  foreignRules,
+  foreignRulesWithEffect,
+  isDockerRule,
+} from "../../../hosts/firewall/foreignRules.ts";
 import { hasDockerZone, managerOfRule, ownerOfDrop } from "../../../hosts/firewall/managers.ts";
-import { reachIn } from "../../../hosts/firewall/reach.ts";
+import { reachableRulesIn } from "../../../hosts/firewall/reach.ts";
 import { firewallIn } from "../../../hosts/firewall/read.ts";
 import type { Chain, Firewall, Rule } from "../../../hosts/firewall/rules.ts";
 import { commandIn, type Netns } from "../../../hosts/netns.ts";
@@ -12,13 +16,13 @@ import {
   type FirewallTraversal,
   firewallTraversalsOf,
   flowAt,
+  isDropOrReject,
   packetsAt,
-  stops,
 } from "../../trace/firewall.ts";
 import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 import { flowInWords, type Path } from "../../trace/path.ts";
 import type { TracedProbe } from "../experiment.ts";
-import { admittingFlow, trustingBridge } from "../exposingFixes.ts";
+import { admitFlowAdvice, dockerZoneAdvice } from "../exposingFixes.ts";
 import type { Loss } from "../loss.ts";
 
 /**
@@ -62,8 +66,8 @@ export function dropsIn(
     if (!before || !after) return [];
     const bases = after.chains.filter(({ hook = "" }) => passage.hooks.includes(hook));
     return bases.flatMap((base) => {
-      const { rules, isOpenEnded } = reachIn(after, base, packetsAt(base, passage));
-      const stopping = [...rules].filter(stops);
+      const { rules, isOpenEnded } = reachableRulesIn(after, base, packetsAt(base, passage));
+      const stopping = [...rules].filter(isDropOrReject);
       const drops = stopping.flatMap((rule) => {
         const earlier = before.rules.find(
           ({ text, removal }) => text === rule.text && String(removal) === String(rule.removal),
@@ -71,7 +75,7 @@ export function dropsIn(
         return ifCounted(
           earlier,
           rule,
-          dropBy(graph, { passage, firewall: after, base, rule }),
+          describeFirewallDrop(graph, { passage, firewall: after, base, rule }),
           rule.isExact,
         );
       });
@@ -80,7 +84,7 @@ export function dropsIn(
           backend === base.backend && table === base.table && name === base.name,
       );
       if (!isOpenEnded || base.policy !== "DROP") return drops;
-      const byPolicy = dropBy(graph, { passage, firewall: after, base });
+      const byPolicy = describeFirewallDrop(graph, { passage, firewall: after, base });
       return [...drops, ...ifCounted(earlier, base, byPolicy, true)];
     });
   });
@@ -103,7 +107,7 @@ function ifCounted(
   return packets > (before?.packets ?? 0) ? [{ drop, certainty: 2 }] : [];
 }
 
-export function dropBy({ inventory }: NamespaceGraph, obstacle: BlockingRule): Drop {
+export function describeFirewallDrop({ inventory }: NamespaceGraph, obstacle: BlockingRule): Drop {
   const {
     passage: { netns, flow, isReply },
     firewall,
@@ -125,7 +129,7 @@ export function dropBy({ inventory }: NamespaceGraph, obstacle: BlockingRule): D
   const what =
     `a rule of ${netns.name} in the table ${rule.table} ` +
     `drops the ${isReply ? "reply" : "packet"}: ${rule.text}`;
-  if (isEngines(rule))
+  if (isDockerRule(rule))
     return {
       finding: problem("engine-isolation", `${what} (Docker's own)`),
       isEngines: true,
@@ -135,7 +139,7 @@ export function dropBy({ inventory }: NamespaceGraph, obstacle: BlockingRule): D
   // Suggest deleting the rule only in an environment, whose objects are known to be meant to reach
   // each other. Elsewhere the rule may be deliberate, so suggest an exception instead.
   const finding =
-    inventory.declarations && isAimed(rule, base)
+    inventory.declarations && targetsSingleAddress(rule, base)
       ? problem("firewall-rule", what, commandIn(netns, rule.removal))
       : withException("firewall-rule", what, obstacle);
   return { finding, isEngines: false, rule: rule.text, obstacle };
@@ -150,7 +154,7 @@ function isPolicy({ rules }: Firewall, rule: Rule): boolean {
     rules.findLast(({ table, chain }) => table === rule.table && chain === rule.chain) === rule;
   return (
     managerOfRule(rule) !== undefined ||
-    (isLast && rule.isExact && rule.conditions.length === 0 && !isEngines(rule))
+    (isLast && rule.isExact && rule.conditions.length === 0 && !isDockerRule(rule))
   );
 }
 
@@ -178,17 +182,20 @@ function withException(id: string, what: string, obstacle: BlockingRule): Findin
     return problem(
       id,
       what,
-      commandIn(netns, admittingReplies(chain, flow, isGeneral ? hops[0]?.device.name : undefined)),
+      commandIn(
+        netns,
+        allowRepliesCommand(chain, flow, isGeneral ? hops[0]?.device.name : undefined),
+      ),
     );
   }
   const bridge = hasDockerZone(firewall) ? bridgeOutsideDockerZone(obstacle) : undefined;
   if (bridge) {
     const { name } = bridge.device;
-    return deliberate(
-      problem(id, `${what}; ${name} is not in the zone docker`, trustingBridge(netns, name)),
+    return markAsDeliberate(
+      problem(id, `${what}; ${name} is not in the zone docker`, dockerZoneAdvice(netns, name)),
     );
   }
-  return deliberate(problem(id, what, admittingFlow(passage, owner, chain, flow)));
+  return markAsDeliberate(problem(id, what, admitFlowAdvice(passage, owner, chain, flow)));
 }
 
 const inNetns = (netns: Netns, firewall: Firewall): Firewall => ({
@@ -203,7 +210,9 @@ const inNetns = (netns: Netns, firewall: Firewall): Firewall => ({
 export async function rewritingRules(path: Path): Promise<Finding[]> {
   const found = firewallTraversalsOf(path).map(async ({ netns, packets, hooks }) => {
     const firewall = netns.kind === "host" ? await firewallIn(netns) : undefined;
-    return firewall ? rulesThat(inNetns(netns, firewall), packets, ["changes"], hooks) : [];
+    return firewall
+      ? foreignRulesWithEffect(inNetns(netns, firewall), packets, ["changes"], hooks)
+      : [];
   });
   return (await Promise.all(found)).flat();
 }

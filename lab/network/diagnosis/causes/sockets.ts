@@ -1,24 +1,30 @@
 import { isIPv6 } from "node:net";
 import { type Container, publishedPorts } from "../../../hosts/containers.ts";
-import { type Advice, deliberate, type Finding, guessed, problem } from "../../../hosts/finding.ts";
 import {
-  accepts,
-  bracketed,
+  type Advice,
+  type Finding,
+  markAsDeliberate,
+  markAsGuess,
+  problem,
+} from "../../../hosts/finding.ts";
+import {
+  bracketedIpv6,
+  listensOnAddress,
   type Socket,
   socketsIn,
   socketsOfContainers,
 } from "../../../hosts/listeners.ts";
 import type { Netns } from "../../../hosts/netns.ts";
-import { ifSeen } from "../../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../../hosts/probeError.ts";
 import type { ObservedHost } from "../../../hosts/session.ts";
 import { type Shell, sh } from "../../../hosts/shell.ts";
 import { stoppedFault } from "../../faults/containerState.ts";
 import { nearestAddress } from "../../trace/ends.ts";
 import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 import { type Flow, isLoopback, type Path } from "../../trace/path.ts";
-import { listening, publishing } from "../exposingFixes.ts";
-import { firstOf } from "../firstOf.ts";
-import { leftBehindBy } from "./joined.ts";
+import { listenAddressAdvice, publishPortAdvice } from "../exposingFixes.ts";
+import { firstFindingsOf } from "../firstOf.ts";
+import { staleNamespaceFaultsOfJoiners } from "./joined.ts";
 import { targetFor } from "./targets.ts";
 
 /** Returns the listening sockets of a network namespace, or undefined if they cannot be read. */
@@ -32,11 +38,13 @@ async function socketsOf(
       : [];
     if (seen) return seen;
   }
-  return ifSeen(socketsIn(session, enter, protocol));
+  return ignoreProbeError(socketsIn(session, enter, protocol));
 }
 
 const containersOn = async ({ session }: ObservedHost): Promise<Container[]> =>
-  [...((await ifSeen(session.containers()))?.values() ?? [])].filter(({ running }) => running);
+  [...((await ignoreProbeError(session.containers()))?.values() ?? [])].filter(
+    ({ running }) => running,
+  );
 
 const otherThan = (protocol: string): string => (protocol === "udp" ? "tcp" : "udp");
 
@@ -62,17 +70,18 @@ export async function socketCauses(
   const mayHaveExited =
     at === from && at.kind === "container" && at.containers[0]?.details.restarts;
   const all = seen ?? (mayHaveExited ? [] : undefined);
-  const open = all?.filter((each) => accepts(each, destination)).map((each) => each.port) ?? [];
+  const open =
+    all?.filter((each) => listensOnAddress(each, destination)).map((each) => each.port) ?? [];
   if (!all || open.includes(port)) return [];
   const owner = at.kind === "container" ? at.containers[0] : undefined;
-  return firstOf(
+  return firstFindingsOf(
     () => (at.kind === "host" ? publishedOtherwise(at, flow) : []),
     () =>
       all
         .filter((each) => each.port === port)
         .slice(0, 1)
         .map((socket) => boundElsewhere(at, socket, destination)),
-    () => (owner ? leftBehindBy(at.host, owner) : []),
+    () => (owner ? staleNamespaceFaultsOfJoiners(at.host, owner) : []),
     () => otherProtocol(graph, from, arrival),
     () =>
       owner && at === from && isLoopback(destination) ? localhost(graph, from, owner, flow) : [],
@@ -92,8 +101,8 @@ function boundElsewhere(at: Netns, { owner, address, port }: Socket, destination
   // service on the host's public address.
   const wildcard = isIPv6(destination) ? "::" : "0.0.0.0";
   const wanted = at.kind === "host" || isLoopback(destination) ? destination : wildcard;
-  const found = problem("listener-address", what, listening(at, wanted));
-  return at.kind === "host" && !isLoopback(destination) ? deliberate(found) : found;
+  const found = problem("listener-address", what, listenAddressAdvice(at, wanted));
+  return at.kind === "host" && !isLoopback(destination) ? markAsDeliberate(found) : found;
 }
 
 /**
@@ -118,7 +127,7 @@ async function directTarget(
   { at, flow }: Arrival,
 ): Promise<string> {
   const name = from === at ? undefined : await targetFor(graph, from, at);
-  return name ?? (isIPv6(flow.destination) ? bracketed(flow.destination) : flow.destination);
+  return name ?? (isIPv6(flow.destination) ? bracketedIpv6(flow.destination) : flow.destination);
 }
 
 async function otherProtocol(
@@ -130,7 +139,9 @@ async function otherProtocol(
   const { protocol, port = 0, destination } = flow;
   const other = otherThan(protocol);
   if (
-    !(await socketsOf(at, other))?.some((each) => each.port === port && accepts(each, destination))
+    !(await socketsOf(at, other))?.some(
+      (each) => each.port === port && listensOnAddress(each, destination),
+    )
   )
     return [];
   const what =
@@ -139,7 +150,7 @@ async function otherProtocol(
   const [owner] = at.containers;
   const published = owner && publishedFor(owner, arrival);
   if (owner && published) {
-    const advice = publishing(owner, { ...published, protocol: other });
+    const advice = publishPortAdvice(owner, { ...published, protocol: other });
     return [problem("port-protocol", `${what}, the protocol of its published port`, advice)];
   }
   const target = await directTarget(graph, from, arrival);
@@ -163,7 +174,7 @@ async function nobodyListens(
   const published = publishedFor(container, arrival);
   const using = (inside: number) =>
     published
-      ? publishing(container, { ...published, inside, protocol })
+      ? publishPortAdvice(container, { ...published, inside, protocol })
       : sh`connect to ${target}:${inside}${protocol === "udp" ? "/udp" : []}`;
   const mapped = publishedPorts(container, protocol).find(
     (each) => each.port === port && open.includes(each.inside),
@@ -172,7 +183,7 @@ async function nobodyListens(
   const [first] = open;
   if (first !== undefined) {
     const found = missing(`; it listens on ${[...new Set(open)].join(", ")}`, using(first));
-    return guessed(found, `port ${first} may belong to another service`);
+    return markAsGuess(found, `port ${first} may belong to another service`);
   }
   return missing(
     container.health === "starting" ? " yet: it is still starting" : ", or on any other",
@@ -242,8 +253,8 @@ async function publishedOtherwise(
     const published = `port ${port} of ${container.name} is published`;
     if (same && !["0.0.0.0", destination].includes(same.address)) {
       const what = `${published} on ${same.address} only, and the packet is for ${destination}`;
-      const advice = publishing(container, { ...same, address: destination, protocol });
-      return [deliberate(problem("port-address", what, advice))];
+      const advice = publishPortAdvice(container, { ...same, address: destination, protocol });
+      return [markAsDeliberate(problem("port-address", what, advice))];
     }
     if (other && !same) {
       const what = `${published} for ${otherThan(protocol).toUpperCase()} only`;
@@ -251,7 +262,7 @@ async function publishedOtherwise(
         (await listeningOn(host, [container], { destination, protocol, port: other.inside }))
           .length > 0;
       const fix = listens
-        ? publishing(container, { ...other, protocol })
+        ? publishPortAdvice(container, { ...other, protocol })
         : sh`connect to ${destination}:${port}/${otherThan(protocol)}`;
       return [problem("port-protocol", what, fix)];
     }
@@ -261,7 +272,7 @@ async function publishedOtherwise(
 
 async function unpublished({ host }: Netns, flow: Flow): Promise<Finding[]> {
   const { port = 0, protocol } = flow;
-  const all = [...((await ifSeen(host.session.containers()))?.values() ?? [])];
+  const all = [...((await ignoreProbeError(host.session.containers()))?.values() ?? [])];
   const asking = all.find(({ details }) => details.hostPorts.includes(`${port}/${protocol}`));
   if (asking && !asking.running) return [stoppedFault(asking)];
   // Docker silently ignores `--publish` for a container that is on no bridge network with outside
@@ -279,14 +290,14 @@ async function unpublished({ host }: Netns, flow: Flow): Promise<Finding[]> {
     ];
   }
   // Skip containers that are only on internal networks, because Docker cannot publish their ports.
-  const networks = await ifSeen(host.session.networks());
+  const networks = await ignoreProbeError(host.session.networks());
   const candidates = all.filter(({ addresses }) =>
     Object.entries(addresses).some(([name, address]) => address && !networks?.get(name)?.internal),
   );
-  const [found] = await publishingFor(host, candidates, flow);
+  const [found] = await unpublishedListenerFaults(host, candidates, flow);
   return found
     ? [
-        guessed(
+        markAsGuess(
           found,
           "you may mean a service that does not run, and the container may be private on purpose",
         ),
@@ -299,7 +310,7 @@ async function unpublished({ host }: Netns, flow: Flow): Promise<Finding[]> {
  * that host port. The fix publishes the port, or names the host port that already leads to it.
  * Returns no findings if no candidate listens on the port.
  */
-export async function publishingFor(
+export async function unpublishedListenerFaults(
   host: ObservedHost,
   candidates: readonly Container[],
   flow: Flow,
@@ -317,6 +328,6 @@ export async function publishingFor(
     `port ${port} is open in ${names}, but not published as that port`;
   const advice = other
     ? sh`connect to ${destination}:${other.port}`
-    : publishing(container, { address: destination, port, inside: port, protocol });
+    : publishPortAdvice(container, { address: destination, port, inside: port, protocol });
   return [problem("port-unpublished", what, advice)];
 }

@@ -37,7 +37,7 @@ export async function targetFor(
   if (!from || !container || to.kind !== "container") return undefined;
   const { open, closed } = await networksBetween(graph, from, to);
   const withNames = open.find(({ name }) => name !== "bridge");
-  if (withNames) return nameOn(withNames.name, from, container, closed);
+  if (withNames) return dnsNameOnNetwork(withNames.name, from, container, closed);
   return open.length > 0 ? container.addresses.bridge : undefined;
 }
 
@@ -46,7 +46,7 @@ export async function targetFor(
  * plain name may resolve to a network with enable_icc=false, or to an --add-host entry. In those
  * cases returns NAME.NETWORK, which Docker's DNS server also resolves.
  */
-export function nameOn(
+export function dnsNameOnNetwork(
   network: string,
   from: Netns,
   container: Container,

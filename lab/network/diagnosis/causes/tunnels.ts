@@ -1,15 +1,15 @@
 import { isInside, networkOf } from "../../../../components/lib/cidr.ts";
 import { PRIVATE } from "../../../../components/lib/util/ranges.ts";
-import { deliberate, type Finding, problem } from "../../../hosts/finding.ts";
+import { type Finding, markAsDeliberate, problem } from "../../../hosts/finding.ts";
 import { firewallIn } from "../../../hosts/firewall/read.ts";
 import { isVpn } from "../../../hosts/interfaces.ts";
 import { type Netns, sysctlIn } from "../../../hosts/netns.ts";
 import { nearestAddress } from "../../trace/ends.ts";
 import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
-import { nameOf, type Path } from "../../trace/path.ts";
-import { patienceOf, type TracedProbe } from "../experiment.ts";
-import { bypassing } from "../exposingFixes.ts";
-import { attachedTo } from "./routes.ts";
+import { interfacePhrase, type Path } from "../../trace/path.ts";
+import { probeTimeoutSecOf, type TracedProbe } from "../experiment.ts";
+import { bypassTunnelAdvice } from "../exposingFixes.ts";
+import { interfacesOnSubnetOf } from "./routes.ts";
 
 /**
  * Reports a container whose VPN route captures the packets for a machine on the LAN. Reports
@@ -25,15 +25,15 @@ export async function lanBehindTunnel(
   const { root } = await graph.hostNamespaces(tunnel.netns.host);
   const lan = lanOf(root, destination);
   const gateway = await nearestAddress(graph, tunnel.netns, root);
-  const [device] = gateway === undefined ? [] : attachedTo(tunnel.netns, gateway);
+  const [device] = gateway === undefined ? [] : interfacesOnSubnetOf(tunnel.netns, gateway);
   if (lan === undefined || gateway === undefined || !device) return [];
-  if (!(await probe.send(root, patienceOf(graph))).ok) return [];
+  if (!(await probe.send(root, probeTimeoutSecOf(graph))).ok) return [];
 
   const what =
     `the route ${tunnel.route?.dst} sends packets for ${destination} into ` +
-    `${nameOf(tunnel)}; ${root.name} reaches that address without the tunnel`;
+    `${interfacePhrase(tunnel)}; ${root.name} reaches that address without the tunnel`;
   const route = { destination: lan, gateway, device: device.name, table: tunnel.route?.table };
-  return [deliberate(problem("route-tunnel", what, bypassing(tunnel, route)))];
+  return [markAsDeliberate(problem("route-tunnel", what, bypassTunnelAdvice(tunnel, route)))];
 }
 
 /**

@@ -48,7 +48,7 @@ export function byId<T extends HTMLElement>(id: string): T {
  * Creates a ✓ or ✕ icon with a text label. Only screen readers get the label, unless `shown` is
  * true.
  */
-export const sign = (kind: "passed" | "failed", words: string, shown = false): HTMLElement =>
+export const statusIcon = (kind: "passed" | "failed", words: string, shown = false): HTMLElement =>
   h(
     "span",
     { class: `sign ${kind}` },

@@ -1,11 +1,11 @@
 import { counted } from "../../../../components/lib/util/lists.ts";
 import type { ModelNode } from "../../picture/model.ts";
-import { byId, h, sign } from "./dom.ts";
-import { mark } from "./parts.ts";
+import { byId, h, statusIcon } from "./dom.ts";
+import { kindSwatch } from "./parts.ts";
 import type { PageSelection } from "./state.ts";
 import { makeTree } from "./tree.ts";
-import { factsOf, troubleOf, type View } from "./view.ts";
-import { kindsWords, kindWords, NODE_KIND_ORDER } from "./words.ts";
+import { factsOf, faultSummaryOf, type View } from "./view.ts";
+import { kindHeading, kindLabel, NODE_KIND_ORDER } from "./words.ts";
 
 /**
  * The media query for the page's one-column layout. Keep the query identical to the one in
@@ -41,7 +41,7 @@ export function makeList(view: View, choose: (id: string) => void) {
   let state: PageSelection = {};
 
   function itemOf(node: ModelNode): HTMLElement {
-    const trouble = troubleOf(node);
+    const trouble = faultSummaryOf(node);
     const note = node.kind === "port" ? undefined : view.addressOf(node);
     const children = inside(node.id);
     const kinds = NODE_KIND_ORDER.map((kind) =>
@@ -49,7 +49,7 @@ export function makeList(view: View, choose: (id: string) => void) {
     ).filter((all) => all.length > 0);
     const item = tree.item(
       [
-        mark(node.kind),
+        kindSwatch(node.kind),
         h(
           "span",
           { class: "text" },
@@ -57,9 +57,9 @@ export function makeList(view: View, choose: (id: string) => void) {
             "span",
             { class: "name" },
             node.name,
-            h("span", { class: "unseen" }, `, ${kindWords(node.kind)}`),
+            h("span", { class: "unseen" }, `, ${kindLabel(node.kind)}`),
           ),
-          trouble ? sign("failed", trouble) : undefined,
+          trouble ? statusIcon("failed", trouble) : undefined,
           note === undefined ? undefined : h("span", { class: "note" }, note),
         ),
       ],
@@ -67,7 +67,7 @@ export function makeList(view: View, choose: (id: string) => void) {
       // practice node, needs no heading.
       children.length > 1
         ? kinds.flatMap(([first, ...more]) =>
-            first ? [group(kindsWords(first.kind), [first, ...more])] : [],
+            first ? [group(kindHeading(first.kind), [first, ...more])] : [],
           )
         : children.map(itemOf),
     );

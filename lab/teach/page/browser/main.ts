@@ -5,10 +5,10 @@ import { makePanel } from "./panel.ts";
 import { routeBetween } from "./path.ts";
 import { makePicture } from "./picture.ts";
 import { makePlayer } from "./player.ts";
-import { type PageSelection, parseFragment, writeState } from "./state.ts";
+import { formatFragment, type PageSelection, parseFragment } from "./state.ts";
 import { makeTheme } from "./theme.ts";
-import { type PageData, summaryOf, troubleOf, View } from "./view.ts";
-import { kindWords } from "./words.ts";
+import { faultSummaryOf, type PageData, summaryOf, View } from "./view.ts";
+import { kindLabel } from "./words.ts";
 
 const data: PageData = JSON.parse(byId("data").textContent);
 const view = new View(data);
@@ -54,7 +54,7 @@ function current(): PageSelection {
 
 function go(state: PageSelection): void {
   picking = false;
-  const fragment = writeState(state);
+  const fragment = formatFragment(state);
   if (fragment === location.hash.slice(1)) render();
   else location.hash = fragment;
 }
@@ -108,7 +108,9 @@ function describeSelection({ select, to }: PageSelection): string {
   const end = view.node(to);
   if (!from) return "";
   if (!end)
-    return [`${from.name}, ${kindWords(from.kind)}`, troubleOf(from)].filter(Boolean).join(", ");
+    return [`${from.name}, ${kindLabel(from.kind)}`, faultSummaryOf(from)]
+      .filter(Boolean)
+      .join(", ");
   const { steps, blocked, broken } = routeBetween(view, from.id, end.id);
   const verdict = blocked
     ? `No path: ${blocked}`

@@ -1,15 +1,19 @@
 import type { ModelNode } from "../../picture/model.ts";
-import { h, sign } from "./dom.ts";
-import { type Actions, button, factList, type Parts, stateSign } from "./parts.ts";
+import { h, statusIcon } from "./dom.ts";
+import { type Actions, button, factList, type PanelWidgets, stateIcon } from "./parts.ts";
 import type { PageSelection } from "./state.ts";
-import { factsOf, troubleOf, type View } from "./view.ts";
-import { factWords, kindWords, linkFacts, linkWords } from "./words.ts";
+import { factsOf, faultSummaryOf, type View } from "./view.ts";
+import { factLabel, kindLabel, linkFacts, linkPhrase } from "./words.ts";
 
 /**
  * Returns a function that renders the side panel for a selected object: the object's facts,
  * connections and checks.
  */
-export function makeObject(view: View, { go, pick }: Actions, { name, checkList, command }: Parts) {
+export function makeObjectPanel(
+  view: View,
+  { go, pick }: Actions,
+  { name, checkList, command }: PanelWidgets,
+) {
   const { live, links, checks } = view.model;
 
   function connections(
@@ -22,9 +26,14 @@ export function makeObject(view: View, { go, pick }: Actions, { name, checkList,
         const outgoing = link.from === id;
         const far = outgoing ? link.to : link.from;
         const facts = linkFacts(factsOf(link), outgoing, ownName, view.node(far)?.name ?? far);
-        const trouble = troubleOf(link);
-        const words = [`${linkWords(link.kind, outgoing)} `, name(far, state), " "];
-        const line = h("p", {}, ...words, trouble ? sign("failed", trouble, true) : undefined);
+        const trouble = faultSummaryOf(link);
+        const words = [`${linkPhrase(link.kind, outgoing)} `, name(far, state), " "];
+        const line = h(
+          "p",
+          {},
+          ...words,
+          trouble ? statusIcon("failed", trouble, true) : undefined,
+        );
         return h("li", {}, line, facts.length > 0 ? factList(facts) : undefined);
       });
     if (parentId !== undefined) {
@@ -36,15 +45,15 @@ export function makeObject(view: View, { go, pick }: Actions, { name, checkList,
   return (state: PageSelection, node: ModelNode): HTMLElement[] => {
     const nodeChecks = view.checksOf(node.id);
     const facts = Object.entries(factsOf(node)).map(
-      ([key, value]) => [factWords(key), value] as const,
+      ([key, value]) => [factLabel(key), value] as const,
     );
     const toPath = button("Path to…", (event) => pick((event as MouseEvent).detail === 0));
     toPath.id = "pick";
-    const kicker = [kindWords(node.kind)];
+    const kicker = [kindLabel(node.kind)];
     if (node.lab) kicker.push(`lab ${node.lab}`);
     return [
       h("p", { class: "kicker" }, kicker.join(" · ")),
-      h("h2", { tabindex: -1 }, node.name, " ", stateSign(node)),
+      h("h2", { tabindex: -1 }, node.name, " ", stateIcon(node)),
       h(
         "div",
         { class: "actions" },

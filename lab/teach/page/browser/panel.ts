@@ -1,10 +1,10 @@
-import { byId, h, sign } from "./dom.ts";
-import { makeObject } from "./object.ts";
-import { type Actions, makeParts, mark } from "./parts.ts";
+import { byId, h, statusIcon } from "./dom.ts";
+import { makeObjectPanel } from "./object.ts";
+import { type Actions, kindSwatch, makePanelWidgets } from "./parts.ts";
 import type { PageSelection } from "./state.ts";
 import { summaryOf, type View } from "./view.ts";
-import { makeWay } from "./way.ts";
-import { kindWords, NODE_KIND_ORDER } from "./words.ts";
+import { makePathPanel } from "./way.ts";
+import { kindLabel, NODE_KIND_ORDER } from "./words.ts";
 
 /**
  * Sets up the side panel next to the diagram. Depending on the selection, the panel describes the
@@ -13,9 +13,9 @@ import { kindWords, NODE_KIND_ORDER } from "./words.ts";
 export function makePanel(view: View, actions: Actions) {
   const panel = byId("panel");
   const { nodes, checks, live } = view.model;
-  const parts = makeParts(view, actions);
-  const objectDetails = makeObject(view, actions, parts);
-  const pathDetails = makeWay(view, actions, parts);
+  const parts = makePanelWidgets(view, actions);
+  const objectDetails = makeObjectPanel(view, actions, parts);
+  const pathDetails = makePathPanel(view, actions, parts);
 
   function show(state: PageSelection): void {
     const from = view.node(state.select);
@@ -66,19 +66,19 @@ export function makePanel(view: View, actions: Actions) {
     const failed = all.filter(({ passed }) => !passed).length;
     const result =
       failed > 0
-        ? sign("failed", `${failed} of ${all.length} failed`, true)
-        : sign("passed", `${all.length} passed`, true);
+        ? statusIcon("failed", `${failed} of ${all.length} failed`, true)
+        : statusIcon("passed", `${all.length} passed`, true);
     return h("details", {}, h("summary", {}, `${lab} `, result), parts.checkList(all, state));
   }
 
   function legend(): HTMLElement {
     const kinds = NODE_KIND_ORDER.filter((kind) => nodes.some((node) => node.kind === kind));
-    const items = kinds.map((kind) => h("li", {}, mark(kind), kindWords(kind)));
+    const items = kinds.map((kind) => h("li", {}, kindSwatch(kind), kindLabel(kind)));
     return h(
       "ul",
       { class: "plain legend" },
       ...items,
-      h("li", {}, sign("failed", ""), "something is wrong"),
+      h("li", {}, statusIcon("failed", ""), "something is wrong"),
     );
   }
 

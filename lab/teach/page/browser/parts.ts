@@ -1,6 +1,6 @@
-import { word } from "../../../../components/lib/util/quote.ts";
+import { quoteIfNeeded } from "../../../../components/lib/util/quote.ts";
 import type { ModelCheck, ModelNode } from "../../picture/model.ts";
-import { h, sign } from "./dom.ts";
+import { h, statusIcon } from "./dom.ts";
 import type { PageSelection } from "./state.ts";
 import type { View } from "./view.ts";
 
@@ -14,7 +14,7 @@ export interface Actions {
   readonly say: (words: string) => void;
 }
 
-export function makeParts(view: View, { go, say }: Actions) {
+export function makePanelWidgets(view: View, { go, say }: Actions) {
   /** Creates a button that shows an object's name and selects the object when clicked. */
   function name(id: string, state: PageSelection): HTMLElement | string {
     const node = view.node(id);
@@ -33,7 +33,7 @@ export function makeParts(view: View, { go, say }: Actions) {
         return h(
           "li",
           {},
-          h("p", {}, sign(result, result), h("span", { class: "number" }, row), ` ${title}`),
+          h("p", {}, statusIcon(result, result), h("span", { class: "number" }, row), ` ${title}`),
           h("p", { class: "note" }, actual),
           about.length > 0 ? h("p", { class: "note" }, ...about) : undefined,
         );
@@ -48,7 +48,7 @@ export function makeParts(view: View, { go, say }: Actions) {
     const text = [
       "npx lab explain",
       view.model.environment,
-      ...objects.map((each) => word(each.name)),
+      ...objects.map((each) => quoteIfNeeded(each.name)),
     ].join(" ");
     const code = h("code", {}, text);
     const label = `Copy the command ${text}`;
@@ -72,7 +72,7 @@ export function makeParts(view: View, { go, say }: Actions) {
 
   return { name, checkList, command };
 }
-export type Parts = ReturnType<typeof makeParts>;
+export type PanelWidgets = ReturnType<typeof makePanelWidgets>;
 
 export const factList = (facts: readonly (readonly [name: string, value: string])[]): HTMLElement =>
   h("dl", {}, ...facts.map(([name, value]) => h("div", {}, h("dt", {}, name), h("dd", {}, value))));
@@ -80,11 +80,11 @@ export const factList = (facts: readonly (readonly [name: string, value: string]
 export const button = (label: string, click: (event: Event) => void): HTMLElement =>
   h("button", { type: "button", click }, label);
 
-export function stateSign({ state }: ModelNode): HTMLElement | undefined {
+export function stateIcon({ state }: ModelNode): HTMLElement | undefined {
   if (state === "unknown") return undefined;
-  return state === "up" ? sign("passed", "up", true) : sign("failed", state, true);
+  return state === "up" ? statusIcon("passed", "up", true) : statusIcon("failed", state, true);
 }
 
 /** Creates a small swatch in the colour that the diagram uses for this kind of object. */
-export const mark = (kind: ModelNode["kind"]): HTMLElement =>
+export const kindSwatch = (kind: ModelNode["kind"]): HTMLElement =>
   h("span", { class: `mark ${kind}`, "aria-hidden": "true" });

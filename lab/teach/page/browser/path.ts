@@ -1,7 +1,7 @@
 import { type Path, pathBetween } from "../../../verify/topology/paths.ts";
 import type { ModelLink, ModelNode } from "../../picture/model.ts";
-import { factsOf, troubleOf, type View } from "./view.ts";
-import { factWords, linkFacts } from "./words.ts";
+import { factsOf, faultSummaryOf, type View } from "./view.ts";
+import { factLabel, linkFacts } from "./words.ts";
 
 type Facts = readonly (readonly [name: string, value: string])[];
 
@@ -70,12 +70,12 @@ export function routeBetween(view: View, from: string, to: string): Route {
     const hopFacts = nodeFacts.filter(([name]) => HOP_FACTS.includes(name));
     const trouble = [link, end]
       .filter((each) => each !== undefined)
-      .map(troubleOf)
+      .map(faultSummaryOf)
       .filter((each) => each !== "");
     return {
       ...hop,
       link,
-      facts: [...endFacts, ...hopFacts.map(([name, value]) => [factWords(name), value] as const)],
+      facts: [...endFacts, ...hopFacts.map(([name, value]) => [factLabel(name), value] as const)],
       trouble: [...new Set(trouble)].join(", "),
     };
   });
@@ -84,7 +84,7 @@ export function routeBetween(view: View, from: string, to: string): Route {
   const visited = [from, ...steps.map((step) => step.to)].flatMap((id) => view.node(id) ?? []);
   const broken = visited.filter(isDead).map((node) => `${view.label(node)} is ${node.state}`);
   for (const { link, by } of steps) {
-    if (link && isCut(link)) broken.push(`${by} (${troubleOf(link)})`);
+    if (link && isLinkBroken(link)) broken.push(`${by} (${faultSummaryOf(link)})`);
   }
   return { steps, blocked, at, broken };
 }
@@ -92,4 +92,4 @@ export function routeBetween(view: View, from: string, to: string): Route {
 const isDead = ({ state }: ModelNode | ModelLink): boolean =>
   state === "down" || state === "missing";
 
-export const isCut = (link: ModelLink): boolean => isDead(link) || link.failed.length > 0;
+export const isLinkBroken = (link: ModelLink): boolean => isDead(link) || link.failed.length > 0;

@@ -1,10 +1,10 @@
 import { byId, svg } from "./dom.ts";
 import { type Direction, nearest } from "./nearest.ts";
-import { isCut, type Route } from "./path.ts";
+import { isLinkBroken, type Route } from "./path.ts";
 import type { PageSelection } from "./state.ts";
-import { troubleOf, type View } from "./view.ts";
+import { faultSummaryOf, type View } from "./view.ts";
 import { type Box, makeViewport } from "./viewport.ts";
-import { kindWords } from "./words.ts";
+import { kindLabel } from "./words.ts";
 
 const ARROW_DIRECTIONS: Readonly<Record<string, Direction>> = {
   ArrowLeft: [-1, 0],
@@ -56,14 +56,14 @@ export function makePicture(view: View, choose: (id: string) => void) {
   for (const node of view.model.nodes) {
     const element = nodes.get(node.id);
     if (!element) continue;
-    const trouble = troubleOf(node);
+    const trouble = faultSummaryOf(node);
     element.classList.add("object");
     element.setAttribute("role", "button");
     element.setAttribute("tabindex", "-1");
     const written = [...element.querySelectorAll("text")].map((line) => line.textContent).join(" ");
     element.setAttribute(
       "aria-label",
-      [written, kindWords(node.kind), trouble].filter(Boolean).join(", "),
+      [written, kindLabel(node.kind), trouble].filter(Boolean).join(", "),
     );
     if (trouble) element.append(badge(element.getBBox()));
   }
@@ -141,7 +141,7 @@ export function makePicture(view: View, choose: (id: string) => void) {
     for (const { link, from } of route?.steps ?? []) {
       if (!link) continue;
       drawn.get(link.id)?.classList.toggle("against", link.from !== from);
-      drawn.get(link.id)?.classList.toggle("broken", isCut(link));
+      drawn.get(link.id)?.classList.toggle("broken", isLinkBroken(link));
     }
     const rings = [...ring(state.select, "from"), ...ring(state.to, "to")];
     if (route?.blocked && route.at) rings.push(...ring(route.at, "blocked"));
@@ -171,9 +171,9 @@ export function makePicture(view: View, choose: (id: string) => void) {
   function troubleBox(): Box | undefined {
     const { checks, nodes: allNodes, links } = view.model;
     const groups = [
-      ...links.filter((link) => troubleOf(link)).map(({ from, to }) => [from, to]),
+      ...links.filter((link) => faultSummaryOf(link)).map(({ from, to }) => [from, to]),
       ...checks.filter(({ passed }) => !passed).map((check) => check.nodes),
-      ...allNodes.filter((node) => troubleOf(node)).map(({ id }) => [id]),
+      ...allNodes.filter((node) => faultSummaryOf(node)).map(({ id }) => [id]),
     ];
     const boxes = groups
       .map((ids) => ids.flatMap((id) => elementOf(id) ?? []).map(boxOf))

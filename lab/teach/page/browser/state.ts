@@ -23,7 +23,7 @@ export function parseFragment(fragment: string): PageSelection {
  * Returns the URL fragment for a selection, or an empty string if nothing is selected. The colons
  * in object ids stay unescaped, to keep the URL readable.
  */
-export function writeState(state: PageSelection): string {
+export function formatFragment(state: PageSelection): string {
   const parameters: string[] = [];
   for (const key of KEYS) {
     const value = state[key];

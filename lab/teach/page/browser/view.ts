@@ -1,6 +1,6 @@
 import { counted } from "../../../../components/lib/util/lists.ts";
 import type { LivePaths, Model, ModelCheck, ModelLink, ModelNode } from "../../picture/model.ts";
-import { kindWords } from "./words.ts";
+import { kindLabel } from "./words.ts";
 
 /** One step in the replay of a packet capture: a packet that was seen at one interface. */
 export interface PlayedHop {
@@ -46,7 +46,7 @@ export class View {
     const namesakes = this.model.nodes.filter((each) => each.name === name && each.id !== id);
     if (namesakes.length === 0) return name;
     const host = this.hostOf(id);
-    if (namesakes.every((each) => each.kind !== kind)) return `${name} (${kindWords(kind)})`;
+    if (namesakes.every((each) => each.kind !== kind)) return `${name} (${kindLabel(kind)})`;
     return `${name} on ${host?.name ?? "no host"}`;
   }
 
@@ -97,7 +97,7 @@ export const factsOf = ({
  * Returns a short text about the faults of a node or link, such as "down, 2 checks failed". Returns
  * an empty string if the node or link has no faults.
  */
-export function troubleOf({ state, failed }: ModelNode | ModelLink): string {
+export function faultSummaryOf({ state, failed }: ModelNode | ModelLink): string {
   const faults: string[] = [];
   if (state !== "up" && state !== "unknown") faults.push(state);
   if (failed.length > 0) faults.push(`${counted(failed.length, "check")} failed`);

@@ -1,6 +1,6 @@
 import type { ModelNode } from "../../picture/model.ts";
-import { h, sign } from "./dom.ts";
-import { type Actions, button, factList, type Parts, stateSign } from "./parts.ts";
+import { h, statusIcon } from "./dom.ts";
+import { type Actions, button, factList, type PanelWidgets, stateIcon } from "./parts.ts";
 import { type Route, routeBetween, type Step } from "./path.ts";
 import type { PageSelection } from "./state.ts";
 import type { View } from "./view.ts";
@@ -9,14 +9,14 @@ import type { View } from "./view.ts";
  * Returns a function that renders the side panel for a path between two objects: the hops of the
  * outbound path and of the return path.
  */
-export function makeWay(view: View, { go }: Actions, { name, command }: Parts) {
+export function makePathPanel(view: View, { go }: Actions, { name, command }: PanelWidgets) {
   function hopList(
     state: PageSelection,
     from: ModelNode,
     { steps, blocked, at, broken }: Route,
   ): HTMLElement[] {
     const stopSign = (id: string) =>
-      blocked !== undefined && id === at ? sign("failed", "stops here", true) : undefined;
+      blocked !== undefined && id === at ? statusIcon("failed", "stops here", true) : undefined;
     const hop = ({ to, by, facts, trouble }: Step) =>
       h(
         "li",
@@ -28,7 +28,7 @@ export function makeWay(view: View, { go }: Actions, { name, command }: Parts) {
           {},
           name(to, state),
           " ",
-          trouble ? sign("failed", trouble, true) : undefined,
+          trouble ? statusIcon("failed", trouble, true) : undefined,
           stopSign(to),
         ),
       );
@@ -36,11 +36,11 @@ export function makeWay(view: View, { go }: Actions, { name, command }: Parts) {
     if (blocked) verdicts.push(`No path: ${blocked}.`);
     for (const fault of broken) verdicts.push(`Broken: ${fault}.`);
     return [
-      ...verdicts.map((verdict) => h("p", { class: "verdict" }, sign("failed", ""), verdict)),
+      ...verdicts.map((verdict) => h("p", { class: "verdict" }, statusIcon("failed", ""), verdict)),
       h(
         "ol",
         { class: "hops" },
-        h("li", {}, h("p", {}, name(from.id, state), " ", stateSign(from), stopSign(from.id))),
+        h("li", {}, h("p", {}, name(from.id, state), " ", stateIcon(from), stopSign(from.id))),
         ...steps.map(hop),
       ),
     ];

@@ -1,8 +1,8 @@
 import type { TopologyLink, TopologyNode } from "../../../../stacks/topology/topology.ts";
 import { linkLook, NODE_LOOKS } from "../../picture/looks.ts";
 
-export const kindWords = (kind: TopologyNode["kind"]): string => NODE_LOOKS[kind].words[0];
-export const kindsWords = (kind: TopologyNode["kind"]): string => NODE_LOOKS[kind].words[1];
+export const kindLabel = (kind: TopologyNode["kind"]): string => NODE_LOOKS[kind].words[0];
+export const kindHeading = (kind: TopologyNode["kind"]): string => NODE_LOOKS[kind].words[1];
 
 /** The kinds of objects, in the order in which the object list and the legend show them. */
 export const NODE_KIND_ORDER = Object.keys(NODE_LOOKS) as TopologyNode["kind"][];
@@ -11,7 +11,7 @@ export const NODE_KIND_ORDER = Object.keys(NODE_LOOKS) as TopologyNode["kind"][]
  * Returns the phrase that describes a link from one of its ends, such as "forwards to". `outgoing`
  * is true for the end at which the link starts.
  */
-export const linkWords = (kind: TopologyLink["kind"], outgoing: boolean): string =>
+export const linkPhrase = (kind: TopologyLink["kind"], outgoing: boolean): string =>
   linkLook(kind).words[outgoing ? 0 : 1];
 
 /** The display text for the abbreviations and short words that occur in fact names. */
@@ -28,7 +28,7 @@ const DISPLAY_WORDS: Readonly<Record<string, string>> = {
 };
 
 /** Converts a fact's camelCase name into a display label: `rxPackets` becomes `rx packets`. */
-export const factWords = (name: string): string =>
+export const factLabel = (name: string): string =>
   name
     .replace(/([a-z])([A-Z])/g, "$1 $2")
     .toLowerCase()
@@ -58,7 +58,7 @@ export function linkFacts(
   const packets = `${rxPackets ?? "?"} received, ${txPackets ?? "?"} sent by ${outgoing ? own : far}`;
   const others = Object.entries(facts).filter(([name]) => !/^(from|to|rx|tx)[A-Z]/.test(name));
   const rows = ends.filter(([, value]) => value !== "");
-  for (const [name, value] of others) rows.push([factWords(name), value]);
+  for (const [name, value] of others) rows.push([factLabel(name), value]);
   if (rxPackets !== undefined || txPackets !== undefined) rows.push(["packets", packets]);
   return rows;
 }

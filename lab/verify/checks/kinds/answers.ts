@@ -1,8 +1,8 @@
 import { setTimeout } from "node:timers/promises";
 import { fromHost } from "../../../../stacks/checks/fields.ts";
 import { ProbeError } from "../../../hosts/probeError.ts";
-import { running } from "../../../hosts/required.ts";
-import { NOT_RUN, runFrom } from "../from.ts";
+import { requireRunningContainer } from "../../../hosts/required.ts";
+import { COMMAND_NOT_RUN_CODES, runFrom } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
 /**
@@ -34,7 +34,7 @@ export default checkKind("answers", {
   mayBe: "a service that is stopped, listens on another port, or listens only on its own loopback",
   isSlow: () => true,
   async probe({ container, on, port }, sessions, signal) {
-    const { published } = await running(sessions(on), container);
+    const { published } = await requireRunningContainer(sessions(on), container);
     const mapping = new RegExp(`^(.*):(\\d+)->${port}/tcp$`);
     const [, bound, hostPort = ""] = published.flatMap((text) => mapping.exec(text) ?? []);
     if (bound === undefined) return { passed: false, actual: `${port}/tcp is not published` };
@@ -50,7 +50,7 @@ export default checkKind("answers", {
         address,
         hostPort,
       ]);
-      if (code === undefined || NOT_RUN.includes(code))
+      if (code === undefined || COMMAND_NOT_RUN_CODES.includes(code))
         throw new ProbeError("cannot run bash on the container's host");
       if (code === "0" || Date.now() > end) {
         return {

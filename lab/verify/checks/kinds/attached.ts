@@ -1,4 +1,4 @@
-import { running } from "../../../hosts/required.ts";
+import { requireRunningContainer } from "../../../hosts/required.ts";
 import { checkKind } from "../kind.ts";
 
 export default checkKind("attached", {
@@ -9,7 +9,7 @@ export default checkKind("attached", {
     "a manual docker network connect or disconnect, " +
     "or a different container with the same name",
   async probe({ container, on, network, expect }, sessions) {
-    const { addresses } = await running(sessions(on), container);
+    const { addresses } = await requireRunningContainer(sessions(on), container);
     const found = Object.entries(addresses).map(
       ([name, address]) => `${name} ${address || "without an address"}`,
     );

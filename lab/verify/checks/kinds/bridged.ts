@@ -1,5 +1,5 @@
 import { hasAddress, observe } from "../../../hosts/observe.ts";
-import { networkOf, running } from "../../../hosts/required.ts";
+import { requireNetwork, requireRunningContainer } from "../../../hosts/required.ts";
 import { checkKind } from "../kind.ts";
 
 export default checkKind("bridged", {
@@ -9,9 +9,9 @@ export default checkKind("bridged", {
   mayBe: "a veth pair that was detached from the bridge, or the wrong network",
   async probe({ container, on, network }, sessions) {
     const session = sessions(on);
-    const { bridge } = await networkOf(session, network);
+    const { bridge } = await requireNetwork(session, network);
     const { inside, interfaces } = observe(session);
-    const found = await running(session, container);
+    const found = await requireRunningContainer(session, container);
     const containerInterfaces = await inside(found);
     const containerEnd =
       containerInterfaces.find((each) => hasAddress(each, found.addresses[network])) ??

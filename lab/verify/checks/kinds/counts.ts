@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import { PATIENCE_SEC } from "../../../hosts/ping.ts";
-import { fetchPages, PAGE_SEC } from "../fetchPages.ts";
+import { fetchPages, PAGE_TIMEOUT_SEC } from "../fetchPages.ts";
 import { addressOf } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
@@ -23,7 +23,7 @@ export default checkKind("counts", {
   runsAlone: true,
   async probe({ from = "host", to, port, requests }, sessions, signal, slowness) {
     const url = `http://${await addressOf(sessions, to)}:${port}/`;
-    const visit: Visit = async (count, timeoutSec = PAGE_SEC) => {
+    const visit: Visit = async (count, timeoutSec = PAGE_TIMEOUT_SEC) => {
       const batch = { from, url, count, timeoutSec: timeoutSec * slowness };
       const pages = (await fetchPages(sessions, batch, signal)) ?? "";
       return [...pages.matchAll(/seen (\d+) times/g)].map(([, hit]) => Number(hit));

@@ -1,4 +1,4 @@
-import { networkOf, running } from "../../../hosts/required.ts";
+import { requireNetwork, requireRunningContainer } from "../../../hosts/required.ts";
 import { checkKind } from "../kind.ts";
 
 export default checkKind("driver", {
@@ -6,9 +6,9 @@ export default checkKind("driver", {
   mayBe: "a container that was created with a different --network",
   async probe({ at, expect }, sessions) {
     const session = sessions(at.on);
-    const [name] = Object.keys((await running(session, at.container)).addresses);
+    const [name] = Object.keys((await requireRunningContainer(session, at.container)).addresses);
     if (name === undefined) return { passed: false, actual: "on no network" };
-    const found = (await networkOf(session, name)).driver;
+    const found = (await requireNetwork(session, name)).driver;
     return { passed: found === expect, actual: `the network ${name} has driver ${found}` };
   },
 });

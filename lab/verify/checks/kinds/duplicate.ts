@@ -1,8 +1,8 @@
 import { parseCidr } from "../../../../components/lib/cidr.ts";
 import { readContainers } from "../../../hosts/containers.ts";
 import { ProbeError } from "../../../hosts/probeError.ts";
-import { networkOf } from "../../../hosts/required.ts";
-import { inspected } from "../../../hosts/sessions.ts";
+import { requireNetwork } from "../../../hosts/required.ts";
+import { inspectAsJson } from "../../../hosts/sessions.ts";
 import { checkKind } from "../kind.ts";
 
 export default checkKind("duplicate", {
@@ -13,7 +13,7 @@ export default checkKind("duplicate", {
   isSlow: () => true,
   async probe({ on, network, container, holder }, sessions) {
     const session = sessions(on);
-    const { subnets } = await networkOf(session, network);
+    const { subnets } = await requireNetwork(session, network);
     const containers = [...(await session.containers()).values()];
     if (containers.some(({ name }) => name === container)) {
       throw new ProbeError(
@@ -31,7 +31,7 @@ export default checkKind("duplicate", {
     // took the name then would prevent the original from starting. So confirm that the original
     // runs, with a fresh query and as the last step before the test.
     const [original] = readContainers(
-      await inspected(holder, sessions(holder).run, "container", [container]),
+      await inspectAsJson(holder, sessions(holder).run, "container", [container]),
     );
     if (!original?.running) throw new ProbeError(`the container ${container} is not running`);
     // The script removes the duplicate by id, because another container may have the name by then.

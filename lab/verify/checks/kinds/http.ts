@@ -1,4 +1,4 @@
-import { fetchPages, PAGE_SEC } from "../fetchPages.ts";
+import { fetchPages, PAGE_TIMEOUT_SEC } from "../fetchPages.ts";
 import { addressOf } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
@@ -7,7 +7,11 @@ export default checkKind("http", {
   mayBe: "a stopped service, an unreachable back end, or missing NAT",
   async probe({ from, to, port, expect }, sessions, signal, slowness) {
     const url = `http://${await addressOf(sessions, to)}:${port}/`;
-    const body = await fetchPages(sessions, { from, url, timeoutSec: PAGE_SEC * slowness }, signal);
+    const body = await fetchPages(
+      sessions,
+      { from, url, timeoutSec: PAGE_TIMEOUT_SEC * slowness },
+      signal,
+    );
     if (body === undefined) return { passed: false, actual: `no page at ${url}` };
     const line = new RegExp(expect, "m").exec(body)?.[0];
     return {

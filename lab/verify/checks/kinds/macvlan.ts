@@ -1,5 +1,5 @@
 import { observe } from "../../../hosts/observe.ts";
-import { running } from "../../../hosts/required.ts";
+import { requireRunningContainer } from "../../../hosts/required.ts";
 import { checkKind } from "../kind.ts";
 
 export default checkKind("macvlan", {
@@ -11,7 +11,7 @@ export default checkKind("macvlan", {
   async probe(check, sessions) {
     const session = sessions(check.on);
     const { inside, interfaces } = observe(session);
-    const all = await inside(await running(session, check.container));
+    const all = await inside(await requireRunningContainer(session, check.container));
     const eth0 = all.find(({ name }) => name === "eth0");
     if (!eth0) return { passed: false, actual: `${check.container} has no eth0` };
     const { mac, mode } = eth0.link;

@@ -1,5 +1,5 @@
 import { ProbeError } from "../../../hosts/probeError.ts";
-import { running } from "../../../hosts/required.ts";
+import { requireRunningContainer } from "../../../hosts/required.ts";
 import { checkKind } from "../kind.ts";
 
 /**
@@ -21,8 +21,8 @@ export default checkKind("namesake", {
   runsAlone: true,
   async probe({ on, network, container, holder, like }, sessions) {
     const session = sessions(on);
-    const original = await running(sessions(holder), container);
-    const { name: neighbour } = await running(session, like);
+    const original = await requireRunningContainer(sessions(holder), container);
+    const { name: neighbour } = await requireRunningContainer(session, like);
     if ((await session.containers()).has(container)) {
       throw new ProbeError(
         `${on} already has a container ${container}, so a duplicate cannot be tested`,

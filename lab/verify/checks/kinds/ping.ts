@@ -1,9 +1,9 @@
 import { isIPv4 } from "node:net";
 import { PATIENCE_SEC, pingAnswer, pingCommand } from "../../../hosts/ping.ts";
 import { ProbeError } from "../../../hosts/probeError.ts";
-import { addressOf, sayFrom } from "../from.ts";
+import { addressOf, commandOutcomeFrom } from "../from.ts";
 import { checkKind } from "../kind.ts";
-import { overlayFit } from "../mtu.ts";
+import { checkOverlayMtu } from "../mtu.ts";
 
 export default checkKind("ping", {
   how:
@@ -16,13 +16,15 @@ export default checkKind("ping", {
   async probe({ from, to, size: given, between, expect }, sessions) {
     const address = await addressOf(sessions, to);
     const fit =
-      between && "container" in to ? await overlayFit(sessions, to, address, between) : undefined;
+      between && "container" in to
+        ? await checkOverlayMtu(sessions, to, address, between)
+        : undefined;
     if (fit?.problem) return { passed: false, actual: fit.problem };
     const size = fit?.size ?? given;
     const command = pingCommand(address, PATIENCE_SEC, size);
     // To ping a host name, run ping inside the container, so that the container's resolver is used.
     const mode = isIPv4(address) ? "network" : "container";
-    const outcome = await sayFrom(sessions, from, command, mode);
+    const outcome = await commandOutcomeFrom(sessions, from, command, mode);
     const answer = pingAnswer(outcome);
     if (answer === undefined)
       throw new ProbeError(`no ping was sent: ${outcome.text.split("\n").at(-1)}`);

@@ -1,5 +1,5 @@
 import { failureTolerance } from "../../../../components/etcd-cluster/settings.ts";
-import { etcdRoom, roomProblems } from "../../../hosts/etcd/room.ts";
+import { etcdStorageProblems, readEtcdStorage } from "../../../hosts/etcd/room.ts";
 import { etcdHealthy, etcdMembers, etcdVersion } from "../../../hosts/etcd.ts";
 import { checkKind } from "../kind.ts";
 
@@ -15,12 +15,14 @@ export default checkKind("quorum", {
     const [healthy, known = [], room, ...answers] = await Promise.all([
       etcdHealthy(session),
       etcdMembers(session),
-      etcdRoom(session, on, Object.values(members)),
+      readEtcdStorage(session, on, Object.values(members)),
       ...Object.values(members).map((url) => etcdVersion(session, url)),
     ]);
     const answering = answers.filter((answer) => answer !== undefined).length;
     const alive = `${on} reaches ${answering} of ${names.length} members`;
-    const problems = (room ? roomProblems(room) : []).map(({ what }) => `; ${what}`).join("");
+    const problems = (room ? etcdStorageProblems(room) : [])
+      .map(({ what }) => `; ${what}`)
+      .join("");
     const failed = (actual: string) => ({ passed: false, actual: `${actual}${problems}` });
     const quorum = names.length - failureTolerance(names.length);
     if (!healthy) return failed(`no quorum: ${alive}, and a quorum needs ${quorum}`);

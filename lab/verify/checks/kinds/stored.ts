@@ -1,5 +1,5 @@
 import { storedNetwork } from "../../../hosts/etcd.ts";
-import { networkOf } from "../../../hosts/required.ts";
+import { requireNetwork } from "../../../hosts/required.ts";
 import { checkKind } from "../kind.ts";
 
 export default checkKind("stored", {
@@ -9,7 +9,7 @@ export default checkKind("stored", {
   mayBe: "a cluster store that was emptied, or an etcd member that belongs to another cluster",
   async probe({ network, on }, sessions) {
     const session = sessions(on);
-    const { id } = await networkOf(session, network);
+    const { id } = await requireNetwork(session, network);
     const value = await storedNetwork(session, id);
     if (!value) return { passed: false, actual: `etcd has no network ${id.slice(0, 24)}` };
     const { id: storedId, name } = value;

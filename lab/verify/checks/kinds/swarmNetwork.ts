@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { readJson } from "../../../hosts/readJson.ts";
-import { inspected } from "../../../hosts/sessions.ts";
+import { inspectAsJson } from "../../../hosts/sessions.ts";
 import { swarmNodes } from "../../../hosts/swarm.ts";
 import { checkKind } from "../kind.ts";
 
@@ -18,7 +18,7 @@ export default checkKind("swarmNetwork", {
     "its scope must be the swarm, and its subnet and settings must match the lab's",
   mayBe: "a network that was removed by hand, or recreated with different settings",
   async probe({ on, network, expect }, sessions) {
-    const described = await inspected(on, sessions(on).run, "network", [network]);
+    const described = await inspectAsJson(on, sessions(on).run, "network", [network]);
     const [found] = readJson(Inspected, described, "docker network inspect");
     if (!found) {
       // An engine that cannot reach the swarm's managers also reports that the network does not

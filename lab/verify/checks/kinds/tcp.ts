@@ -8,7 +8,7 @@ import { PATIENCE_SEC } from "../../../hosts/ping.ts";
 import { ProbeError } from "../../../hosts/probeError.ts";
 import { probeTcp } from "../../../hosts/probeTcp.ts";
 import type { HostSessions } from "../../../hosts/session.ts";
-import { addressOf, sayFrom } from "../from.ts";
+import { addressOf, commandOutcomeFrom } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
 export default checkKind("tcp", {
@@ -38,7 +38,7 @@ export async function probeTcpFrom(
 ): Promise<Outcome> {
   if (from === "host") return probeTcp(address, port, PATIENCE_SEC);
   const endpoint = { address, port };
-  const { text } = await sayFrom(sessions, from, connectCommand("tcp", [endpoint]));
+  const { text } = await commandOutcomeFrom(sessions, from, connectCommand("tcp", [endpoint]));
   try {
     return outcomeIn(text, "tcp", endpoint);
   } catch (error) {

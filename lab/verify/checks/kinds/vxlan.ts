@@ -1,6 +1,6 @@
 import { parseInterfaces } from "../../../hosts/interfaces.ts";
 import { inOverlay } from "../../../hosts/overlayFacts.ts";
-import { networkOf, running } from "../../../hosts/required.ts";
+import { requireNetwork, requireRunningContainer } from "../../../hosts/required.ts";
 import { addressOf } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
@@ -15,8 +15,8 @@ export default checkKind("vxlan", {
   runsAlone: true,
   async probe({ from, to, network }, sessions) {
     const session = sessions(from.on);
-    const { id } = await networkOf(session, network);
-    const { name } = await running(session, from.container);
+    const { id } = await requireNetwork(session, network);
+    const { name } = await requireRunningContainer(session, from.container);
     const address = await addressOf(sessions, to);
     const script = `look() { inside ip -s -d -j link show type vxlan; }
     look; docker exec "$1" ping -c ${REQUESTS} -i 0.02 "$2" >/dev/null; look`;

@@ -12,7 +12,7 @@ import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { errorTail, run } from "../../../../components/lib/util/run.ts";
 import { build, go, goProgramNamed } from "../../../../offline/build.ts";
-import { aptInstall, canUseApt } from "../../../../toolchain/apt.ts";
+import { aptInstall, requireAptAccess } from "../../../../toolchain/apt.ts";
 import { cacheFolder } from "../../../../toolchain/cache.ts";
 import { runOrUndefined } from "../../../../toolchain/run.ts";
 import { SetupError } from "../../../../toolchain/step.ts";
@@ -85,7 +85,7 @@ async function executor(): Promise<string> {
 
 async function install(venv: string): Promise<void> {
   if ((await runOrUndefined("python3", ["-c", "import ensurepip"])) === undefined) {
-    await canUseApt("python3-venv");
+    await requireAptAccess("python3-venv");
     await aptInstall(["python3-venv"]);
   }
   await run("python3", ["-m", "venv", venv]);

@@ -6,7 +6,7 @@ import { countProgress } from "../../../../lab/commands/terminal/progress.ts";
 import { conclusion } from "../../../../lab/commands/terminal/results.ts";
 import { resultTap } from "../../../../lab/commands/terminal/tap.ts";
 import { matrixTable, type Pair } from "../../../../lab/commands/verify/matrix.ts";
-import { select } from "../../../../lab/verify/checks/select.ts";
+import { selectChecks } from "../../../../lab/verify/checks/select.ts";
 import type { Check } from "../../../../stacks/checks/kinds.ts";
 
 const HOSTILE = 'it # is \\ "so" <b>&amp; \u0000\u001b[31m\nand more';
@@ -142,14 +142,14 @@ describe("lab verify --only", () => {
   for (const [patterns, ids] of cases) {
     it(`${patterns.join(" ") || "without patterns"} selects ${ids.join(" ")}`, () => {
       assert.deepEqual(
-        select(all, patterns).map(({ id }) => id),
+        selectChecks(all, patterns).map(({ id }) => id),
         ids,
       );
     });
   }
 
   it("refuses a pattern that matches no check, and lists the valid labs, rows and ids", () => {
-    assert.throws(() => select(all, ["8.1", "7", "x*"]), {
+    assert.throws(() => selectChecks(all, ["8.1", "7", "x*"]), {
       message: / 7, x\*.*\n {2}labs: counter, overlay, late\n {2}rows: 8\.1, 8\.3.*\n {2}ids: 8/,
     });
   });

@@ -1,17 +1,17 @@
 import assert from "node:assert/strict";
 import { readEngineSettings } from "../../../../lab/hosts/engineSettings.ts";
 import { readFacts } from "../../../../lab/hosts/facts.ts";
-import { dropping, foreignRules } from "../../../../lab/hosts/firewall/foreignRules.ts";
+import { dropPolicyFindings, foreignRules } from "../../../../lab/hosts/firewall/foreignRules.ts";
 import {
-  isolation,
-  isolationOf,
-  lostBy,
-  lostByEngine,
-  lostInWords,
-  masquerade,
-  publishing,
+  dnatRulesOfPort,
+  formatMissingRules,
+  isolationRulesBetween,
+  isolationRulesOfBridge,
+  masqueradeRuleOf,
+  missingRulesOfEngine,
+  missingRulesOfNetworks,
 } from "../../../../lab/hosts/firewall/needed.ts";
-import { between, mayHold, rulePathsIn } from "../../../../lab/hosts/firewall/ways.ts";
+import { mayHold, packetsBetween, rulePathsIn } from "../../../../lab/hosts/firewall/ways.ts";
 import {
   bridgeNetwork,
   ENGINES,
@@ -21,7 +21,7 @@ import {
   recorded,
 } from "./firewall/samples.ts";
 
-const PACKETS = between(["10.1.0.2", "10.2.0.2"], ["br-1", "br-2"]);
+const PACKETS = packetsBetween(["10.1.0.2", "10.2.0.2"], ["br-1", "br-2"]);
 const HEAD = [
   "*filter",
   ":FORWARD DROP [0:0]",
@@ -56,30 +56,39 @@ describe("the firewall rules of a Docker engine", () => {
       it("reports no foreign rule and no missing rule for an unmodified firewall", () => {
         for (const failure of ["lost", "arrived", undefined] as const)
           assert.deepEqual(foreignRules(found, PACKETS, failure, true), []);
-        assert.deepEqual(dropping(found, {}), []);
-        assert.deepEqual(lostBy(found, NETWORKS), []);
+        assert.deepEqual(dropPolicyFindings(found, {}), []);
+        assert.deepEqual(missingRulesOfNetworks(found, NETWORKS), []);
       });
       it("finds the rules for masquerading, bridge isolation and published ports", () => {
         assert.match(
-          masquerade(found, "10.1.0.0/24")?.text ?? "",
+          masqueradeRuleOf(found, "10.1.0.0/24")?.text ?? "",
           /10\.1\.0\.0\/24 .*masquerade|masquerade/i,
         );
-        assert.match(masquerade(found, "10.1.0.0/24")?.text ?? "", /10\.1\.0\.0\/24/);
-        assert.equal(masquerade(found, "10.3.0.0/24"), undefined);
-        assert.match(isolation(found, "br-1", "br-2").at(-1)?.text ?? "", /br-2.* drop$/i);
-        assert.ok(isolationOf(found, "br-1").length > 0);
-        assert.deepEqual(isolation(found, "br-1", "br-3"), []);
-        assert.deepEqual(publishing(found, "8081"), []);
+        assert.match(masqueradeRuleOf(found, "10.1.0.0/24")?.text ?? "", /10\.1\.0\.0\/24/);
+        assert.equal(masqueradeRuleOf(found, "10.3.0.0/24"), undefined);
         assert.match(
-          publishing(found, "8080")
+          isolationRulesBetween(found, "br-1", "br-2").at(-1)?.text ?? "",
+          /br-2.* drop$/i,
+        );
+        assert.ok(isolationRulesOfBridge(found, "br-1").length > 0);
+        assert.deepEqual(isolationRulesBetween(found, "br-1", "br-3"), []);
+        assert.deepEqual(dnatRulesOfPort(found, "8081"), []);
+        assert.match(
+          dnatRulesOfPort(found, "8080")
             .map(({ text }) => text)
             .join("\n"),
           /^[^\n]*dnat[^\n]*10\.1\.0\.2:80$/i,
         );
       });
       it("reports every rule as missing for a bridge that no rule mentions", () => {
-        const lost = lostBy(found, [...NETWORKS, bridgeNetwork("n3", "br-3", "10.3.0.0/24")]);
-        assert.match(lostInWords(lost), /n3 \(address translation, outbound traffic, isolation\)$/);
+        const lost = missingRulesOfNetworks(found, [
+          ...NETWORKS,
+          bridgeNetwork("n3", "br-3", "10.3.0.0/24"),
+        ]);
+        assert.match(
+          formatMissingRules(lost),
+          /n3 \(address translation, outbound traffic, isolation\)$/,
+        );
       });
     });
   }
@@ -89,11 +98,13 @@ describe("the firewall rules of a Docker engine", () => {
     const kept = recorded("20.10").filter((line) => !line.startsWith("rules.nft -A "));
     const every = "address translation, outbound traffic, isolation";
     assert.equal(
-      lostInWords(lostBy(firewallIn(...kept), NETWORKS)),
+      formatMissingRules(missingRulesOfNetworks(firewallIn(...kept), NETWORKS)),
       `bridge (${every}), n1 (${every}), n2 (${every})`,
     );
     const without = (part: string) =>
-      lostInWords(lostBy(firewallIn(...all.filter((line) => !line.includes(part))), NETWORKS));
+      formatMissingRules(
+        missingRulesOfNetworks(firewallIn(...all.filter((line) => !line.includes(part))), NETWORKS),
+      );
     assert.equal(without("-s 10.1.0.0/24"), "n1 (address translation)");
     assert.equal(without("-i br-1 ! -o br-1 -j ACCEPT"), "n1 (outbound traffic)");
     assert.equal(without("-A DOCKER-ISOLATION-STAGE-2 -o br-2"), "n2 (isolation)");
@@ -108,12 +119,12 @@ describe("the firewall rules of a Docker engine", () => {
       "iptables iptables v1.8.9 (nf_tables)",
       'rules.nftables {"nftables":[]}',
     );
-    assert.equal(lostBy(empty, NETWORKS).length, 3);
+    assert.equal(missingRulesOfNetworks(empty, NETWORKS).length, 3);
   });
   it("reports no missing rules if dockerd runs with --iptables=false", () => {
     const bare = firewall(...HEAD, ":DOCKER - [0:0]");
     const lost = (command: string) =>
-      lostByEngine(bare, {
+      missingRulesOfEngine(bare, {
         ...readEngineSettings(readFacts(`dockerd 7 ${command}`)),
         networks: NETWORKS,
       }).length;
@@ -126,15 +137,18 @@ describe("the firewall rules of a Docker engine", () => {
         internal,
         options: { [`com.docker.network.bridge.${name}`]: value },
       });
-    assert.deepEqual(lostBy(bare, [network("name", "br-n", true)]), []);
-    assert.deepEqual(lostBy(bare, [network("gateway_mode_ipv4", "routed")]), []);
+    assert.deepEqual(missingRulesOfNetworks(bare, [network("name", "br-n", true)]), []);
+    assert.deepEqual(missingRulesOfNetworks(bare, [network("gateway_mode_ipv4", "routed")]), []);
     assert.equal(
-      lostInWords(lostBy(bare, [network("enable_ip_masquerade", "false")])),
+      formatMissingRules(missingRulesOfNetworks(bare, [network("enable_ip_masquerade", "false")])),
       "n (outbound traffic)",
     );
   });
   it("reports no missing rules if the rules may be in nftables, which cannot be listed", () => {
-    assert.deepEqual(lostBy(firewall("*filter", ":FORWARD ACCEPT [0:0]"), NETWORKS), []);
+    assert.deepEqual(
+      missingRulesOfNetworks(firewall("*filter", ":FORWARD ACCEPT [0:0]"), NETWORKS),
+      [],
+    );
   });
 });
 
@@ -182,14 +196,14 @@ describe("foreign firewall rules (rules that Docker did not add)", () => {
       "-A POSTROUTING -s 10.1.0.2/32 -d 10.1.0.2/32 -p tcp -m tcp --dport 80 -j MASQUERADE",
     ];
     const fixes = (...blocks: string[]) =>
-      foreignRules(firewall(...nat, foreign, ...engines), between(blocks, ["br-1"])).map(
+      foreignRules(firewall(...nat, foreign, ...engines), packetsBetween(blocks, ["br-1"])).map(
         ({ fix }) => fix,
       );
     assert.deepEqual(fixes("10.1.0.0/24"), [`iptables -t nat ${foreign.replace("-A", "-D")}`]);
     assert.deepEqual(fixes("10.2.0.0/24", "10.1.0.8"), []);
   });
   it("include DROP rules on any interface of the path, but ACCEPT rules only on bridges", () => {
-    const packets = between(["10.1.0.2"], ["br-1"], ["eth0"]);
+    const packets = packetsBetween(["10.1.0.2"], ["br-1"], ["eth0"]);
     const found = (condition: string) =>
       ["ACCEPT", "DROP"].map(
         (target) =>

@@ -6,15 +6,19 @@ import { join } from "node:path";
 import { etcFile, MAX_BYTES } from "../../../../lab/hosts/etc/read.ts";
 import { ProbeError } from "../../../../lab/hosts/probeError.ts";
 import { addressesInHosts, readResolvConf, resolverOf } from "../../../../lab/hosts/resolver.ts";
-import { here } from "../../../../lab/hosts/sessions.ts";
+import { localHostSession } from "../../../../lab/hosts/sessions.ts";
 import { dnsProbe, type ProbeAnswer } from "../../../../lab/network/diagnosis/probes.ts";
-import { MAX_DOMAINS, NAMES_AT_ONCE, searchFor } from "../../../../lab/network/diagnosis/search.ts";
+import {
+  MAX_DOMAINS,
+  NAMES_AT_ONCE,
+  resolveWithSearchDomains,
+} from "../../../../lab/network/diagnosis/search.ts";
 import { hostsFileFaults } from "../../../../lab/verify/findings/hostsFile.ts";
 import { which } from "../../../../toolchain/run.ts";
-import { fakeProgramsHere } from "../../fakes.ts";
+import { fakeProgramsOnPath } from "../../fakes.ts";
 
 describe("a container's hosts file", () => {
-  const { folder, program } = fakeProgramsHere();
+  const { folder, program } = fakeProgramsOnPath();
   const inside = join(folder, "inside");
   const source = join(folder, "source");
   const container = (hostsFile = source, mounts = ["/etc/hosts"]) => {
@@ -34,21 +38,21 @@ describe("a container's hosts file", () => {
 
   it("is read completely at the size limit, and refused above the limit", async () => {
     has("10.0.0.1 DB # db2".padStart(MAX_BYTES, "\n"));
-    const { text } = await etcFile(here(), "hosts", container());
+    const { text } = await etcFile(localHostSession(), "hosts", container());
     assert.deepEqual(
       [addressesInHosts(text, "db"), addressesInHosts(text, "db2")],
       [["10.0.0.1"], []],
     );
     program("docker", "yes ''");
-    await assert.rejects(etcFile(here(), "hosts", container()), ProbeError);
+    await assert.rejects(etcFile(localHostSession(), "hosts", container()), ProbeError);
   });
 
   it("causes a ProbeError if unreadable, with no fallback to the mount's source", async () => {
     writeFileSync(source, "10.0.0.1 db\n");
     program("docker", "printf '>0'; exit 1");
-    await assert.rejects(resolverOf(here(), container()), ProbeError);
+    await assert.rejects(resolverOf(localHostSession(), container()), ProbeError);
     await assert.rejects(
-      hostsFileFaults({ session: here([]) } as never, container(), []),
+      hostsFileFaults({ session: localHostSession([]) } as never, container(), []),
       ProbeError,
     );
   });
@@ -62,7 +66,9 @@ describe("a container's hosts file", () => {
       container(copy, ["/etc"]),
       container(source, []),
     ];
-    const files = await Promise.all(containers.map((each) => etcFile(here(), "hosts", each)));
+    const files = await Promise.all(
+      containers.map((each) => etcFile(localHostSession(), "hosts", each)),
+    );
     assert.deepEqual(
       files.map((file) => file.copy),
       [copy, undefined, undefined, undefined],
@@ -71,7 +77,11 @@ describe("a container's hosts file", () => {
 
   it("yields only 11 findings for 5000 bad entries, and the last gives the total", async () => {
     has("0.0.0.0 blocked\n".repeat(5000));
-    const found = await hostsFileFaults({ session: here([]) } as never, container(), []);
+    const found = await hostsFileFaults(
+      { session: localHostSession([]) } as never,
+      container(),
+      [],
+    );
     assert.equal(found.length, 11);
     assert.match(found.at(-1)?.what ?? "", /\b5000\b/);
   });
@@ -97,7 +107,7 @@ describe("a DNS lookup through the search domains of resolv.conf", () => {
 
   it("sends no more queries after a batch of names returns an address", async () => {
     let queries = 0;
-    await searchFor("db", settings, (server, name) => {
+    await resolveWithSearchDomains("db", settings, (server, name) => {
       queries++;
       return knowing("db.d1")(server, name);
     });
@@ -105,21 +115,22 @@ describe("a DNS lookup through the search domains of resolv.conf", () => {
   });
 
   it("tries up to MAX_DOMAINS search domains on the first server that responds", async () => {
-    assert.deepEqual((await searchFor("db", settings, knowing(`db.d${MAX_DOMAINS}`))).addresses, [
-      "192.0.2.2",
-    ]);
+    assert.deepEqual(
+      (await resolveWithSearchDomains("db", settings, knowing(`db.d${MAX_DOMAINS}`))).addresses,
+      ["192.0.2.2"],
+    );
   });
 
   it("throws instead of reporting an unknown name if search domains were left out", async () => {
     const ask = knowing(`db.d${MAX_DOMAINS + 1}`);
-    await assert.rejects(searchFor("db", settings, ask), ProbeError);
-    assert.deepEqual((await searchFor("db.", settings, ask)).addresses, []);
-    assert.deepEqual(await searchFor("db", settings, async () => SILENCE), SILENCE);
+    await assert.rejects(resolveWithSearchDomains("db", settings, ask), ProbeError);
+    assert.deepEqual((await resolveWithSearchDomains("db.", settings, ask)).addresses, []);
+    assert.deepEqual(await resolveWithSearchDomains("db", settings, async () => SILENCE), SILENCE);
   });
 });
 
 describe("a DNS probe", () => {
-  const { program } = fakeProgramsHere();
+  const { program } = fakeProgramsOnPath();
   const base64 = which("base64");
   const dd = which("dd");
 
@@ -133,7 +144,7 @@ describe("a DNS probe", () => {
     );
     await once(echo.bind(0, "127.0.0.1"), "listening");
     const outcome = (command: readonly string[]) =>
-      here().outcome(
+      localHostSession().outcome(
         command.map((word) => word.replace("$0/53", () => `$0/${echo.address().port}`)),
       );
     const from = { host: { session: { outcome } }, enter: [] } as never;

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { parseInterfaces } from "../../../../lab/hosts/interfaces.ts";
-import { inspected, openSession } from "../../../../lab/hosts/sessions.ts";
+import { inspectAsJson, openSession } from "../../../../lab/hosts/sessions.ts";
 import { bridgeFaults } from "../../../../lab/network/drivers/bridge.ts";
 
 describe("docker inspect with several object names", () => {
   const told = (stderr: string, stdout = "[1]") =>
-    inspected(
+    inspectAsJson(
       "docker-node1",
       () => Promise.reject(Object.assign(new Error(), { stdout, stderr })),
       "container",

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import {
+  describeStoreKey,
   etcdHealthy,
   etcdMembers,
   etcdSelf,
   etcdVersion,
-  meaningOf,
   storedNetwork,
   storeKeys,
 } from "../../../../lab/hosts/etcd.ts";
@@ -70,8 +70,8 @@ describe("querying the etcd member on a host", () => {
       (await storeKeys(node)).map(({ key }) => key),
       [NETWORK, "/docker/nodes/10.0.0.1:2375"],
     );
-    assert.match(meaningOf(NETWORK), /^a network/);
-    assert.equal(meaningOf("/mine"), "not the engine's");
+    assert.match(describeStoreKey(NETWORK), /^a network/);
+    assert.equal(describeStoreKey("/mine"), "not the engine's");
   });
 
   it("reports unhealthy without a quorum, and no data if etcd does not respond", async () => {

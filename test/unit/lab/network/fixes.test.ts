@@ -5,16 +5,16 @@ import { join } from "node:path";
 import fc from "fast-check";
 import ts from "typescript";
 import { labelled } from "../../../../lab/commands/terminal/table.ts";
-import { restartOf } from "../../../../lab/hosts/engineSettings.ts";
-import { type Finding, onHost, problem } from "../../../../lab/hosts/finding.ts";
-import { admitting } from "../../../../lab/hosts/firewall/admit.ts";
-import { dropping } from "../../../../lab/hosts/firewall/foreignRules.ts";
+import { engineRestartAdvice } from "../../../../lab/hosts/engineSettings.ts";
+import { type Finding, problem, withHostInFixes } from "../../../../lab/hosts/finding.ts";
+import { allowTrafficCommand } from "../../../../lab/hosts/firewall/admit.ts";
+import { dropPolicyFindings } from "../../../../lab/hosts/firewall/foreignRules.ts";
 import { readNftables } from "../../../../lab/hosts/firewall/nftables.ts";
 import type { Rule } from "../../../../lab/hosts/firewall/rules.ts";
 import { commandIn } from "../../../../lab/hosts/netns.ts";
 import { type Shell, sh } from "../../../../lab/hosts/shell.ts";
 import { downLinks } from "../../../../lab/network/diagnosis/causes/links.ts";
-import { joining } from "../../../../lab/network/diagnosis/causes/networks.ts";
+import { sharedNetworkAdvice } from "../../../../lab/network/diagnosis/causes/networks.ts";
 import { wrongRoutes } from "../../../../lab/network/diagnosis/causes/routes.ts";
 import { bridgeFaults } from "../../../../lab/network/drivers/bridge.ts";
 import { interfaceDown } from "../../../../lab/network/faults/interfaceDown.ts";
@@ -117,7 +117,7 @@ const PRODUCERS: Readonly<Record<string, (text: string) => Case | Promise<Case>>
       return ["nft", "-j", JSON.stringify({ nftables: [{ add: { rule } }] })];
     };
     return [
-      fixOf(dropping({ ...read, hasNftables: true }, {})),
+      fixOf(dropPolicyFindings({ ...read, hasNftables: true }, {})),
       ...["docker*", "br-*"].map((right) =>
         appended({ op: "==", left: { meta: { key: "iifname" } }, right }),
       ),
@@ -136,7 +136,7 @@ const PRODUCERS: Readonly<Record<string, (text: string) => Case | Promise<Case>>
     return [
       commandIn(
         netnsOf(text),
-        admitting(undefined, chain, { protocol: "icmp", source: "a", destination: "b" }),
+        allowTrafficCommand(undefined, chain, { protocol: "icmp", source: "a", destination: "b" }),
       ),
       ["enter", text],
       call("iptables-nft -t filter -I X -s a -d b -p icmp -j ACCEPT", name),
@@ -186,7 +186,7 @@ const PRODUCERS: Readonly<Record<string, (text: string) => Case | Promise<Case>>
     const container = (addresses: object) =>
       netnsOf(name, { kind: "container", containers: [{ name: "web", addresses, labels: {} }] });
     return [
-      (await joining(graph, container({}), container({ [name]: "10.0.0.2" }))).fix,
+      (await sharedNetworkAdvice(graph, container({}), container({ [name]: "10.0.0.2" }))).fix,
       call(`docker network connect ${operand(name)} web`, name),
     ];
   },
@@ -267,7 +267,7 @@ describe("a suggested fix command that is pasted into a shell", () => {
   });
 
   it("restarts Docker, then starts the needed containers, with the caution kept apart", () => {
-    const { fix, caution } = restartOf(undefined, ["db", "web"]);
+    const { fix, caution } = engineRestartAdvice(undefined, ["db", "web"]);
     assert.deepEqual(paste("sh", [fix]), [
       ["systemctl", "restart", "docker"],
       ["docker", "start", "db", "web"],
@@ -277,7 +277,7 @@ describe("a suggested fix command that is pasted into a shell", () => {
 
   it("is prefixed with its host, even if a rule's comment mentions npx lab", () => {
     const finding = problem("firewall-rule", "", commented("see npx lab verify").removal);
-    assert.match(fixOf(onHost("node", [finding])), /^on node: iptables /);
+    assert.match(fixOf(withHostInFixes("node", [finding])), /^on node: iptables /);
   });
 });
 

@@ -6,7 +6,7 @@ import type { HostSession } from "../../../../lab/hosts/session.ts";
 import { driverOf } from "../../../../lab/network/drivers/drivers.ts";
 import macvlan from "../../../../lab/verify/checks/kinds/macvlan.ts";
 import { pathBetween } from "../../../../lab/verify/topology/paths.ts";
-import { built } from "../../built.ts";
+import { buildWithMocks } from "../../built.ts";
 
 const UP = ["UP", "LOWER_UP"];
 const MAC = "02:42:0a:01:02:81";
@@ -140,7 +140,7 @@ describe("the diagnosis of a container on a macvlan network", () => {
 
 describe("the expected network paths in the macvlan lab", () => {
   const path = async (from: string, to: string) => {
-    const { topology } = await built("practice", { labs: '["bridge","macvlan"]' });
+    const { topology } = await buildWithMocks("practice", { labs: '["bridge","macvlan"]' });
     const { hops, blocked } = pathBetween(topology, from, to);
     return blocked ?? hops.map((hop) => hop.by).join("; ");
   };

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { parseTarget, targetInWords } from "../../../../lab/commands/explain/target.ts";
 import { readIptables } from "../../../../lab/hosts/firewall/iptables.ts";
-import { accepts, socketsIn } from "../../../../lab/hosts/listeners.ts";
+import { listensOnAddress, socketsIn } from "../../../../lab/hosts/listeners.ts";
 import { ProbeError } from "../../../../lab/hosts/probeError.ts";
 import { lookUpRoute } from "../../../../lab/hosts/routeLookup.ts";
 import { openSession } from "../../../../lab/hosts/sessions.ts";
@@ -72,7 +72,7 @@ describe("parsing the inputs of a connection diagnosis", () => {
       printing(...bound.map((address) => `LISTEN 0 9 ${address}:80 *:*`)),
     );
     assert.deepEqual(
-      sockets.map((each) => accepts(each, "10.0.0.2")),
+      sockets.map((each) => listensOnAddress(each, "10.0.0.2")),
       [true, true, true, true, false, false],
     );
   });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFacts } from "../../../../lab/hosts/facts.ts";
 import { judgeEngine } from "../../../../lab/operate/doctor/engine.ts";
 import { judgeEngineAccess } from "../../../../lab/operate/doctor/engineAccess.ts";
-import { fixedBy } from "../../../../lab/operate/doctor/finding.ts";
+import { lowerToWarnings } from "../../../../lab/operate/doctor/finding.ts";
 import { judgeHost } from "../../../../lab/operate/doctor/host.ts";
 
 const facts = (...lines: string[]) => readFacts(lines.join("\n"));
@@ -35,7 +35,7 @@ describe("lab doctor when the user is denied access to the Docker socket", () =>
   });
 
   it("never lowers denied access to a warning, and reports a timeout as skipped", () => {
-    assert.equal(fixedBy([denied("access.socket 660 102 docker /s")])[0]?.level, "problem");
+    assert.equal(lowerToWarnings([denied("access.socket 660 102 docker /s")])[0]?.level, "problem");
     assert.equal(judgeEngineAccess(facts("access.code 124"), "ann").level, "skipped");
   });
 });

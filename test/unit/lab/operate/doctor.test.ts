@@ -8,17 +8,27 @@ import type { Finding } from "../../../../lab/hosts/finding.ts";
 import { HOST_PORTS } from "../../../../lab/hosts/hostPorts.ts";
 import type { Network } from "../../../../lab/hosts/networks.ts";
 import { judgeAddresses } from "../../../../lab/operate/doctor/addresses.ts";
-import { alike, clocks, judgePeer, judgeSize } from "../../../../lab/operate/doctor/between.ts";
+import {
+  judgeClocks,
+  judgeClusterSize,
+  judgeDuplicateIdentities,
+  judgePeer,
+} from "../../../../lab/operate/doctor/between.ts";
 import { judgeDirectRouting } from "../../../../lab/operate/doctor/directRouting.ts";
-import { judgeHere } from "../../../../lab/operate/doctor/doctor.ts";
+import { judgeWorkstation } from "../../../../lab/operate/doctor/doctor.ts";
 import { judgeEngine } from "../../../../lab/operate/doctor/engine.ts";
 import { judgeFirewall } from "../../../../lab/operate/doctor/firewall.ts";
 import { judgeChecks, judgeHost, type PlannedHost } from "../../../../lab/operate/doctor/host.ts";
-import { imagesOf, labsHere, labsOfUser, modulesOf } from "../../../../lab/operate/doctor/needs.ts";
+import {
+  imagesOf,
+  labsOnWorkstation,
+  labsRunAsCurrentUser,
+  modulesOf,
+} from "../../../../lab/operate/doctor/needs.ts";
 import { judgePassphrase } from "../../../../lab/operate/doctor/passphrase.ts";
 import { hasHadQuorum } from "../../../../lab/operate/doctor/quorum.ts";
 import { judgeSourceAddress } from "../../../../lab/operate/doctor/sourceAddress.ts";
-import { passphrase } from "../../../../lab/operate/doctor/state.ts";
+import { judgePassphraseGiven } from "../../../../lab/operate/doctor/state.ts";
 import { judgeWritable } from "../../../../lab/operate/doctor/writable.ts";
 import { checkSettings } from "../../../../lab/operate/state/checkSettings.ts";
 import { parseStackConfig } from "../../../../lab/operate/state/stackConfig.ts";
@@ -28,7 +38,7 @@ import { parseConfig } from "../../../../stacks/settings/config.ts";
 import { labsOn } from "../../../../stacks/settings/placement.ts";
 import type { Config } from "../../../../stacks/settings/resolved.ts";
 import { scratchFolder } from "../../../support/workshop.ts";
-import { TOGETHER } from "../../together.ts";
+import { COMPATIBLE_LABS } from "../../together.ts";
 import { ENGINES, inspectedNetwork, NETWORKS, recorded } from "../hosts/firewall/samples.ts";
 
 /** Returns `LEVEL ID` for each finding whose level is not "ok". */
@@ -55,7 +65,7 @@ const images = (labs: readonly LabName[]) =>
     .flatMap((lab) => imagesOf(CONFIG, lab))
     .flatMap((service) => builtImage(service, "debian") ?? []);
 const configOf = (raw: Readonly<Record<string, unknown>> = {}): Config => {
-  const all = Object.entries({ labs: TOGETHER, ...raw }).map(([key, value]) => [
+  const all = Object.entries({ labs: COMPATIBLE_LABS, ...raw }).map(([key, value]) => [
     key,
     JSON.stringify(value),
   ]);
@@ -69,13 +79,13 @@ const CONFIG = configOf();
 /** The script output for a healthy host that can run every lab. */
 const WELL = [
   ...recorded("20.10"),
-  ...modulesOf(TOGETHER).map((name) => `module.${name} there`),
+  ...modulesOf(COMPATIBLE_LABS).map((name) => `module.${name} there`),
   ...linesOf({
     user: "0 root",
     forward: "1",
     disk: "9000000 /",
     memory: "9000000",
-    image: images(TOGETHER),
+    image: images(COMPATIBLE_LABS),
     engine: { ServerVersion: "20.10.24+dfsg1" },
     dockerd: "7 dockerd -D",
     daemon: {},
@@ -321,24 +331,26 @@ describe("lab doctor on whether LAN neighbours can route directly to a container
 describe("lab doctor on a single host", () => {
   for (const [what, changed, ...expected] of HOSTS) {
     it(`reports ${expected.join(" and ") || "no fault"} for a host with ${what}`, () =>
-      assert.deepEqual(bad(judgeHere(CONFIG, host(changed))), expected));
+      assert.deepEqual(bad(judgeWorkstation(CONFIG, host(changed))), expected));
   }
   for (const [setting, changed, labs, fix] of SETTINGS) {
     it(`names the labs that ${setting} breaks, given ${Object.keys(changed).join()}`, () => {
-      const judged = judgeHere(CONFIG, host(changed)).find(({ id }) => id === "engine-settings");
+      const judged = judgeWorkstation(CONFIG, host(changed)).find(
+        ({ id }) => id === "engine-settings",
+      );
       assert.match(
         judged?.what ?? "",
         new RegExp(`runs with ${setting}, so the labs? ${labs} cannot`),
       );
       assert.match(judged?.fix ?? "", fix);
-      const others = judgeHere(configOf({ labs: ["ports", "counter"] }), host(changed));
+      const others = judgeWorkstation(configOf({ labs: ["ports", "counter"] }), host(changed));
       assert.ok(!bad(others).includes("problem engine-settings"));
     });
   }
   it("reports the engine settings that break image builds if an image must be built", () => {
     const two = configOf({ labs: ["ports", "counter"] });
     const stops = SETTINGS.filter(([, changed]) => {
-      const judged = judgeHere(two, host({ ...changed, image: images(["ports"]) }));
+      const judged = judgeWorkstation(two, host({ ...changed, image: images(["ports"]) }));
       return bad(judged).includes("problem engine-builds");
     });
     assert.deepEqual(
@@ -365,7 +377,7 @@ describe("lab doctor on a single host", () => {
   it("checks the architecture, QEMU, KVM, memory and disk if practice nodes are VMs", () => {
     const vms = configOf({ overlay: { practiceNodes: "vm", nodes: 2 } });
     const judge = (changed: Facets, config = vms) =>
-      bad(judgeHere(config, host({ image: images(["overlay"]), ...changed })));
+      bad(judgeWorkstation(config, host({ image: images(["overlay"]), ...changed })));
     assert.deepEqual(judge({}), []);
     assert.deepEqual(judge({ "vm.machine": "aarch64" }), ["problem vm"]);
     assert.deepEqual(judge({ "vm.missing": "qemu-utils" }), ["problem vm"]);
@@ -447,17 +459,21 @@ describe("the individual checks of lab doctor", () => {
 
     it("reports two hosts with the same hostname or machine-id", () => {
       const found = bad(
-        alike(["a", "bb"].map((name) => known(name, { hostname: "vm", "machine-id": "1" }))),
+        judgeDuplicateIdentities(
+          ["a", "bb"].map((name) => known(name, { hostname: "vm", "machine-id": "1" })),
+        ),
       );
       assert.deepEqual(found, ["problem hostname", "warning machine-id"]);
       assert.deepEqual(
-        alike(["a", "bb"].map((name) => known(name, { hostname: name, "machine-id": "" }))),
+        judgeDuplicateIdentities(
+          ["a", "bb"].map((name) => known(name, { hostname: name, "machine-id": "" })),
+        ),
         [],
       );
     });
 
     it("warns about a clock that is over 5 s off, allowing for the query's duration", () => {
-      const at = (time: number) => bad(clocks([known("a", { time: String(time) })])).join();
+      const at = (time: number) => bad(judgeClocks([known("a", { time: String(time) })])).join();
       for (const time of [995, 1001, 1007]) assert.equal(at(time), "");
       assert.equal(at(990), "warning clock");
       assert.equal(at(1012), "warning clock");
@@ -465,11 +481,11 @@ describe("the individual checks of lab doctor", () => {
 
     it("reports clock skew as a problem only if etcd would reject new certificates", () => {
       const at = (offset: number, days?: number) =>
-        bad(clocks([known("a", { time: String(1000 + offset) })], days)).join();
+        bad(judgeClocks([known("a", { time: String(1000 + offset) })], days)).join();
       assert.deepEqual([at(-7_200, 365), at(2 * 86_400, 1)], ["problem clock", "problem clock"]);
       for (const found of [at(-1_800, 365), at(7_200, 365), at(-7_200)])
         assert.equal(found, "warning clock");
-      assert.deepEqual(bad(clocks([known("a", { time: undefined })], 365)), ["skipped clock"]);
+      assert.deepEqual(bad(judgeClocks([known("a", { time: undefined })], 365)), ["skipped clock"]);
     });
 
     describe("the source address from which host 10.0.0.2 connects to its peers", () => {
@@ -591,15 +607,15 @@ describe("the individual checks of lab doctor", () => {
     });
 
     it("accepts 3 etcd members, and reports that 2 members tolerate no failure", () => {
-      assert.equal(judgeSize(3).level, "ok");
-      assert.match(judgeSize(2).what, /^2 members tolerate 0 failures/);
+      assert.equal(judgeClusterSize(3).level, "ok");
+      assert.match(judgeClusterSize(2).what, /^2 members tolerate 0 failures/);
     });
   });
 
   it("requires a passphrase only for a file backend without another secrets provider", () => {
     const folder = "file:///state";
     const judge = (backend: string, env: NodeJS.ProcessEnv, provider?: string) =>
-      bad(passphrase(backend, provider, env)).length;
+      bad(judgePassphraseGiven(backend, provider, env)).length;
     assert.equal(judge(folder, { PULUMI_CONFIG_PASSPHRASE: "" }), 0);
     assert.equal(judge(folder, { PULUMI_CONFIG_PASSPHRASE_FILE: "/etc/hostname" }), 0);
     assert.equal(judge(folder, {}), 1);
@@ -666,20 +682,20 @@ describe("lab doctor", () => {
 
   it("works out which labs run on the workstation and which on each host", () => {
     const practice = configOf({ namespaces: { host: "docker-node1" } });
-    assert.deepEqual(labsHere(practice), TOGETHER);
+    assert.deepEqual(labsOnWorkstation(practice), COMPATIBLE_LABS);
     assert.deepEqual(
-      labsOfUser(practice),
-      TOGETHER.filter((lab) => lab !== "namespaces"),
+      labsRunAsCurrentUser(practice),
+      COMPATIBLE_LABS.filter((lab) => lab !== "namespaces"),
     );
     assert.deepEqual(labsOn(practice, "docker-node1"), ["namespaces", "overlay"]);
     const keyFile = join(folder, "key");
     execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", keyFile]);
     const hosts = [{ name: "a", address: "10.0.0.1", hostKey: "ssh-ed25519 AAAA", keyFile }];
     const own = configOf({ hosts, namespaces: { host: "a" } });
-    assert.ok(!labsOfUser(own).includes("namespaces"));
+    assert.ok(!labsRunAsCurrentUser(own).includes("namespaces"));
     assert.deepEqual(
-      labsHere(own),
-      TOGETHER.filter((lab) => lab !== "namespaces" && lab !== "overlay"),
+      labsOnWorkstation(own),
+      COMPATIBLE_LABS.filter((lab) => lab !== "namespaces" && lab !== "overlay"),
     );
     assert.deepEqual(labsOn(own, "a"), ["namespaces", "overlay"]);
   });

@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import { engineProblem, type IdentityCheck } from "../../../../lab/operate/state/engineIdentity.ts";
 import { type Resource, recordedResources } from "../../../../lab/operate/state/stackExport.ts";
 import { engineSettingProblem } from "../../../../stacks/settings/engineSetting.ts";
-import { fakeProgramsHere } from "../../fakes.ts";
+import { fakeProgramsOnPath } from "../../fakes.ts";
 
 const DATA = "ab".repeat(32);
 const OTHER = "cd".repeat(32);
 const ENGINE = { DOCKER_HOST: "unix:///engine" };
 
 describe("the guard against a different engine, a renamed stack or a second state", () => {
-  const { program } = fakeProgramsHere();
+  const { program } = fakeProgramsOnPath();
 
   /**
    * Returns a Pulumi state that records `data` as the engine's identity and `stack` as the owner.

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { copyProblem, digestOf, type EtcdKey, readKeys } from "../../../../lab/hosts/etcd/keys.ts";
-import { readRoom, roomProblems } from "../../../../lab/hosts/etcd/room.ts";
-import { etcdText } from "../../../../lab/hosts/etcd/script.ts";
+import { etcdStorageProblems, parseEtcdStorage } from "../../../../lab/hosts/etcd/room.ts";
+import { etcdScriptText } from "../../../../lab/hosts/etcd/script.ts";
 import { readFacts } from "../../../../lab/hosts/facts.ts";
 import { openSession } from "../../../../lab/hosts/sessions.ts";
 import {
@@ -17,7 +17,7 @@ import {
 import {
   backupName,
   packBackup,
-  prune,
+  pruneBackups,
   readBackup,
   unpackBackup,
   unpackedBytes,
@@ -25,12 +25,12 @@ import {
 } from "../../../../lab/operate/backup/backupFile.ts";
 import { restore } from "../../../../lab/operate/backup/restore.ts";
 import {
-  cautions,
-  isOther,
-  type MemberLook,
-  refusals,
-  stateOf,
-  stepsOf,
+  describeMemberState,
+  isFromOtherCluster,
+  type MemberInspection,
+  restoreBlockers,
+  restoreSteps,
+  restoreWarnings,
 } from "../../../../lab/operate/backup/restorePlan.ts";
 import { runOrUndefined } from "../../../../toolchain/run.ts";
 import { scratchFolder } from "../../../support/workshop.ts";
@@ -153,7 +153,7 @@ describe("an etcd backup file", () => {
     const names = [1, 2, 3].map((day) => backupName(new Date(`2026-11-0${day}T01:02:03.456Z`)));
     for (const name of [...names, "mine.tar"]) writeFileSync(join(folder, name), "");
     assert.deepEqual(names[0], "etcd-2026-11-01T01-02-03Z.tar");
-    assert.deepEqual(prune(folder, 2), [join(folder, names[0] ?? "")]);
+    assert.deepEqual(pruneBackups(folder, 2), [join(folder, names[0] ?? "")]);
     assert.deepEqual(readdirSync(folder).sort(), [names[1], names[2], "mine.tar"]);
   });
 });
@@ -216,7 +216,9 @@ describe("the keys of an etcd cluster", () => {
   it("are the same from protobuf as from JSON, and undefined for a truncated response", () => {
     const client = new URL("../../../../lab/hosts/etcd/client.sh", import.meta.url);
     const read = (input: Buffer, call = "digested_range") => {
-      const { stdout } = spawnSync("sh", ["-c", etcdText(client, call, { NAME: "a" })], { input });
+      const { stdout } = spawnSync("sh", ["-c", etcdScriptText(client, call, { NAME: "a" })], {
+        input,
+      });
       return readKeys('{"node":{"dir":true}}', String(stdout));
     };
     // This protobuf range response has five fields: a header, the key a=b at revision 300, the key
@@ -263,8 +265,8 @@ describe("the safety checks before an etcd restore", () => {
   const backup = unpackBackup(packBackup(taken()), "the.tar");
   const member = (
     name: "docker-node1" | "docker-node2",
-    more: Partial<MemberLook> = {},
-  ): MemberLook => ({
+    more: Partial<MemberInspection> = {},
+  ): MemberInspection => ({
     name,
     peer: MEMBERS[name],
     version: "3.4.30",
@@ -277,19 +279,21 @@ describe("the safety checks before an etcd restore", () => {
     keys: undefined,
     ...more,
   });
-  const both = (more: Partial<MemberLook> = {}) => [
+  const both = (more: Partial<MemberInspection> = {}) => [
     member("docker-node1", more),
     member("docker-node2", more),
   ];
-  const why = (environment: string, members: readonly MemberLook[]) =>
-    refusals(environment, backup, members, 1e8).join("; ");
+  const why = (environment: string, members: readonly MemberInspection[]) =>
+    restoreBlockers(environment, backup, members, 1e8).join("; ");
   const other = { token: "etcd-cluster-x" };
 
   it("accept a backup of this cluster, or of an earlier one with another token or members", () => {
     for (const members of [both(), both(other), [member("docker-node1")]])
       assert.equal(why("practice", members), "");
     assert.deepEqual(
-      [both(), both(other), [member("docker-node1")]].map((members) => isOther(backup, members)),
+      [both(), both(other), [member("docker-node1")]].map((members) =>
+        isFromOtherCluster(backup, members),
+      ),
       [false, true, true],
     );
   });
@@ -311,7 +315,7 @@ describe("the safety checks before an etcd restore", () => {
     it(`refuse the restore if ${what}`, () => assert.match(why(environment, members), says));
   }
 
-  const risks = (...members: MemberLook[]) => cautions(backup, members).join("; ");
+  const risks = (...members: MemberInspection[]) => restoreWarnings(backup, members).join("; ");
   it("do not warn if the cluster's data is lost, or the cluster is new and empty", () => {
     assert.equal(risks(...both()), "");
     assert.equal(risks(...both({ running: true, healthy: true, keys: [] })), "");
@@ -350,18 +354,18 @@ describe("the safety checks before an etcd restore", () => {
     assert.equal(risks(...both({ written: new Date("2026-11-24T16:00:00Z") })), "");
   });
   it("describe the state of each member and list the four restore steps", () => {
-    assert.equal(stateOf(member("docker-node1")), "docker-node1: not running, no data");
+    assert.equal(describeMemberState(member("docker-node1")), "docker-node1: not running, no data");
     assert.match(
-      stateOf(member("docker-node2", { running: true, keys: KEYS })),
+      describeMemberState(member("docker-node2", { running: true, keys: KEYS })),
       /without a quorum.* 1 key .*v2/,
     );
-    assert.equal(stepsOf(both()).length, 4);
+    assert.equal(restoreSteps(both()).length, 4);
   });
 });
 
 describe("the disk space, quota and integrity checks of an etcd member", () => {
   const room = (...lines: string[]) =>
-    roomProblems(readRoom(readFacts(["folder /data", ...lines].join("\n"))));
+    etcdStorageProblems(parseEtcdStorage(readFacts(["folder /data", ...lines].join("\n"))));
   const WELL = ["free 5000000000", "database 24576", "alarms ", "quota 2.147483648e+09"];
   const QUOTA = ["database 16000000", "quota 1.6777216e+07"];
 

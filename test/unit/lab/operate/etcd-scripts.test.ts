@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { etcdText } from "../../../../lab/hosts/etcd/script.ts";
+import { etcdScriptText } from "../../../../lab/hosts/etcd/script.ts";
 import { scratchFolder } from "../../../support/workshop.ts";
 import { fakePrograms } from "../../fakes.ts";
 
@@ -24,7 +24,7 @@ function member(script: URL, programs: Readonly<Record<string, string>>) {
   return {
     state,
     program,
-    run: (verb: string) => sh(etcdText(script, `${paths}\n${verb}`, variables)).status,
+    run: (verb: string) => sh(etcdScriptText(script, `${paths}\n${verb}`, variables)).status,
   };
 }
 

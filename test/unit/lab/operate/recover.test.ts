@@ -12,20 +12,23 @@ import { hostname } from "node:os";
 import { join } from "node:path";
 import { parseInterfaces } from "../../../../lab/hosts/interfaces.ts";
 import { orphans, type Process } from "../../../../lab/hosts/processes.ts";
-import { age, refuseLive } from "../../../../lab/operate/repair/locks.ts";
+import { age, refuseHeldLocks } from "../../../../lab/operate/repair/locks.ts";
 import { memberScript } from "../../../../lab/operate/repair/members.ts";
 import { ownedBy } from "../../../../lab/operate/repair/owned.ts";
-import { isRemade } from "../../../../lab/operate/repair/rebuild.ts";
-import { goodCopies, lookAtState, restore } from "../../../../lab/operate/state/copies.ts";
+import { isRecreatedWithLab } from "../../../../lab/operate/repair/rebuild.ts";
+import { goodCopies, inspectStateFile, restore } from "../../../../lab/operate/state/copies.ts";
 import { settingsOf } from "../../../../lab/operate/state/environments.ts";
 import { copyFor, lostState } from "../../../../lab/operate/state/lost.ts";
 import type { Resource } from "../../../../lab/operate/state/stackExport.ts";
-import { foreignInterfaces, inTheWay } from "../../../../lab/verify/findings/foreign.ts";
-import { keepCopies } from "../../../../toolchain/copies.ts";
+import {
+  foreignInterfaces,
+  nameConflictFindings,
+} from "../../../../lab/verify/findings/foreign.ts";
+import { backUpStateFiles } from "../../../../toolchain/copies.ts";
 import { backendFolder, countResources, stacksFolder } from "../../../../toolchain/fileBackend.ts";
 import { naming } from "../../../support/assertions.ts";
 import { scratchFolder, uniqueName } from "../../../support/workshop.ts";
-import { fakeProgramsHere } from "../../fakes.ts";
+import { fakeProgramsOnPath } from "../../fakes.ts";
 
 const checkpoint = (...ids: string[]) =>
   JSON.stringify({ version: 3, checkpoint: { latest: { resources: ids.map((id) => ({ id })) } } });
@@ -79,7 +82,7 @@ describe("the processes and locks that a killed Pulumi run leaves behind", () =>
     const since = new Date(100_000);
     const lock = { file: "/lock", since, owner: { pid: 7, user: "me", host: hostname() } };
     const live = (more: Partial<Process>) => () =>
-      refuseLive(
+      refuseHeldLocks(
         "mine",
         [lock],
         [some(7, 1, "pulumi", { started: 90_000, ...more })],
@@ -92,19 +95,21 @@ describe("the processes and locks that a killed Pulumi run leaves behind", () =>
   it("refuses to remove an unreadable lock while a Pulumi process uses the backend", () => {
     const broken = [{ file: "/lock", since: new Date() }];
     assert.throws(
-      () => refuseLive("mine", broken, [some(7, 1, "pulumi")], "file:///backend"),
+      () => refuseHeldLocks("mine", broken, [some(7, 1, "pulumi")], "file:///backend"),
       /worked on by process 7/,
     );
-    assert.doesNotThrow(() => refuseLive("mine", broken, [some(7, 1, "pulumi")], "file:///other"));
+    assert.doesNotThrow(() =>
+      refuseHeldLocks("mine", broken, [some(7, 1, "pulumi")], "file:///other"),
+    );
   });
 
   it("refuses to remove a lock if the system's processes cannot be listed", () => {
     const locks = [{ file: "/locks/one.json", since: new Date(0) }];
     assert.throws(
-      () => refuseLive("mine", locks, undefined, "file:///backend"),
+      () => refuseHeldLocks("mine", locks, undefined, "file:///backend"),
       /\/locks\/one\.json/,
     );
-    assert.doesNotThrow(() => refuseLive("mine", [], undefined, "file:///backend"));
+    assert.doesNotThrow(() => refuseHeldLocks("mine", [], undefined, "file:///backend"));
   });
   it("formats a lock's age in seconds, minutes or hours", () => {
     const words = [5, 119, 600, 86_400].map((seconds) => age(new Date(0), seconds * 1000));
@@ -113,7 +118,7 @@ describe("the processes and locks that a killed Pulumi run leaves behind", () =>
 });
 
 describe("backup copies of the Pulumi state", () => {
-  const { program } = fakeProgramsHere();
+  const { program } = fakeProgramsOnPath();
   let root: string;
   let backend: string;
   let state: string;
@@ -122,7 +127,7 @@ describe("backup copies of the Pulumi state", () => {
   const write = (content: string, seconds: number) => {
     writeFileSync(state, content);
     utimesSync(state, seconds, seconds);
-    keepCopies(url());
+    backUpStateFiles(url());
   };
 
   beforeEach(() => {
@@ -197,7 +202,7 @@ describe("backup copies of the Pulumi state", () => {
     write(checkpoint("older"), 1);
     write(checkpoint("now"), 2);
     writeFileSync(`${state}.attrs`, "");
-    const seen = lookAtState(backend, "mine");
+    const seen = inspectStateFile(backend, "mine");
     assert.equal(seen.kind, "damaged");
     restore(
       backend,
@@ -205,13 +210,13 @@ describe("backup copies of the Pulumi state", () => {
       copyFor(seen, goodCopies(backend, "mine"), ["now"]) ?? assert.fail("there is no copy"),
     );
     assert.equal(readFileSync(state, "utf8"), checkpoint("now"));
-    assert.deepEqual(lookAtState(backend, "mine"), { kind: "good" });
+    assert.deepEqual(inspectStateFile(backend, "mine"), { kind: "good" });
   });
   it("does not throw for an S3 backend, or if the copies folder cannot be created", () => {
-    keepCopies("s3://bucket");
+    backUpStateFiles("s3://bucket");
     writeFileSync(state, checkpoint("a"));
     writeFileSync(join(root, ".dockernet", "copies"), "in the way");
-    assert.doesNotThrow(() => keepCopies(url()));
+    assert.doesNotThrow(() => backUpStateFiles(url()));
   });
   for (const [text, ...named] of [
     ["", "empty"],
@@ -238,7 +243,7 @@ describe("foreign objects that use a name which the environment needs", () => {
       { id: "container:web", kind: "container" as const, name: "web", lab: "ports", facts: {} },
     ];
     const fixes = (labels: Record<string, string>) =>
-      inTheWay(
+      nameConflictFindings(
         "mine",
         { topology: { nodes, links: [] } },
         new Map([["web", { name: "web", labels }]]),
@@ -295,7 +300,10 @@ describe("the resources that are replaced when a lab is recreated", () => {
       const all = `dockernet:index:${types}`;
       const type = all.split("$").at(-1) ?? "";
       const custom = !type.startsWith("dockernet:");
-      assert.equal(isRemade({ urn: `urn:pulumi:s::dockernet::${all}::a`, type, custom }), isMade);
+      assert.equal(
+        isRecreatedWithLab({ urn: `urn:pulumi:s::dockernet::${all}::a`, type, custom }),
+        isMade,
+      );
     });
   }
 

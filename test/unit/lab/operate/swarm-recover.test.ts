@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { lossSteps } from "../../../../lab/operate/repair/managers.ts";
+import { swarmLossSteps } from "../../../../lab/operate/repair/managers.ts";
 import {
   type FoundNode,
   type FoundSwarm,
@@ -41,7 +41,7 @@ describe("lab recover on a swarm that has lost nodes", () => {
     const states = new Map(
       words.split(" ").map((state, index) => ["abcd".charAt(index), state as NodeState]),
     );
-    return lossSteps("s", {
+    return swarmLossSteps("s", {
       managers,
       states,
       hasQuorum,

@@ -3,9 +3,13 @@ import { join } from "node:path";
 import * as fc from "fast-check";
 import { interfaceName, objectName } from "../../../../components/lib/util/identity.ts";
 import { SWEPT_KINDS, type SweptKind } from "../../../../lab/operate/orphans/kinds.ts";
-import { keeper, type SweptObject, strays } from "../../../../lab/operate/orphans/ours.ts";
 import {
-  NOTHING,
+  removalBlocker,
+  type SweptObject,
+  unrecordedObjects,
+} from "../../../../lab/operate/orphans/ours.ts";
+import {
+  NO_STATE_OBJECTS,
   parseInventory,
   type StateObjects,
 } from "../../../../lab/operate/orphans/state.ts";
@@ -188,14 +192,14 @@ describe("the orphans that lab sweep finds", () => {
         const isIn = ({ known, found }: (typeof objects)[number]) =>
           known && DOCKER.includes(found.kind);
         const state: StateObjects = {
-          ...NOTHING,
+          ...NO_STATE_OBJECTS,
           ids: new Set(objects.filter(isIn).map(({ found }) => found.id)),
         };
         const expected = objects
           .filter((each) => each.mine && !isIn(each))
           .map(({ found }) => found);
         const all = objects.map(({ found }) => found);
-        assert.deepEqual(ids(strays(all, environment, state)), ids(expected));
+        assert.deepEqual(ids(unrecordedObjects(all, environment, state)), ids(expected));
       }),
       { numRuns: 300 },
     );
@@ -210,7 +214,7 @@ describe("the orphans that lab sweep finds", () => {
       return [{ kind, name, id: kind, host: undefined, ...whose }];
     });
     assert.deepEqual(
-      strays(all, "sw1", NOTHING).map(({ kind }) => kind),
+      unrecordedObjects(all, "sw1", NO_STATE_OBJECTS).map(({ kind }) => kind),
       [...SWEPT_KINDS],
     );
   });
@@ -234,7 +238,7 @@ describe("lab sweep's inventory of the Pulumi state", () => {
     mark: `${PROJECT}/sw1`,
   });
   const left = (state: StateObjects, ...found: SweptObject[]) =>
-    strays(found, "sw1", state).map(({ name, host: on }) => `${name}@${on}`);
+    unrecordedObjects(found, "sw1", state).map(({ name, host: on }) => `${name}@${on}`);
   const namespace = objectName({ project: PROJECT, stack: "sw1" }, "test1");
 
   it("includes the ids of Docker objects, whether a provider or a script created them", () => {
@@ -335,15 +339,21 @@ describe("an orphaned network that containers still use", () => {
   };
 
   it("is kept for a container that is not swept, whose name and owner are reported", () => {
-    assert.equal(keeper(network(user("a")), [leaving]), undefined);
-    assert.match(keeper(network(user("a"), user("b")), [leaving]) ?? "", /container b\b.* on it/);
+    assert.equal(removalBlocker(network(user("a")), [leaving]), undefined);
     assert.match(
-      keeper(network(user("b", labels(PROJECT, "other"))), []) ?? "",
+      removalBlocker(network(user("a"), user("b")), [leaving]) ?? "",
+      /container b\b.* on it/,
+    );
+    assert.match(
+      removalBlocker(network(user("b", labels(PROJECT, "other"))), []) ?? "",
       /of environment other/,
     );
   });
 
   it("is kept if the swept container with the same id is on another host", () => {
-    assert.match(keeper(network(user("a")), [{ ...leaving, host: "vm" }]) ?? "", /the container a/);
+    assert.match(
+      removalBlocker(network(user("a")), [{ ...leaving, host: "vm" }]) ?? "",
+      /the container a/,
+    );
   });
 });

@@ -8,10 +8,10 @@ import { instance } from "@viz-js/viz";
 import { XMLParser, XMLValidator } from "fast-xml-parser";
 import { destination } from "../../../../lab/commands/graph/command.ts";
 import { drawPage } from "../../../../lab/teach/page/page.ts";
-import { withMarks } from "../../../../lab/teach/picture/checkMarks.ts";
+import { toModelChecks } from "../../../../lab/teach/picture/checkMarks.ts";
 import { drawDot } from "../../../../lab/teach/picture/dot.ts";
 import { drawMermaid } from "../../../../lab/teach/picture/mermaid.ts";
-import { Model, offlineModel, ofLabs } from "../../../../lab/teach/picture/model.ts";
+import { filterModelToLabs, Model, offlineModel } from "../../../../lab/teach/picture/model.ts";
 import { drawSvg, drawSvgWithLegend } from "../../../../lab/teach/picture/svg.ts";
 import type { Check } from "../../../../stacks/checks/kinds.ts";
 import { withPreset } from "../../../../stacks/settings/presets.ts";
@@ -19,7 +19,7 @@ import type { Topology } from "../../../../stacks/topology/topology.ts";
 import { PROJECT } from "../../../../toolchain/environment.ts";
 import { settingsOn } from "../../../support/hosts/application.ts";
 import { scratchFolder } from "../../../support/workshop.ts";
-import { built, EVERYTHING } from "../../built.ts";
+import { ALL_LABS_WITH_NODE_NAMESPACES, buildWithMocks } from "../../built.ts";
 
 const HOSTILE = `"><script>alert('x')</script>]}\\N\\" | --> end & %% ; \`#quot;\``;
 
@@ -90,7 +90,10 @@ function readXml(svg: string) {
 
 describe("lab graph", () => {
   before(async () => {
-    ({ topology: everything, checks } = await built("basics", EVERYTHING));
+    ({ topology: everything, checks } = await buildWithMocks(
+      "basics",
+      ALL_LABS_WITH_NODE_NAMESPACES,
+    ));
   });
 
   it("produces identical output for the same topology, in every format", async () => {
@@ -121,7 +124,7 @@ describe("lab graph", () => {
   });
 
   it("draws the practice environment exactly as in docs/practice.svg", async () => {
-    const { topology } = await built("practice", withPreset("practice", {}));
+    const { topology } = await buildWithMocks("practice", withPreset("practice", {}));
     const shown = readFileSync(join(PROJECT, "docs/practice.svg"), "utf8");
     const again = "npx lab graph practice --output docs/practice.svg draws it anew";
     assert.ok((await drawSvgWithLegend(offlineModel("practice", topology))) === shown, again);
@@ -137,7 +140,7 @@ describe("lab graph", () => {
       key,
       typeof value === "string" ? value : JSON.stringify(value),
     ]);
-    const { topology } = await built("mine", Object.fromEntries(raw));
+    const { topology } = await buildWithMocks("mine", Object.fromEntries(raw));
     const drawn = join(PROJECT, ".dockernet", "two-machines.svg");
     writeFileSync(drawn, await drawSvgWithLegend(offlineModel("mine", topology)));
     const isSame =
@@ -219,7 +222,7 @@ describe("lab graph", () => {
   });
 
   it("draws only a selected lab's objects, with their hosts and networks", () => {
-    const { nodes, links } = ofLabs(offlineModel("basics", everything), ["links"]);
+    const { nodes, links } = filterModelToLabs(offlineModel("basics", everything), ["links"]);
     assert.deepEqual(nodes.map(({ id }) => id.replace("dockernet-basics-", "")).sort(), [
       "container:peer7",
       "container:peer8",
@@ -230,7 +233,7 @@ describe("lab graph", () => {
       "network:links-net",
     ]);
     assert.equal(links.length, 5);
-    const inside = ofLabs(offlineModel("basics", everything), ["namespaces"]);
+    const inside = filterModelToLabs(offlineModel("basics", everything), ["namespaces"]);
     assert.deepEqual(inside.nodes.map(({ kind }) => kind).sort(), [
       "container",
       "host",
@@ -242,7 +245,7 @@ describe("lab graph", () => {
 
   it("maps every check to its nodes, and to the links that its packets cross", () => {
     const results = checks.map((check) => ({ check, passed: false, actual: "", ms: 0 }));
-    const marked = withMarks("basics", everything, results);
+    const marked = toModelChecks("basics", everything, results);
     assert.deepEqual(
       marked.filter(({ nodes }) => nodes.length === 0).map(({ id }) => id),
       [],

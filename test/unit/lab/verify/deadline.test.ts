@@ -9,7 +9,7 @@ import processKind from "../../../../lab/verify/checks/kinds/process.ts";
 import { probe } from "../../../../lab/verify/checks/probe.ts";
 import type { Check } from "../../../../stacks/checks/kinds.ts";
 import { eventually } from "../../../support/assertions.ts";
-import { fakeProgramsHere } from "../../fakes.ts";
+import { fakeProgramsOnPath } from "../../fakes.ts";
 
 const common = { id: "1.1-x", row: "1.1", lab: "bridge", title: "it does", from: "host" } as const;
 const to = { address: "127.0.0.1" };
@@ -17,7 +17,7 @@ const PING: Check = { ...common, kind: "ping", to, expect: "silence" };
 
 describe("a check whose probe hangs or fails", function () {
   this.timeout(20_000);
-  const { folder, program } = fakeProgramsHere();
+  const { folder, program } = fakeProgramsOnPath();
   let server: Server | undefined;
   after(() => {
     server?.close();

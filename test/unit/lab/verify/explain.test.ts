@@ -1,9 +1,13 @@
 import assert from "node:assert/strict";
-import { unseenRows } from "../../../../lab/commands/explain/diagnosis.ts";
-import { explanation, explanationJson, together } from "../../../../lab/commands/explain/format.ts";
+import { needsRootRows } from "../../../../lab/commands/explain/diagnosis.ts";
+import {
+  explanation,
+  explanationJson,
+  mergeExplanations,
+} from "../../../../lab/commands/explain/format.ts";
 import { LabError } from "../../../../lab/hosts/errors.ts";
 import { problem } from "../../../../lab/hosts/finding.ts";
-import { farNamespaces } from "../../../../lab/hosts/interfaces.ts";
+import { vethPeerNamespaces } from "../../../../lab/hosts/interfaces.ts";
 import { listeners } from "../../../../lab/hosts/listeners.ts";
 import { observe } from "../../../../lab/hosts/observe.ts";
 import { ProbeError } from "../../../../lab/hosts/probeError.ts";
@@ -12,12 +16,12 @@ import { openSession, type Runner } from "../../../../lab/hosts/sessions.ts";
 import { pingProbe } from "../../../../lab/network/diagnosis/probes.ts";
 import { damagedMemberSteps } from "../../../../lab/operate/repair/members.ts";
 import { containerFaults } from "../../../../lab/verify/findings/container.ts";
-import { endsOf, expectedOf } from "../../../../lab/verify/findings/expected.ts";
+import { expectedContainerOf, expectedVethEnds } from "../../../../lab/verify/findings/expected.ts";
 import { memberFaults } from "../../../../lab/verify/findings/host.ts";
 import { namespaceFaults } from "../../../../lab/verify/findings/namespace.ts";
 import { networkFaults } from "../../../../lab/verify/findings/network.ts";
 import { listenerFaults } from "../../../../lab/verify/findings/packet.ts";
-import { inspectCode } from "../../../../lab/verify/inspect/inspect.ts";
+import { inspectExitCode } from "../../../../lab/verify/inspect/inspect.ts";
 import type { Topology } from "../../../../stacks/topology/topology.ts";
 
 describe("the expected configuration of an object, according to the topology", () => {
@@ -66,7 +70,7 @@ describe("the expected configuration of an object, according to the topology", (
   };
 
   it("lists a container's networks, interfaces, published ports and links", () => {
-    assert.deepEqual(expectedOf(topology, "a", undefined), {
+    assert.deepEqual(expectedContainerOf(topology, "a", undefined), {
       lab: "one",
       networks: ["n"],
       published: ["127.0.0.1:80->8080/tcp"],
@@ -76,16 +80,16 @@ describe("the expected configuration of an object, according to the topology", (
       anyPorts: [],
       links: ["db"],
     });
-    assert.equal(expectedOf(topology, "b", undefined)?.interfaces, undefined);
-    assert.deepEqual(expectedOf(topology, "b", undefined)?.networks, ["host"]);
-    assert.equal(expectedOf(topology, "a", "docker-node1"), undefined);
+    assert.equal(expectedContainerOf(topology, "b", undefined)?.interfaces, undefined);
+    assert.deepEqual(expectedContainerOf(topology, "b", undefined)?.networks, ["host"]);
+    assert.equal(expectedContainerOf(topology, "a", "docker-node1"), undefined);
   });
 
   it("lists a namespace's veth ends, also if the namespace is the link's target", () => {
-    assert.deepEqual(endsOf(topology, "y", undefined), [
+    assert.deepEqual(expectedVethEnds(topology, "y", undefined), [
       { interface: "v2", address: "10.0.0.2/24", other: { namespace: "x", interface: "v1" } },
     ]);
-    assert.equal(endsOf(topology, "z", undefined), undefined);
+    assert.equal(expectedVethEnds(topology, "z", undefined), undefined);
   });
 });
 
@@ -153,7 +157,7 @@ describe("explaining an object on a host whose commands fail", () => {
     const session = openSession("node", () => Promise.reject(new Error("no answer")));
     await assert.rejects(routesOf(session), ProbeError);
     await assert.rejects(routeTo(session, "10.1.0.2"), ProbeError);
-    await assert.rejects(farNamespaces(session, []), ProbeError);
+    await assert.rejects(vethPeerNamespaces(session, []), ProbeError);
     await assert.rejects(listeners(session, 80), ProbeError);
   });
   it("returns no route instead of throwing if the network is unreachable", async () => {
@@ -200,8 +204,8 @@ describe("explaining an object on a host whose commands fail", () => {
 
   it("uses the highest exit code when several explanations are combined", () => {
     const of = (code: 0 | 1 | 2) => ({ text: "", faults: [], code });
-    assert.equal(together([of(0), of(2), of(1)]).code, 2);
-    assert.equal(together([]).code, 0);
+    assert.equal(mergeExplanations([of(0), of(2), of(1)]).code, 2);
+    assert.equal(mergeExplanations([]).code, 0);
   });
   it("makes lab inspect exit 2 for an unreadable host, 1 for missing or extra objects", () => {
     const found = (more: object) => ({
@@ -213,7 +217,7 @@ describe("explaining an object on a host whose commands fail", () => {
     });
     const one = [{ kind: "container", name: "x" }];
     const codes = [{}, { missing: one }, { unexpected: one }, { seen: false }].map((more) =>
-      inspectCode(
+      inspectExitCode(
         [found({ missing: one }), found(more)].slice(Object.keys(more).length === 0 ? 1 : 0),
       ),
     );
@@ -326,13 +330,13 @@ describe("probing as a user who is not root", () => {
   };
 
   it("lists the local probes that need root, but none for SSH hosts, which use root", async () => {
-    assert.deepEqual(await unseenRows(namespaces("")), [
+    assert.deepEqual(await needsRootRows(namespaces("")), [
       ["not probed", "the firewall's rules: needs root"],
     ]);
     const both = [["not probed", "the firewall's rules and the network namespaces: needs root"]];
-    assert.deepEqual(await unseenRows(namespaces("test1 (id: 0)\ntest2")), both);
+    assert.deepEqual(await needsRootRows(namespaces("test1 (id: 0)\ntest2")), both);
     assert.deepEqual(
-      await unseenRows({ ...namespaces(""), hosts: [hostOf(() => assert.fail(), false)] }),
+      await needsRootRows({ ...namespaces(""), hosts: [hostOf(() => assert.fail(), false)] }),
       [],
     );
   });

@@ -4,7 +4,7 @@ import { pathBetween } from "../../../../lab/verify/topology/paths.ts";
 import type { Check } from "../../../../stacks/checks/kinds.ts";
 import type { Topology, TopologyLink, TopologyNode } from "../../../../stacks/topology/topology.ts";
 import { naming } from "../../../support/assertions.ts";
-import { built, EVERYTHING } from "../../built.ts";
+import { ALL_LABS_WITH_NODE_NAMESPACES, buildWithMocks } from "../../built.ts";
 
 const node = (id: string, inside?: string, facts: Record<string, string> = {}): TopologyNode => {
   const { kind, name } = parseNodeId(id);
@@ -146,7 +146,7 @@ describe("the paths in an environment with all labs", () => {
   let topology: Topology;
   let checks: readonly Check[];
   before(async () => {
-    ({ topology, checks } = await built("practice", EVERYTHING));
+    ({ topology, checks } = await buildWithMocks("practice", ALL_LABS_WITH_NODE_NAMESPACES));
   });
 
   it("are continuous: each hop starts where the previous hop ended", () => {

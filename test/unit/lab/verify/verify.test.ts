@@ -3,12 +3,12 @@ import { createServer, type RequestListener, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { resultJson, resultTable } from "../../../../lab/commands/terminal/results.ts";
 import { hostSessions } from "../../../../lab/hosts/sshSessions.ts";
-import { PAGE_SEC } from "../../../../lab/verify/checks/fetchPages.ts";
+import { PAGE_TIMEOUT_SEC } from "../../../../lab/verify/checks/fetchPages.ts";
 import { probe as probeOn, TIMEOUT_SEC } from "../../../../lab/verify/checks/probe.ts";
 import { verify } from "../../../../lab/verify/checks/verify.ts";
 import type { Check } from "../../../../stacks/checks/kinds.ts";
 import type { LabCheck } from "../../../../stacks/checks/schema.ts";
-import { fakeProgramsHere } from "../../fakes.ts";
+import { fakeProgramsOnPath } from "../../fakes.ts";
 
 const probe = (check: Check) => probeOn(check, hostSessions());
 const HERE = { address: "127.0.0.1" };
@@ -51,7 +51,10 @@ describe("the probes of lab verify", () => {
     this.timeout(60_000);
     let hits = 0;
     const port = await serve((_, response) => {
-      setTimeout(() => response.end(`seen ${++hits} times`), hits === 0 ? PAGE_SEC * 1_100 : 0);
+      setTimeout(
+        () => response.end(`seen ${++hits} times`),
+        hits === 0 ? PAGE_TIMEOUT_SEC * 1_100 : 0,
+      );
     });
     assert.ok((await probeOn(counting(port), hostSessions(), 3 * TIMEOUT_SEC)).passed);
   });
@@ -114,7 +117,7 @@ describe("the probes of lab verify", () => {
   });
 
   describe("for many checks", () => {
-    const { program } = fakeProgramsHere();
+    const { program } = fakeProgramsOnPath();
 
     it("run at most 8 at a time, and return results in the order of the checks", async () => {
       let visits = 0;
