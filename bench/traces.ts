@@ -9,10 +9,9 @@ import { type BenchmarkRun, compare, type Timing } from "./compare.ts";
  * environment, once with stack traces turned off (the default in index.ts) and once with them on.
  */
 export async function traces(benchmark: BenchmarkRun): Promise<Timing[]> {
-  const lab = await makeEnvironment(
-    { labs: LAB_NAMES.filter((name) => name !== "swarm" && name !== "etcd") },
-    "bench",
-  );
+  // `swarm` and `etcd` conflict with `overlay`, and `app` needs a Compose file.
+  const labs = LAB_NAMES.filter((name) => !["swarm", "etcd", "app"].includes(name));
+  const lab = await makeEnvironment({ labs }, "bench");
   const subject = (name: string, env: NodeJS.ProcessEnv) => () => ({
     name,
     tasks: {
