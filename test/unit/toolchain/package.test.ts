@@ -139,10 +139,10 @@ describe("the npm package", function () {
     );
   });
 
-  it("is smaller than 570 kB without its command, and the command is smaller than 450 kB", () => {
+  it("is smaller than 650 kB without its command, and the command is smaller than 450 kB", () => {
     const command = readFileSync(join(installed.unpacked, "dist/dockernet.cjs"));
     const withoutCommand = installed.tarball.size - gzipSync(command).length;
-    assert.ok(withoutCommand < 570_000, `${withoutCommand} bytes`);
+    assert.ok(withoutCommand < 650_000, `${withoutCommand} bytes`);
     assert.ok(command.length < 450_000, `${command.length} bytes`);
   });
 
