@@ -109,7 +109,7 @@ enter() {
   end=$(($(date +%s) + CATCH_UP_SEC))
   again=yes
   until [ "$again" = no ]; do
-    [ "$(date +%s)" -lt "$end" ] || refuse "its cluster has refused another member for $CATCH_UP_SEC s: $(cat "$STATE/refusal")"
+    [ "$(date +%s)" -lt "$end" ] || refuse "the cluster has refused to add this member for $CATCH_UP_SEC s: $(cat "$STATE/refusal")"
     in_turn join
     [ "$again" = no ] || sleep 1
   done
@@ -253,7 +253,7 @@ check_move() {
   [ "$MEMBERS" = "$NAME=$PEER" ] || [ -n "$known" ] ||
     refuse "this host's address has changed, and no other member answers at its last known address; start them, or change the address of one host at a time"
   ! printf '%s\n' "$known" | grep -Fv "\"name\":\"$NAME\"" | grep -Fq "\"$PEER\"" ||
-    refuse "this host's address is still registered to another member; give it one that none of them had"
+    refuse "this host's address is still registered to another member; give the host an address that no member has had"
 }
 
 # Starts or reconfigures a member that already has data. The member keeps its data even if the
@@ -287,14 +287,14 @@ resume() {
 # be healthy. Before an upgrade, all other members must be healthy.
 restart() {
   size=$(voters "$CLUSTER")
-  least=$((size / 2 + 1)) why="its restart would end the quorum"
-  if [ "${upgrade:-no}" = yes ]; then least=$size why="an upgrade needs all of them"; fi
+  least=$((size / 2 + 1)) why="a restart would lose the quorum"
+  if [ "${upgrade:-no}" = yes ]; then least=$size why="an upgrade needs all members"; fi
   end=$(($(date +%s) + HEALTH_SEC))
   until
     others=$(healthy "$(rows "$CLUSTER" | grep -v "^$(member_id), " | awk -F ', ' '$5 { print $5 }' | paste -sd , -)" 2 | grep -c . || :)
     [ "$others" -ge "$least" ] || [ "$others" -ge $((size - 1)) ]
   do
-    [ "$(date +%s)" -lt "$end" ] || refuse "of $size members only $others others are healthy, and $why; it was left unchanged"
+    [ "$(date +%s)" -lt "$end" ] || refuse "this member was not restarted: only $others of the other $((size - 1)) members are healthy, and $why"
     renew
     sleep 1
   done

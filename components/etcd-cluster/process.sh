@@ -46,7 +46,7 @@ copy_line() { [ -z "$TLS" ] || printf '\nExecStartPre=+/bin/sh -c "%s"\n' "$(cop
 # member has forgotten which writes it acknowledged, so a quorum that includes this member could
 # lose committed writes.
 guard_line() {
-  printf 'ExecStartPre=/bin/sh -c "[ -d %s/data/member ] || [ -e %s ] || { echo Its data is gone, so it does not start: a disk to mount, or lab recover; exit 1; }"\n' "$STATE" "$MAY_BE_EMPTY"
+  printf 'ExecStartPre=/bin/sh -c "[ -d %s/data/member ] || [ -e %s ] || { echo The etcd data is gone. Mount its disk, or run npx lab recover; exit 1; }"\n' "$STATE" "$MAY_BE_EMPTY"
 }
 
 # Prints the member's systemd unit. The unit becomes ready only when the cluster has a quorum, which

@@ -94,7 +94,7 @@ take_turn() {
   with_quorum read_failure
   if [ "${failed:-0}" -gt "${since:-0}" ]; then
     end_turn
-    refuse "unchanged, since the change of $(ctl "$CLUSTER" 3 get --print-value-only "$FAILED") failed; correct that, then run the same command again"
+    refuse "this member was left unchanged, because the update of $(ctl "$CLUSTER" 3 get --print-value-only "$FAILED") failed; correct that failure, then run the same command again"
   fi
 }
 
