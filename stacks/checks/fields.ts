@@ -52,8 +52,9 @@ export const Target = z.union([
   InContainer,
   z.strictObject({ gateway: z.string(), on }),
   /**
-   * `of` names the container that holds the fixed address. The container must be running, because
-   * otherwise the probe could reach an unrelated host with the same address.
+   * A fixed address as a probe's target. If a container holds the address, `of` names that
+   * container. The container must be running, because otherwise the probe could reach an unrelated
+   * host with the same address.
    */
   z.strictObject({ address: z.string(), of: z.string().optional(), on }),
 ]);

@@ -7,7 +7,7 @@ const kind = <K extends string, F extends z.ZodRawShape>(name: K, fields: F) =>
      * The check's id, unique within the environment: a tutorial row and a word, such as `8.3-dns`.
      */
     id: z.string(),
-    /** Row of the tutorial that the check proves, for example `8.3`. */
+    /** The row of docs/reference/tutorial-coverage.md that the check proves, for example `8.3`. */
     row: z.string(),
     /** The name of the lab that declares the check. */
     lab: z.string(),
@@ -96,7 +96,7 @@ export const Check = z.discriminatedUnion("kind", [
      * container with this name, and the attempt must leave nothing behind.
      */
     container: z.string(),
-    /** The name of the host that runs the original container. */
+    /** The host that runs the original container, whose name the check tries to use again. */
     holder: z.string(),
   }),
   kind("environment", { container: z.string(), on, variable: z.string(), expect: z.string() }),
@@ -147,11 +147,12 @@ export const Check = z.discriminatedUnion("kind", [
      * container with this name, which the check then removes.
      */
     container: z.string(),
-    /** The name of the host that runs the original container. */
+    /** The host that runs the original container, whose name the check uses a second time. */
     holder: z.string(),
     /**
-     * An existing container on host `on` that is attached to the network. The check creates the
-     * duplicate from this container's image, and runs the DNS lookup inside this container.
+     * An existing container that is attached to the network, on the host where the check creates a
+     * second container with the same name (`on`). The check uses this container's image for the
+     * duplicate, and runs the DNS lookup inside this container.
      */
     like: z.string(),
   }),

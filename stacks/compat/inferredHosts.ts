@@ -4,8 +4,9 @@ import { OUTSIDER, overlayContainer } from "../checks/overlayNames.ts";
 import { MAX_HOSTS } from "../settings/fields.ts";
 import type { HostRecord, RecordedHost } from "../settings/hostRecord.ts";
 
-// Needed by: Pulumi states written by 1.0.0 and by all 0.1.0 releases. These states have no
-// `HostRecord`, so this file infers the record from the stack's outputs.
+// Needed by: Pulumi states written by 1.0.0 and by all 0.1.0 releases. These states do not store
+// the hosts' order, numbers and logins for the next update (`HostRecord`), so this file infers that
+// information from the stack's outputs.
 
 const Node = z.object({
   id: z.string(),
@@ -26,7 +27,10 @@ const OlderOutputs = z.object({
   topology: z.object({ nodes: z.array(Node) }),
 });
 
-/** A schema that converts the stack outputs of an older release into a `HostRecord`. */
+/**
+ * A schema that converts the stack outputs of an older release into the list of hosts that current
+ * releases store in the Pulumi state (`HostRecord`).
+ */
 export const InferredHostRecord = OlderOutputs.transform(
   ({ hosts: logins, topology: { nodes } }): HostRecord => {
     const hosts: RecordedHost[] = [];

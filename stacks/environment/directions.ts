@@ -46,7 +46,8 @@ export function directionsTo(
   const forward = `${localPort}:${reachableAddress(publishAddress)}:${port}`;
   const tunnel = `run ssh -N -L ${forward} ${sshDestination(host)} and open http://127.0.0.1:${localPort}/`;
   if (isLoopback(publishAddress)) {
-    // The loopback address comes from either dockernet:publishAddress or a port in a Compose file.
+    // The port is published on a loopback address, which comes from either the setting
+    // dockernet:publishAddress or a port in a Compose file. Tell the user which one to change.
     const setting =
       publishAddress === config.publishAddress
         ? "Set dockernet:publishAddress"

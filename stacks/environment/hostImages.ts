@@ -14,13 +14,14 @@ export function hostImages(
   config: Config,
   { image, reservation }: Pick<LabDependencies, "image" | "reservation">,
 ): HostImages {
-  // The reservation resources wait for Docker to be installed on the hosts, so an image that
-  // depends on the reservation also waits for Docker.
+  // The resources that reserve subnets and host ports wait for Docker to be installed on the hosts,
+  // so an image that depends on those resources also waits for Docker.
   const options = { dependsOn: reservation };
 
   const copy = (name: string, service: ServiceName, { ssh: host }: LabHost): ImageCopy => {
-    // A copy on a practice node needs no repository name: all practice nodes use the same type of
-    // image store, so an image has the same id on every node.
+    // An image that is copied to a practice node needs no repository name, because its id is
+    // enough: all practice nodes use the same type of image store, so an image has the same id on
+    // every node.
     const repository = config.hosts.length > 0 ? `${service}-copy` : undefined;
     const inLab = pulumi.createUrn(name, `${LAB_TYPE}$dockernet:index:ImageCopy`);
     return new ImageCopy(

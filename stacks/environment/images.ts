@@ -56,8 +56,8 @@ const NODE13 = { repository: "dockernet/node", context: "images/node", release: 
 const VM13 = { repository: "dockernet/vm", context: "images/vm" };
 
 /**
- * Returns how to pull or build a service's image. Only nginx and redis can be pulled; dockernet's
- * other images are always built.
+ * Returns how to pull or build the image with the given short name. Only nginx and redis can be
+ * pulled; dockernet's other images are always built.
  */
 export function imageSource(service: ServiceName, origin: ImageOrigin): OfficialImage | BuiltImage {
   if (origin === "official" && (service === "nginx" || service === "redis"))
@@ -85,8 +85,9 @@ export function builtImage(service: ServiceName, origin: ImageOrigin): string | 
 type References = Partial<Record<ServiceName | "debian", string>>;
 
 /**
- * Returns how one of the user's hosts pulls or builds a service's image. The result ignores the
- * workstation's `ImageOrigin`, so every workstation declares the same image for the host.
+ * Returns how one of the user's hosts pulls or builds the image with the given short name. The
+ * result ignores whether the workstation pulls its base images or builds them (`ImageOrigin`), so
+ * every workstation declares the same image for the host.
  */
 export function sourceOnHost(
   service: ServiceName,

@@ -51,7 +51,8 @@ export interface Overlay extends Network {
   readonly spareAddress?: (index: number) => string;
   /**
    * Returns the container that most recently joined the overlay network on a host. A new container
-   * must depend on the returned container, so that `pulumi destroy` does not remove both at once.
+   * must depend on the returned container, so that `pulumi destroy` does not remove both at once,
+   * which can make Docker miscount the network's endpoints.
    */
   readonly lastJoinedOn: (host: string) => Container | undefined;
   /**
@@ -133,7 +134,10 @@ export interface CreatedContainer {
  * describe the object twice.
  */
 export class Lab extends pulumi.ComponentResource {
-  /** The topology parts of the lab's objects, in the order in which the objects were declared. */
+  /**
+   * The topology nodes and links that describe the lab's objects, in the order in which the objects
+   * were declared.
+   */
   readonly parts: TopologyPart[] = [];
   /** The Docker labels to put on every object that the lab creates. */
   readonly labels: Record<string, string>;
@@ -141,8 +145,8 @@ export class Lab extends pulumi.ComponentResource {
   readonly site: Site;
   protected readonly dependencies: LabDependencies;
   /**
-   * The most recently declared container on each user-defined network, keyed by
-   * {@link networkOnHost}.
+   * The most recently declared container on each user-defined network, keyed by `HOST/NETWORK` (see
+   * {@link networkOnHost}).
    */
   private readonly lastJoined = new Map<string, Container>();
 
@@ -253,8 +257,9 @@ export class Lab extends pulumi.ComponentResource {
     );
     for (const each of userDefined) this.lastJoined.set(networkOnHost(each, on), container);
     const connected = {
-      // An extra network is always a bridge, so Docker does not also attach the container to
-      // docker_gwbridge.
+      // Docker attaches an overlay container to docker_gwbridge only if the container has no bridge
+      // network. A container's additional networks are always bridges, so leave docker_gwbridge out
+      // if there are any.
       networks:
         extraNetworks.length === 0 ? attachedNames(network) : userDefined.map((each) => each.name),
       // The Docker provider connects several networks in no fixed order, so interface names are
@@ -271,8 +276,8 @@ export class Lab extends pulumi.ComponentResource {
 }
 
 /**
- * Maps each `networkName` output to the lab network that the output belongs to. The topology needs
- * the network's plain name before the output resolves.
+ * Maps the Pulumi output that holds a network's name (`networkName`) back to the network. The
+ * topology needs the name as a plain string before the output resolves.
  */
 const NETWORKS = new WeakMap<object, Network>();
 

@@ -23,7 +23,7 @@ export interface LabHost {
  * host, however many labs use the image, so the image resources belong to no lab.
  */
 export interface HostImages {
-  /** Returns the id of a service's image on a host. */
+  /** Returns the id that the image with the given short name, such as `nginx`, has on a host. */
   readonly imageOn: (service: ServiceName, host: LabHost) => pulumi.Output<string>;
   /**
    * Puts a service's image on all the given hosts, and returns one image reference that is valid on
@@ -41,8 +41,8 @@ export interface LabDependencies extends HostImages {
    */
   readonly reservation: pulumi.Resource[];
   /**
-   * Returns the id of a service's image on the workstation's engine. Each image is pulled or built
-   * once, however many labs use the image.
+   * Returns the id that the image with the given short name has on the workstation's engine. Each
+   * image is pulled or built once, however many labs use the image.
    */
   readonly image: (service: ServiceName) => pulumi.Output<string>;
 }
@@ -53,13 +53,14 @@ export interface Site {
   /** The host on which the lab's scripts run. */
   readonly host: Host;
   readonly publishAddress: string;
-  /** Extra Docker labels for the objects that labs create on this site's engine. */
+  /** Extra Docker labels for the objects that single-host labs create on this host's engine. */
   readonly labels: Readonly<Record<string, string>>;
-  /** Returns the id of a service's image on this site's engine. */
+  /** Returns the id that the image with the given short name has on this host's Docker engine. */
   readonly image: (service: ServiceName) => pulumi.Output<string>;
   /**
-   * Returns the Pulumi options for resources on this site's engine. The Docker provider is declared
-   * on the first call, so a lab that never calls this function works on a host without Docker.
+   * Returns the Pulumi options for resources on this host's Docker engine. The Docker provider is
+   * declared on the first call, so a lab that never calls this function works on a host without
+   * Docker.
    */
   readonly engine: () => Partial<RemoteEngine["options"]> & {
     readonly dependsOn: pulumi.Resource[];

@@ -79,8 +79,8 @@ export function remoteEngine(
 }
 
 /**
- * Returns the `ContainerHost` with which a multi-host lab runs `image` on a host. Containers on the
- * host wait for `ready`, which resolves when the lab's network exists.
+ * Returns the host name, image and Pulumi options that a multi-host lab needs to run a container on
+ * a remote host. The container waits for `ready`, which resolves when the lab's network exists.
  */
 export const containerHost = (
   lab: Lab,
@@ -206,8 +206,8 @@ const containerNodeFactory: NodeFactory =
           ...(lab === "swarm" && image === "node" && { "dockernet.debian": "12" }),
         },
       },
-      // Switching between the labs `overlay` and `swarm` must replace the node, including its
-      // volume.
+      // Switching between the labs `overlay` and `swarm` must replace the practice node's container
+      // and its volume, so the lab's name is the replacement trigger.
       { parent: nodes, dependsOn: dependencies.reservation, replacementTrigger: lab },
     );
     nodes.record(...practiceNodeParts(name, container, lan.name, address));

@@ -52,8 +52,9 @@ const faultIn =
   };
 
 /**
- * Plans a fault that needs details of a second object, such as its address. Looks up the object
- * named `base` and passes that object to `plan`.
+ * Plans a drill's fault that needs details of a second container, namespace or network, such as its
+ * address. Looks up that object by its name in the tutorial (`base`), and passes the object to the
+ * callback `plan`.
  */
 export const withOtherObject =
   (base: string, plan: (other: OwnedObject) => FaultPlanner): FaultPlanner =>
@@ -187,9 +188,9 @@ export const paused = (base: string): FaultPlanner =>
   ]);
 
 /**
- * Plans a fault that inserts an iptables rule on the host of the object named `base`. `text`
- * returns the rule as `TABLE CHAIN MATCH...`. The rule must match only the environment's own
- * packets.
+ * Plans a drill's fault that inserts an iptables rule on the host of the object that the tutorial
+ * calls `base`. The callback `text` returns the rule as `TABLE CHAIN MATCH...`. The rule must match
+ * only the environment's own packets.
  */
 export const insertedFirewallRule =
   (
@@ -211,7 +212,10 @@ export const insertedFirewallRule =
     };
   };
 
-/** Plans a fault that stops the etcd member on the host of the object named `base`. */
+/**
+ * Plans a drill's fault that stops the etcd member on one host: the host of the object that the
+ * tutorial calls `base`.
+ */
 export const memberStopped =
   (base: string): FaultPlanner =>
   async (context) => {

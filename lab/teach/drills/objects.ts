@@ -36,8 +36,8 @@ export interface OwnedObject {
    */
   readonly enter: readonly string[];
   /**
-   * A shell command that succeeds only while the object still exists. A restarted container counts
-   * as gone. The command may call the functions in undo.sh.
+   * A shell command that succeeds only while the drill's container, namespace or network still
+   * exists. A restarted container counts as gone. The command may call the functions in undo.sh.
    */
   readonly isThere: readonly string[];
   /**

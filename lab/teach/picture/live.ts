@@ -169,7 +169,8 @@ async function observedLink(
     return { state: stateOf(members.every((member) => member !== undefined)), live: {} };
   }
   const isPort = kind === "publish";
-  // The link of a published port ends at its container. All remaining links start at the container.
+  // Find the link's container. A topology link from a published port ends at the container, and
+  // every other kind of link that gets this far starts at the container.
   const containerHost = isPort ? far : host;
   const containerName = isPort ? to.node.name : from.node.name;
   const container = (await observe(containerHost.session).containers()).get(containerName);
@@ -303,8 +304,9 @@ async function inspectNamespaceVeth(
   );
   const fromEnd = fromInterfaces?.find(({ name }) => name === facts.fromInterface);
   const toEnd = toInterfaces?.find(({ name }) => name === facts.toInterface);
-  // The namespace of a simulated outside host can be entered only from the container that keeps the
-  // namespace alive (`keeper`). In that case, judge the veth pair by the host's end alone.
+  // A lab simulates an external machine with a network namespace that can be entered only from the
+  // container that keeps the namespace alive (`keeper`). For that namespace, judge the veth pair by
+  // the host's end alone.
   if (!fromEnd || (!toEnd && to.facts.keeper === undefined)) return MISSING;
   const addressed = ({ addresses }: Interface, expected: string | undefined) =>
     expected !== undefined && addresses.includes(expected);

@@ -121,8 +121,9 @@ async function withUnexpected(
 }
 
 /**
- * Returns the topology `own` extended by the network connections that the settings do not declare,
- * such as a container that someone attached to one of the environment's networks by hand.
+ * Returns the topology of the environment's own objects (`own`), extended by the network
+ * connections that the settings do not declare, such as a container that someone attached to one of
+ * the environment's networks by hand.
  */
 async function withUndeclared(
   environment: string,

@@ -31,8 +31,9 @@ export async function destinationAddressOnPath(
   const node = (id: string | undefined) => topology.nodes.find((each) => each.id === id);
   const lastHop = hops.findLast((hop) => hop.to === to.id);
   const previous = node(lastHop?.from);
-  // A topology link from a network with a parent interface, such as macvlan, records no addresses.
-  // Fall back to the parent's veth pair, which does record addresses.
+  // If the packet's last hop comes from a network with a parent interface, such as macvlan, that
+  // topology link records no addresses. Fall back to the veth pair between the parent interface and
+  // the destination, which does record addresses.
   const vethPair = [lastHop?.link, ...topology.links].find(
     (link) => link?.kind === "veth" && [link.from, link.to].includes(to.id),
   );

@@ -23,7 +23,10 @@ export interface ParticipantFields {
   readonly to?: Target;
   readonly at?: Source;
   readonly container?: string;
-  /** The host that runs the check's `container`, if that host is not `on`. */
+  /**
+   * The host that runs the check's `container`. Defaults to the host on which the check runs
+   * (`on`).
+   */
   readonly holder?: string;
   readonly like?: string;
   readonly network?: string;

@@ -25,15 +25,19 @@ import { ProbeError } from "../../hosts/probeError.ts";
 import { requireRunningContainer } from "../../hosts/required.ts";
 import type { HostSession, HostSessions } from "../../hosts/session.ts";
 
-// Runs the probe of the component `Reachability` for the `reaches` and `blocked` checks of the lab
-// `app`.
+// Implements the checks of the lab `app` that test whether a container can open a TCP connection
+// (`reaches`) or is kept from doing so (`blocked`). Reuses the probe of the component
+// `Reachability`.
 
 type ReachCheck = CheckOf<"reach">;
 
 export interface Verdict {
-  /** The ways in which the expectation fails; empty if the expectation holds. */
+  /**
+   * The ways in which the tested connection is not open or blocked as the check expects. Empty if
+   * the check passes.
+   */
   readonly breaches: readonly Violation[];
-  /** The sender's connections, each with its outcome. */
+  /** A text that lists each TCP connection that the sending container tried, with the outcome. */
   readonly tried: string;
 }
 
@@ -48,7 +52,8 @@ function probeImage(check: ReachCheck, on: string | undefined): string {
 async function runProbe(session: HostSession, command: string[]): Promise<string> {
   const { ok, text } = await session.outcome(command);
   if (ok) return text;
-  // A probe without endpoints has no outcome that could be missing, so check the exit code too.
+  // A probe that failed to run normally shows as a missing result for an address. A probe with no
+  // addresses to try has no result that could be missing, so a failed exit code must throw too.
   const reason = text.split("\n").find((line) => /error/i.test(line)) ?? text;
   throw new ProbeError(`the probe could not run: ${reason}`);
 }
@@ -64,7 +69,10 @@ type Connect = (
   to: readonly Endpoint[],
 ) => Promise<string>;
 
-/** Tests an expectation with real connections. Throws a ProbeError if the probe cannot run. */
+/**
+ * Tests with real TCP connections whether a container's access to a target is open or blocked, as
+ * the check expects. Throws a ProbeError if the probe cannot run.
+ */
 export async function probeReach(check: ReachCheck, sessions: HostSessions): Promise<Verdict> {
   const connect: Connect = async (on, network, label, endpoints) => {
     const command = inNetworkOf(network, probeImage(check, on), connectCommand(label, endpoints));
@@ -88,7 +96,8 @@ async function probeService(
   const { from, port, expect, name } = check;
   const [sender, target] = await Promise.all([joined(sessions, from), joined(sessions, to)]);
   const question = await questionOf(check, to, sender, target, sessions);
-  // The application connects by name, so an open port must also be reachable by that name.
+  // The user's application connects to the target container by DNS name, so a port that should be
+  // open must be reachable by that name as well as by IP address.
   const byName = expect === "open" && name !== undefined ? [{ address: name, port }] : [];
   const endpoints = [...byName, ...routesOf(question)];
   const image = probeImage(check, from.on);
@@ -110,7 +119,10 @@ async function probeService(
   };
 }
 
-/** Probes a target that is no service: an address or a DNS name from the user's settings. */
+/**
+ * Tests a TCP connection to a target outside the application's containers: an address or a DNS name
+ * from the user's settings.
+ */
 async function probeOutside(
   { from, port, expect }: ReachCheck,
   address: string,
@@ -131,8 +143,8 @@ async function probeOutside(
       tried,
     };
   }
-  // A probe cannot run inside an external target. Connect from the sender's host instead, to learn
-  // whether the target listens at all.
+  // A failed connection proves a block only if the target listens at all. No probe can run inside
+  // an external target to confirm that, so connect from the sending container's host instead.
   const ofHost = outcomeIn(
     await connect(from.on, "host", PROBES.target, [endpoint]),
     PROBES.target,
@@ -167,7 +179,10 @@ const outcomesOf = (endpoints: readonly Endpoint[], printed: string): string =>
 
 interface Joined {
   readonly container: Container;
-  /** The owner of the network namespace: `container`, unless its mode is `container:ID`. */
+  /**
+   * The container that owns the network namespace: the probed container itself, or the container
+   * that it joined with `--network container:ID`.
+   */
   readonly owner: Container;
 }
 

@@ -50,7 +50,8 @@ export function expectedContainerOf(
     isOneOff: node.facts.oneOff !== undefined,
     anyPorts: node.facts.anyPorts?.split(" ") ?? [],
     // Expect no particular interfaces in a container that shares a network namespace, or in a
-    // user's service, which may create extra interfaces as a VPN client does.
+    // container of the user's Compose service, which may create extra interfaces as a VPN client
+    // does.
     interfaces:
       shares || node.facts.service !== undefined
         ? undefined

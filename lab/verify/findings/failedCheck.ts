@@ -126,8 +126,8 @@ async function kindSpecificFaults(context: EnvironmentContext, check: Check): Pr
 
 /**
  * Returns the reasons why a connection that should be blocked gets through. Omits a network that
- * was connected to a container by hand, because the container's findings report that network with a
- * fix.
+ * was connected to a container by hand, because the diagnosis of that container already reports the
+ * network, with a fix.
  */
 async function isolationFaults(
   context: EnvironmentContext,
@@ -137,8 +137,9 @@ async function isolationFaults(
   const isDeclared = (network: string) =>
     [check.from, check.to].every((end) => {
       if ("address" in end) return false;
-      // If a container shares another container's network namespace, the first container's findings
-      // do not cover the networks of that namespace. Report the network now.
+      // The diagnosis of a container that runs with `--network container:ID` does not cover the
+      // networks of the shared namespace. Nothing else would report a network that lets the blocked
+      // connection through, so report the network here.
       if (end.owner) return true;
       const expected = expectedContainerOf(context.outputs.topology, end.container, end.on);
       return expected?.networks.includes(network);

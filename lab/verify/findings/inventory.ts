@@ -9,8 +9,9 @@ import { networkFaults } from "./network.ts";
 const inventories = new WeakMap<EnvironmentContext, Inventory>();
 
 /**
- * Converts an environment to the `Inventory` that the diagnostics in lab/network take. The
- * inventory is cached for each context, so that each host is read only once.
+ * Returns the environment's hosts, and how to reach them, in the form that the packet tracing and
+ * probing code in lab/network takes (`Inventory`). The result is cached for each
+ * `EnvironmentContext`, so that each host is read only once.
  */
 export function inventoryOf(context: EnvironmentContext): Inventory {
   const inventory = inventories.get(context) ?? makeInventory(context);

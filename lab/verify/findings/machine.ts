@@ -18,9 +18,9 @@ export function machineTitle({ host, name, state, what }: HostMachine): string {
 }
 
 /**
- * Returns the faults of a host's VM. An unsupervised VM is still running and can be inspected, so
- * the finding is a problem. In any other faulty state, the finding says that inspection was
- * skipped.
+ * Returns the faults of a host's VM. A VM that has lost its supervisor process is still running and
+ * can be inspected, so the finding has the level "problem". In any other faulty state the VM cannot
+ * be inspected, so the finding has the level "skipped".
  */
 export function machineFaults(machine: HostMachine, environment: string): Finding[] {
   if (machine.state === "running") return [];

@@ -153,8 +153,8 @@ function involvedIds(context: EnvironmentContext, { from, to, port }: Traffic): 
 }
 
 /**
- * Probes the traffic of every check that involves the object `id`, and returns the faults found
- * together with the object's known faults, `own`.
+ * Probes the network traffic of every check that involves the topology node `id`. Returns the
+ * faults found, merged with the faults that are already known for that node (`own`).
  */
 export async function withTrafficFaults(
   context: EnvironmentContext,
@@ -177,8 +177,8 @@ export async function withTrafficFaults(
   });
   const { faults, unsent } = mergeDiagnoses(...found);
   const all = mergeWithProbeFindings(own, faults);
-  // If a probe could not be sent, report that. An object without any finding would count as
-  // healthy.
+  // If nothing was found but a network probe could not be sent, report the probe as skipped. An
+  // empty list of findings would wrongly mean that the object is healthy.
   return all.length === 0 && unsent
     ? [skipped("not-probed", `its traffic could not be probed: ${unsent}`)]
     : all;

@@ -15,18 +15,27 @@ export interface Hop {
   readonly by: string;
 }
 
-/** A network stack that a given stack can reach directly, without a router in between. */
+/**
+ * A network stack (the network namespace of a host, a container or `ip netns`) that a given stack
+ * can reach directly, without a router in between.
+ */
 export interface Neighbour {
   /** The id of the topology node that owns the neighbouring network stack. */
   readonly stack: string;
   readonly hops: readonly Hop[];
-  /** The first bridge on the path to the neighbour; undefined for a direct veth pair. */
+  /**
+   * The first bridge that a packet crosses to reach the neighbouring network stack. Undefined if a
+   * veth pair joins the two stacks directly.
+   */
   readonly bridge: TopologyNode | undefined;
-  /** True if the neighbour is the default gateway. */
+  /** True if this neighbour is the default gateway of the network stack that reaches it. */
   readonly router: boolean;
 }
 
-/** The connections between the network stacks of a topology. */
+/**
+ * Tells which network stacks (hosts, containers and network namespaces) of a topology can reach
+ * each other directly, and by which hops.
+ */
 export interface Adjacency {
   /** Returns the topology node with the given id. Throws if the node does not exist. */
   readonly node: (id: string) => TopologyNode;
@@ -37,11 +46,14 @@ export interface Adjacency {
    */
   readonly stackOf: (id: string) => string;
   /**
-   * Returns the hops from a topology node to the owner of the node's network stack. The list is
-   * empty if the node is the owner.
+   * Returns the hops from a topology node to the node that owns its network stack, for example from
+   * a `--network host` container to the host. The list is empty if the node has its own stack.
    */
   readonly toStack: (id: string) => readonly Hop[];
-  /** Returns the hops from the owner of a node's network stack to the node: `toStack` reversed. */
+  /**
+   * Returns the hops from the node that owns a network stack to the given node that uses the stack,
+   * for example from a host to its `--network host` container. The reverse of `toStack`.
+   */
   readonly fromStack: (id: string) => readonly Hop[];
   readonly neighbours: (stack: string) => readonly Neighbour[];
 }
@@ -112,8 +124,9 @@ export function adjacencyOf({ nodes, links }: Topology): Adjacency {
     });
 
   /**
-   * Returns the host of a bridge network as a neighbour. The host is the network's default gateway,
-   * unless the network is internal. Returns an empty list for any driver other than bridge.
+   * Returns the host that has a bridge network, as a direct neighbour of the network's containers.
+   * The host is their default gateway, unless the network is internal. Returns an empty list for
+   * any driver other than bridge.
    */
   const routers = (before: readonly Hop[], bridge: TopologyNode): Neighbour[] => {
     if (bridge.facts.driver !== "bridge") return [];

@@ -24,14 +24,16 @@ export interface BlockedPath {
    * follows a default route or stays on a network with the same subnet.
    */
   readonly astray: boolean;
-  /** Ids of the source and destination networks, if the host's isolation rules are the cause. */
+  /**
+   * The node ids of the source and destination networks. Set only if Docker's isolation rules
+   * between bridges (the DOCKER-ISOLATION chains) block the packet.
+   */
   readonly apart?: readonly [from: string, to: string];
 }
 
 export type Path = OpenPath | BlockedPath;
 
 /**
- * Returns the path of a packet between two nodes of a topology, as Docker and the kernel are known
  * Predicts a packet's path between two topology nodes from the forwarding rules of Docker and the
  * kernel, without inspecting any host. A network node stands for the host's address on the
  * network's bridge. An etcd member stands for the member's host, and a port for the container that
@@ -127,18 +129,19 @@ const masqueraded = (hop: Hop, { name }: TopologyNode): Hop => ({
 });
 
 /**
- * The routing situation of a packet that has reached one network stack on the way to the target.
+ * One stage of a packet's predicted path: the network stack (host, container or namespace) that the
+ * packet has reached, and where the packet can go from there.
  */
 interface Stage {
   readonly stack: TopologyNode;
   readonly target: TopologyNode;
-  /** The bridge on which the packet arrived at the current network stack. */
+  /** The bridge on which the packet arrived at the network stack that it is now in. */
   readonly entry: TopologyNode | undefined;
-  /** All neighbours of the current network stack. */
+  /** The network stacks that the packet can reach next, without a router in between. */
   readonly ways: readonly Neighbour[];
   /** The packet's next hop: the target if that is a neighbour, otherwise the default gateway. */
   readonly way: Neighbour | undefined;
-  /** The network stacks that are direct neighbours of the target. */
+  /** The network stacks that the packet's destination can reach without a router in between. */
   readonly goals: readonly Neighbour[];
 }
 
@@ -198,7 +201,8 @@ function obstacleAt(
 
 /**
  * Returns a network of the given host that has a parent interface, such as a macvlan network, and
- * that connects to one of `others`. Returns undefined if no network matches.
+ * through which one of the neighbouring network stacks in `others` is reached. Returns undefined if
+ * no network matches.
  */
 const parentBetween = (
   { id }: TopologyNode,
@@ -214,8 +218,9 @@ function unconnectedReason({ kind, name }: TopologyNode): string {
 }
 
 /**
- * Returns the name of a network of the current stack whose subnet overlaps a different network of
- * the target. Returns undefined if no subnets overlap.
+ * Returns the name of a network next to the packet's current position whose subnet overlaps that of
+ * a different network, on which the packet's destination is. Returns undefined if no subnets
+ * overlap.
  */
 function overlappingNetwork(
   goals: readonly Neighbour[],

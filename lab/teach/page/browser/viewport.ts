@@ -183,8 +183,9 @@ export function makeViewport(svg: SVGSVGElement) {
   }
 
   /**
-   * True if the diagram's labels are readable at the current zoom level. Allows 5% less than
-   * READABLE, because rounding can leave a view from `readableAt` just below that level.
+   * True if the diagram's labels are readable at the current zoom level. Allows 5% less than the
+   * readable zoom level (READABLE), because rounding can leave a view that was zoomed to exactly
+   * that level just below it.
    */
   const isReadable = () => scaleOf(box) >= READABLE * 0.95;
 

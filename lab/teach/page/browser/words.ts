@@ -37,9 +37,9 @@ export const factLabel = (name: string): string =>
     .join(" ");
 
 /**
- * Returns a link's facts as rows for the side panel. The first rows give the interface, IP address
- * and MAC address of each end, starting with the end at the node `own`. The link's other facts
- * follow.
+ * Returns a topology link's facts as rows for the side panel. The first two rows give the
+ * interface, IP address and MAC address of the link's ends: the near end, labelled `own`, and then
+ * the far end, labelled `far`. The link's other facts follow.
  */
 export function linkFacts(
   facts: Readonly<Record<string, string>>,
@@ -54,7 +54,7 @@ export function linkFacts(
     [far, end(outgoing ? "to" : "from")],
   ];
   const { rxPackets, txPackets } = facts;
-  // The packet counters belong to the interface at the link's `from` end.
+  // A topology link's packet counters are those of the interface where the link starts (`from`).
   const packets = `${rxPackets ?? "?"} received, ${txPackets ?? "?"} sent by ${outgoing ? own : far}`;
   const others = Object.entries(facts).filter(([name]) => !/^(from|to|rx|tx)[A-Z]/.test(name));
   const rows = ends.filter(([, value]) => value !== "");

@@ -28,8 +28,9 @@ export default checkKind("counts", {
       const pages = (await fetchPages(sessions, batch, signal)) ?? "";
       return [...pages.matchAll(/seen (\d+) times/g)].map(([, hit]) => Number(hit));
     };
-    // Try a single visit first. A web server that cannot respond would queue all the parallel
-    // visits, and still be processing them long after this check has ended.
+    // Send a single HTTP request to the hit counter first. A web server that cannot respond would
+    // queue all the parallel requests, and still be processing them long after this check has
+    // ended.
     if ((await visit(1)).length === 0) return { passed: false, actual: `no count at ${url}` };
     for (let round = 1; ; round += 1) {
       const hits = await visit(requests, VISIT_SEC);

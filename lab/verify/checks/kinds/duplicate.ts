@@ -20,11 +20,12 @@ export default checkKind("duplicate", {
         `${on} already has a container ${container}, so a duplicate cannot be tested`,
       );
     }
-    // Any image will do, because the engine must refuse to start the duplicate container.
+    // The check creates a container with a name that is already in use on the overlay network. Any
+    // image will do, because the engine must refuse to start that duplicate.
     const image = await session.runOrUndefined(["docker", "images", "--quiet", "--no-trunc"]);
-    // Give the duplicate an address at the end of the subnet, away from the original container's
-    // address. An engine that once held the original's address would keep routing packets for that
-    // address to its own host.
+    // Give the duplicate container an address at the end of the subnet, so that it is not assigned
+    // the original container's address. An engine that once held the original's address would keep
+    // routing packets for that address to its own host.
     const [subnet = ""] = subnets;
     const address = parseCidr(subnet).endAddressExclusive().correctForm();
     // While the original container's host restarts, the container's name is free. A duplicate that
@@ -34,9 +35,10 @@ export default checkKind("duplicate", {
       await inspectAsJson(holder, sessions(holder).run, "container", [container]),
     );
     if (!original?.running) throw new ProbeError(`the container ${container} is not running`);
-    // The script removes the duplicate by id, because another container may have the name by then.
-    // The removal comes before any output, because a write would kill the script if the `lab`
-    // command has already exited.
+    // This shell script creates, starts and removes the duplicate container. It removes the
+    // duplicate by id, because another container may have the name by then. The removal comes
+    // before any output, because a write would kill the script if the `lab` command has already
+    // exited.
     const script = `{ id=$(docker create --name "$0" --network "$1" --ip "$3" "$2" true); } 2>&1 || exit 0
       said=$(docker start "$id" 2>&1); code=$?
     docker rm --force --volumes "$id" >/dev/null; echo "$said"; echo "exit code $code"`;

@@ -16,8 +16,8 @@ export default checkKind("namesake", {
     "an engine that refuses the name, " +
     "or a network whose engines do not tell each other about their containers",
   isSlow: () => true,
-  // While this check runs, the container's name resolves to two addresses, which would break other
-  // checks.
+  // This check starts a second container with an existing container's name. Meanwhile the name
+  // resolves to two addresses, which would break checks that run in parallel.
   runsAlone: true,
   async probe({ on, network, container, holder, like }, sessions) {
     const session = sessions(on);
@@ -28,9 +28,10 @@ export default checkKind("namesake", {
         `${on} already has a container ${container}, so a duplicate cannot be tested`,
       );
     }
-    // The script retries the DNS lookup, because an engine learns the container names of other
-    // hosts with a short delay. BusyBox's nslookup also prints the name server's address, but with
-    // a port, so the sed pattern skips that line.
+    // This shell script starts a second container with the same name, and looks the name up in DNS.
+    // The lookup is retried, because an engine learns the container names of other hosts with a
+    // short delay. BusyBox's nslookup also prints the name server's address, but with a port, so
+    // the sed pattern skips that line.
     const script = `image=$(docker inspect --format '{{.Image}}' "$2")
       { id=$(docker create --name "$0" --network "$1" "$image" sleep 60); } 2>&1 || exit 0
       said=$(timeout ${JOIN_SEC} docker start "$id" 2>&1)
