@@ -19,8 +19,9 @@ as_root() {
 }
 
 # must_own MARK [REMOVAL] [THING]: exits with an error unless MARK, the owner mark of an existing
-# object, equals OWNER. REMOVAL is the command that the error suggests for removing the object.
-# THING names the object if it is only a part of the script's subject.
+# object, equals OWNER (this stack's mark). REMOVAL is the command that the error suggests for
+# removing the object. THING names the object in the error, if it is only a part of what the script
+# manages.
 must_own() {
   [ "$1" = "${OWNER:?}" ] ||
     refuse "${3:+$3 }exists already and does not belong to $OWNER; it was left unchanged: use another name, or remove it${2:+ ($2)}"

@@ -32,7 +32,7 @@ export interface ProbeTarget {
 interface Question {
   readonly script: string;
   readonly answer: Promise<DriftProbeAnswer>;
-  /** Resolves the probe's `answer`. Calls after the first call have no effect. */
+  /** Resolves the promise `answer` with the drift probe's result. Only the first call counts. */
   readonly settle: (answer: DriftProbeAnswer) => void;
 }
 
@@ -48,8 +48,8 @@ const PROBES = readScript(new URL("probes.sh", import.meta.url));
 const batches = perRun(() => new Map<string, Question[]>());
 
 /**
- * Runs a script's drift probe, the verb `holds`. The probes of one host share a connection and run
- * in parallel.
+ * Runs a host script's drift probe, which is the script's function `holds`. The probes of one host
+ * share a connection and run in parallel.
  */
 export function runDriftProbe({
   script,

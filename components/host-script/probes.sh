@@ -15,10 +15,10 @@ answer() {
   line=$(printf '%s\n' "$said" | sed -n "s/^$MARK //p" | head -n 1)
   if [ -z "$line" ] && [ "$code" -eq 0 ]; then line=holds; fi
   line=${line:-unknown $(printf '%s\n' "${said:-its probe failed without a message, exit code $code}" | tail -n 1)}
-  # Truncate the line so that it is written atomically, and cannot interleave with the lines of
-  # parallel probes.
+  # Truncate the probe's result line so that it is written atomically, and cannot interleave with
+  # the lines of parallel probes.
   printf '\n%s %s %.400s\n' "$MARK" "$1" "$line"
 }
 
-# Print the marker right away, to tell probe.ts that the host is responding.
+# Print a line before any drift probe runs, to tell probe.ts that the host is responding.
 printf '\n%s\n' "$MARK"

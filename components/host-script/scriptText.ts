@@ -66,7 +66,7 @@ export const assignments = (variables: Readonly<Record<string, string>>): string
     .map(([name, value]) => `${name}=${quote(value)}`)
     .join("\n");
 
-/** Parses the variables that {@link assignments} wrote at the beginning of a script. */
+/** Parses the `NAME='value'` lines that {@link assignments} wrote at the beginning of a script. */
 export const parseAssignments = (script: string): Record<string, string> =>
   Object.fromEntries(
     [...script.matchAll(/(\w+)='([^']*(?:'\\''[^']*)*)'\n/gy)].map(([, name, value = ""]) => [

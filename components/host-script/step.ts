@@ -34,7 +34,8 @@ export interface Step {
   /** The complete script text, including variables, that the host's shell reads. */
   readonly stdin: pulumi.Output<string>;
   /**
-   * True if the script does not run again: the script generates a value once, or its host is gone.
+   * True if the host script is never rerun, because it only generates a value once, or because its
+   * host is marked as `gone`.
    */
   readonly isIdle: boolean;
   readonly isProbed: boolean;
@@ -84,7 +85,10 @@ function builtInVariables(
   };
 }
 
-/** Decides whether the script must run again although nothing in the program has changed. */
+/**
+ * Decides whether drift on the host requires a host script to run again, although nothing in the
+ * Pulumi program has changed.
+ */
 export async function assessStepDrift(step: Step): Promise<DriftAssessment> {
   const { args, host, stdin, isProbed, hasExisted } = step;
   const subject = args.reaches ?? (host.kind === "ssh" ? host : undefined);

@@ -3,9 +3,9 @@
 # --foreground, does not kill a command's child processes, so a timed-out script would not be
 # undone.
 #
-# The fallback is written for Node.js, because sh cannot start a process group without a terminal.
-# The fallback ignores SIGINT to match the real timeout, which leaves the provider's process group
-# and so never receives the SIGINT that Pulumi sends to that group.
+# The fallback for timeout(1) is written for Node.js, because sh cannot start a process group
+# without a terminal. The fallback ignores SIGINT to match the real timeout, which leaves the
+# command provider's process group and so never receives the SIGINT that Pulumi sends to that group.
 if ! timeout --foreground 60 true 2>/dev/null; then
   # timeout [--foreground] [-k DURATION] [-s SIGNAL] DURATION COMMAND...
   timeout() {

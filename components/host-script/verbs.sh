@@ -10,13 +10,14 @@
 #           unknown and nothing is changed. On any host, holds finds the last output of up in
 #           PULUMI_COMMAND_STDOUT.
 #
-# The functions can read the current verb from VERB: up for a new object, update for an object that
-# this stack created earlier, down, or holds. The output of up is printed between two markers (see
-# frame.sh). If the verb up fails, down undoes its work. A failed update is not undone, because the
-# object existed before the update.
+# A script's functions can read the current verb from VERB: up for a new object, update for an
+# object that this stack created earlier, down, or holds. The output of up is printed between two
+# marker lines that separate it from any text of the login shell (see frame.sh). If the verb up
+# fails, down undoes its work. A failed update is not undone, because the object existed before the
+# update.
 #
 # Variables:
-#   STEP      the id of this script resource; a host runs each id only once at a time
+#   STEP      the id of the HostScript resource; runs with the same id never overlap on a host
 #   EXPECTED  an extended regular expression that every output line of up must match; may be empty
 # shellcheck source=components/host-script/frame.sh
 . ./frame.sh
@@ -58,8 +59,8 @@ alone() {
       echo "waiting for an earlier run of this step, which is still running" >&2
       flock 8
     }
-    # The earlier run deletes the lock file when it ends, and a third run may have recreated the
-    # file. So retry unless the locked file is still the file at that path.
+    # The run that held the lock deletes the lock file when it ends, and a third run may have
+    # recreated the file. So retry unless the locked file is still the file at that path.
     [ "$(stat -c %i "$lock" 2>/dev/null)" != "$(stat -L -c %i /dev/fd/8)" ] || held=$lock
   done
 }
@@ -83,7 +84,8 @@ undo() {
   exit "$code"
 }
 
-# verb VERB: calls the script's down, or check and then up. Must be called in a subshell.
+# verb VERB: calls the script's function down if VERB is down, and otherwise its functions check and
+# then up. Must be called in a subshell.
 verb() {
   trap late TERM # sent by timeout
   trap undo EXIT
@@ -118,13 +120,13 @@ run() {
   alone
   kept=$(mktemp -d "$folder/dockernet-${STEP-}.XXXXXX")
   trap : TERM PIPE
-  # The verb runs with the lock's file descriptor closed and its output redirected to files.
-  # Otherwise background processes of the verb would inherit the lock and the output streams, and
-  # keep them open.
+  # The script's up or down runs with the lock's file descriptor closed and its output redirected to
+  # files. Otherwise the background processes that it starts would inherit the lock and the output
+  # streams, and keep them open.
   set +e
   (
-    # This subshell holds the lock for as long as the verb runs, because the timeout program of
-    # uutils kills only the outermost shell.
+    # This subshell holds the script's lock until up or down has finished, because the timeout
+    # program of uutils (the Rust coreutils) kills only the outermost shell.
     trap : TERM
     (
       set -e
@@ -147,14 +149,16 @@ run() {
   return "$code"
 }
 
-# Strip the markers and the login shell's text from the previous output of up.
+# Reduce the previous run's output to what up itself printed: strip the marker lines around that
+# output (frame.sh), and any text of the login shell.
 PULUMI_COMMAND_STDOUT=$(unframed "${PULUMI_COMMAND_STDOUT:-}")
 dockernet_repairs=${2-}
 case "${1:-}" in
 up | update | down) run "$1" ;; # the last line, since a command in a verb may read the rest of standard input
 holds)
-  # These functions are defined only for the verb holds, so that they cannot shadow a function of
-  # the script in other verbs. The marker must match MARK in probes.sh.
+  # The functions that report drift are defined only during a drift probe (the verb holds), so that
+  # they cannot shadow a script's own function in other verbs. The prefix of the printed line must
+  # match MARK in probes.sh.
   dockernet_answer() {
     printf '\n<dockernet:probe> %s %s\n' "$1" "${SUBJECT:+$SUBJECT: }$2" >&2
     exit 0

@@ -17,7 +17,8 @@ export interface ImageCopyArgs {
    */
   readonly host: SshHost;
   /**
-   * The last part of the name that the image gets on the receiving host, as for `HostImage`.
+   * The REPOSITORY in `localhost/…/REPOSITORY:TAG`, the name that the image gets on the receiving
+   * host. `HostImage` names its images in the same way.
    * @internal
    */
   readonly repository?: string;
@@ -45,8 +46,9 @@ export class ImageCopy extends pulumi.ComponentResource {
    */
   readonly imageId: pulumi.Output<string>;
   /**
-   * The image's name on the receiving engine, which does not depend on the image store. Without
-   * `repository`, this is the image's id.
+   * The image's name on the receiving engine. Unlike the image's id, the name is the same whichever
+   * image store the engine uses. Without the argument `repository`, the image gets no name, and
+   * this is its id.
    * @internal
    */
   readonly reference: pulumi.Output<string>;
@@ -72,9 +74,9 @@ export class ImageCopy extends pulumi.ComponentResource {
           SUDO: sudo ? "sudo -n" : "",
           MACHINE: resource?.id ?? "",
         },
-        // Existing Pulumi states record DESTINATION as a trigger, so the trigger stays.
-        // `ignoreChanges` below ignores it, because a host whose address changes is still the same
-        // host.
+        // Existing Pulumi states record DESTINATION, the SSH user@address, as a replacement
+        // trigger, so the trigger stays. `ignoreChanges` below ignores the trigger, because a host
+        // whose address changes is still the same host.
         identity: ["DESTINATION"],
         determinedBy: ["IMAGE"],
       },

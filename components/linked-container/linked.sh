@@ -29,8 +29,8 @@ EOT
 check() {
   command -v docker >/dev/null || refuse "a link needs the docker command, which is missing on this host"
   version=$(docker version --format '{{.Server.Version}}') || refuse "no Docker engine answers"
-  # An engine version that is not a number passes this check. `up` then verifies that the engine
-  # really created the link.
+  # Docker 30 removed legacy links. An engine version that is not a number passes this version
+  # check; `up` then verifies that the engine really created the link.
   major=$(printf '%s\n' "$version" | sed -n 's/^v\{0,1\}\([0-9]\{1,\}\)\..*/\1/p')
   [ "${major:-0}" -lt 30 ] ||
     refuse "Docker engine $version has no links on the default bridge (removed in 30.0); use a user-defined network"
@@ -65,7 +65,8 @@ resume() {
   look_up
   [ "$status" != paused ] || docker unpause "$id" >/dev/null
   if [ -z "$network" ]; then
-    # The engine sets up a link only when the container starts.
+    # Docker sets up a legacy link (--link) only when the container starts, so stop the container
+    # before reconnecting it to the default bridge.
     docker stop "$id" >/dev/null
     docker network connect bridge "$id"
   fi

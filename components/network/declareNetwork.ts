@@ -39,9 +39,9 @@ export function declareNetwork(
     const problem = own && (await replacementProblem(component));
     const options = childOptions<pulumi.CustomResourceOptions>(opts, {
       parent: component,
-      // A "plain" network is a docker.Network that the component takes over through an alias. Never
-      // delete a plain network first: if the preview is skipped, the replacement then fails on the
-      // duplicate name before anything is deleted.
+      // A "plain" network is an existing docker.Network that the component adopts through an alias.
+      // Never delete a plain network before creating its replacement: if the preview is skipped,
+      // the replacement then fails on the duplicate name before anything is deleted.
       deleteBeforeReplace: !plain,
       ignoreChanges: [
         ...ignoreChanges,
@@ -76,8 +76,9 @@ async function ignoredForImport(
 }
 
 /**
- * Returns the error for an update that would replace a network while taking the network over. The
- * replacement would delete the network's existing containers, along with their volumes.
+ * Returns the error for an update in which a component adopts an existing docker.Network, but would
+ * have to replace it. The replacement would delete the network's existing containers, along with
+ * their volumes.
  */
 const mismatch = ({ name }: RecordedResource<{ name: string }>): string =>
   `the arguments differ from the existing network ${name}, so this update ` +

@@ -16,10 +16,10 @@ export type NetworkSettings = Partial<
 const DEFAULT_OPTIONS = { "com.docker.network.enable_ipv6": "false", macvlan_mode: "bridge" };
 
 /**
- * Returns the names of the inputs that differ from an existing network only in the defaults that
- * the components add. An input that does not differ at all is left out on purpose. If that input
- * were ignored, Pulumi would not replace the network when the resource that supplies the input is
- * replaced.
+ * Returns the names of the docker.Network inputs for `ignoreChanges`: those that differ from an
+ * existing network only in the defaults that the components add. An input that does not differ at
+ * all is left out on purpose. If that input were ignored, Pulumi would not replace the network when
+ * the resource that supplies the input is replaced.
  */
 export function spelledOutDefaults(existing: NetworkSettings, wanted: NetworkSettings): string[] {
   const inputs: string[] = [];
@@ -39,8 +39,8 @@ export function spelledOutDefaults(existing: NetworkSettings, wanted: NetworkSet
 }
 
 /**
- * Fills in the default gateway of an address pool. If no gateway is given, the engine gives the
- * bridge the first address that the engine may allocate.
+ * Fills in the default gateway of an address pool. Like Docker, this function uses the first host
+ * address of the pool's IP range, or of its subnet if the pool has no range.
  */
 function withGateway({ subnet = "", ipRange, gateway }: Pool): Pool {
   return { subnet, ipRange, gateway: gateway || firstAddress(subnet, ipRange || subnet) };

@@ -26,8 +26,9 @@ export function networkOutputs(
   const ipv4 = pulumi
     .output(pools)
     .apply((all = []) => all.find(({ subnet }) => !subnet?.includes(":")));
-  // Depending on the URN makes the network a dependency of each output during a preview too.
-  // Otherwise the dependencies in the update would not match the plan that the preview saved.
+  // Each output depends on the network's URN, so that the network is a dependency of the output
+  // during a preview too. Otherwise the update's dependencies would not match a plan from
+  // `pulumi preview --save-plan`.
   const onceCreated = (value: pulumi.Input<string>) => gatedExceptInPreview(gated(value, urn), id);
   return {
     networkId: id,

@@ -134,8 +134,8 @@ export class OverlayNetwork extends pulumi.ComponentResource {
     const addresses = pulumi
       .all(args.engines.map(({ address = "" }) => address))
       .apply((all) => (all.includes("") ? [] : all));
-    // Leave hosts that are gone out of ADDRESSES: the scripts release the endpoints of every
-    // address that is not listed.
+    // Leave hosts that are marked as `gone` out of the script variable ADDRESSES. The scripts
+    // delete the network endpoints of every unlisted address from the cluster store.
     const isAlive = args.engines.map(({ host }) => !isGone(host));
     const endpoints = (index: number) => ({
       ADDRESS: addresses.apply((all) => all[index] ?? ""),
@@ -151,8 +151,8 @@ export class OverlayNetwork extends pulumi.ComponentResource {
           NAME: known.networkName,
           SUBNET: known.subnet,
           LABELS: ownLabels(known.labels).apply(labelLines),
-          // Depend on the stores of all engines, so that no engine loses its store before the
-          // network is deleted.
+          // Depend on the cluster store URL of every engine, so that a destroy deletes the overlay
+          // network before it disconnects any engine from the store.
           STORE: pulumi.all(args.engines.map(({ store }) => store)).apply(([store = ""]) => store),
           CLUSTER: args.clusterToken,
           ...endpoints(0),
@@ -192,9 +192,10 @@ export class OverlayNetwork extends pulumi.ComponentResource {
 }
 
 /**
- * Returns an alias to the recorded script that created the network, whose resource name includes
- * its host's name. Without the alias, a change of that name would make Pulumi delete the old script
- * at the end of the update, which fails because the network is still in use.
+ * Returns an alias to the network's creation script as recorded in the Pulumi state. The script's
+ * resource name includes its host's name. Without the alias, a new host name would make Pulumi
+ * delete the old script, and with it the network, at the end of the update. That fails because the
+ * network is still in use.
  */
 const formerCreator = (component: pulumi.Resource, name: string): pulumi.Output<pulumi.Alias> =>
   component.urn.apply(async (urn) => {

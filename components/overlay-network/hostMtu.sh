@@ -3,7 +3,8 @@
 # `unknown`.
 #
 # Variable:
-#   JOINED  not read; makes Pulumi wait until the engine advertises an address
+#   JOINED  unused here; its value makes Pulumi delay this script until the engine advertises an
+#           address to the cluster store
 # shellcheck source=components/cluster-store-engine/shown.sh
 . ../cluster-store-engine/shown.sh
 # shellcheck source=components/overlay-network/mtu.sh

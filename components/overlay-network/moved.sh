@@ -28,16 +28,16 @@ follow_moves() {
     echo "restarting Docker and its containers on $NAME, because another host's address has changed" >&2
     # shellcheck disable=SC2086 # one word a container
     timeout 120 docker stop $attached >/dev/null
-    # Start the containers even if the engine's restart fails, because the next run would not know
-    # which containers were stopped.
+    # Start the stopped containers again even if the engine's restart fails, because the next run
+    # would not know which containers this run stopped.
     restarted=0
     restart || restarted=$?
     # shellcheck disable=SC2086
     timeout 120 docker start $attached >/dev/null
     return "$restarted"
   fi
-  # If this host's own address changed, another engine has released this host's endpoints. Restart
-  # each container whose endpoint is missing from the store.
+  # If this host's own address changed, another engine has deleted the network endpoints of this
+  # host's containers from the cluster store. Restart each container whose endpoint is missing.
   endpoints=$(store ls --quorum --recursive /docker/network/v1.0/endpoint) || return 0
   for container in $attached; do
     own=$(timeout 20 docker inspect --format "{{(index .NetworkSettings.Networks \"$NAME\").EndpointID}}" "$container") || continue

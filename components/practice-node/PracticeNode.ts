@@ -47,8 +47,8 @@ export interface PracticeNodeArgs {
    */
   readonly readyTimeoutSec?: number;
   /**
-   * The factor, from 1 to 20, that multiplies the time limits of programs that probe the node.
-   * Raise the factor if the nodes share a few processors with other work.
+   * The factor, from 1 to 20, that multiplies the time limits for the node, such as those for SSH
+   * logins and drift probes. Raise the factor if the nodes share a few processors with other work.
    * @default 1
    */
   readonly slowness?: number;
@@ -161,9 +161,9 @@ export class PracticeNode extends pulumi.ComponentResource {
         // The dependency chain makes a destroy remove the containers of one network in sequence
         // (docs/internals/container.md).
         dependsOn: lastInChain(args.network),
-        // Do not replace the node for a new image, because everything installed or stored outside
-        // the volume would be lost. Nodes created by the first release have the network mode
-        // `default`, which means the same as `bridge`.
+        // Do not replace the node's container for a new image, because everything installed or
+        // stored outside its volume would be lost. Ignore the network mode too: nodes from
+        // dockernet's first release have the mode `default`, which means the same as `bridge`.
         ignoreChanges: ["image", "networkMode", ...ENGINE_DEFAULTS],
         additionalSecretOutputs: ["uploads"],
       }),
@@ -192,9 +192,9 @@ export class PracticeNode extends pulumi.ComponentResource {
 
     const lines = ready.stdout.apply((printed) => printed.split("\n"));
     this.engineVersion = lines.apply(([version = ""]) => version);
-    // ready.sh prints the id of the disk that holds etcd's data. When an older node is upgraded,
-    // the preview does not have that id yet, so use the container's id, which the update will give
-    // the disk.
+    // ready.sh prints the id of the disk that holds etcd's data. For a node from an earlier
+    // dockernet release, the preview does not have a disk id yet. Use the container's id, because
+    // the update will assign that id to the disk.
     const disk = pulumi.all([lines, container.id]).apply(([[, diskId], id]) => diskId || id);
     const { host, userHost } = nodeHosts(
       { hostname, address: args.address, userKey, hostKey, ready: ready.done },

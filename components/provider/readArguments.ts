@@ -15,8 +15,8 @@ interface Given {
   readonly value: unknown;
   readonly secret: boolean;
   /**
-   * The output that the value came from, which carries the dependencies and the secret flag.
-   * Undefined if the value did not come from an output.
+   * The Pulumi output that this argument value came from, which carries the dependencies and the
+   * secret flag. Undefined if the program passed a plain value.
    */
   readonly output: pulumi.Output<unknown> | undefined;
 }
@@ -132,8 +132,8 @@ function readScalar(given: Given, property: Property, path: string): unknown {
 }
 
 /**
- * Wraps a field or list item of an argument, keeping the argument's secret flag. The field or item
- * may itself be an output.
+ * Returns a field or list item of a component's argument, marked as secret if the whole argument is
+ * secret. The field or item may itself be an output.
  */
 async function partOf(whole: Given, part: unknown): Promise<Given> {
   if (!pulumi.Output.isInstance(part)) return { ...whole, value: part };

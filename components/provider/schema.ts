@@ -8,7 +8,10 @@ export interface Property {
   readonly oneOf?: readonly Property[];
   readonly items?: Property;
   readonly additionalProperties?: Property;
-  /** True if the property decides which resources exist, and so must be known in a preview. */
+  /**
+   * True if the argument must be a plain value that is known in a preview, because the argument
+   * decides which resources the component creates.
+   */
   readonly plain?: boolean;
   readonly secret?: boolean;
 }

@@ -18,7 +18,7 @@ export interface ReachabilityArgs {
    * by the time its id is known.
    */
   readonly to: pulumi.Input<string>;
-  /** The TCP port inside the target. */
+  /** The TCP port that the target container listens on, not a port published on the host. */
   readonly port: pulumi.Input<number>;
   /**
    * Whether a connection must succeed (`open`), or must fail at each of the target's addresses and
@@ -83,8 +83,9 @@ export class Reachability extends pulumi.ComponentResource {
       return { holds: step.stdout.apply((printed) => judge(this, plan, printed)) };
     });
     this.holds = pulumi.output(verdict.then(({ holds }) => holds));
-    // Registering the verdict keeps an Automation API program running until the probe has ended.
-    // The error is dropped here because the output `holds` already reports it.
+    // Registering the probe's pending result as the component's outputs keeps an Automation API
+    // program running until the probe has ended. An error is dropped here because the output
+    // `holds` already reports it.
     this.registerOutputs(verdict.catch(() => ({})));
   }
 }

@@ -11,7 +11,7 @@ const ROUTE_SCRIPT = readScriptWithoutComments(new URL("route.sh", import.meta.u
 const PATIENCE_SEC = 3;
 
 export interface Endpoint {
-  /** An IP address, or a name that the sender's resolver looks up. */
+  /** The IP address to connect to, or a hostname that is resolved where the TCP probe runs. */
   readonly address: string;
   readonly port: number;
 }
@@ -27,8 +27,8 @@ export type Outcome = (typeof OUTCOMES)[number];
 export class ProbeFailure extends Error {}
 
 /**
- * Returns a command that connects to each endpoint. The label tells the command's output apart from
- * the output of other probes.
+ * Returns a command that tries a TCP connection to each endpoint. The label is in each result, to
+ * tell the command's output apart from the output of other probes.
  */
 export const connectCommand = (label: string, endpoints: readonly Endpoint[]): string[] => [
   "sh",
@@ -57,9 +57,10 @@ export const inNetworkOf = (
 ];
 
 /**
- * Returns a command for the engine's host that connects from `network` to the endpoint, but only if
- * the sender or its host has a specific route to the address. By the default route the packet would
- * leave the host, and a stranger with the same address could accept the connection.
+ * Returns a command for the engine's host that connects to the endpoint from the network namespace
+ * `network`, but only if that namespace or the host has a route to the address other than the
+ * default route. By the default route the packet would leave the host, and an unrelated machine
+ * with the same address could accept the connection.
  */
 export function connectIfRouted(
   network: string,
@@ -86,8 +87,8 @@ const outputPrefix = (label: string, { address, port }: Endpoint): string =>
   `<dockernet:tcp> ${label} ${address} ${port} `;
 
 /**
- * Finds an endpoint's outcome in the output of a probe. Throws a ProbeFailure if the output has no
- * outcome for the endpoint.
+ * Finds the result of the connection to an endpoint, such as `open` or `refused`, in a TCP probe's
+ * output. Throws a ProbeFailure if the output has no result for the endpoint.
  */
 export function outcomeIn(printed: string, label: string, endpoint: Endpoint): Outcome {
   const prefix = outputPrefix(label, endpoint);

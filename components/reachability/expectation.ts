@@ -27,13 +27,16 @@ export interface ReachabilityQuestion {
   readonly to: ContainerEndpoint;
   readonly port: number;
   /**
-   * The target's networks whose addresses the sender may try. A bridge network of another host is
-   * left out, because every host uses the same subnets for its own bridges.
+   * The target container's networks whose addresses the sending container may try. A bridge network
+   * of another host is left out, because every host uses the same subnets for its own bridges.
    */
   readonly visibleNetworks: readonly string[];
-  /** The target's networks on which the host has no address; see {@link isHiddenFromHost}. */
+  /**
+   * The target container's networks on which its Docker host has no address, such as overlay
+   * networks; see {@link isHiddenFromHost}.
+   */
   readonly hiddenNetworks: readonly string[];
-  /** The addresses at which the sender would reach the target's host. */
+  /** The addresses of the target container's host, at which the sender tries published ports. */
   readonly hostAddresses: readonly string[];
   /**
    * True if the sender has the network namespace of the target's host, and so reaches that host's
@@ -42,7 +45,10 @@ export interface ReachabilityQuestion {
   readonly isOnHost: boolean;
 }
 
-/** An address of the target: on a network, or else a published port of the target's host. */
+/**
+ * An address and port at which to try the target container: its address on `network` or, if
+ * `network` is undefined, a port that it publishes on its host.
+ */
 interface Route extends Endpoint {
   readonly network?: string;
 }
@@ -50,8 +56,8 @@ interface Route extends Endpoint {
 const BRIDGE_OPTION = "com.docker.network.bridge";
 
 /**
- * True if the host has no address on such a network, and so no route to the network's subnet. The
- * host forwards packets for that subnet to its default gateway.
+ * True if the Docker host has no address on a network with this driver and these options, and so no
+ * route to the network's subnet. The host forwards packets for that subnet to its default gateway.
  */
 export const isHiddenFromHost = (
   driver: string,
@@ -67,15 +73,16 @@ export const PROBES = { sender: "sender", target: "target" } as const;
 const LOOPBACK = "127.0.0.1";
 
 /**
- * Returns the endpoints at which the target connects to itself. If the target does not listen, a
- * failed connection from the sender proves nothing.
+ * Returns the endpoints at which the target container connects to itself, to verify that it
+ * listens. If the target does not listen, a failed connection from the sender proves nothing.
  */
 export const ownEndpoints = ({ to, port }: Pick<ReachabilityQuestion, "to" | "port">): Endpoint[] =>
   [...Object.values(to.addresses), LOOPBACK].map((address) => ({ address, port }));
 
 /**
- * Returns the endpoints that the sender tries. The endpoints are addresses and not names, because a
- * name that does not resolve proves nothing about the network.
+ * Returns the endpoints at which the sending container tries to reach the target container. The
+ * endpoints are addresses and not names, because a name that does not resolve proves nothing about
+ * the network.
  */
 export function routesOf({
   to,
@@ -99,8 +106,8 @@ export function routesOf({
 }
 
 /**
- * Returns the commands that try the routes from the sender's network namespace. The commands run on
- * the sender's host.
+ * Returns the commands that try a TCP connection to each of the target's addresses from the sending
+ * container's network namespace. The commands run on the sender's host.
  */
 export function senderCommands(
   { from, hiddenNetworks }: ReachabilityQuestion,
@@ -119,7 +126,7 @@ export function senderCommands(
   return [safeCommand, ...guardedCommands];
 }
 
-/** The reason why an expectation does not hold, with a fix. */
+/** The reason why a connection is not open or not blocked as expected, with a fix. */
 export interface Violation {
   readonly id:
     | "listener-missing"
@@ -130,7 +137,10 @@ export interface Violation {
     | "no-shared-network"
     | "packet-lost";
   readonly what: string;
-  /** For `leak-network`, the network that both containers are on. */
+  /**
+   * If the violation is `leak-network`, the network that connects the two containers although they
+   * should not reach each other.
+   */
   readonly network?: string;
   readonly fix: string;
 }
@@ -138,8 +148,8 @@ export interface Violation {
 const shown = ({ address, port }: Endpoint): string => `${address}:${port}`;
 
 /**
- * Compares the output of the sender's and the target's probes with the expectation. Throws a
- * ProbeFailure if a probe could not run.
+ * Returns the ways in which the TCP probes' output contradicts the expectation that the connection
+ * is open or blocked. Throws a ProbeFailure if a probe could not run.
  */
 export function violationsOf(
   question: ReachabilityQuestion,
@@ -192,8 +202,8 @@ function leaks({ from, to }: ReachabilityQuestion, open: readonly Route[]): Viol
       fix: `take one of the two containers off that network: in its declaration, or with docker network disconnect if it was connected by hand`,
     }),
   );
-  // Through a shared network the target also responds at its other addresses, which is no second
-  // leak.
+  // If the containers share a network, the target also responds at its other addresses through that
+  // network. Do not report those addresses as a second isolation leak.
   const routed = shared.length === 0 ? overNetworks[0] : undefined;
   if (routed) {
     found.push({

@@ -20,8 +20,9 @@ import {
 } from "./expectation.ts";
 import { type AskedOnEngine, askEngine, EndProblem } from "./question.ts";
 
-// The probe step of a `Reachability`. This file decides whether the step runs in this update,
-// declares the step, and judges the step's output.
+// The probe step of a `Reachability` is the command resource that tries the TCP connections. This
+// file decides whether the step runs in this update, declares the step, and judges the step's
+// output.
 
 const PROBE_LIMIT_SEC = 60;
 
@@ -35,7 +36,7 @@ export interface Inputs {
 
 type LastProbe = RecordedResource<{ create: string; stdin: string; stdout: string }>;
 
-/** What the probe step does in the current preview or update. */
+/** Whether the current preview or update runs the TCP probe, keeps its result or postpones it. */
 type Plan =
   | {
       readonly action: "probe";
@@ -45,12 +46,18 @@ type Plan =
       readonly expect: ExpectedReachability;
       readonly script: string;
     }
-  /** The result of the last probe is still valid, or the engine cannot be read. */
+  /** Do not rerun the TCP probe: its last result is still valid, or the engine cannot be read. */
   | { readonly action: "keep" }
-  /** The preview does not know both containers yet, or the update may start them first. */
+  /**
+   * Leave the TCP probe to the update: the preview does not know both containers yet, or the update
+   * may start them first.
+   */
   | { readonly action: "probe later" };
 
-/** Decides whether to probe, by comparing both containers with the last probe. Only reads. */
+/**
+ * Decides whether the TCP probe must run, by comparing the current state of both containers with
+ * the last probe in the Pulumi state. Changes nothing.
+ */
 export async function planProbe(
   component: pulumi.Resource,
   inputs: Inputs | undefined,
@@ -97,9 +104,9 @@ export async function planProbe(
 }
 
 /**
- * Returns the probe step's script. The first line has a digest of both containers' networks and
- * ports, so that Pulumi reruns the step after any change to them, even if the probed addresses stay
- * the same.
+ * Returns the script that tries the TCP connections. The first line has a digest of both
+ * containers' networks and ports, so that Pulumi reruns the script after any change to them, even
+ * if the probed addresses stay the same.
  */
 function scriptOf(asked: AskedOnEngine, { image, expect }: Inputs): string {
   const probes = [
@@ -118,7 +125,10 @@ function scriptOf(asked: AskedOnEngine, { image, expect }: Inputs): string {
 
 const STEP_INPUTS = ["create", "environment", "interpreter", "logging", "stdin"];
 
-/** Declares the step `probe`. The step only measures; {@link judge} evaluates its output. */
+/**
+ * Declares the command resource `NAME-probe`, which only tries the TCP connections. {@link judge}
+ * compares its output with the expectation.
+ */
 export function declareProbe(
   component: pulumi.Resource,
   name: string,
@@ -127,8 +137,9 @@ export function declareProbe(
   opts: pulumi.ComponentResourceOptions | undefined,
 ): local.Command {
   const options = { ...commandOptions(component), parent: component, dependsOn: opts?.dependsOn };
-  // Each workstation may connect to the engine differently. Ignore those inputs, so that a
-  // colleague's `up` does not probe again.
+  // Each workstation may connect to the engine differently, which changes the command's inputs.
+  // Ignore the inputs while the last result is kept, so that a colleague's `pulumi up` does not
+  // probe again.
   if (plan.action === "keep")
     return new local.Command(`${name}-probe`, {}, { ...options, ignoreChanges: STEP_INPUTS });
   if (plan.action === "probe later") {
@@ -163,7 +174,10 @@ export function judge(component: pulumi.Resource, plan: Plan, printed: string): 
   return true;
 }
 
-/** Returns the error message for the user, or undefined if the expectation holds. */
+/**
+ * Returns the error message for the user, or undefined if the TCP probe found the connection open
+ * or blocked as expected.
+ */
 function failureOf(
   asked: AskedOnEngine,
   expect: ExpectedReachability,

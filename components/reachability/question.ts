@@ -6,12 +6,15 @@ import {
   type ReachabilityQuestion,
 } from "./expectation.ts";
 
-/** Thrown if the sender or the target is missing, is stopped or has no address. */
+/**
+ * Thrown if a reachability probe's sending or target container is missing, is stopped or has no
+ * address.
+ */
 export class EndProblem extends Error {}
 
 /**
- * A reachability question about two containers on the same engine. The probes run in the network
- * namespaces of the containers with these ids.
+ * The question whether one container reaches a port of another container on the same engine. The
+ * TCP probes run in the network namespaces of the containers `senderId` and `targetId`.
  */
 export interface AskedOnEngine extends ReachabilityQuestion {
   readonly senderId: string;
@@ -61,7 +64,10 @@ export async function askEngine(
 
 interface Joined {
   readonly container: InspectedContainer;
-  /** The owner of the network namespace: `container`, unless its mode is `container:ID`. */
+  /**
+   * The container that owns the network namespace: the container itself, or the container ID if the
+   * network mode is `container:ID`.
+   */
   readonly owner: InspectedContainer;
 }
 

@@ -14,7 +14,8 @@ address=$(($1 + 256 * ($2 + 256 * ($3 + 256 * $4))))
 result=default
 while read -r _ destination _ _ _ _ _ mask _; do
   case $mask in
-  # Skip the heading, the default route, and the two /1 routes with which a VPN replaces it.
+  # Skip the header line of /proc/net/route, the default route, and the two /1 routes with which a
+  # VPN overrides the default route.
   Mask | 00000000 | 00000080) continue ;;
   esac
   if [ $((address & 0x$mask)) -eq $((0x$destination)) ]; then

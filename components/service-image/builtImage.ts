@@ -53,8 +53,8 @@ export function builtImageTag({
   release = "",
 }: BuiltImage): string {
   const sorted = buildArgs && Object.entries(buildArgs).sort(([a], [b]) => (a < b ? -1 : 1));
-  // Hash the options only if at least one is set, so that an image without options keeps the tag
-  // that earlier releases of dockernet gave it.
+  // Hash the build options (Dockerfile, target, build arguments) only if at least one is set, so
+  // that an image without options keeps the tag that earlier releases of dockernet gave it.
   const hasOptions = Boolean(dockerfile ?? target ?? sorted);
   const options = hasOptions ? JSON.stringify([dockerfile, target, sorted]) : "";
   return contentHash(context, `${base}${release}${options}`, dockerfile);

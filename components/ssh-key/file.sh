@@ -18,7 +18,8 @@ recorded() { printf '%s\n' "${PULUMI_COMMAND_STDOUT-}"; }
 key_sum() { printf '%s' "${KEY:?}" | cksum; }
 exists() { [ -e "$FILE" ] || [ -L "$FILE" ]; }
 
-# Succeeds if the file contains KEY, or the previous key that this script wrote.
+# Succeeds if the key file contains the private key in KEY, or the previous key that this script
+# wrote.
 ours() {
   sum=$(cksum 2>/dev/null <"$FILE") || return
   [ "$sum" = "$(key_sum)" ] || [ "$sum" = "$(recorded | head -n 1)" ]

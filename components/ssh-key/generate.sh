@@ -12,8 +12,8 @@ check() { require_program ssh-keygen openssh-client; }
 
 up() {
   if printf '%s\n' "${PULUMI_COMMAND_STDOUT:-}" | sed -n '/^-----BEGIN/,/^-----END/p; /^ssh-ed25519 /p' | grep .; then return; fi
-  # $kept is this run's private temporary folder. verbs.sh removes the folder even after a failure
-  # or a timeout.
+  # Generate the key in $kept, this run's private temporary folder. No key is left on disk, because
+  # verbs.sh removes the folder even after a failure or a timeout.
   ssh-keygen -q -t ed25519 -N '' -C '' -f "${kept:?}/key" </dev/null
   # Print the keys only after everything has succeeded, because Pulumi's error for a failed command
   # repeats the command's output.

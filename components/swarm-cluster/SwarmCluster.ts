@@ -156,8 +156,8 @@ export class SwarmCluster extends pulumi.ComponentResource {
       ).stdout;
     const created = node(
       first,
-      // NODES lists all nodes, so that adding a node reruns the first manager's script, which
-      // prints the current join token.
+      // The script variable NODES lists all swarm nodes, so that adding a node reruns the first
+      // manager's script, which prints the current join token.
       {
         OTHERS: otherManagers
           .filter(isAlive)
@@ -233,8 +233,8 @@ const isAlive = ({ host }: SwarmNode): boolean => !isGone(host);
 const placeOf = ({ host: _, ...place }: SwarmNode): SwarmPlace => place;
 
 /**
- * Returns the rest of the line that begins with `word`. Returns an empty string if there is no such
- * line, as in a preview with Pulumi's mocks.
+ * Finds the line of a script's output that begins with `word`, and returns the rest of that line.
+ * Returns an empty string if there is no such line, as in a preview with Pulumi's mocks.
  */
 const wordAfter = (text: string, word: string): string =>
   text

@@ -11,8 +11,8 @@ const declared = new WeakMap<pulumi.Resource, Provider>();
 function lacksProvider(component: pulumi.Resource): boolean {
   if (component.getProvider("command:local:Command")) return false;
   const config = new pulumi.Config("pulumi");
-  // Pulumi's CLI treats an empty string in this setting as an empty list, so do not parse it as
-  // JSON.
+  // Pulumi's CLI treats an empty string in `pulumi:disable-default-providers` as an empty list, so
+  // do not parse an empty string as JSON.
   const disabled = config.get("disable-default-providers")
     ? config.requireObject<string[]>("disable-default-providers")
     : [];
@@ -26,8 +26,8 @@ function lacksProvider(component: pulumi.Resource): boolean {
  */
 export function ensureCommandProvider(component: pulumi.Resource, name: string): void {
   if (!lacksProvider(component)) return;
-  // A program's transformations may add inputs that are meant for the container. The command
-  // provider accepts no inputs, so strip them.
+  // The provider inherits the component's transformations, which may add inputs that are meant for
+  // a Docker container. The command provider accepts no inputs, so strip them.
   const withoutInputs: pulumi.ResourceTransformation = ({ opts }) => ({ props: {}, opts });
   const declare = () => new Provider(`${name}-command`, {}, { parent: component });
   declared.set(component, withFinalTransformation(component, withoutInputs, declare));

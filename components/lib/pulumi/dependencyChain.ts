@@ -10,8 +10,9 @@ import type { SshHost } from "../../host-script/HostScript.ts";
 const lastResources = new WeakMap<object, pulumi.Resource>();
 
 /**
- * Returns the last resource in the dependency chain of a network or engine, for `dependsOn`. Only
- * an object can have a chain, so a plain name returns an empty list.
+ * Returns the last resource in the dependency chain of a network or engine, for `dependsOn`. Chains
+ * are keyed by JavaScript object, so for a network that is named by a plain string the list is
+ * empty.
  */
 export const lastInChain = (place: unknown): pulumi.Resource[] => {
   const previous = isChainKey(place) ? lastResources.get(place) : undefined;

@@ -17,7 +17,7 @@ import {
 /** A shell in which the docker command reaches the engine of a Docker provider. */
 export interface EngineShell extends HostShell {
   readonly environment: Readonly<Record<string, string>>;
-  /** True if the shell's `interpreter` or `environment` contains a secret. */
+  /** True if the shell's command line or environment variables contain a secret. */
   readonly isSecret: boolean;
   /** True if the Docker engine may be on a host other than the workstation. */
   readonly isRemote: boolean;
@@ -69,7 +69,7 @@ export function providerEnvironment(parent: pulumi.Resource): Promise<NodeJS.Pro
 
 /**
  * Maps a Docker provider to its SSH host, for details that the provider's settings lack, such as
- * `gone` and `slowness`.
+ * whether the host is lost for good (`gone`) and the factor for its time limits (`slowness`).
  */
 export const providerHosts = new WeakMap<object, SshHost>();
 

@@ -16,7 +16,10 @@ export const labelInputs = (
   labels: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined,
 ) => labels && pulumi.output(labels).apply(labelList);
 
-/** The label that stores a hash of those inputs that a refresh reads back in a different form. */
+/**
+ * The Docker label that stores a hash of those resource inputs that `pulumi refresh` reads back in
+ * a different form. A real change to such an input changes the label.
+ */
 export const FINGERPRINT = "dockernet.inputs";
 
 /**

@@ -3,9 +3,10 @@ import { typeIn } from "../util/urn.ts";
 import { type RecordedResource, recordedOfType } from "./recorded.ts";
 import { valueIfKnown } from "./sdk.ts";
 
-// A component takes over a plain resource of the Docker provider through an alias that has the
-// plain resource's type. The alias must be applied to the component's child. If the alias stayed on
-// the component itself, Pulumi would see a replacement and delete the plain resource.
+// A component can adopt a "plain" resource, such as a docker.Network that the program used to
+// declare directly, through an alias that has the plain resource's type. The alias must be applied
+// to the component's child. If the alias stayed on the component itself, Pulumi would see a
+// replacement and delete the plain resource.
 
 type Aliases = pulumi.ResourceOptions["aliases"];
 
@@ -18,8 +19,9 @@ export function withoutPlainAliases(
   const aliases = opts.aliases.map((alias) =>
     pulumi.output(alias).apply((known): string | pulumi.Alias => {
       const type = typeof known === "string" ? typeIn(known) : known.type;
-      // An alias may be an output, so it cannot be filtered out of the list. Replace it with an
-      // empty alias, which names the component itself and so has no effect.
+      // An alias for the child must not stay on the component, but it may be an output, so it
+      // cannot be filtered out of the list. Replace it with an empty alias, which names the
+      // component itself and so has no effect.
       return type === childType ? {} : known;
     }),
   );
@@ -27,12 +29,15 @@ export function withoutPlainAliases(
 }
 
 /**
- * The resource that declares the aliases. Its fields are the defaults for any field that an alias
- * omits.
+ * The resource that has the option `aliases`. If an alias omits the name, type or parent, this
+ * resource's own is used.
  */
 interface AliasOwner {
   readonly name: string;
-  /** The resource's type. Undefined for a component, whose aliases must state the child's type. */
+  /**
+   * The type for an alias that states no type. Undefined for a component, because a component's
+   * alias refers to its child only by stating the child's type.
+   */
   readonly type?: string;
   readonly parent: pulumi.Resource | undefined;
 }

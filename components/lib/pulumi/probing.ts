@@ -22,8 +22,8 @@ export const FIRST_RESPONSE_TIMEOUT_MS = 9_000;
 /** The state that all drift probes share during one Pulumi run. */
 export const probeRunState = perRun(() => ({
   /**
-   * The number of scripts that have run so far. Each script may have made the result of an earlier
-   * drift probe out of date.
+   * The number of host scripts that have run so far in this update. Each script may have made the
+   * result of an earlier drift probe out of date.
    */
   changes: 0,
   /**

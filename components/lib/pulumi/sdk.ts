@@ -225,8 +225,8 @@ export function declareChildrenAsync<T>(
 ): Promise<T> {
   const data = internal<Promise<unknown>>(component, "__data");
   const children = declaring.run(component, declare);
-  // While the children are being declared, do not wait for them. A child that depends on one of its
-  // parents would otherwise wait for itself.
+  // Code inside the callback that declares the component's children must not wait for those
+  // children. A child that depends on one of its parents would otherwise wait for itself.
   const get = () => (declaring.getStore() === component ? data : children.then(() => data));
   Object.defineProperty(component, "__data", { get });
   return children;

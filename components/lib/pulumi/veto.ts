@@ -22,8 +22,8 @@ export function veto(key: string, reason: string | undefined): pulumi.CustomReso
 
 /**
  * Fails a preview with `reason` if the preview replaces this existing resource. Use this instead of
- * {@link veto} where the update usually passes: a veto is a resource hook, and the source-built
- * language host fails on any hook.
+ * {@link veto} where the update usually passes: `veto` registers a resource hook, and the Pulumi
+ * language host that this project builds from source fails on any hook.
  */
 export async function refuseInPreviewIfReplaced(
   resource: pulumi.CustomResource,

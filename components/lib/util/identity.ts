@@ -8,8 +8,8 @@ export interface Identity {
 }
 
 /**
- * The environment whose objects have the same names as in the tutorial. Every other environment
- * prefixes object names with its project and stack.
+ * The name of the stack whose containers, networks and volumes have the same names as in the
+ * tutorial. Every other stack prefixes object names with its project and stack.
  */
 const TUTORIAL_STACK = "practice";
 

@@ -1,12 +1,15 @@
 /** The parts of a topology node's id. */
 export interface NodeId {
-  /** Kind of the node, such as `container` or `network`; never contains a colon. */
+  /** The kind of the topology graph's node, such as `container` or `network`; has no colon. */
   readonly kind: string;
-  /** The node's name on the engine or in the kernel; empty if the node is the workstation. */
+  /**
+   * The name that Docker or the kernel has for the object that the topology node stands for; empty
+   * if the node is the workstation.
+   */
   readonly name: string;
   /**
-   * The name of the host that the node is on; undefined if the node is on the workstation or is
-   * itself a host.
+   * The name of the host that the topology node is on; undefined if the node is on the workstation
+   * or is itself a host.
    */
   readonly on: string | undefined;
 }

@@ -4,7 +4,7 @@
 export const PORTS = {
   etcdClient: 2379,
   etcdPeer: 2380,
-  /** Swarm management traffic. */
+  /** The port on which swarm managers accept cluster management traffic. */
   managers: 2377,
   /** The gossip protocol, with which Docker engines tell each other about their containers. */
   gossip: 7946,

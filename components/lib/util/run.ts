@@ -30,7 +30,7 @@ export interface RunOptions {
    */
   readonly input?: string;
   /**
-   * Kills the command immediately when aborted.
+   * An abort signal that kills the running command immediately.
    * @default - none
    */
   readonly signal?: AbortSignal | undefined;
