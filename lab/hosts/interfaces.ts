@@ -21,8 +21,8 @@ const Printed = z.array(
     flags: z.array(z.string()),
     address: z.string().default(""),
     mtu: z.int().optional(),
-    // The format of `id` and `mode` depends on the kind of link, so values in an unexpected format
-    // are ignored.
+    // In the JSON of `ip -d`, the format of a link's `id` and `mode` fields depends on the kind of
+    // link, so values in an unexpected format are ignored.
     linkinfo: z
       .object({
         info_kind: z.string().optional(),

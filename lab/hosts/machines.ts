@@ -60,14 +60,15 @@ export const machineNames = ({ nodes }: Pick<Topology, "nodes">): ReadonlyMap<st
   return machineByHost;
 };
 
-/** A virtual machine, with the name of the environment's host that the VM provides. */
+/** A virtual machine, with the host name by which the environment knows that VM. */
 export interface HostMachine extends Machine {
   readonly host: string;
 }
 
 /**
  * Returns each VM that an environment should have, with its host name and observed state. A VM that
- * is not in `seen` gets the state `gone`. Returns undefined if the VMs could not be inspected.
+ * is missing from the observed VMs (`seen`) gets the state `gone`. Returns undefined if the VMs
+ * could not be inspected.
  */
 export const expectedMachines = (
   names: ReadonlyMap<string, string>,

@@ -20,8 +20,9 @@ import { accountHome } from "../../toolchain/home.ts";
 import { runOrUndefined } from "../../toolchain/run.ts";
 
 /**
- * Returns the description of a shell that runs on a host over SSH, with sudo if the host's settings
- * ask for sudo. `first` holds ssh options that override the default options.
+ * Returns the ssh command line and settings for running shell scripts on a host, with sudo if the
+ * host's settings ask for sudo. The parameter `first` holds ssh options that override the default
+ * options.
  */
 export function shellOn(access: HostAccess, first: readonly string[] = []): HostShell {
   const { jump, sudo, slowness } = access;
@@ -96,8 +97,9 @@ async function awaitSharedConnection(
   );
   await Promise.race([opening.done, aborted]).catch((error) => {
     if (openings.get(key) === opening) openings.delete(key);
-    // Rethrow only if ssh itself failed or this command's own attempt timed out. If another
-    // command's attempt timed out, this command may still have time. If the login shell is broken,
+    // Opening the shared SSH connection failed. Rethrow only if ssh itself failed, or if this
+    // command started the attempt and the attempt timed out. If another command started the
+    // attempt, this command's own timeout may not have expired yet. If the login shell is broken,
     // each command reports that error when it runs.
     if (error.code === SSH_FAILED || (error instanceof TimeoutError && !isShared)) throw error;
   });

@@ -102,9 +102,9 @@ export interface RunOwner {
 
 /**
  * Returns the processes left behind by a killed Pulumi CLI: the orphaned plugins of this checkout
- * and backend, and the plugins' descendants. A plugin counts as orphaned if its parent is init or
- * is in another session, as a session manager is. The CLI that started a plugin is always in the
- * plugin's session.
+ * and backend, and the plugins' descendants. A running CLI is always in the same process session
+ * (setsid(2)) as its plugins. So a plugin counts as orphaned if its parent is init or is in another
+ * session, as is a session manager that adopted the plugin.
  */
 export function orphans(all: readonly Process[], { checkout, backendUrl }: RunOwner): Process[] {
   const byPid = new Map(all.map((process) => [process.pid, process]));

@@ -56,8 +56,8 @@ export function openSession(
   const containersToInspect = async (): Promise<readonly string[]> => {
     if (!containers) return listed(["docker", "ps", "--all", "--quiet"]);
     if (local) return containers;
-    // On a remote host, a requested name may be a swarm service, whose task containers have
-    // generated names. So also inspect all running task containers.
+    // On a remote host, a requested container name may really be the name of a swarm service, whose
+    // task containers have generated names. So also inspect all running task containers.
     return [
       ...containers,
       ...(await listed(["docker", "ps", "--quiet", "--filter", `label=${SERVICE_LABEL}`])),
@@ -173,8 +173,8 @@ function once<T>(make: () => Promise<T>): () => Promise<T> {
 }
 
 /**
- * Wraps host sessions so that `signal` aborts the commands started with `runOrUndefined` or
- * `outcome`.
+ * Wraps the sessions that run commands on hosts, so that `signal` aborts every command started with
+ * a session's `runOrUndefined` or `outcome` method.
  */
 export const sessionsWithAbortSignal =
   (all: HostSessions, signal: AbortSignal): HostSessions =>

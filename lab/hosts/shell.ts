@@ -7,8 +7,9 @@ import { quoteIfNeeded } from "../../components/lib/util/quote.ts";
 class Shell {
   readonly #code: string;
   /**
-   * True if the code needs no `on HOST:` prefix, because the code already names its host or must
-   * run in this checkout.
+   * True if this shell code is shown to the user without the `on HOST:` prefix that says where to
+   * run it. Such code already names its host, or must run in the project's checkout, as `npx lab`
+   * does.
    */
   readonly isPlaced: boolean;
 
@@ -68,8 +69,9 @@ export const runOn = (on: string | undefined, command: Shell): Shell =>
   on === undefined ? command : markAsPlaced(sh`on ${on}: ${command}`);
 
 /**
- * Marks a command as needing no `on HOST:` prefix, because the command already names its host or
- * must run in this checkout.
+ * Marks a suggested command so that it is shown without the `on HOST:` prefix that says where to
+ * run it. Use this if the command already names its host, or must run in the project's checkout, as
+ * `npx lab` does.
  */
 export const markAsPlaced = (command: Shell): Shell => new Shell(String(command), true);
 

@@ -11,11 +11,14 @@ export interface Inventory {
   /** The host on which the `lab` command is running. */
   readonly here: ObservedHost;
   /**
-   * The hosts whose networks can be traced. If the local host (`here`) is among them, it comes
-   * first.
+   * The hosts through which packets can be traced. If the host that runs the `lab` command is among
+   * them, it comes first.
    */
   readonly hosts: readonly ObservedHost[];
-  /** The factor by which timeouts are multiplied, taken from the slowest host. */
+  /**
+   * The factor by which timeouts are multiplied to allow for slow hosts. Each host has such a
+   * factor, and this is the largest.
+   */
   readonly slowness: number;
   /**
    * Returns the SSH connection for running a long command, such as tcpdump, on a host. Returns
@@ -39,16 +42,16 @@ export interface SshRoute {
  * host's name, or undefined for the local host.
  */
 export interface Declarations {
-  /** Returns the IP address at which other hosts reach the host `on`. */
+  /** Returns the IP address at which other hosts reach the named host. */
   addressOf(on: string | undefined): string | undefined;
   /**
-   * Returns the topology node id of the container that runs the host `on`, if that host is a
-   * practice node.
+   * If the named host is a practice node (a container that stands in for a VM), returns the
+   * topology id of that container.
    */
   containerOf(on: string | undefined): string | undefined;
   /**
-   * Returns the declared namespaces that veth pairs connect to the host `on`. These namespaces may
-   * be unnamed in the kernel.
+   * Returns the network namespaces that the environment declares and connects to the named host
+   * with veth pairs. These namespaces may be unnamed in the kernel.
    */
   namespacesBehind(on: string | undefined): readonly NamespaceBehind[];
   /** Reports how a Docker network or a named network namespace differs from its declaration. */
@@ -58,11 +61,13 @@ export interface Declarations {
 export interface NamespaceBehind {
   readonly id: string;
   readonly name: string;
-  /** The name of the host's end of the veth pair that leads to the namespace. */
+  /**
+   * The name of the host's end of the veth pair that connects this network namespace to its host.
+   */
   readonly hostInterface: string | undefined;
   /**
-   * True if the namespace simulates the world outside all hosts. Packets are never captured inside
-   * that namespace.
+   * True if this network namespace stands in for an external machine, outside the environment's
+   * hosts. Packets are never captured inside that namespace.
    */
   readonly isOutside: boolean;
 }
@@ -81,7 +86,7 @@ export function localInventory(): Inventory {
   };
 }
 
-/** Returns the host named `on`, or the local host if no host has that name. */
+/** Returns the host with the given name, or the local host if no host has that name. */
 export const hostIn = <Host extends ObservedHost>(
   { hosts, here }: { readonly hosts: readonly Host[]; readonly here: Host },
   on: string | undefined,

@@ -43,8 +43,9 @@ export function reachableRulesIn(
   const rules = new Set<Rule>();
 
   /**
-   * True if the last chain in `trail` gives every packet a final verdict, so that no packet returns
-   * to the calling chain. Also records each matching rule in `rules`.
+   * True if a firewall chain gives every traced packet a final verdict, so that no packet returns
+   * to the calling chain. `trail` lists the chains entered so far and ends with the chain to test.
+   * Also adds each rule that may match to the set `rules`.
    */
   const decidesAll = (trail: readonly string[]): boolean => {
     let mayReturn = false;

@@ -65,8 +65,9 @@ export interface PacketProperties {
   readonly in?: readonly string[] | undefined;
   readonly out?: readonly string[] | undefined;
   /**
-   * The interfaces among `in` and `out` that are Docker bridges. Docker drops packets from one of
-   * its bridges to another, but never packets that leave by any other interface.
+   * The packets' incoming and outgoing interfaces that are Docker bridges. Docker's firewall rules
+   * drop packets from one Docker bridge to another, but never packets that leave by any other
+   * interface.
    * @default - all interfaces in `in` and `out`
    */
   readonly bridges?: readonly string[] | undefined;
@@ -80,8 +81,8 @@ export interface PacketProperties {
 }
 
 /**
- * Describes the packets that travel in either direction between these addresses, through the given
- * Docker bridges and other interfaces.
+ * Returns the properties that firewall rules can match on for packets that travel in either
+ * direction between the given addresses, through the given Docker bridges and other interfaces.
  */
 export const packetsBetween = (
   addresses: readonly string[],
@@ -93,8 +94,8 @@ export const packetsBetween = (
 };
 
 /**
- * Narrows a description of packets to the packets that enter and leave through Docker bridges. Has
- * no effect if the bridges are unknown.
+ * Narrows a set of packets that is traced through a firewall to the packets that enter and leave
+ * through Docker bridges. Has no effect if the set does not list its bridges.
  */
 export const onBridges = ({ bridges, ...packets }: PacketProperties): PacketProperties => ({
   ...packets,

@@ -6,7 +6,10 @@ import { type CapturePath, type Journey, Journeys } from "./journeys.ts";
 import type { Tap } from "./taps.ts";
 import { startTcpdump } from "./tcpdump.ts";
 
-/** How long to wait until every capture point has reported a packet to this process. */
+/**
+ * How long to wait after a packet's first capture for the other tcpdump processes to report the
+ * same packet.
+ */
 const GATHER_MS = 700;
 const TICK_MS = 100;
 
@@ -21,7 +24,7 @@ export interface CaptureOptions {
   readonly show: (journey: Journey) => void;
   /**
    * True to show packets as they arrive. If false, all packets are shown when the capture ends, so
-   * that a late report from one host cannot split a packet's journey into two.
+   * that a late report from one host's tcpdump cannot make one packet appear as two.
    */
   readonly isLive: boolean;
 }

@@ -12,8 +12,8 @@ export interface Packet {
   readonly source: PacketEndpoint;
   readonly destination: PacketEndpoint;
   /**
-   * Identifies the packet at every hop. The key uses only fields that routing and NAT do not
-   * change.
+   * A key that identifies the same packet in the captures of different interfaces. The key uses
+   * only header fields that routing and NAT do not change.
    */
   readonly key: string;
   /** The outer UDP packet, if this packet was encapsulated in a VXLAN tunnel (RFC 7348). */

@@ -39,12 +39,12 @@ interface PendingJourney {
 }
 
 /**
- * Groups the captures of each packet into a journey. The captures arrive from several tcpdump
- * processes, in any order.
+ * Groups all captures of the same packet, taken on different interfaces, into one `Journey`. The
+ * captures arrive from several tcpdump processes, in any order.
  */
 export class Journeys {
   readonly #way: CapturePath;
-  /** The journeys that `take` has not returned yet, oldest first. */
+  /** The packets whose captures are still being collected, oldest first. */
   readonly #open = new Set<PendingJourney>();
   readonly #byKey = new Map<string, PendingJourney[]>();
   #count = 0;
@@ -71,7 +71,10 @@ export class Journeys {
     this.#open.add(open);
   }
 
-  /** Removes and returns the journeys whose first capture arrived before the time `before`. */
+  /**
+   * Removes and returns the journeys (each holds all captures of one packet) whose first capture
+   * arrived before the given time.
+   */
   take(before: number): Journey[] {
     const due = [...this.#open].filter(({ since }) => since < before);
     for (const open of due) {
@@ -95,8 +98,9 @@ export class Journeys {
   }
 
   /**
-   * Orders the captures of one packet. Along a path, the packet's addresses give the direction.
-   * Timestamps would be unreliable, because two hosts' clocks differ by more than a hop takes.
+   * Sorts the captures of one packet in the order in which the packet passed the interfaces. When
+   * capturing along a path, the packet's source and destination show which way it travelled.
+   * Timestamps are only a fallback, because two hosts' clocks differ by more than a hop takes.
    */
   #inOrder(sightings: readonly CapturedPacket[]): readonly CapturedPacket[] {
     const { addresses } = this.#way;

@@ -22,9 +22,9 @@ function block(type: number, ...parts: readonly Buffer[]): Buffer {
 }
 
 /**
- * Writes the header of a pcapng file and returns a function that appends one journey. The file is
- * valid after each journey. Each interface's description holds its topology node id, and each
- * frame's comment holds its journey number.
+ * Writes the header of a pcapng file and returns a function that appends one journey (all captures
+ * of one packet). The file is valid after each journey. Each interface's description holds the
+ * topology id of the interface's owner, and each frame's comment holds its journey number.
  */
 export function pcapngWriter(write: (bytes: Buffer) => void): (journey: Journey) => void {
   const places: CapturePoint[] = [];

@@ -38,7 +38,7 @@ export interface Tap extends CapturePoint {
  * A topology object, such as a container, network or published port, whose packets are captured.
  */
 export interface CaptureTarget {
-  /** The object's id in the topology, as built by `nodeId`. */
+  /** The topology id of the object to capture at, such as `container:web@HOST`. */
   readonly id: string;
   readonly kind: "host" | "container" | "namespace" | "network" | "port" | "member";
   readonly name: string;
@@ -50,7 +50,10 @@ export interface CaptureTarget {
     readonly address?: string;
     readonly port?: string;
     readonly containerPort?: string | undefined;
-    /** For a network: the driver, and the parent interface if the network has one. */
+    /**
+     * If the capture target is a Docker network: the network's driver, and its macvlan or ipvlan
+     * parent interface if it has one.
+     */
     readonly driver?: string;
     readonly parent?: string;
   };
@@ -58,7 +61,10 @@ export interface CaptureTarget {
 
 export const VXLAN_CAPTURE_FILTER = `udp port ${PORTS.vxlan}`;
 
-/** Returns a capture point for each interface of one topology object. */
+/**
+ * Returns a tcpdump capture point for each interface of one object in the topology, such as a
+ * container, host or network.
+ */
 export async function tapsAt(inventory: Inventory, node: CaptureTarget): Promise<CapturePath<Tap>> {
   const outside = outsideNamespaces(inventory).find(({ id }) => id === node.id);
   if (!outside) return { places: await tapsOf(inventory, node) };
@@ -75,8 +81,9 @@ export async function tapsAt(inventory: Inventory, node: CaptureTarget): Promise
 }
 
 /**
- * Returns capture points for the interfaces of a path at which a packet changes or enters another
- * object. Both ends of a veth pair see the same packet, so bridge ports are skipped.
+ * Returns tcpdump capture points for the interfaces of a path at which a packet changes or enters
+ * another container, host or network. Both ends of a veth pair see the same packet, so the end that
+ * is a bridge port is skipped.
  */
 export async function tapsAlong(
   inventory: Inventory,

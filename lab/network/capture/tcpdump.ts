@@ -25,7 +25,10 @@ export interface Listener {
   readonly stop: () => void;
 }
 
-/** Starts tcpdump on one interface, locally or over SSH, and passes each frame to `take`. */
+/**
+ * Starts tcpdump on one interface, locally or over SSH, and passes each captured frame to the
+ * callback `take`.
+ */
 export function startTcpdump(
   tap: Omit<Tap, "node">,
   ssh: SshRoute | undefined,

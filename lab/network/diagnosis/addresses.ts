@@ -118,8 +118,9 @@ function ofBothFamilies(
     });
   const both = mergeDiagnoses({ rows: six.rows }, four);
   if (ofFour || !ofSix) return both;
-  // On a host, an IPv6 failure is only a note: Docker often publishes ports for IPv4 only, and the
-  // usual clients (browsers and curl) fall back to IPv4.
+  // If the client runs on a host rather than in a container, an IPv6 failure is only a note and not
+  // a problem: Docker often publishes ports for IPv4 only, and the usual clients (browsers and
+  // curl) fall back to IPv4.
   if (netns.kind === "host")
     return mergeDiagnoses(
       { untested: [`clients that try only IPv6, which would fail: ${ofSix.what}`] },

@@ -58,8 +58,8 @@ export async function configuredFaults(
       ? arrive(await graph.ofContainer(root.host, holder), target)
       : networkIsolationFaults(graph, netns, undefined);
   }
-  // If the user mounts their own /etc/hosts or /etc/resolv.conf, any name may resolve, so report
-  // nothing.
+  // If the container mounts a custom /etc/hosts or /etc/resolv.conf, any name may resolve, so
+  // report no name resolution problem.
   if (container?.details.mounts.some((path) => /^\/etc(\/hosts|\/resolv\.conf)?$/.test(path)))
     return [];
   if (container && target === DOCKER_HOST_ALIAS)
@@ -77,8 +77,8 @@ export async function configuredFaults(
       async () => arrive(await graph.ofContainer(root.host, meant)),
     );
   }
-  // An external name server may resolve the name, so report the name as unknown only if it looks
-  // like a misspelled container name.
+  // No container has the target's name, but an external name server may still resolve it. So report
+  // the name as unknown only if it looks like a misspelled container name.
   const unknown = await unknownName(from, target);
   return unknown.fix && !target.includes(".")
     ? [unknown]

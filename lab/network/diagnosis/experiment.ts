@@ -21,8 +21,8 @@ export interface TracedProbe {
    */
   readonly reply: Path | undefined;
   /**
-   * Where the probe was lost. Undefined if packets could not be captured; `unseen` then holds the
-   * reason.
+   * The place on the path where the probe was lost. Undefined if packets could not be captured; the
+   * field `unseen` then holds the reason.
    */
   readonly loss: Loss | undefined;
   readonly unseen: string | undefined;
@@ -45,7 +45,8 @@ export async function probeWithCapture(
   const watch = startWatching(graph, hops, probe);
   const measure = async () => {
     const [unseen, first] = await Promise.all([watch.ready, counters()]);
-    // Double the timeout if the path leaves the known hosts, in case the target is distant or busy.
+    // Double the probe's timeout if its path leaves the hosts that can be inspected, because an
+    // external target may be distant or busy.
     const send = () =>
       probe.send(from, probeTimeoutSecOf(graph) * (request.ending === "leaves" ? 2 : 1));
     let answer = await send();
@@ -92,8 +93,8 @@ async function hasMissedArp({ isArp, next }: Loss): Promise<boolean> {
 }
 
 /**
- * The frame size that separates ordinary pings from full-size pings. An ordinary ping is smaller,
- * even inside a tunnel, and every MTU is larger.
+ * The frame size in bytes that tells ordinary pings from the large pings that test the MTU. An
+ * ordinary ping is smaller than this size, even inside a tunnel, and every MTU is larger.
  */
 const SMALL_FRAME = 200;
 

@@ -3,8 +3,9 @@ import { distinctFindings, type Finding } from "../../hosts/finding.ts";
 type CauseFinder = () => readonly Finding[] | Promise<readonly Finding[]>;
 
 /**
- * Runs the finders in order and returns the findings of the first one that has any. Later finders
- * would only report consequences of the same cause.
+ * Runs functions that each look for one cause of a failure, in order, and returns the findings of
+ * the first function that has any. Later functions would only report consequences of the same
+ * cause.
  */
 export async function firstFindingsOf(...finders: readonly CauseFinder[]): Promise<Finding[]> {
   for (const find of finders) {

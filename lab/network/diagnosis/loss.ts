@@ -9,14 +9,20 @@ export interface Loss {
   /** True if the reply was lost, false if the request was lost. */
   readonly isReply: boolean;
   /**
-   * True if the probe is stuck waiting for an ARP reply. `last` and `next` then describe how far
-   * the ARP request got.
+   * True if the probe is stuck waiting for an ARP reply. The hops in the fields `last` and `next`
+   * then show where the ARP request was lost, instead of the probe itself.
    */
   readonly isArp: boolean;
-  /** `last` is the last hop that captured the packet. `next` is the first hop that did not. */
+  /**
+   * The lost packet disappeared between two hops: `last` is the last hop that captured the packet,
+   * and `next` is the first hop that did not.
+   */
   readonly last: Hop | undefined;
   readonly next: Hop | undefined;
-  /** The hops from `last` to `next`, including the bridges between them. */
+  /**
+   * The hops from the last one that captured the lost packet to the first one that did not,
+   * including the bridges between them.
+   */
   readonly around: readonly Hop[];
 }
 

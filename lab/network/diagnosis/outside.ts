@@ -70,8 +70,8 @@ export async function reachFromOutside(
     const what = `${container.name} does not publish that port; the packet goes to ${end?.name}`;
     if (found.faults.length === 0)
       return mergeDiagnoses(found, { faults: [problem("port-unpublished", what)] });
-    // The user named the target container, so replace a finding that guesses which container was
-    // meant with a finding about the named container.
+    // A finding about an unpublished port may only guess which container the client meant. Here the
+    // user named the container, so replace the guess with a finding about that container.
     const isGuess = found.faults.some(
       ({ id, caution }) => id === "port-unpublished" && caution !== undefined,
     );

@@ -52,8 +52,8 @@ export const mergeDiagnoses = (...parts: readonly Partial<Diagnosis>[]): Diagnos
 });
 
 /**
- * Turns a ProbeError into a "not probed" diagnosis, for callers whose probes only supplement other
- * findings. Rethrows any other error.
+ * Turns a ProbeError (a probe could not be sent) into a diagnosis that only says "not probed" and
+ * why, so that the caller can still report its other findings. Rethrows any other error.
  */
 export function notProbed(error: unknown): Diagnosis {
   if (error instanceof ProbeError)
@@ -106,8 +106,9 @@ export async function reach(
     sendAll(pings, send).catch(ifOptional(main !== ping)),
   ]);
   const isPinged = pinged[0]?.answer.ok === true;
-  // If the target ignores the ordinary ping, drop the full-size ping. The ordinary ping then counts
-  // only if the target is required to respond to pings.
+  // If the target does not respond to the ordinary ping, discard the result of the large ping that
+  // tests the MTU. The unanswered ordinary ping is then a failure only if the target is required to
+  // respond to pings.
   const pingsIfSilent = answersPing ? pinged.slice(0, 1) : [];
   const sent = [...connected, ...(isPinged ? pinged : pingsIfSilent)];
   const parts: Partial<Diagnosis>[] = [{ paths: [path] }];
@@ -132,8 +133,9 @@ export async function reach(
     });
   parts.push({ faults: await bottleneckFaults(graph, path) });
   parts.push({ faults: await sharedMacs(graph, path.hops, false) });
-  // Check the tunnel's MTUs even though the probes passed. A host that has learned the path MTU
-  // fragments the tunnel's packets for a few minutes, which hides the problem from probes.
+  // Check the MTUs along the VXLAN tunnel even though the probes passed. A host that has learned
+  // the path MTU fragments the tunnel's packets for a few minutes, which hides a small MTU from
+  // probes.
   if (sender && size)
     parts.push({
       faults: await smallMtuFaults(

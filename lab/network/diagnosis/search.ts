@@ -31,8 +31,8 @@ export async function resolveWithSearchDomains(
   const isBareNameFirst = name.split(".").length > ndots;
   const names = [...new Set(isBareNameFirst ? [name, ...qualified] : [...qualified, name])];
   let candidates = servers;
-  // Holds each candidate server's response for the bare name. Until the bare name has been queried,
-  // holds the response for the first name tried.
+  // Holds each name server's response for the name without a search domain. Until that name has
+  // been queried, holds the response for the first name tried.
   let alone: readonly (ProbeAnswer | undefined)[] = [];
   for (let start = 0; start < names.length; start += NAMES_AT_ONCE) {
     const some = names.slice(start, start + NAMES_AT_ONCE);
@@ -41,8 +41,8 @@ export async function resolveWithSearchDomains(
     );
     if (start === 0 || some.includes(name))
       alone = all.map((answers) => answers[Math.max(some.indexOf(name), 0)]);
-    // Stop if no server responds to the first group of names. Every further group would cost
-    // another timeout.
+    // The name and its search domain variants are queried in batches. Stop if no name server
+    // responds to the first batch, because every further batch would cost another timeout.
     if (start === 0 && !all.flat().some(({ ok }) => ok)) break;
     const deciding = all.findIndex((answers) => answers.some(({ addresses }) => addresses));
     const found = all[deciding]
@@ -55,8 +55,8 @@ export async function resolveWithSearchDomains(
     }
   }
   const [answer = { ok: false, result: "no server" }] = alone;
-  // Return a server failure even if some search domains were skipped, because the failure is a
-  // problem regardless of those domains.
+  // If the name server failed, return that failure even if search domains beyond the limit were not
+  // tried. The failure is a problem regardless of those domains.
   if (domains.length <= MAX_DOMAINS || !answer.addresses) return answer;
   throw new ProbeError(
     `${name} is not in the first ${MAX_DOMAINS} of ${domains.length} search domains, ` +

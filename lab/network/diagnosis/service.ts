@@ -7,7 +7,10 @@ export interface TargetService {
    * @default - no port; the target is only pinged
    */
   readonly port?: number | undefined;
-  /** @default - TCP */
+  /**
+   * The transport protocol that the client uses to connect to the port.
+   * @default - TCP
+   */
   readonly protocol?: "udp" | undefined;
   /** The URL scheme, such as `https`, if the user gave the target as a URL. */
   readonly scheme?: string | undefined;

@@ -98,7 +98,8 @@ async function withEnginesProxy(
   { scheme, name }: { readonly scheme: string; readonly name: string },
   direct: Diagnosis,
 ): Promise<Diagnosis> {
-  // If the container already has a proxy, then its no_proxy deliberately excludes this target.
+  // If the container already has an HTTP proxy and still connected directly, its no_proxy variable
+  // deliberately excludes this target. So do not suggest the engine's proxy.
   if (proxyOf(container, scheme)) return direct;
   const variables = (await ignoreProbeError(proxyVariablesOfEngine(from.netns.host.session))) ?? [];
   const proxy = proxyIn(variables, scheme, name);
@@ -109,8 +110,8 @@ async function withEnginesProxy(
     : proxy.name;
   if (address === undefined) return direct;
   const { faults } = await reachName(graph, from, address, { port: proxy.port });
-  // Suggest the proxy only if the container reaches it, or if the only problem is the proxy's
-  // listen address (such as the host's loopback). That problem is then reported too.
+  // Suggest the engine's HTTP proxy only if the container reaches it, or if the only problem is the
+  // proxy's listen address (such as the host's loopback). That problem is then reported too.
   if (faults.some(({ id }) => id !== "listener-address")) return direct;
 
   const url = `${proxy.protocol}//${address.includes(":") ? `[${address}]` : address}:${proxy.port}`;

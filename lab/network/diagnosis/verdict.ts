@@ -44,8 +44,8 @@ export function causesOfFailedProbe(
   const broken =
     paths.find(({ ending }) => ending !== "delivered" && ending !== "leaves") ??
     (reply && reply.at !== from ? reply : undefined);
-  // Docker's MASQUERADE rule matters only if the packet leaves the known hosts, or if the reply
-  // cannot find its way back.
+  // A missing Docker MASQUERADE rule can explain the failure only if the packet leaves the hosts
+  // that can be inspected, or if the reply has no route back to the sender.
   const needsNat = request.ending === "leaves" || (broken === reply && reply !== undefined);
   const asked = { target: probe.flow.destination, port: request.flow.port };
   const router = request.hops.findLast(({ route }) => route)?.netns;
@@ -59,9 +59,9 @@ export function causesOfFailedProbe(
         ...(to ? [to] : []),
         ...hops.map(({ netns }) => netns),
       ]);
-      // If the firewall dropped the packet, keep only "cable-unplugged", which explains the drop:
-      // the host routes packets from a veth that was detached from its bridge, and none of Docker's
-      // rules for that bridge accepts them.
+      // If the firewall dropped the packet, the only wiring finding to keep is "cable-unplugged" (a
+      // veth was detached from its bridge), because it explains the drop: the host routes the
+      // packets from that veth, and none of Docker's rules for the bridge accepts them.
       return faults.filter(({ id }) => drops.length === 0 || id === "cable-unplugged");
     },
     () => downLinks(hops),
@@ -85,7 +85,10 @@ export function causesOfFailedProbe(
   );
 }
 
-/** Explains why packets for the namespace `to` would be delivered somewhere else. */
+/**
+ * Explains why packets that are meant for the target's network namespace would be delivered
+ * somewhere else.
+ */
 export const causesOfMisroutedPath = (
   graph: NamespaceGraph,
   from: Netns,

@@ -160,8 +160,8 @@ export async function ruleFaults(
   if (reported.length === 0) return [];
   const unfit = await incompatibleSettingsOn(host.session, ["iptables"]);
   if (unfit.length > 0) return unfit;
-  // If only the MASQUERADE rule is missing, suggest adding that rule. Restarting the engine would
-  // stop all containers.
+  // If only Docker's MASQUERADE rule is missing, suggest adding that rule by hand. The usual fix,
+  // restarting the engine so that it rewrites its rules, would stop all containers.
   const isOnlyNat =
     services.join() === "address translation" &&
     rules?.chains.some(({ table, name }) => table === "nat" && name === "DOCKER");

@@ -59,7 +59,10 @@ export const addressRows = ({ subnets, gateway, name }: Network): string[][] => 
   ],
 ];
 
-/** Returns a row with the name and address of each container on a network. */
+/**
+ * Returns one row of CLI output for each container on a network, with the container's name and
+ * address.
+ */
 export const containerRows = (
   containers: ReadonlyMap<string, Container>,
   { name }: Network,

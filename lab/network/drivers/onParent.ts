@@ -15,7 +15,8 @@ import { type AttachedContainer, addressRows, containerRows, type Driver } from 
 /** The details in which the macvlan and ipvlan drivers differ. */
 interface DriverDetails {
   /**
-   * The driver's default mode, used if the network sets none (docs.docker.com, network drivers).
+   * The macvlan or ipvlan mode that Docker uses if the network sets none (docs.docker.com, network
+   * drivers).
    */
   readonly mode: string;
   /** A phrase that describes the source MAC address of the containers' outgoing frames. */

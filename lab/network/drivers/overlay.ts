@@ -58,8 +58,8 @@ export const overlay: Driver = {
     });
   },
 
-  // Check only that the container has a veth pair. The peer is in the overlay network's own
-  // namespace, so it is not among the host's interfaces.
+  // For a container on an overlay network, check only that the container has a veth pair. The peer
+  // is in the overlay network's own namespace, so it is not among the host's interfaces.
   wiring: (_, wired) => missingCable(wired),
 
   async look({ session }, network) {

@@ -40,8 +40,9 @@ export async function cableFaults(
     seen.networks(),
   ]);
   const enter = netnsExecOfProcess(pid);
-  // Do not report an interface as unexpected if Docker gave it an address. If the Pulumi state does
-  // not list the interface's network, a separate finding reports that network.
+  // Do not report a container's interface as unexpected if Docker gave the interface an address. If
+  // the Pulumi state does not list the interface's network, a separate finding reports that
+  // network.
   const owned = (each: Interface) =>
     Object.values(addresses).some((address) => hasAddress(each, address));
   const { interfaces, isPracticeNode = false } = expected ?? {};
@@ -69,8 +70,8 @@ export async function cableFaults(
     ...distinctFindings(wiring),
     ...unaddressed.flatMap((cable) => endFaults(host, container, cable)),
     ...misaddressed,
-    // Skip the route check if an address is wrong: the kernel removes the default route along with
-    // the address, so the missing route is only a consequence.
+    // Do not check the container's routes if one of its addresses is missing or wrong: the kernel
+    // removes the default route along with the address, so the missing route is only a consequence.
     ...(misaddressed.length > 0
       ? []
       : await routeFaults(host, name, netnsExecOfProcess(pid), cables)),

@@ -8,8 +8,9 @@ import { type Shell, sh } from "../../hosts/shell.ts";
 type InContainer = Pick<Container, "name" | "pid">;
 
 /**
- * Describes an interface that is down. `name` is the interface's name, and `role` selects the
- * wording of the finding and its fix.
+ * Describes an interface that is down. `name` is the interface's name. `role` says what the
+ * interface is, such as a bridge or the host's end of a veth pair, and selects the wording of the
+ * finding and its fix.
  */
 export type DownInterface = { readonly name: string } & (
   | { readonly role: "hop"; readonly netns: Netns; readonly label: string }

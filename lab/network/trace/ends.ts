@@ -14,7 +14,8 @@ import { proxiedFlow, trace } from "./trace.ts";
 /** The sender or receiver at one end of a path: a container, a host or a network namespace. */
 export interface PathEndpoint {
   /**
-   * The endpoint's id in the format of topology node ids, even if the endpoint is in no topology.
+   * The endpoint's id in the topology's format, `KIND:NAME[@HOST]`, even if the endpoint belongs to
+   * no environment's topology.
    */
   readonly id: string;
   readonly name: string;
@@ -143,8 +144,10 @@ export async function nearestAddress(
   const { root, networks } = await graph.hostNamespaces(from.host);
   if (to === root && from.interfaces.length === 0)
     return networks.find(({ name }) => name in (from.containers[0]?.addresses ?? {}))?.gateway;
-  // Across hosts, compare with the addresses of the sender's host. Every engine's docker0 has the
-  // same subnet, so the target's docker0 address would lead to the wrong host.
+  // Prefer a target address that shares a subnet with the sender. If the target is on another host,
+  // use the subnets of the sender's host, and skip addresses that this host also has. Every
+  // engine's docker0 has the same subnet, so the target's docker0 address would lead to the wrong
+  // host.
   const near = from.host === to.host ? addressesOf(from) : addressesOf(root);
   const all = [...Object.values(recorded).filter(Boolean), ...addressesOf(to).map(withoutPrefix)];
   const distinct = all.filter((each) => !near.map(withoutPrefix).includes(each));
@@ -167,8 +170,9 @@ export const flowTo = (destination: string, port?: number): Flow => ({
  */
 export function isMisrouted({ ending, at, hops, translations }: Path, to: Netns): boolean {
   if (ending === "delivered") return at !== to && !translations.some(({ netns }) => netns === to);
-  // A correct path can also leave the visible namespaces, between hosts or without root. Accept a
-  // path that leaves in a tunnel, or that goes to a host without using a gateway.
+  // A correct path can also end outside the namespaces that can be inspected: between two hosts, or
+  // if the user is not root. Such a path is not misrouted if it leaves in a VXLAN tunnel, or if its
+  // target is a host and its last route uses no gateway.
   const last = hops.findLast(({ route }) => route);
   return (
     ending === "leaves" &&

@@ -108,8 +108,8 @@ export interface BlockingRule {
 }
 
 /**
- * Returns the hop of a bridge whose packets firewalld refuses to forward because the bridge is not
- * in the `docker` zone. Returns undefined if the drop has another cause.
+ * If firewalld refused to forward a packet because the packet's bridge is not in the `docker` zone,
+ * returns that bridge's hop on the path. Returns undefined if the drop has another cause.
  */
 export function bridgeOutsideDockerZone({
   passage,

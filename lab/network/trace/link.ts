@@ -41,8 +41,8 @@ export async function followLink(
   const { host } = start.netns;
   await graph.readContainers(host, ({ addresses }) => Object.values(addresses).includes(nextHop));
   const segment = await spread(graph, start, flow, nextHop, trace);
-  // A container may have an address that the engine did not assign. If no owner of the address was
-  // found, read the interfaces of all containers and search again.
+  // A container may have an IP address that the engine did not assign. If no interface with the
+  // next hop's address was found, read the interfaces of all containers and search again.
   const mayBeInContainer =
     segment.ending !== "delivered" && segment.hops.some(({ device }) => device.kind !== undefined);
   return mayBeInContainer && (await graph.readContainers(host))
@@ -138,8 +138,8 @@ function spread(
   }
 
   /**
-   * Follows a frame from a macvlan or ipvlan interface to a sibling, or out through the parent.
-   * Such a frame cannot reach the parent's own addresses.
+   * Follows a frame from a macvlan or ipvlan interface to another such interface on the same parent
+   * interface, or out through the parent. Such a frame cannot reach the parent's own addresses.
    */
   async function throughParent({ netns, device }: Nic): Promise<Segment> {
     const parent = nicsOf((await graph.hostNamespaces(netns.host)).root).find(
@@ -151,9 +151,9 @@ function spread(
   }
 
   /**
-   * Handles a frame that leaves the visible interfaces. The network between an environment's hosts
-   * cannot be inspected, so if one of the hosts has the destination address, the path continues on
-   * that host.
+   * Follows a frame that leaves through an interface whose other end is unknown, such as a host's
+   * network card. The network between an environment's hosts cannot be inspected, so if one of the
+   * hosts has the destination address, the path continues on that host.
    */
   async function outOfSight({ netns }: Nic): Promise<Segment> {
     const far =

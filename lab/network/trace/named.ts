@@ -6,7 +6,7 @@ import { ignoreProbeError, ProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 
 export interface NamedEndpoint {
-  /** The endpoint's id, in the format of topology node ids. */
+  /** The endpoint's id in the topology's format, `KIND:NAME`, such as `container:web`. */
   readonly id: string;
   readonly container?: Container;
 }

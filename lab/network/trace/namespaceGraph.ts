@@ -67,8 +67,9 @@ export class NamespaceGraph {
   }
 
   /**
-   * Reads the interfaces of a host's containers that match `isWanted` (by default, all containers).
-   * Returns true if the host's initial inspection had skipped any of those containers.
+   * Reads the network interfaces of a host's containers that match the filter `isWanted` (by
+   * default, all containers). Returns true if any of those containers' interfaces had not been read
+   * when the host's namespaces were first listed.
    */
   async readContainers(
     host: ObservedHost,
@@ -84,9 +85,11 @@ export class NamespaceGraph {
   }
 
   /**
-   * Returns a host's root namespace if `netns` is really one of the inventory's hosts, otherwise
-   * `netns`. From outside, a practice node looks like a container, and a user's host may too. The
-   * host's root namespace is more useful, because its session can also query the host's engine.
+   * If a container or namespace is itself one of the environment's hosts, returns that host's root
+   * network namespace; otherwise returns `netns` unchanged. Seen from the machine that runs it, a
+   * practice node (a container that stands in for a VM) is just a container, and a user's own host
+   * may be too. The root namespace is more useful, because its session can also query the host's
+   * Docker engine.
    */
   async asHost(netns: Netns): Promise<Netns> {
     const id = nodeId(netns.kind, netns.name, netns.host.on);

@@ -64,7 +64,8 @@ export interface Path {
   readonly hops: readonly Hop[];
   readonly ending: PathOutcome;
   /**
-   * `at` is the last namespace that routes the packet, and `flow` is the packet in that namespace.
+   * Where the path ends: `at` is the last network namespace that routes the packet, and `flow`
+   * holds the packet's protocol, addresses and port in that namespace.
    */
   readonly at: Netns;
   readonly flow: Flow;

@@ -12,8 +12,8 @@ import type { Loss } from "../loss.ts";
 // rule never causes packet loss, so this file never reports one.
 
 /**
- * Reports Docker's missing firewall rules or firewalld zone, if they would have accepted the packet
- * before `obstacle` dropped it.
+ * Reports Docker's missing firewall rules or missing firewalld zone, if they would have accepted
+ * the packet before it reached the rule or chain policy that dropped it.
  */
 export async function missingEngineRuleFaults(
   graph: NamespaceGraph,

@@ -46,8 +46,8 @@ function linksOf(hops: readonly Hop[]): Hop[][] {
 }
 
 /**
- * Returns the packet size for a full-size probe, normally the sender's MTU. If the path is a single
- * link, no router can report a smaller MTU, so returns the largest MTU on that link.
+ * Returns the packet size for the ping that tests the MTU, normally the sender's MTU. If the path
+ * is a single link, no router can report a smaller MTU, so returns the largest MTU on that link.
  */
 export function fullSizeProbeBytes({ hops }: Path): number {
   const counted =
@@ -114,7 +114,8 @@ export async function smallMtuFaults(
   const peer = await graph.peerOf(hop);
   if (hop.device.kind === "bridge" || (peer?.device.link.mtu ?? 0) >= needed)
     return [problem("mtu", what, linkSetCommand(hop, sh`mtu ${needed}`))];
-  // The link cannot carry larger packets, so the fix lowers the sender's MTU instead.
+  // The interface with the small MTU has no veth peer that accepts the larger packets, so raising
+  // its MTU would not help. The fix lowers the sender's MTU instead.
   const caution =
     "to keep the setting, create the network with " +
     `--opt com.docker.network.driver.mtu=${mtuOf(hop)}`;

@@ -21,8 +21,9 @@ export async function sharedMacs(
   )) {
     const twin = await twinOf(graph, end, isThorough);
     if (!twin) continue;
-    // Change the MAC address of the container that is not on the path, if there is one. If both are
-    // on the path, change the sender's, because the sender's ARP table holds the target's address.
+    // Of two containers with the same MAC address, change the one that is not on the packet's path.
+    // If both are on the path, change the sender, because the sender's ARP table holds the target's
+    // MAC address.
     const [container] = (isOnPath(twin) ? end : twin).netns.containers;
     const what =
       `${end.netns.name} and ${twin.netns.name} have the same MAC ` +
@@ -59,5 +60,8 @@ async function twinOf(
   return undefined;
 }
 
-/** Returns a locally administered MAC address, derived from the container's random id. */
+/**
+ * Returns a replacement MAC address for a container. The address is locally administered and
+ * derived from the container's random id, so it is unlikely to be in use.
+ */
 const unusedMac = ({ id }: Container): string => `02${id.slice(0, 10).replace(/../g, ":$&")}`;

@@ -134,7 +134,8 @@ async function watchForwarding(
     await Promise.all(listeners.map(({ listening, ended }) => Promise.race([listening, ended])));
     await dnsProbe(EMBEDDED_DNS, name).send(netns, probeTimeoutSecOf(graph));
   } catch (error) {
-    // If tcpdump cannot run, return no upstream servers. The caller then reports no finding.
+    // If tcpdump cannot run, the servers that Docker's DNS forwards to stay unknown. Return an
+    // empty list, so that the caller reports no finding.
     if (!(error instanceof LabError)) throw error;
   } finally {
     for (const listener of listeners) listener.stop();

@@ -72,8 +72,8 @@ export function wrongNameServerFaults(
     `/etc/resolv.conf in ${from.name} names ${servers.join(", ") || "no server"}, ` +
     `and only Docker's ${EMBEDDED_DNS} knows containers`;
   const line = sh`nameserver ${EMBEDDED_DNS}`;
-  // A name server on the container's loopback, or in a VPN client, is an intended part of the
-  // container, so the fix does not overwrite /etc/resolv.conf.
+  // A name server on the container's loopback, or one that a VPN client in the container uses, was
+  // configured on purpose. So the suggested fix does not overwrite /etc/resolv.conf.
   if (servers[0]?.startsWith("127.") || from.netns.interfaces.some(isVpn)) {
     const fix = sh`use an address, or let that server forward container names to ${EMBEDDED_DNS}`;
     return [markAsDeliberate(problem("name-server", what, useDockerDnsAdvice(fix, from.name)))];
@@ -119,8 +119,8 @@ export async function hostNameMissing(
 }
 
 /**
- * Explains why Docker's DNS does not resolve `name` to the container `meant` for this sender.
- * Returns no findings if the name should resolve.
+ * Explains why Docker's DNS does not resolve a name to the container that the user meant, when the
+ * sender looks the name up. Returns no findings if the name should resolve.
  */
 export async function unresolvedContainerFaults(
   graph: NamespaceGraph,

@@ -20,8 +20,8 @@ import {
 import { proxyOf } from "../proxy.ts";
 import { dnsNameOnNetwork, networksBetween, targetFor } from "./targets.ts";
 
-// Finds causes in the configuration of Docker networks. In these cases nothing is broken: the
-// kernel blocks the packets because the networks' settings require that.
+// Finds the Docker network settings that explain a failed connection. In these cases nothing is
+// broken: the kernel blocks the packets because the networks' settings require that.
 
 async function networksOf(
   graph: NamespaceGraph,
@@ -33,8 +33,9 @@ async function networksOf(
 }
 
 /**
- * Returns the Docker name of the container that owns a namespace. For a swarm task, the namespace's
- * own name comes from a label and cannot be used in `docker` commands.
+ * Returns the Docker name of the container that owns a network namespace. For a swarm task, the
+ * name that is displayed for the namespace comes from a container label and cannot be used in
+ * `docker` commands.
  */
 const ownerOf = ({ name, containers: [owner] }: Netns): string => owner?.name ?? name;
 
@@ -114,8 +115,8 @@ async function networkToShare(
   const usable = (network: Network) =>
     connectsContainersByName(network) &&
     known.every((all) => all.some(({ id }) => id === network.id));
-  // A container without outside access may only join an internal network, so that the fix does not
-  // give the container outside access.
+  // For a container without outside access, suggest joining only an internal network. Any other
+  // network would give the container outside access.
   const suits = (present: readonly Network[]) => (network: Network) =>
     usable(network) && (network.internal || !isSealed(present));
   const targetNetwork = theirs.find(suits(own));

@@ -189,8 +189,8 @@ export async function deadEnd(
   const [link] = interfacesOnSubnetOf(at, flow.destination);
   if (link?.state === "down")
     return [interfaceDown({ role: "way out", name: link.name, netns: at })];
-  // A route to the destination exists, so the kernel refused the lookup for another reason, such as
-  // the source address.
+  // If a route to the destination exists although `ip route get` failed, the kernel refused the
+  // lookup for another reason, such as the packet's source address.
   if ((await routesCovering(at, flow.destination)).length > 0)
     return [
       problem(

@@ -93,9 +93,10 @@ export function dropsIn(
 }
 
 /**
- * Rates how certain it is that a rule or policy dropped the probe: 2 if its packet counter
- * increased, 1 if it matches but has no counter, and 0 if it has no counter and some conditions
- * could not be evaluated. Returns an empty list if the counter did not increase.
+ * Rates how certain it is that a firewall rule or chain policy dropped the probe: 2 if its packet
+ * counter increased, 1 if it matches but has no counter, and 0 if it has no counter and some
+ * conditions could not be evaluated. Returns a list with that one rating, or an empty list if the
+ * counter did not increase.
  */
 function ifCounted(
   before: Rule | Chain | undefined,
@@ -136,8 +137,9 @@ export function describeFirewallDrop({ inventory }: NamespaceGraph, obstacle: Bl
       rule: rule.text,
       obstacle,
     };
-  // Suggest deleting the rule only in an environment, whose objects are known to be meant to reach
-  // each other. Elsewhere the rule may be deliberate, so suggest an exception instead.
+  // Suggest deleting the blocking firewall rule only when diagnosing a dockernet environment, whose
+  // containers and hosts are meant to reach each other. Elsewhere the rule may be deliberate, so
+  // suggest an exception instead.
   const finding =
     inventory.declarations && targetsSingleAddress(rule, base)
       ? problem("firewall-rule", what, commandIn(netns, rule.removal))
@@ -159,8 +161,8 @@ function isPolicy({ rules }: Firewall, rule: Rule): boolean {
 }
 
 /**
- * Returns a finding whose fix adds an exception for the blocked packets and keeps the blocking rule
- * or policy.
+ * Returns a finding whose fix adds a firewall exception for the blocked packets and keeps the
+ * blocking rule or chain policy.
  */
 function withException(id: string, what: string, obstacle: BlockingRule): Finding {
   const { passage, firewall, base, rule } = obstacle;
@@ -168,13 +170,13 @@ function withException(id: string, what: string, obstacle: BlockingRule): Findin
   const owner = ownerOfDrop(firewall, base, rule);
   const chain = rule && !owner ? { ...base, name: rule.chain } : base;
   const flow = flowAt(base, passage);
-  // Offer no fix: firewalld has no setting that admits replies, and it refuses or reverts direct
-  // changes to its table.
+  // If firewalld dropped a reply, offer no fix: firewalld has no setting that admits replies, and
+  // it refuses or reverts direct changes to its table.
   if (isReply && owner?.manager === "firewalld") return problem(id, what);
   if (isReply) {
-    // A rule that drops unsolicited traffic on an uplink also drops the replies to every container,
-    // so admit all replies on that interface. A rule that names a destination may be intended, so
-    // admit only this flow's replies.
+    // A firewall rule that drops unsolicited traffic on an uplink also drops the replies to every
+    // container, so the fix admits all replies on that interface. A rule that names a destination
+    // may be intended, so in that case the fix admits only the replies of the diagnosed connection.
     const isGeneral =
       base.hook === "forward" &&
       hops[0]?.device.master === undefined &&

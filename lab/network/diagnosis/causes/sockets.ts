@@ -97,8 +97,8 @@ function boundElsewhere(at: Netns, { owner, address, port }: Socket, destination
   const what =
     `${owner} in ${at.name} listens on ${address}:${port} only, ` +
     `and the packet is for ${destination}`;
-  // On a host, suggest only the destination address. A wildcard address would also expose the
-  // service on the host's public address.
+  // If the service runs on a host, suggest listening only on the packet's destination address. A
+  // wildcard address would also expose the service on the host's public address.
   const wildcard = isIPv6(destination) ? "::" : "0.0.0.0";
   const wanted = at.kind === "host" || isLoopback(destination) ? destination : wildcard;
   const found = problem("listener-address", what, listenAddressAdvice(at, wanted));
@@ -192,8 +192,8 @@ async function nobodyListens(
 }
 
 /**
- * Returns the candidate containers that listen on a port. Containers that expose the port are
- * inspected first, which usually avoids inspecting the others.
+ * Returns those of the given containers that listen on a port. Containers that declare the port
+ * with EXPOSE or --expose are inspected first, which usually avoids inspecting the others.
  */
 async function listeningOn(
   { session }: ObservedHost,
@@ -306,9 +306,10 @@ async function unpublished({ host }: Netns, flow: Flow): Promise<Finding[]> {
 }
 
 /**
- * Reports the first candidate container that listens on the requested port without publishing it as
- * that host port. The fix publishes the port, or names the host port that already leads to it.
- * Returns no findings if no candidate listens on the port.
+ * Reports the first of the given containers that listens on the port that the client tried, but
+ * does not publish it under the same port number on the host. The fix publishes the port, or names
+ * the host port that already leads to it. Returns no findings if none of the containers listens on
+ * the port.
  */
 export async function unpublishedListenerFaults(
   host: ObservedHost,

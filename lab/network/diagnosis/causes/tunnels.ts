@@ -12,8 +12,8 @@ import { bypassTunnelAdvice } from "../exposingFixes.ts";
 import { interfacesOnSubnetOf } from "./routes.ts";
 
 /**
- * Reports a container whose VPN route captures the packets for a machine on the LAN. Reports
- * nothing unless the same probe succeeds from the host.
+ * Reports a container that cannot reach a machine on the LAN because the container routes those
+ * packets into its VPN tunnel. Reports nothing unless the same probe succeeds from the host.
  */
 export async function lanBehindTunnel(
   graph: NamespaceGraph,
@@ -37,9 +37,9 @@ export async function lanBehindTunnel(
 }
 
 /**
- * Returns the host's subnet that contains `address`, or else `address` itself if it is private.
- * Returns undefined for any other address, because a probe to a public address must never bypass
- * the VPN.
+ * Returns the LAN destination for a route that bypasses a container's VPN: the host's subnet that
+ * contains `address`, or else `address` itself if it is private. Returns undefined for any other
+ * address, because a probe to a public address must never bypass the VPN.
  */
 function lanOf({ interfaces }: Netns, address: string): string | undefined {
   const subnets = interfaces.flatMap(({ addresses }) => addresses.map(networkOf));
