@@ -58,8 +58,9 @@ export function dataVolume(
 }
 
 /**
- * Returns a command that runs the `check` function of free.sh in the shell that reaches the
- * component's engine. The command does nothing if the engine's host is gone.
+ * Returns a Pulumi command that fails if the volume's name is taken by another owner (`check` in
+ * free.sh). The command runs in the shell that reaches the Docker engine of `component`, and does
+ * nothing if the engine's host is gone.
  */
 function checkOnEngineOf(
   component: pulumi.Resource,

@@ -15,16 +15,16 @@ SUBJECT="volume ${NAME:?}"
 
 check() {
   [ "$VERB" = up ] || return 0
-  # The Docker provider works without the docker command, so skip the ownership check if that
-  # command is not installed.
+  # Pulumi's Docker provider works without the docker command, so skip checking the volume's owner
+  # if that command is not installed.
   if ! command -v docker >/dev/null; then
     echo "$SUBJECT: not checked for another owner, because the program docker is missing"
     return
   fi
   engine_has volume "$NAME" '{{index .Labels "dockernet.project"}}/{{index .Labels "dockernet.stack"}}' || return 0
   mark=$found
-  # Volumes of earlier releases have no owner mark. Accept an unmarked volume if CONTAINER mounts
-  # it.
+  # Volumes that earlier dockernet releases created have no owner labels. Accept such a volume if
+  # the container that it is meant for (CONTAINER) already mounts it.
   if [ "$mark" = / ]; then
     engine_says ps --all --filter "volume=$NAME" --format '{{.Names}}'
     if printf '%s\n' "$found" | grep -Fqx "${CONTAINER:?}"; then return; fi

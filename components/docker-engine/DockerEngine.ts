@@ -98,8 +98,8 @@ export class DockerEngine extends pulumi.ComponentResource {
         determinedBy: [],
         timeoutSec: INSTALL_SEC,
         expected: "[A-Za-z0-9.+~:_-]+",
-        // When the resource moves to another host, remove the old engine last, after its containers
-        // and networks are gone.
+        // When this DockerEngine moves to another host, uninstall Docker from the old host at the
+        // end of the update, after the containers and networks on that host are gone.
         overlaps: true,
       },
       childOptions(opts, { parent: this }),

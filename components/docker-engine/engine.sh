@@ -94,8 +94,8 @@ start_engine() {
   systemctl --quiet is-active docker.service && return
   systemctl reset-failed docker.service docker.socket 2>/dev/null || :
   if [ -e "$STORE_DROP_IN" ]; then
-    # Do not block: the engine waits for an etcd quorum, and the etcd members may only be repaired
-    # after this script has finished.
+    # Start Docker without waiting. An engine with a cluster store waits for an etcd quorum, and the
+    # etcd members may not be repaired until this script has finished.
     systemctl start --no-block docker.service
   elif ! timeout 180 systemctl start docker.service; then
     journalctl -u docker.service -n 10 -o cat --no-pager >&2 || :

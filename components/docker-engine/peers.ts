@@ -4,9 +4,9 @@ import { isAddress, isInside } from "../lib/cidr.ts";
 const DEFAULT_POOLS = ["172.16.0.0/12", "192.168.0.0/16"];
 
 /**
- * Returns the variable PEERS for subnets.sh, with only the addresses inside Docker's default pools.
- * Docker cannot take over other addresses, and listing them would needlessly rerun the scripts
- * whenever a host is added.
+ * Returns the variable PEERS for subnets.sh: the addresses of other hosts that must stay reachable.
+ * Addresses outside Docker's default pools are left out: no default bridge subnet can cover them,
+ * and listing them would needlessly rerun the engines' setup scripts whenever a host is added.
  */
 export const peerVariables = (addresses: readonly string[]): Record<string, string> => ({
   PEERS: addresses

@@ -87,12 +87,13 @@ remove_rules() {
 
 was_there() { grep -Fqx "$1" "$STATE/before"; }
 
-# remove_new FOLDER...: removes the folders and their entries, except paths that existed before the
-# installation.
+# remove_new FOLDER...: removes the folders and their entries, except paths that existed before
+# dockernet installed Docker.
 remove_new() {
   find "$@" -maxdepth 1 -depth 2>/dev/null | while read -r path; do
     if was_there "$path"; then continue; fi
-    # Unmount everything below the path first, for example Docker's default network namespace.
+    # Before deleting a path, unmount everything below it, for example Docker's default network
+    # namespace.
     awk -v path="$path/" 'index($5 "/", path) == 1 { print $5 }' /proc/self/mountinfo | sort -r | xargs -r -n 1 umount
     rm -rf --one-file-system "$path"
   done

@@ -62,8 +62,8 @@ engine_programs() {
   if [ -d /sys/kernel/security/apparmor ] && grep -qsx Y /sys/module/apparmor/parameters/enabled; then echo apparmor_parser:apparmor; fi
 }
 
-# Succeeds if no engine was installed by anything other than install_package. The installation may
-# be incomplete.
+# Succeeds if the host has no dockerd, or if its dockerd comes from the docker.io package that
+# dockernet installed. The installation may be incomplete.
 is_from_package() {
   daemon=$(command -v dockerd) || return 0
   case $daemon in /usr/local/* | /snap/*) return 1 ;; esac
@@ -71,8 +71,8 @@ is_from_package() {
   [ "${status:-config-files}" != config-files ] && grep -Fqsx docker.io "${LEDGER:?}/installed"
 }
 
-# Succeeds if no engine was installed by anything other than install_archive. The installation may
-# be incomplete.
+# Succeeds if each Docker binary and the unit file is either missing or belongs to the archive that
+# dockernet installed. The installation may be incomplete.
 is_from_archive() {
   for link in $LINKS $(command -v dockerd); do
     [ ! -e "$link" ] || is_archive_link "$link" || return 1
@@ -88,7 +88,8 @@ is_archive_used() {
   is_archive_unit
 }
 
-# If an earlier release installed the archive in FORMER_HOME, keep using that folder.
+# If an earlier dockernet release unpacked Docker's archive under /usr/local/lib (FORMER_HOME), keep
+# using that folder.
 ARCHIVE_HOME=$FORMER_HOME
 [ -d "$ARCHIVE_HOME" ] || is_archive_used || ARCHIVE_HOME=$CURRENT_HOME
 

@@ -1,5 +1,6 @@
 # shellcheck shell=sh
-# On down, disconnects the containers that carry a label from a Docker network, one at a time.
+# When Pulumi deletes this script's resource, disconnects the containers with a given label from a
+# Docker network, one at a time.
 #
 # Variables:
 #   NETWORK  name of the network

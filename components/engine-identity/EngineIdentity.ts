@@ -4,7 +4,10 @@ import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { type Identity, ownerOf } from "../lib/util/identity.ts";
 
 export interface EngineIdentityArgs {
-  /** The environment, which is recorded as the owner and named in error messages. */
+  /**
+   * The environment's Pulumi project and stack, which are recorded as the owner of its Docker
+   * objects and named in error messages.
+   */
   readonly identity: Identity;
   /**
    * Address at which the workstation's `docker` command reaches the engine, such as

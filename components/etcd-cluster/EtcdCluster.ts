@@ -273,8 +273,8 @@ export class EtcdCluster extends pulumi.ComponentResource {
         },
         timeoutSec: quorumTimeoutSec + REMOVALS_SEC,
       },
-      // Skip the delete step: quorum.sh has nothing to undo, and when the script moves to another
-      // member's host, the previous host may be unreachable.
+      // Run nothing when this resource is deleted: quorum.sh has nothing to undo, and when
+      // quorum.sh moves to another member's host, the previous host may be unreachable.
       childOptions(opts, { parent: this, retainOnDelete: true }),
     );
 
@@ -362,9 +362,10 @@ const digestOf = (text: string): string =>
   createHash("sha256").update(text).digest("hex").slice(0, 16);
 
 /**
- * Returns true if the Pulumi state records a successful run of quorum.sh with this roster digest.
- * All commands are searched, because the script's host, and with it the resource's name and type,
- * may have changed since that run.
+ * Returns true if the etcd cluster has had a quorum with this roster (its recorded membership),
+ * that is, if the Pulumi state records a successful run of quorum.sh with the roster's digest. All
+ * command resources are searched, because the script's host, and with it the resource's name and
+ * type, may have changed since that run.
  */
 async function hasHadQuorum(roster: string): Promise<boolean> {
   const types = ["command:local:Command", "command:remote:Command"];

@@ -94,8 +94,8 @@ export interface EtcdMemberArgs extends Omit<EtcdSettings, "source" | "enableV2"
    */
   readonly exists: pulumi.Output<Roster["exists"]>;
   /**
-   * True if the cluster has had a quorum since `exists` was computed. The member then ignores
-   * `exists` and never bootstraps a new cluster.
+   * True if the etcd cluster has had a quorum since `exists` (whether the cluster may already be
+   * running) was computed. The member then ignores `exists` and never bootstraps a new cluster.
    */
   readonly hasExisted: pulumi.Output<boolean>;
   /**
@@ -164,8 +164,8 @@ export class EtcdMember extends pulumi.ComponentResource {
       childOptions(opts, { parent: this }),
     );
 
-    // The private key or a secret archive URL makes Pulumi mark the script's output as secret, but
-    // the output contains no secret.
+    // Pulumi marks the output of member.sh as secret if an input is secret, such as the member's
+    // TLS key or the archive's URL. The output itself contains no secret.
     this.started = pulumi.unsecret(script.stdout);
     this.repairs = script.repairs;
     this.registerOutputs({ started: this.started });

@@ -7,7 +7,8 @@
 #   ALONE  the surviving member's name and an id for the incident; empty if no recovery was ever
 #          needed
 
-# Succeeds if ALONE requests a recovery that this member has not yet taken part in.
+# Succeeds if the etcd cluster is being recovered from one surviving member (the variable ALONE is
+# set), and this member has not yet taken part in that recovery.
 is_alone() { [ -n "${ALONE-}" ] && [ "$(cat "$STATE/alone" 2>/dev/null)" != "$ALONE" ]; }
 
 after_the_loss() {

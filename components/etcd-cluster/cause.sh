@@ -5,8 +5,8 @@
 # Pattern of log lines that explain a missing quorum. The texts come from Go's libraries, so they
 # are the same in all etcd versions.
 CAUSES='x509: |dial tcp |cluster ID mismatch'
-# A peer that rejects a certificate does not tell the member why, so these log lines are used only
-# if no line matches CAUSES.
+# Pattern of the log lines that etcd writes when a peer rejects its certificate. The peer does not
+# say why, so these lines are used only if no line matches the more specific pattern CAUSES.
 REJECTIONS='remote error: tls: '
 # etcd logs a connection problem with a peer every 5 seconds, so watch the log slightly longer.
 WATCH_SEC=7

@@ -10,8 +10,9 @@
 #   client CERTIFICATE KEY               the certificate for etcd's clients
 #   member NAME ADDRESS CERTIFICATE KEY  the certificate of one member
 #
-# Members and engines trust all three CAs. So a rotation needs only one pass over the hosts: hosts
-# with a new certificate and hosts with an old certificate trust each other.
+# etcd members and Docker engines trust the former, the current and the next CA. So a CA rotation
+# needs only one pass over the hosts: hosts with a new certificate and hosts with an old certificate
+# trust each other.
 #
 # Variables:
 #   MEMBERS                one "NAME ADDRESS" line per member
@@ -109,9 +110,10 @@ leaf() {
   pair
 }
 
-# Prints the previous output of up without the certificates that etcd would reject: certificates
-# listed in DISCARDED, and certificates with explicit curve parameters instead of a named curve.
-# Earlier releases used `openssl genpkey`, which writes explicit parameters under LibreSSL.
+# Prints the certificates from this script's previous run, without those that etcd would reject:
+# certificates that are not valid yet (serial numbers in DISCARDED), and certificates with explicit
+# curve parameters instead of a named curve. Earlier releases used `openssl genpkey`, which writes
+# explicit parameters under LibreSSL.
 usable() {
   printf '%s\n' "${PULUMI_COMMAND_STDOUT:-}" | while read -r line; do
     certificate=$(echo "$line" | awk '{ print ($1 == "member" ? $4 : $2) }')
@@ -153,7 +155,8 @@ certificates() {
   cd "${kept:?}"
   last=$(usable)
   authorities
-  # If ROTATION or DAYS has changed, reissue every certificate, even if the CA stays the same.
+  # If the rotation label or the certificates' lifetime has changed, reissue every certificate, even
+  # if the CA stays the same.
   [ "$(recorded settings)" = "-${ROTATION?} $DAYS" ] || last=
   echo "settings -$ROTATION $DAYS"
   [ -z "$former" ] || echo "former $former"

@@ -91,8 +91,9 @@ async function checkClocks(
 ): Promise<string> {
   const last = await lastRunOf(name, { kind: "local" }, cluster);
   const printed = unframed(last?.stdout) ?? "";
-  // Keep the previous value of DISCARDED after the certificates have been replaced. Clearing the
-  // variable would make the next update run the script again.
+  // DISCARDED lists the serial numbers of the certificates to replace. Keep its previous value even
+  // after the replacement, because clearing the variable would make the next update run
+  // certificates.sh again.
   const discardedBefore = parseAssignments(last?.stdin ?? "").DISCARDED ?? "";
   const hasSameSettings =
     last !== undefined && (await variablesUnchanged(last, Object.keys(settings), settings));

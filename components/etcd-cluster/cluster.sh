@@ -78,9 +78,9 @@ place_member() {
 }
 
 # find_cluster SEC: sets CLUSTER to the client URLs of this cluster's members that have a quorum,
-# and fails if there are none. The token in the key MARK identifies the cluster. quorum.sh writes
-# that key only once all members are up, so until then a matching member name and peer URL are
-# enough.
+# and fails if there are none. The cluster is recognized by the token in its etcd key
+# dockernet/token (MARK). quorum.sh writes that key only once all members are up, so until then a
+# matching member name and peer URL are enough.
 find_cluster() {
   CLUSTER=
   for url in $(healthy "$(client_urls)" "$1"); do

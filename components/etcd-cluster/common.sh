@@ -13,8 +13,8 @@ UNIT=dockernet-etcd-${NAME-}
 UNIT_FILE=/etc/systemd/system/$UNIT.service
 # shellcheck disable=SC2034 # used by the including scripts
 STATE=/var/lib/$UNIT
-# With DynamicUser=, systemd keeps the member's data in PRIVATE, and $STATE is a symlink to that
-# folder.
+# With DynamicUser=, systemd keeps the etcd member's data under /var/lib/private, and the member's
+# folder in /var/lib ($STATE) is a symlink to that data.
 # shellcheck disable=SC2034 # used by the including scripts
 PRIVATE=/var/lib/private/$UNIT
 LOG=/var/log/$UNIT.log

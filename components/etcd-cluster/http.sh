@@ -4,8 +4,8 @@
 # Variable:
 #   TLS  folder with the client certificates; empty without TLS (etcdctl.sh)
 
-# http SEC ARGUMENT...: runs curl with the certificates in TLS, no proxy, and a timeout of SEC
-# seconds.
+# http SEC ARGUMENT...: runs curl with the etcd client certificate from the folder $TLS (if set), no
+# proxy, and a timeout of SEC seconds.
 http() {
   limit=$1
   shift

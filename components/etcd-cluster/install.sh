@@ -69,8 +69,8 @@ install_tools() {
   if has_apt; then need_programs etcd ip:iproute2 ss:iproute2 curl:curl; fi
 }
 
-# Migrates the list of installed packages that earlier releases kept in a separate file into the
-# ledger of packages.sh.
+# Earlier dockernet releases listed the packages that they installed for etcd in a separate file.
+# Moves that list into the ledger, the host's record of installed packages (packages.sh).
 adopt_packages() {
   listed=/var/lib/dockernet-etcd.packages
   [ -e "$listed" ] || return 0
@@ -146,7 +146,8 @@ prune_packages() {
   adopt_packages
   [ -d "$LEDGER" ] || return 0
   # Purging etcd-server deletes /var/lib/etcd. dockernet's members store nothing there, so any
-  # content belongs to someone else: mark the package as shared to prevent the purge.
+  # content belongs to someone else. In that case, add the package to the `shared` list of
+  # packages.sh, whose packages are never purged.
   if package_is_ours && [ -e /var/lib/etcd ] && ! rmdir /var/lib/etcd 2>/dev/null; then add_to shared etcd-server; fi
   made_user=
   if package_is_only_ours; then made_user=yes; fi

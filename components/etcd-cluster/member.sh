@@ -7,8 +7,8 @@
 #                 ports, package, archive
 #   owned         prints the members on this host and their owners (owned.sh); needs no variables
 #
-# down needs only NAME. Given the other variables too, down first removes the member from its
-# cluster.
+# The verb down, which deletes the etcd member, needs only the variable NAME. If the other variables
+# are set too, down first removes the member from its cluster.
 #
 # Variables of check, look and up:
 #   NAME                    name of the member

@@ -63,8 +63,8 @@ start() {
   await_data
 }
 
-# Waits until etcd has created its data, which happens after etcd starts listening. Then removes
-# MAY_BE_EMPTY, so that the unit refuses any later start without data.
+# Waits until etcd has created its data, which happens after etcd starts listening. Then removes the
+# marker file MAY_BE_EMPTY, so that the systemd unit refuses any later start without data.
 await_data() {
   for _ in $(seq 100); do
     if has_data; then
@@ -75,16 +75,17 @@ await_data() {
   done
 }
 
-# remember LIST STATE: prepares a start without data, by saving LIST as --initial-cluster and STATE
-# (new or existing) as --initial-cluster-state.
+# remember LIST STATE: prepares the etcd member to start without data, by saving LIST as its
+# --initial-cluster and STATE (new or existing) as its --initial-cluster-state.
 remember() {
   stop # systemd keeps starting a member that has lost its data, with the old flags
   : >"$MAY_BE_EMPTY"
   echo "--initial-cluster-token $TOKEN --initial-cluster $1 --initial-cluster-state $2" >"$STATE/bootstrap"
 }
 
-# Succeeds if this member may bootstrap a new cluster. EXISTS alone cannot decide this, because
-# EXISTS keeps its value after the cluster has started. From then on every run counts as a repair
+# Succeeds if this member may bootstrap a new etcd cluster. The variable EXISTS (whether the cluster
+# may be running) cannot decide this alone, because it keeps its value after the cluster has
+# started. Once the cluster has had a quorum, every run of this script counts as a repair
 # (hasExisted in EtcdCluster.ts), and a repair never bootstraps.
 may_found() {
   if repairing; then return 1; fi
@@ -119,9 +120,9 @@ enter() {
 # error message.
 other_member() { echo "$MEMBERS" | tr , '\n' | awk -F = -v own="${NAME:?}" '$1 != own { other = $1; count++ } END { print count == 1 ? other : "MEMBER" }'; }
 
-# wanted NAME PEER_URL: succeeds if MEMBERS has a member with this name or this peer URL. Either
-# match is enough, because a moved member is still listed with its old URL, and a member that has
-# not started has no name yet.
+# wanted NAME PEER_URL: succeeds if a configured etcd member (in MEMBERS) has this name or this peer
+# URL. Either match is enough, because etcd still lists a member whose address changed under its old
+# URL, and lists a member that has not started without a name.
 wanted() { case ,$MEMBERS, in *",${1:-=}="* | *"=$2,"*) ;; *) return 1 ;; esac }
 
 # Removes the entries that would keep the cluster from accepting a new member: this member's own old

@@ -8,8 +8,8 @@
 
 # This file exists if dockernet masked etcd.service.
 MASK_RECORD=/var/lib/dockernet-etcd.masked
-# This path holds either the mask (a symlink to /dev/null) or a unit that the host's administrator
-# wrote.
+# This path holds either the symlink to /dev/null that masks etcd.service, or an etcd.service that
+# the host's administrator wrote.
 UNIT_OVERRIDE=/etc/systemd/system/etcd.service
 PACKAGED_SETTINGS=/etc/default/etcd
 PACKAGED_DATA=/var/lib/etcd/default
@@ -40,8 +40,8 @@ lacks_mask() {
 
 mask_packaged() {
   : >"$MASK_RECORD"
-  # Capture the output: before the package is installed, systemctl warns that the unit does not
-  # exist, even with --quiet.
+  # Show systemctl's output only on failure: before the etcd package is installed, systemctl warns
+  # that the unit does not exist, even with --quiet.
   said=$(systemctl mask --quiet etcd.service 2>&1) || refuse "etcd.service could not be masked: $said"
 }
 
@@ -65,8 +65,9 @@ was_never_written() {
   echo "$1" | awk -F '[" :]+' '{ is[$2] = $3 } END { exit !(is["Revision"] == 1 && is["RaftIndex"] > 0 && is["RaftIndex"] == 2 * is["RaftTerm"]) }'
 }
 
-# Stops the packaged etcd.service. Clients may have mistaken it for the member and written keys, so
-# its data is deleted only if the data is newer than the member and was never written to.
+# Stops etcd.service, the unit of the distribution's package. Clients may have mistaken that etcd
+# for dockernet's member and written keys to it. So its data is deleted only if the data was created
+# after the member and no client ever wrote to it.
 stop_stray() {
   # shellcheck disable=SC2034 # used by ask
   fields=$(TLS='' && ask 5 /usr/bin/etcdctl 3 http://127.0.0.1:2379 endpoint status -w fields 2>/dev/null </dev/null) || :

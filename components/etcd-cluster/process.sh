@@ -163,8 +163,8 @@ start_systemd() {
   systemctl daemon-reload
   systemctl --quiet enable "$UNIT"
   systemctl stop "$UNIT"
-  # Reset systemd's restart counter, which gave_up reads. Restarts under the old settings say
-  # nothing about the new settings.
+  # Reset systemd's restart counter, because gave_up treats any restart as a failed start. Restarts
+  # under the member's old settings say nothing about the new settings.
   systemctl reset-failed "$UNIT" 2>/dev/null || true
   # Do not wait for the unit to become ready, because that needs a quorum and the other members may
   # not have started yet.

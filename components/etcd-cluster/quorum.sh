@@ -90,7 +90,8 @@ await_version() {
   end=$(($(date +%s) + TIMEOUT))
   while
     all=$(echo "$PEERS" | while read -r _ url _; do versions "$url"; done)
-    # Print the cluster version if it is lower than the oldest member's minor version.
+    # Print etcd's cluster version if it still lags behind the lowest minor version that any member
+    # runs.
     behind=$(echo "$all" | awk -F '[. ]' '!least || $2 < least { least = $2 } { cluster = $5 } END { if (cluster < least) print "3." cluster }')
     [ -n "$behind" ]
   do
@@ -126,8 +127,8 @@ up() {
   else
     ctl "$(client_urls)" 5 put "$MARK" "$TOKEN" >/dev/null
   fi
-  # The cluster still lists a moved member under its old address. Update the addresses first, or the
-  # moved member would be removed as no longer configured.
+  # After a member's address has changed, etcd still lists the member under the old address. Update
+  # the addresses first, or that member would be removed as no longer configured.
   if [ -n "$(unwanted)" ]; then echo "$PEERS" | while read -r _ url peer; do place_member "$url" "$peer" || exit; done; fi
   unwanted | while read -r row; do
     remove_when_safe "$row"

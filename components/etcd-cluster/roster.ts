@@ -29,7 +29,8 @@ export function recordEtcdRoster(
     const next = nextRoster(last, known, new Date());
     const warning = lossWarning(last, next);
     if (warning) await pulumi.log.warn(`etcd cluster ${cluster}: ${warning}`, opts.parent);
-    // A `continueFrom` request is stamped with the time of the update, which a preview cannot know.
+    // A request to recover the cluster from one member (`continueFrom`) is recorded with the time
+    // of the update. A preview cannot know that time, so its result is unknown.
     return known.continueFrom && pulumi.runtime.isDryRun() ? (unknown as string) : rosterText(next);
   });
   const script = new URL("record.sh", import.meta.url);
@@ -41,9 +42,9 @@ export function recordEtcdRoster(
 
 interface RecordedRoster extends Roster {
   /**
-   * True if an earlier release recorded the roster. That release's state may lack the proof that
-   * the cluster has had a quorum, so the roster must be recomputed instead of trusting its
-   * `exists no`.
+   * True if an earlier dockernet release recorded this roster (the etcd cluster's membership). That
+   * release's Pulumi state may lack the proof that the cluster has had a quorum. So the roster's
+   * claim that the cluster is new (`exists no`) cannot be trusted, and the roster is recomputed.
    */
   readonly isOfEarlierRelease: boolean;
 }
@@ -52,8 +53,8 @@ const isCurrent = (last: RecordedRoster, settings: RosterSettings): boolean =>
   !last.isOfEarlierRelease && rosterText({ ...last, ...settings }) === rosterText(last);
 
 /**
- * Reads the cluster's roster from the Pulumi state. The roster is looked up by the cluster's token,
- * which stays the same when the resource is renamed or moved.
+ * Reads the etcd cluster's roster (its recorded membership) from the Pulumi state. The roster is
+ * looked up by the cluster's token, which stays the same when the resource is renamed or moved.
  */
 async function recordedRoster(token: string): Promise<RecordedRoster | undefined> {
   const scripts = await recordedOfType<{ readonly stdin: string; readonly stdout: string }>(

@@ -11,13 +11,16 @@ export interface RosterMember extends MemberIdentity {
   readonly made: boolean;
 }
 
-/** The part of an etcd cluster's roster that comes from the arguments of EtcdCluster. */
+/**
+ * The part of an etcd cluster's roster (its recorded membership) that comes from the arguments of
+ * EtcdCluster.
+ */
 export interface RosterSettings {
   readonly token: string;
   readonly members: readonly RosterMember[];
   /**
-   * The member that the user asked to recover the cluster from, or empty. The request is recorded
-   * so that the recovery runs only once.
+   * The name of the etcd member that the user asked to recover the cluster from, or empty. The name
+   * is recorded in the Pulumi state, so that the recovery runs only once.
    */
   readonly continueFrom: string;
 }
@@ -30,8 +33,9 @@ export interface Roster extends RosterSettings {
    */
   readonly exists: "yes" | "no" | "lost";
   /**
-   * The member that the cluster was last recovered from, followed by an id for that incident. Empty
-   * if the cluster never needed a recovery.
+   * `MEMBER INCIDENT_ID`: the member that the etcd cluster was last recovered from after losing its
+   * quorum, and an id that tells this recovery from others. Empty if the cluster never needed a
+   * recovery.
    */
   readonly alone: string;
   /**
@@ -43,7 +47,10 @@ export interface Roster extends RosterSettings {
 
 const MAX_FORMER_MEMBERS = 20;
 
-/** Returns the new roster, given the previously recorded roster and the current settings. */
+/**
+ * Returns the etcd cluster's new roster (its members, and whether to bootstrap, join or recover),
+ * given the roster in the Pulumi state and the current settings.
+ */
 export function nextRoster(last: Roster | undefined, settings: RosterSettings, now: Date): Roster {
   const { token, members, continueFrom } = settings;
   const request = continueFrom && `${continueFrom} ${timeWord(now)}`;
@@ -57,15 +64,15 @@ export function nextRoster(last: Roster | undefined, settings: RosterSettings, n
 }
 
 /**
- * Formats a time as an incident id. The id has no colons, because it becomes part of a backup
- * folder's name on the hosts.
+ * Formats a time as the id of an etcd cluster recovery. The id has no colons, because it becomes
+ * part of a backup folder's name on the hosts.
  */
 const timeWord = (time: Date): string =>
   time.toISOString().replace(/\.\d+/, "").replaceAll(":", "-");
 
 /**
- * Returns the current member that has the same client URL as `old`. The roster identifies members
- * by client URL.
+ * Returns the configured etcd member that has the same client URL as the recorded member `old`.
+ * Members are matched across updates by client URL.
  */
 const inPlaceOf = (old: RosterMember, members: readonly RosterMember[]): RosterMember | undefined =>
   members.find((each) => clientUrl(each) === clientUrl(old));
@@ -120,7 +127,10 @@ export function lossWarning(last: Roster | undefined, next: Roster): string | un
   );
 }
 
-/** Serializes a roster to the text that is stored in the Pulumi state. */
+/**
+ * Serializes an etcd cluster's roster (its membership) to the text that is stored in the Pulumi
+ * state.
+ */
 export function rosterText({
   exists,
   token,
@@ -141,8 +151,9 @@ export const rosterLine = (member: RosterMember): string =>
   `${memberLine(member)} ${member.hostId} ${member.made ? "made" : "own"}`;
 
 /**
- * Parses the output of {@link rosterText}. Throws if a member's line is malformed, because skipping
- * that member could make the cluster appear lost.
+ * Parses an etcd cluster's recorded membership, as written by {@link rosterText}. Throws if a
+ * member's line is malformed, because skipping that member could make it seem that no member has
+ * data any more.
  */
 export function readRoster(text: string): Roster {
   const valuesOf = (key: string): string[] =>

@@ -11,25 +11,26 @@ FAILED=dockernet/failed
 TURN_SEC=60
 WAIT_SEC=240
 
-# revision FIELD: prints the store's current revision (FIELD is Revision), or the revision at which
-# a member's change last failed (FIELD is ModRevision). Fails if the cluster does not respond.
+# revision FIELD: prints etcd's current revision (FIELD is Revision), or the revision at which a
+# failed update of a member was last recorded (FIELD is ModRevision). Fails if the cluster does not
+# respond.
 revision() {
   fields=$(ctl "$CLUSTER" 3 get -w fields "$FAILED") || return
   printf '%s\n' "$fields" | sed -n "s/^\"$1\" : //p"
 }
 
-# begin_change: records the cluster's current revision and alarms, so that take_turn can tell
-# whether another member's change has failed since.
+# begin_change: notes etcd's current revision and alarms before this member waits for the cluster
+# lock, so that take_turn can tell whether the update of another member failed during the wait.
 begin_change() {
-  # If the revision is unknown, every recorded failure counts as recent, so the member is left
-  # unchanged.
+  # If etcd's revision cannot be read, any recorded failure of a member's update counts as part of
+  # this run. To be safe, such a failure then stops this member's update too.
   since=$(revision Revision) || since=
   alarm=$(alarms "$CLUSTER") || since=
   [ -z "$alarm" ] || starts=$(starts_before)
 }
 
-# starts_before: prints the client URL and process start time of each member that precedes this
-# member in the sorted member list.
+# starts_before: prints the client URL and process start time of each etcd member that precedes this
+# member in the sorted member list. A changed start time later shows that the member has restarted.
 starts_before() {
   rows "$CLUSTER" | sort |
     awk -F ', ' -v own="$OWN" '{ url[NR] = $5 } $5 == own { last = NR } END { for (each = 1; each < last; each++) print url[each] }' |
@@ -38,9 +39,10 @@ starts_before() {
 
 start_of() { http 3 -f "$1/metrics" 2>/dev/null | sed -n 's/^process_start_time_seconds //p'; }
 
-# Replaces the lock during an etcd alarm, when no member can write the lock's key. Members then go
-# in the order of the member list: wait until each preceding member has restarted. Give each member
-# at most TURN_SEC, because a member without changes never restarts.
+# Keeps members from restarting together during an etcd alarm, when the cluster lock is unusable
+# because no member can write its key. Waits until each member that precedes this member in the
+# member list has restarted. Waits at most TURN_SEC seconds per member, because a member without
+# changes never restarts.
 await_others() {
   end=$(date +%s)
   echo "${starts-}" | while read -r url start; do
@@ -59,7 +61,8 @@ claim() {
     ask 5 "$(etcdctl_path)" 3 "$CLUSTER" --command-timeout 3s txn 2>/dev/null)
   case $ctl_txn in SUCCESS*) return ;; esac
   holder=$(ctl "$CLUSTER" 3 get --print-value-only "$TURN")
-  # If the lock already names this member, a killed run left the lock behind, so take it over.
+  # If the cluster lock's key already holds this member's name, an earlier run of this script was
+  # killed while holding the lock, so take the lock over.
   [ "$holder" = "$NAME" ] && ctl "$CLUSTER" 3 put "$TURN" "$NAME" --lease "$lease" >/dev/null
 }
 

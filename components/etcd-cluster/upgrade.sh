@@ -64,8 +64,9 @@ served_v2() {
   esac
 }
 
-# If the member is about to stop serving the v2 API, sets the key SERVED_V2, so that check_3_6 can
-# still refuse an upgrade to 3.6 later.
+# If the member is about to stop serving the v2 API, records in an etcd key (SERVED_V2) that the API
+# was served. A later upgrade to etcd 3.6, which removed that API, can then still be refused
+# (check_3_6).
 note_v2() {
   if [ "$V2" = no ] && served_v2; then ctl "$OWN" 3 put "$SERVED_V2" yes >/dev/null || :; fi
 }

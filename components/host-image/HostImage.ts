@@ -28,7 +28,10 @@ export interface HostImageArgs {
   readonly advice: string;
 }
 
-/** The time limit is long because a slow host may install packages for several images at once. */
+/**
+ * Time limit for pulling or building an image. The limit is long because a slow host may install
+ * packages for several images at once.
+ */
 const TIMEOUT_SEC = 1800;
 
 /**
@@ -62,8 +65,9 @@ export class HostImage extends pulumi.ComponentResource {
         timeoutSec: TIMEOUT_SEC,
         expected: "sha256:[0-9a-f]{64}",
       },
-      // Wait for earlier steps that may restart the engine. Otherwise a restart would have to wait
-      // for this build.
+      // Build the image only after the earlier resources that may restart the host's Docker engine.
+      // A build blocks engine restarts, so those resources would otherwise have to wait for the
+      // build.
       childOptions(opts, { parent: this, dependsOn: lastInChain(engineChainKey(host)) }),
     );
 

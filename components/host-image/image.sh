@@ -12,8 +12,9 @@ BASE=${NAME:?}-base
 
 check() { require_program docker docker.io; }
 
-# pull_as NAME: pulls the image PULLED, unless the engine has it, and tags the image as NAME. The
-# original name is kept only if the host already had the image.
+# pull_as NAME: pulls the image that the variable PULLED refers to, unless the engine has it, and
+# tags the image as NAME. The image also keeps its registry name only if the host already had the
+# image.
 pull_as() {
   if engine_has image "${PULLED:?}" '{{.Id}}'; then
     engine_says tag "$found" "$1"

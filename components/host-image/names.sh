@@ -20,8 +20,9 @@ SUBJECT="image ${NAME##*/}"
 is_as_printed() { has_program docker && engine_has image "$NAME" '{{.Id}}' && [ "$found" = "$PULUMI_COMMAND_STDOUT" ]; }
 
 # in_turn COMMAND...: runs the command under a lock, so that only one script at a time changes image
-# names. Images share base images, so without the lock a script could mistake another script's pull
-# for an image of the host's owner. The lock is taken on /var/lib, which every user can open.
+# names. Builds share base images, so without the lock a script could mistake a base image that
+# another script just pulled for an image that the host already had. The lock is taken on /var/lib,
+# which every user can open.
 in_turn() {
   exec 7</var/lib
   if has_program flock; then flock 7; fi
@@ -54,9 +55,9 @@ tasks_of() {
     --filter "label=dockernet.project=${OWNER%/*}" --filter "label=dockernet.stack=${OWNER#*/}" "$@"
 }
 
-# clear_tasks: removes the exited swarm tasks that use the images in `in_use`, and fails while any
-# task is left. A swarm keeps the exited tasks of an updated service, and stops the tasks of a
-# removed service only after a delay.
+# clear_tasks: removes the exited swarm task containers that block the removal of an image name
+# (listed in `in_use`), and fails while any task is left. A swarm keeps the exited tasks of an
+# updated service, and stops the tasks of a removed service only after a delay.
 clear_tasks() {
   for name in $in_use; do
     tasks_of "$name" --filter status=exited

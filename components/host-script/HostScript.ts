@@ -47,8 +47,8 @@ export class HostScript {
    */
   readonly done: pulumi.Output<unknown>;
   /**
-   * The script's repair count, which changes with each repair. Pass the count as a variable to
-   * another script to rerun that script whenever this script is repaired.
+   * How often the script has been rerun to repair drift. Pass the count as a variable to another
+   * script to rerun that script whenever this script is repaired.
    * @internal
    */
   readonly repairs: Promise<number>;

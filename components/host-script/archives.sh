@@ -43,8 +43,8 @@ fetch_archive() {
 # download_error CODE OUTPUT: prints why curl failed, given curl's exit code and output.
 download_error() {
   case ${URL#*://} in
-  # With this URL, curl may mistake part of the password for the host name and print that part in
-  # its error. So curl's error is not shown.
+  # If the URL's user or password contains an unencoded /, ?, # or @, curl may mistake part of the
+  # password for the host name and print that part in its error. So curl's error is not shown.
   *[/?#@]*@*) echo "curl ended with exit code $1; percent-encode any /, ?, # or @ in the user and password" ;;
   *) echo "$2" | grep -m 1 '^curl: (' || echo "curl ended with exit code $1" ;;
   esac

@@ -62,8 +62,8 @@ export interface HostScriptArgs {
   readonly expected?: string;
   /**
    * True if the script generates a value, such as a key, and must not run again when the script's
-   * text changes. Otherwise the value would be unknown in the preview of the update, and every
-   * resource that the value identifies would be shown as replaced.
+   * text changes. A rerun would make the value unknown in the preview, which would then show every
+   * resource whose identity depends on the value as replaced.
    * @internal
    */
   readonly once?: boolean;
@@ -75,14 +75,15 @@ export interface HostScriptArgs {
    */
   readonly reaches?: SshHost;
   /**
-   * True if the object that the script creates has existed before, so that every run counts as a
-   * repair (see `repairing` in verbs.sh). Changing only this argument does not cause an update.
+   * True if the object that the script creates has existed before. Every run then counts as a
+   * repair and not as a first creation, which the script can test with `repairing` (verbs.sh).
+   * Changing only this argument does not cause an update.
    * @internal
    */
   readonly hasExisted?: pulumi.Input<boolean>;
   /**
-   * True if a replacement should create the new object first, and remove the old object at the end
-   * of the update.
+   * True if, when Pulumi replaces this resource, the script's `up` should create the new object
+   * first, and `down` should remove the old object at the end of the update.
    * @internal
    */
   readonly overlaps?: boolean;

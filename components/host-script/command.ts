@@ -34,8 +34,8 @@ const INPUTS = [
 export type Command = local.Command | remote.Command;
 
 /**
- * Declares the Pulumi command resource that runs a script. The repair count `repairs` is part of
- * the resource's update command, so raising the count causes an update.
+ * Declares the Pulumi command resource that runs a script. `repairs`, the number of reruns to
+ * repair drift, is part of the resource's update command, so raising the number causes an update.
  */
 export function declareCommand(
   step: Step,
@@ -81,8 +81,9 @@ function optionsOf(
 ): pulumi.CustomResourceOptions {
   return {
     deleteBeforeReplace: !args.overlaps,
-    // A change of `hasExisted` alters the `create` command but must not cause an update. A
-    // replacement still uses the new `create` command, despite `ignoreChanges`.
+    // `hasExisted` (whether the script's object existed before) is part of the `create` command,
+    // but changing it must not cause an update. A replacement still uses the new `create` command,
+    // despite `ignoreChanges`.
     ...(args.hasExisted !== undefined && { ignoreChanges: ["create"] }),
     aliases: [{ parent: firstReleaseParentUrn(name, parent, lastRun) }],
     ...(args.secretOutput && { additionalSecretOutputs: ["stdout", "stderr"] }),
@@ -131,8 +132,9 @@ function remoteCommand(
 }
 
 /**
- * Returns an SSH connection whose host key resolves only after the login has been validated. The
- * host key must be ed25519: for RSA keys the command provider offers SHA-1, which servers reject.
+ * Returns the SSH connection with a host key that resolves only after the address, user, port and
+ * key have been validated, so that invalid values fail before any connection is opened. The host
+ * key must be ed25519: for RSA keys the command provider offers SHA-1, which servers reject.
  */
 const pinned = <T extends Pick<PinnedConnection, "host" | "user" | "port" | "hostKey">>(
   connection: T,

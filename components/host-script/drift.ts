@@ -40,7 +40,10 @@ interface Script {
   readonly last: LastRun | undefined;
   readonly stdin: pulumi.Output<string>;
   readonly isProbed: boolean;
-  /** True if a run of the script counts as a repair even when no drift was detected. */
+  /**
+   * True if the object that the script creates has existed before. A run of the script then counts
+   * as a repair even when no drift was detected.
+   */
   readonly hasExisted: Promise<boolean>;
   /** Returns the secrets to mask in the message of the script's drift probe. */
   readonly secretsIn: (last: LastRun) => Promise<readonly string[]>;
@@ -49,7 +52,10 @@ interface Script {
 export const isDrift = (answer: DriftProbeAnswer | undefined): boolean =>
   answer?.kind === "drifted" || answer?.kind === "lost";
 
-/** Decides whether a script must run again although nothing in the program has changed. */
+/**
+ * Decides whether a script must run again because its object on the host has drifted, although
+ * nothing in the Pulumi program has changed.
+ */
 export async function assessDrift(script: Script): Promise<DriftAssessment> {
   const { host, subject, last, stdin, isProbed, hasExisted, secretsIn } = script;
   if (!last) return { isChanged: true, repairs: Number(await hasExisted) };
@@ -93,8 +99,9 @@ const probeTargetOf = async (
 });
 
 /**
- * Starts a script's drift probe. If other scripts have run by the time the result is needed,
- * `latest` probes again, because a host that was off may have been started in the meantime.
+ * Starts a script's drift probe, and returns a function `latest` that gives the result. If other
+ * scripts have run in the meantime, `latest` probes again, because one of those scripts may have
+ * started a host that was off.
  */
 function beginProbe(place: ProbeTarget, { stdin, stdout = "" }: LastRun) {
   const question = { place, script: `${assignments({ PULUMI_COMMAND_STDOUT: stdout })}\n${stdin}` };

@@ -3,7 +3,7 @@
 # shared lock, and a restart takes the same lock exclusively (see restart.sh of the cluster store).
 # The lock is taken on the folder /run, which every user can open.
 
-# A shell that runs this command holds the shared engine lock until the shell and its child
-# processes have exited.
+# Shell code that takes the shared lock that blocks a restart of the Docker engine. The lock is held
+# until the shell and its child processes have exited.
 # shellcheck disable=SC2034 # used by the including script
 ENGINE_IN_USE='if command -v flock >/dev/null; then exec 9</run; flock --shared 9; fi'

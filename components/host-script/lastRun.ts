@@ -55,10 +55,10 @@ export async function variablesUnchanged(
 }
 
 /**
- * Returns a script's replacement triggers. If names were added to or removed from the end of the
- * script's `identity`, the recorded number of triggers is kept until a value changes. The script
- * still manages the same object, and a different trigger list would delete and recreate that
- * object.
+ * Returns the triggers whose change makes Pulumi replace a script's resource, including the values
+ * of the variables in `identity`. If variables were added to or removed from the end of `identity`,
+ * the list keeps the length recorded in the Pulumi state until a value changes. The script still
+ * manages the same object, and a list of another length would delete and recreate that object.
  */
 export async function stableTriggers(
   last: LastRun | undefined,
@@ -80,7 +80,10 @@ interface PredictionInputs {
   readonly lastRun: Promise<LastRun | undefined>;
   readonly variables: Variables;
   readonly determinedBy: readonly string[];
-  /** True if the script's object is gone, so that the recreated object will have a different id. */
+  /**
+   * True if the drift probe found that the object that the script created is gone, so the recreated
+   * object will have a different id.
+   */
   readonly isLost: Promise<boolean>;
 }
 

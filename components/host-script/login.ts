@@ -6,9 +6,10 @@ import { privateFolder } from "./privateFolder.ts";
 import { loginProblem, type SshJump, sshOptions } from "./sshOptions.ts";
 
 /**
- * Calls `use` with an ssh shell that logs in with a connection of the command provider. The
- * provider itself can only run commands as resources. ssh reads keys only from files, so the keys
- * are written to a private folder, which is removed when `use` finishes or calls `loggedIn`.
+ * Calls the callback `use` with a shell that runs the ssh program with the login of a command
+ * provider connection. The provider itself can only run commands as resources. ssh reads keys only
+ * from files, so the keys are written to a private folder, which is removed when the callback
+ * finishes or reports the login by calling `loggedIn`.
  */
 export async function withLogin<T>(
   login: Login,

@@ -32,8 +32,8 @@ export async function secretsOf(
   const perVariable = Object.entries(parseAssignments(last.stdin ?? "")).map(
     async ([name, recorded]) => {
       const current = pulumi.output(variables[name]);
-      // The program reads the Pulumi state without its secret flags, so treat any recorded value that
-      // has since changed as a secret.
+      // The Pulumi state, as this program reads it, does not show which values are secret. A
+      // recorded value that differs from the current value may be an old secret, so mask it too.
       const isSecret =
         (await pulumi.isSecret(current)) || (await valueIfKnown(current)) !== recorded;
       return isSecret ? [recorded] : [];

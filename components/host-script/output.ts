@@ -8,7 +8,7 @@ import type { Step } from "./step.ts";
 
 /**
  * Returns the output of a script's `up`, without any text from the host's login shell. The output
- * becomes known only after the promise `reported` has resolved.
+ * becomes known only after the result of the script's drift probe has been logged (`reported`).
  */
 export function outputOf(
   { host, isIdle }: Step,
@@ -18,10 +18,11 @@ export function outputOf(
   return pulumi.all([command.stdout, command.urn, reported]).apply(([stdout, urn]) => {
     const framed = unframed(stdout);
     if (framed !== undefined) return framed;
-    // An idle script never runs again, so its output is missing or was recorded without markers by
-    // an older release.
+    // A script that runs only once, or whose host is gone, does not run again. So its output may be
+    // missing, or an older release may have recorded it without begin and end markers.
     if (isIdle) return stdout ?? "";
-    // Otherwise, the output is missing only with Pulumi's mocks, in the unit tests of a program.
+    // A script that does run has no output only under Pulumi's mocks, in the unit tests of a
+    // program.
     if (stdout === undefined) return "";
     throw new pulumi.RunError(
       scriptNotRunMessage(host.kind === "ssh" ? host.name : undefined, stdout, urn),

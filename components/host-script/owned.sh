@@ -1,8 +1,9 @@
 # shellcheck shell=sh
-# Helper functions for the verb `owned`, which lists every object on this host that is of the kind
-# that the script creates. Each line has the object's kind, name and owner mark, separated by tabs.
-# Objects without an owner mark are skipped. If the parts of an object have different owner marks,
-# the line lists all of the marks, and so matches no environment.
+# Helper functions for a script's verb `owned`, which lists this host's objects of the kind that the
+# script creates, such as etcd members. Each line has the object's kind, name and owner mark
+# (project/stack), separated by tabs. Objects without an owner mark are skipped. If the parts of an
+# object, such as its unit file and its data, have different owner marks, the line lists all of the
+# marks, and so matches no environment.
 
 # found KIND NAME MARK: prints the line for one object, unless the owner mark is empty.
 found() { [ -z "$3" ] || printf '%s\t%s\t%s\n' "$1" "$2" "$3"; }

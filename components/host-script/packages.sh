@@ -90,8 +90,8 @@ can_have() {
   for pair; do has_program "${pair%:*}" || has_apt || require_program "${pair%:*}" "${pair#*:}"; done
 }
 
-# need_programs USER PROGRAM:PACKAGE...: records in the ledger that the script USER needs these
-# packages, and installs the package of each missing program.
+# need_programs USER PROGRAM:PACKAGE...: records in the package ledger that the script named USER
+# (such as etcd) needs these packages, and installs the package of each missing program.
 need_programs() {
   needer=$1 lacking='' needed=''
   shift
@@ -108,7 +108,8 @@ need_programs() {
   [ -z "$lacking" ] || install_packages $lacking
 }
 
-# add_to FILE PACKAGE...: adds the packages to a file of the ledger, skipping duplicates.
+# add_to FILE PACKAGE...: adds the packages to FILE, one of the package lists in the ledger folder,
+# skipping duplicates.
 add_to() {
   list=$LEDGER/$1
   shift
@@ -138,8 +139,9 @@ finish_packages() {
   DEBIAN_FRONTEND=noninteractive dpkg --configure --pending >/dev/null 2>&1 </dev/null || :
   fetch_lists
   apt_get install --fix-broken --no-install-recommends --no-remove
-  # Resume installing only the packages that a script still needs. A script that was rolled back has
-  # also removed its precautions for the installation, such as masking etcd.service.
+  # Resume an interrupted installation only for the packages that a script still needs. Installing
+  # the others would be unsafe: a script that was rolled back has also undone its precautions, such
+  # as masking etcd.service.
   still_needed=$(tr ' ' '\n' <"$LEDGER/unfinished" | grep -Fx -e "$(cat "$LEDGER"/needs.*)") || [ $? = 1 ]
   if [ -z "$still_needed" ]; then
     rm "$LEDGER/unfinished"
@@ -172,8 +174,8 @@ release_packages() {
   ls "$LEDGER"/needs.* >/dev/null 2>&1 || rm -r "$LEDGER"
 }
 
-# hand_over_packages USER: drops the packages of the script USER from the ledger but leaves them
-# installed, as if the host's owner had installed them.
+# hand_over_packages USER: stops tracking the packages that the script named USER needs, but leaves
+# them installed, as if the host's administrator had installed them.
 hand_over_packages() {
   [ -e "$LEDGER/needs.$1" ] || return 0
   # shellcheck disable=SC2046 # one word a package
@@ -181,7 +183,8 @@ hand_over_packages() {
   release_packages "$1"
 }
 
-# drop_from PATH PACKAGE...: removes the packages from the ledger file at PATH.
+# drop_from PATH PACKAGE...: removes the package names from the list in the file PATH, which is part
+# of the package ledger.
 drop_from() {
   list=$1
   shift
