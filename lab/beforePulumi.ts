@@ -46,14 +46,15 @@ const USE_ADDRESSES = words("destroy down dn refresh");
  */
 const READ_STATE = words("preview pre up update destroy down dn refresh watch cancel");
 /**
- * Pulumi commands whose output is misleading if the environment's resources are recorded in a
- * different state. `pulumi up` is not listed because an update checks for a second state
- * separately.
+ * Pulumi commands whose output is misleading if the environment was created from another Pulumi
+ * state than the current one, such as another checkout's. `pulumi up` is not listed because an
+ * update makes that check separately.
  */
 const NEED_RESOURCES = words("preview pre destroy down dn refresh cancel");
 /**
- * Pulumi command groups. Their subcommands can be named like a top-level command, so arguments
- * after a group are not treated as top-level commands.
+ * Pulumi commands that have subcommands. A subcommand can have the same name as a top-level
+ * command, as in `pulumi config refresh`, so the arguments after these commands are not treated as
+ * top-level commands.
  */
 const GROUPS = words("stack state config");
 
@@ -69,14 +70,14 @@ async function reportOtherState(
   const resources = await recordedResources({ stack });
   if (resources.some(isCreatedByProvider)) return;
   const exists = await hasStack(stack);
-  // Skip the search for a second state, so that the first preview of a new environment does not
-  // wait for the environment's hosts.
+  // For the first preview of a new stack, don't check whether another Pulumi state already created
+  // the environment. That check would make the preview wait for the environment's hosts.
   if (exists && isPreview) return;
   const other = await secondStateIfVisible(environment);
   if (!other) return;
   if (!exists) throw errorFromFinding(other);
-  // Only warn if the stack exists, because `pulumi destroy --remove` is a valid way to delete an
-  // empty stack.
+  // The stack exists here but is empty, and another Pulumi state created the environment. Warn
+  // instead of throwing, because `pulumi destroy --remove` is a valid way to delete an empty stack.
   console.error(`warning: ${errorFromFinding(other).message}`);
 }
 

@@ -5,9 +5,9 @@
 # but still counts towards the quorum. A single remaining manager can then never regain a quorum.
 #
 # Variables:
-#   ROLE     the node's intended role, manager or worker
-#   REPAIRS  the repair count of roles.sh; a change makes this script run again
-#   WITHIN   the time limit, in seconds
+#   ROLE     the swarm node's intended role, manager or worker
+#   REPAIRS  how often roles.sh has run to repair drift; a change makes this script run again
+#   WITHIN   how many seconds to wait for the worker certificate
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/swarm-cluster/await.sh

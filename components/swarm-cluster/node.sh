@@ -52,8 +52,8 @@ MANAGER_PORT=2377
 engine() { timeout 90 docker "$@" </dev/null; }
 info() { timeout "${LOOK_SEC:-20}" docker info --format "$1" 2>/dev/null </dev/null; }
 ENGINE_DATA=$(info '{{.DockerRootDir}}' | grep '^/') || ENGINE_DATA=
-# Store dockernet's swarm state in the engine's data folder, so that the state lives as long as the
-# node's swarm membership, which is stored there too.
+# Keep dockernet's own files about this swarm node, such as the owner mark, in the engine's data
+# folder. The node's swarm membership is stored there too, so both are kept or deleted together.
 STATE=${ENGINE_DATA:-/var/lib/docker}/dockernet-swarm
 SWARM_DATA=${ENGINE_DATA:-/var/lib/docker}/swarm
 # node_state: prints the engine's swarm state. Empty output counts as a failure, because newer
@@ -64,13 +64,14 @@ check_engine() {
   require_program docker docker.io
   require_program curl curl
   state=$(node_state) || refuse "it does not answer; start it first" 3
-  # A failed query for the cluster store is safe to ignore, because an engine with a cluster store
-  # refuses Swarm mode anyway.
+  # If the query for the engine's cluster store fails, carry on: an engine that has a cluster store
+  # refuses to enter Swarm mode anyway.
   store=$(shown_store || :)
   [ -z "$store" ] ||
     refuse "it keeps its networks in the cluster store $store, which excludes Swarm mode; destroy the environment that set it first"
-  # An upgraded engine may run without the cluster store that is still in its configuration.
-  # Removing that configuration restarts the engine with live-restore, which excludes Swarm mode.
+  # An upgraded engine may no longer use the cluster store that is still in its systemd drop-in.
+  # Refuse that engine too: removing the drop-in restarts the engine with live-restore, which is
+  # incompatible with Swarm mode.
   [ ! -e /etc/systemd/system/docker.service.d/zz-dockernet-cluster-store.conf ] ||
     refuse "it is still configured for a cluster store; remove the overlay in an update of its own first"
   [ "$(info '{{.LiveRestoreEnabled}}')" = false ] ||
@@ -86,7 +87,8 @@ check_engine() {
   esac
 }
 
-# is_own: succeeds if the owner mark on this host equals OWNER, or if either of the two is empty.
+# is_own: succeeds if this swarm node's owner mark (the project/stack that set the node up) equals
+# OWNER, the current project/stack, or if either of the two is empty.
 is_own() {
   mark=$(cat "$STATE/owner" 2>/dev/null) || return 0
   [ -z "${OWNER-}" ] || [ -z "$mark" ] || [ "$mark" = "$OWNER" ]
@@ -98,8 +100,8 @@ stuck() {
   if [ "$state" = locked ]; then refuse "its swarm is locked; unlock it first (docker swarm unlock)"; fi
   said=$(info '{{.Swarm.Error}}' | sed 's/[: ]*$//')
   case $said in
-  # An engine can renew its swarm certificate only while the certificate is still valid, so the fix
-  # is to turn the clock back.
+  # An engine cannot renew a swarm certificate that has already expired, so the suggested fix sets
+  # the host's clock back to before the expiry.
   *expired*) remedy="set this host's clock to a minute before that date, restart the engine, run docker swarm ca --rotate --cert-expiry 8760h, and set the clock right" ;;
   *) remedy="correct that and restart the engine" ;;
   esac
@@ -185,8 +187,8 @@ require_lone_manager() {
   esac
 }
 
-# force_new_cluster COPY: makes this node the only manager of its swarm. COPY is the backup folder
-# that the error message names.
+# force_new_cluster COPY: makes this node the only manager of its swarm. COPY is the folder with a
+# backup of the swarm's data, and is used only in the error message.
 force_new_cluster() {
   # Do not print the output of a successful `docker swarm init`, because it contains a join token.
   said=$(engine swarm init --force-new-cluster --advertise-addr "${ADDRESS:?}" --data-path-addr "${DATA_ADDRESS:?}" 2>&1) ||
@@ -195,8 +197,8 @@ force_new_cluster() {
 }
 
 # restart_attached: restarts the standalone containers on the swarm's networks. Nodes that join
-# after --force-new-cluster learn about service tasks, but only learn about a standalone container
-# if the container has started since.
+# after `docker swarm init --force-new-cluster` learn about all service tasks, but only about the
+# standalone containers that were started after that command.
 restart_attached() {
   for network in $(engine network ls --quiet --filter scope=swarm); do engine ps --quiet --filter "network=$network"; done |
     sort -u | while read -r id; do
@@ -236,7 +238,8 @@ finish_leaving() {
   said=$(engine swarm leave --force 2>&1) || return 0
   [ -n "$1" ] || return 0
   engine_says ps --all --quiet --filter "label=com.docker.swarm.node.id=$1"
-  # Ignore failures, because the engine may be removing a task's container at the same time.
+  # Ignore a failed `docker rm`, because the engine may be removing the same swarm task's container
+  # at the same time.
   for task in $found; do engine rm --force "$task" >/dev/null 2>&1 || :; done
 }
 
@@ -273,8 +276,8 @@ await_swarm() {
 
 # await_token: prints the join token for workers, waiting if the managers must first elect a leader.
 await_token() {
-  # While the swarm has no leader, one request may take 20 s, so limit the total time as well as the
-  # number of attempts.
+  # While the swarm has no leader, one request for the join token may take 20 s, so limit the total
+  # time as well as the number of attempts.
   election_end=$(($(date +%s) + 90))
   for _ in $(seq 30); do
     [ "$(date +%s)" -lt "$election_end" ] || break
@@ -316,9 +319,9 @@ up() {
 
 recorded() { echo "$PULUMI_COMMAND_STDOUT" | sed -n "s/^$1 //p"; }
 
-# holds: probes the node for drift. If the first manager has left its swarm, the probe fails instead
-# of reporting drift. A repair would create a new swarm, while the old swarm may still run all
-# services.
+# holds: probes the swarm node for drift. If the first manager (the node that created the swarm) has
+# left, the probe fails instead of reporting drift. Repairing that drift would create a new swarm,
+# while the old swarm may still run all services.
 holds() {
   as_root
   told=$(info '{{.Swarm.LocalNodeState}} {{.Swarm.NodeID}} {{with .Swarm.Cluster}}{{.ID}}{{end}}' | grep '^[a-z]') || refuse "it does not answer"

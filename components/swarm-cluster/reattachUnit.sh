@@ -3,7 +3,8 @@
 # Installing the unit does not restart the engine.
 #
 # Variables:
-#   REATTACH  the text of reattach.sh
+#   REATTACH  the text of reattach.sh, which starts the containers that the engine failed to attach
+#             to a swarm network
 
 REATTACH_UNIT=dockernet-swarm-reattach.service
 REATTACH_SCRIPT=/var/lib/dockernet-swarm-reattach.sh

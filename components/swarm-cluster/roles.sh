@@ -132,8 +132,8 @@ holds() {
   wrong=
   while read -r id name role availability labels; do
     line=$(echo "$found" | grep "^$id ")
-    # A node that is not ready is not reported as drift, because a repair would wait for the node
-    # and then fail.
+    # If a swarm node is not ready, fail instead of reporting drift. Drift would make this script
+    # run again, and that run would only wait for the node and then fail.
     case $line in "$id ready "*) ;; *) refuse "the node $name is not ready" ;; esac
     case $line in "$id ready $role $availability "*) ;; *) wrong="the node $name is not $role and $availability" ;; esac
     for label in $labels "$NAME_LABEL=$name"; do

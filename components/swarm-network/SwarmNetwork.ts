@@ -113,8 +113,8 @@ export class SwarmNetwork extends pulumi.ComponentResource {
           ...mtuVariables(name, known.mtu, others, childOptions(opts, { parent: this })),
           LABELS: ownLabels(known.labels).apply(labelLines),
           CLUSTER: args.clusterId,
-          // Use an empty string for false. Networks whose Pulumi state lacks this variable count as
-          // having an empty value, and so are not replaced.
+          // Pass `internal: false` as an empty string. A network whose Pulumi state has no INTERNAL
+          // variable counts as having an empty value, so that network is not replaced.
           INTERNAL: pulumi.output(args.internal).apply((internal) => (internal ? "true" : "")),
         },
         identity: [

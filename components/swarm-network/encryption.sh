@@ -2,7 +2,7 @@
 # Checks that this host's kernel supports encrypted overlay networks.
 #
 # Variables:
-#   ENCRYPTED  true or false
+#   ENCRYPTED  true if the overlay network encrypts packets between hosts, otherwise false
 # shellcheck source=components/host-script/kernelModule.sh
 . ../host-script/kernelModule.sh
 

@@ -58,8 +58,8 @@ export class SwarmService extends pulumi.ComponentResource {
           id,
         ),
       );
-    // If `replicas` is an output, the number of tasks is not known yet. Leaving it undefined gives
-    // the longest possible update delay.
+    // If `replicas` is a Pulumi output, the number of tasks is not known yet. Treat the number as
+    // undefined, so that the rolling update gets the delay that several tasks would need.
     const replicas = typeof args.replicas === "number" ? args.replicas : undefined;
     const delaySec = args.job
       ? 0
@@ -79,7 +79,8 @@ export class SwarmService extends pulumi.ComponentResource {
           STAY: staySec(args),
           DELAY: String(delaySec),
         },
-        // A job runs again only when it is replaced, so any change to a job's SPEC must replace it.
+        // A one-off job runs again only when Pulumi replaces the resource, so any change to the
+        // job's service specification (SPEC) must cause a replacement.
         identity: ["NAME", "CLUSTER", ...(args.job ? ["SPEC"] : [])],
         timeoutSec: healthTimeoutSec + delaySec * MOST_TASKS + MARGIN_SEC,
         determinedBy: [],
@@ -110,5 +111,5 @@ const staySec = ({ job, healthcheck }: SwarmServiceArgs): string => {
  * tasks.
  */
 const MARGIN_SEC = 60;
-/** The time limit of service.sh allows for the update delays of up to this many tasks. */
+/** The number of tasks whose rolling-update delays are added to the time limit of service.sh. */
 const MOST_TASKS = 100;

@@ -69,9 +69,9 @@ runs() {
   [ -n "$tasks" ] && [ "${tasks%/*}" = "${tasks#*/}" ] && [ "${tasks#*/}" -gt 0 ]
 }
 
-# stays: succeeds once the same tasks have been running for STAY seconds. A single check is not
-# enough: the engine replaces a task that exits, and a newly accepted update has not stopped the old
-# tasks yet.
+# stays: succeeds once the service's tasks have been running, with unchanged ids, for STAY seconds.
+# Seeing running tasks once is not enough: the engine replaces a task that exits, and a newly
+# accepted update has not stopped the old tasks yet.
 stays() {
   if runs && ids=$(tasks_have ID ',"desired-state":["running"]') && [ -n "$ids" ] && [ "$ids" = "${same:-$ids}" ]; then
     looks=$((looks + 1)) same=$ids
@@ -125,7 +125,8 @@ up() {
   [ -z "$id" ] || existed
   each_file create_file
   if [ -n "$id" ]; then
-    # The engine pauses for DELAY seconds after updating each task, so extend the time limit.
+    # A rolling update pauses for DELAY seconds after each task, so wait that much longer per task
+    # for the service to become ready.
     limit=$((${WITHIN:?} + ${DELAY:?} * $(engine service ps --quiet --filter desired-state=running "$NAME" | wc -l)))
     printf '%s' "${SPEC:?}" | send "services/$NAME/update?version=$version" >/dev/null
     await_tasks "$limit" update

@@ -49,16 +49,17 @@ check() {
   taken=$(routes)
   [ -z "$taken" ] ||
     refuse "$NETWORK overlaps a route of this host ($taken); replies to the host would come from another machine"
-  # Skip the owner check when updating an intact pair. Earlier releases copied the owner mark from
-  # the namespaces, so the ends of an older pair may have no mark.
+  # When updating a veth pair that is still connected, don't require the owner mark (project/stack)
+  # on its ends. Earlier releases copied the mark from the namespaces, so the ends of an older pair
+  # may have no mark.
   if connected && [ "${VERB-}" = update ]; then return; fi
   free "$A_NAMESPACE" "$A_NAME"
   free "$B_NAMESPACE" "$B_NAME"
 }
 
-# free NAMESPACE INTERFACE: fails if the interface exists and is not an end of this veth pair.
-# During an update the owner mark is enough, because the pair's other end may have been moved or
-# renamed.
+# free NAMESPACE INTERFACE: fails if the interface exists and is not an end of this veth pair. An
+# end must have this environment's owner mark and be connected to the other end. During an update
+# only the mark is required, because the other end may have been moved or renamed.
 free() {
   exists "$1" "$2" || return 0
   mark=$(if [ "${VERB-}" = update ] || connected; then alias_of -n "$1" link show dev "$2"; fi)

@@ -267,8 +267,9 @@ export const nameInTopology = ({ name, labels }: Container): string =>
   labels[SERVICE_LABEL] ?? name;
 
 /**
- * Returns the containers that have all these labels, each renamed to its key in `all`. Leaves out
- * swarm tasks that have ended and been replaced.
+ * Returns the containers that have all the given labels. Each container takes the name under which
+ * the map `all` lists it, which for a swarm task can be the service name. Leaves out swarm tasks
+ * that have ended and been replaced.
  */
 export const containersWithLabels = (
   all: ReadonlyMap<string, Container>,

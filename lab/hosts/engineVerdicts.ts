@@ -54,8 +54,8 @@ function incompatibleSettingFindings(
       "the engine writes no firewall rules: outbound packets keep their private address, and bridges are not isolated",
     ],
     [
-      // With iptables: false, the engine reports masquerading as off for every network, so do not
-      // report ip-masq as a second problem.
+      // An engine with `iptables: false` reports masquerading as off for every network, so do not
+      // report `ip-masq: false` as a second problem on such an engine.
       writesRules && option("enable_ip_masquerade") === "false",
       "ip-masq",
       "false",
@@ -84,8 +84,8 @@ function incompatibleSettingFindings(
 function fixOf(settings: EngineSettings, name: string, value: string): string {
   const { command = [], daemon } = settings;
   const file = sh`${settings.file}`;
-  // docker0 remains after the engine stops, and a restarted engine reuses the bridge's old address,
-  // so the fix must also delete docker0.
+  // Removing the `bip` setting (docker0's address) is not enough: docker0 remains after the engine
+  // stops, and a restarted engine reuses the bridge's old address. So the fix also deletes docker0.
   if (name === "bip") {
     const set =
       settingOf(settings, name) === undefined
@@ -112,7 +112,7 @@ export const incompatibleSettingsIn = (facts: Facts): Map<EngineSetting, Finding
 
 /**
  * Checks the given settings on a host's engine. Returns a finding for each setting whose value
- * breaks labs, with the effect appended to the message.
+ * breaks labs. The finding's message also says what the setting breaks.
  */
 export async function incompatibleSettingsOn(
   session: HostSession,

@@ -28,7 +28,8 @@ export function readFacts(text: string): Facts {
 export interface FactScript {
   readonly script: URL;
   /**
-   * The shell variables to set for the call. The script's header comment describes each variable.
+   * The shell variables to set before the fact-printing script runs. The script's header comment
+   * describes each variable.
    */
   readonly variables?: Readonly<Record<string, string>>;
   /**
@@ -45,9 +46,9 @@ export interface FactScript {
 export const shellScript = (scripts: readonly FactScript[]): string =>
   ["LC_ALL=C", "export LC_ALL", ...scripts.map(inSubshell), ""].join("\n");
 
-// The script may reach the shell on stdin. A shell parses a whole subshell before running it, so
-// wrapping the script in a subshell stops its commands from consuming the rest of the script as
-// input.
+// A fact-printing script may be piped to `sh -s`, so a command that reads stdin could consume the
+// rest of the script. Wrapping the script in a subshell prevents that, because a shell parses a
+// whole subshell before running it.
 const inSubshell = ({ script, variables = {}, call }: FactScript): string =>
   ["(", "set -u", assignments(variables), readScript(script), call, ") </dev/null"].join("\n");
 

@@ -30,7 +30,7 @@ export interface Finding {
   readonly what: string;
   /**
    * Why the finding matters to the user.
-   * @default - clear from `what`
+   * @default - the finding's message (`what`) already makes that clear
    */
   readonly why?: string;
   /**
@@ -53,8 +53,8 @@ export interface Finding {
    */
   readonly caution?: string | undefined;
   /**
-   * The target that the client must connect to once the fix is applied.
-   * @default - the same target as before
+   * The destination that the failing client must connect to after the finding's fix is applied.
+   * @default - the client keeps its current destination
    */
   readonly connectTo?: string | undefined;
   /**
@@ -108,7 +108,8 @@ export const markAsDeliberate = (found: Finding): Finding => ({
 });
 
 /**
- * Marks a finding as a guess about what the user wants, by adding `doubt` to the finding's caution.
+ * Marks a finding as a guess about what the user wants, by adding "this is a guess" and the reason
+ * for the doubt to the caution that is shown with the fix.
  */
 export const markAsGuess = (found: Finding, doubt: string): Finding => ({
   ...found,
@@ -126,7 +127,7 @@ export const distinctFindings = (findings: readonly Finding[]): Finding[] => [
 
 /**
  * Prefixes the fix of each finding with `on HOST:`, so the user knows where to run the fix. Skips
- * fixes that already say where they run, and changes nothing if `on` is undefined.
+ * fixes that already say where they run, and changes nothing if no host name is given.
  */
 export const withHostInFixes = (on: string | undefined, findings: readonly Finding[]): Finding[] =>
   findings.map((each) => {

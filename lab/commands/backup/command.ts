@@ -59,7 +59,8 @@ async function backup(
       file,
     },
   );
-  // A backup taken without a quorum may be stale, so keep the older backups, which may be complete.
+  // A backup taken while etcd had no quorum may be stale, so don't prune the older backups, which
+  // may be complete.
   const removed =
     keep === undefined || !hadQuorum ? [] : pruneBackups(backupsFolder(environment), keep);
   if (json) {

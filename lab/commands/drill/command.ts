@@ -33,7 +33,10 @@ interface Options extends Partial<Record<Action, string | true>> {
   readonly json?: true;
 }
 
-/** The output of an action. Each key is a label in the text output, and a key in the JSON. */
+/**
+ * The output of a `lab drill` action, such as `--start` or `--hint`. Each key is a label in the
+ * text output, and a key in the JSON.
+ */
 type Answer = Readonly<Record<string, string | readonly string[]>>;
 
 const action = (name: Action, help: string, value = ""): Option =>
@@ -104,7 +107,10 @@ function answerText(answer: Answer): string {
   return labelled(rows);
 }
 
-/** Describes a running drill, and tells the user how to continue. */
+/**
+ * Describes the symptom of a running drill (a fault injected for troubleshooting practice), and
+ * tells the user how to continue.
+ */
 function introduction(environment: string, drill: Drill): Answer {
   const command = `npx lab drill ${environment}`;
   return {

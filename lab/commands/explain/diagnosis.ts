@@ -49,8 +49,9 @@ export const hopRows = ({ hops }: Path): string[][] =>
   hops.map((hop) => [interfaceLabel(hop), describeHop(hop)]);
 
 /**
- * Returns a "not probed" row that lists the parts of the workstation that only root can inspect.
- * Returns no row if the user is root, or if the environment has nothing on the workstation.
+ * Returns the "not probed" row of `lab explain`, which lists what only root can inspect on the
+ * workstation: firewall rules and network namespaces. Returns no row if the user is root, or if the
+ * environment has nothing on the workstation.
  */
 export async function needsRootRows({
   here,

@@ -36,7 +36,10 @@ const KINDS: Readonly<Record<string, Finder>> = {
   interface: findInterface,
 };
 
-/** Describes the named object and its faults. Probes of an address go to the TCP port `port`. */
+/**
+ * Describes the container, network or other object named in `lab explain`, and the object's faults.
+ * If the object's IP address is probed, `port` is the TCP port to try.
+ */
 export async function explain(
   environment: string,
   outputs: Outputs,
@@ -47,7 +50,10 @@ export async function explain(
   return found.explain(port);
 }
 
-/** Follows packets from one object to another. */
+/**
+ * Traces packets between two objects of an environment, such as containers or hosts, given by the
+ * names that the user passed to `lab explain`.
+ */
 export async function explainBetweenObjects(
   environment: string,
   outputs: Outputs,
@@ -101,8 +107,9 @@ const containerOfService = ({ outputs }: EnvironmentContext, service: string): s
   outputs.topology.nodes.find(({ facts }) => facts.service === service)?.name;
 
 /**
- * Finds the named source or destination of packets, and returns it as a topology node. The object
- * need not be recorded in the Pulumi state. Throws if the object cannot send or receive packets.
+ * Looks up the name that the user gave as the source or destination of packets, and returns that
+ * container, host or other object as a node of the environment's topology. The object need not be
+ * recorded in the Pulumi state. Throws if the object cannot send or receive packets.
  */
 export async function findNode(context: EnvironmentContext, text: string): Promise<TopologyNode> {
   const { id, name } = await findObject(context, text);

@@ -18,7 +18,10 @@ export interface FoundObject {
    * @default - the object is not a topology node, so it cannot be a packet's source or destination
    */
   readonly id?: string | undefined;
-  /** Describes the object and its faults. Probes of an address go to the TCP port `port`. */
+  /**
+   * Describes the found object and its faults for `lab explain`. If the object's IP address is
+   * probed, `port` is the TCP port to try.
+   */
   readonly explain: (port?: number) => Promise<Explanation>;
 }
 
@@ -30,9 +33,9 @@ export type Finder = (
 ) => Promise<FoundObject | undefined>;
 
 /**
- * Builds a {@link Finder} that searches each host for the name, with and without the environment's
- * prefix. The finder falls back to the Pulumi state, so it also finds objects that are missing or
- * on an unreachable host.
+ * Builds a {@link Finder} that searches each host for an object by name, with and without the
+ * environment's name prefix. The finder falls back to the Pulumi state, so it also finds objects
+ * that are missing or on an unreachable host.
  */
 export const finderOnHosts =
   (

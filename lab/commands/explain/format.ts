@@ -10,8 +10,8 @@ export interface Explanation {
    */
   readonly code: 0 | 1 | 2;
   /**
-   * Possible problems that the probes did not cover, and that may exist although no fault was
-   * found.
+   * What the network probes did not test, such as large packets. A problem may exist there even if
+   * no fault was found.
    */
   readonly untested?: readonly string[] | undefined;
   /**
@@ -73,7 +73,10 @@ export function print(result: Explanation, isJson = false): void {
   process.exitCode = result.code;
 }
 
-/** Formats faults as label-value rows. Each fault gets a row labelled `label`, then its fix. */
+/**
+ * Formats faults as label-value rows. Each fault gets a row labelled "fault" or "cause", followed
+ * by rows for the fault's caution and fix.
+ */
 export function faultRows(
   faults: readonly Finding[],
   label: "fault" | "cause" = "fault",

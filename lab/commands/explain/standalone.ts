@@ -45,8 +45,8 @@ export const standaloneExplain = (): Command =>
     });
 
 /**
- * Follows packets from `sender` to `target`, without an environment. Returns undefined if `sender`
- * is not a container, a namespace, the host or an IPv4 address.
+ * Traces packets from `sender` to `target` on this machine, without needing a Pulumi stack. Returns
+ * undefined if `sender` is not a container, a namespace, the host or an IPv4 address.
  */
 export async function explainStandalone(
   sender: string,
@@ -63,8 +63,8 @@ export async function explainStandalone(
         notProbed,
       );
 
-  // The suggested sudo command has the full paths of node and of this program, because sudo
-  // replaces PATH.
+  // When suggesting that the user rerun `explain` with sudo, give the full paths of Node.js and of
+  // this program, because sudo replaces PATH.
   const sudo = needsRoot(inventory.here.session)
     ? sh`sudo ${process.argv.slice(0, 2)} explain ${sender} ${targetInWords(wanted)}`
     : undefined;
@@ -110,8 +110,8 @@ async function diagnose(
     });
   }
 
-  // Probes are unreliable without root, and from a crash-looping container, which may exit during a
-  // probe.
+  // Probe packets give unreliable results if this command runs without root, or if the sender is a
+  // crash-looping container, which may exit during a probe.
   const isReliable = !needsRoot(inventory.here.session) && !container?.details.restarts;
   if (isReliable) return probe(inventory, from, wanted);
   const probed = await probe(inventory, from, wanted).catch(notProbed);

@@ -64,7 +64,10 @@ export function parseTarget(text: string, given?: number): RequestedTarget {
   };
 }
 
-/** Formats a destination for display. The password and the path of a URL are left out. */
+/**
+ * Formats the destination given to `explain` for display, such as `web:80`. If the destination is a
+ * URL, its password and path are left out.
+ */
 export function targetInWords({ name, port, protocol, scheme }: RequestedTarget): string {
   const host = isIPv6(name) ? bracketedIpv6(name) : name;
   const address = port === undefined ? host : `${host}:${port}`;

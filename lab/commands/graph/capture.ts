@@ -5,10 +5,16 @@ import type { PlayedHop } from "../../teach/page/browser/view.ts";
 import type { Model } from "../../teach/picture/model.ts";
 import { hopText, reportOf } from "../terminal/packets.ts";
 
-/** The size limit for a capture file, which is enough for hours of playback. */
+/**
+ * The size limit, in MiB, for a packet capture that `lab graph` animates. A file of this size holds
+ * hours of playback.
+ */
 const MAX_MIB = 16;
 
-/** Reads the hops from a file of `lab capture --pcap`. Throws if the picture lacks a hop. */
+/**
+ * Reads the hops of each packet from a file written by `lab capture --pcap`. Throws if a packet was
+ * captured at a place that is not in the diagram that `lab graph` draws.
+ */
 export function playedHops(file: string, { nodes }: Pick<Model, "nodes">): PlayedHop[] {
   const found = statSync(file, { throwIfNoEntry: false });
   if (!found?.isFile()) throw new LabError(`there is no file ${file}`);

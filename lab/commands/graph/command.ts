@@ -18,7 +18,7 @@ import { jsonOf } from "../terminal/json.ts";
 import { playedHops } from "./capture.ts";
 import { failureReason } from "./failureReason.ts";
 
-/** Output formats, with their file extensions. */
+/** The output formats of `lab graph`, with their file extensions. */
 const FORMATS: Readonly<
   Record<
     string,
@@ -120,7 +120,10 @@ export function destination(
   };
 }
 
-/** Removes line breaks and control characters from all texts, so that any format is safe. */
+/**
+ * Removes line breaks and control characters from every string in the diagram's model, so that the
+ * strings cannot break any output format of `lab graph`.
+ */
 const legible = (model: Model): Model =>
   JSON.parse(JSON.stringify(model), (_, value) =>
     typeof value === "string" ? printable(value).replaceAll("\n", " ") : value,

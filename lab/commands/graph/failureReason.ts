@@ -1,6 +1,9 @@
 import type { Model, State } from "../../teach/picture/model.ts";
 
-/** The most objects or checks that one line names. */
+/**
+ * The maximum number of faulty objects or failed checks to list by name in the failure message of
+ * `lab graph --live`. The rest are only counted.
+ */
 const MAX_NAMED = 5;
 
 const isFaulty = ({ state }: { readonly state: State }): boolean =>

@@ -61,7 +61,7 @@ export async function recover(
     foreign: await foreignObjectFindings(environment, last.outputs, last.results),
   });
   const number = steps.length > 0 ? `${steps.length}. ` : "";
-  /** Runs one more repair and repeats the checks, unless all checks already pass. */
+  /** If any check still fails, runs the given repair and then runs all checks again. */
   const repairIfFailing = async ({
     what,
     fix,
@@ -72,8 +72,8 @@ export async function recover(
     await repair?.();
     last = await runChecks(environment);
   };
-  // Look for damage again, because some faults can be detected only after the update has started
-  // the hosts.
+  // If checks still fail, look again for damage that `pulumi up` cannot repair. Some faults can be
+  // detected only after `pulumi up` has started the hosts.
   const later = hasPassed(last) ? [] : await damageSteps(environment, last.outputs);
   const repairs = later.filter(({ repair }) => repair);
   for (const { what, fix, repair } of repairs) {
@@ -88,7 +88,8 @@ export async function recover(
   if (hasPassed(last)) return end();
 
   /**
-   * For each cluster lab, the finding that forbids recreating the lab, if there is such a finding.
+   * For the `swarm` and `overlay` labs, the finding that makes it unsafe to recreate the lab, such
+   * as a lost quorum. Undefined if the lab may be recreated.
    */
   const holds: Readonly<Record<string, Finding | undefined>> = {
     swarm: swarmLossSteps(environment, await findSwarm(environment, last.outputs)).find(

@@ -33,7 +33,8 @@ import { askToProceed } from "../terminal/confirm.ts";
 import { resultTable, tally } from "../terminal/results.ts";
 
 /**
- * The lab whose Docker engines store their networks in etcd, so a restore of etcd affects the lab.
+ * The name of the lab that a restore of etcd affects, because that lab's Docker engines store their
+ * networks in etcd.
  */
 const ETCD_LAB = "overlay";
 

@@ -37,7 +37,8 @@ const PRINTED_BY_PROGRAM = ["public", "cluster-size", "unused-setting"];
 
 /**
  * Returns the findings to show before `pulumi up`, without the warnings that the Pulumi program
- * will print anyway. If a finding is a problem, `pulumi up` will not run, so all findings are kept.
+ * will print anyway. If any finding has the level `problem`, `pulumi up` will not run, so all
+ * findings are kept.
  */
 export function findingsBeforeUp(findings: readonly Finding[]): readonly Finding[] {
   if (hasProblem(findings)) return findings;

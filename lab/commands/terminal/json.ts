@@ -4,7 +4,8 @@
 const FORMER_KEYS = { title: "says", actual: "found", host: "machine", fix: "mend" } as const;
 
 /**
- * JSON fields whose own keys are data, such as label names, and must never get a former key name.
+ * JSON fields whose keys are user data, such as label names. `jsonOf` repeats renamed keys under
+ * their former names for backward compatibility, but must not do so inside these fields.
  */
 const DATA = ["labels", "options", "addresses"];
 

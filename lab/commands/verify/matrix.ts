@@ -104,8 +104,8 @@ async function sharedAddress(
   );
   if (hostOf(from.id) === hostOf(to.id) || shared.length === 0)
     return target.addresses[shared[0] ?? ""];
-  // The containers are on different hosts, where bridge networks of the same name are unrelated.
-  // Only an overlay network can connect the containers.
+  // At this point the two containers are on different hosts. Bridge networks of the same name on
+  // two hosts are unrelated, so only a shared overlay network can connect the containers.
   const networks = await ignoreProbeError(all(hostOf(to.id)).networks());
   return target.addresses[shared.find((name) => networks?.get(name)?.driver === "overlay") ?? ""];
 }
@@ -123,8 +123,8 @@ async function rowOf(
         const path = pathBetween(topology, from.id, to.id);
         const leak = path.blocked === undefined ? undefined : await sharedAddress(all, from, to);
         if (leak !== undefined) return { to, path, isTried: true, address: leak };
-        // Skip the ping if the packet would be routed to an unrelated machine that has the same
-        // address.
+        // Don't ping a destination if the source's routes would send the ping to an unrelated
+        // machine that has the same IP address.
         const isTried = path.blocked === undefined || !path.astray;
         return {
           to,
@@ -142,8 +142,8 @@ async function rowOf(
     if (!isTried || answers === undefined)
       return { ...pair, actual: undefined, why: path.blocked ?? pingProblem ?? "" };
     if (address === undefined) {
-      // A stopped container has no address. If the container should be reachable, that is a
-      // failure.
+      // A stopped container has no address to ping. Count that as a failure only if the topology
+      // says that the container should be reachable.
       const why = path.blocked ?? pingProblem ?? `${to.name} has no address`;
       return { ...pair, actual: expected ? false : undefined, why };
     }
@@ -183,7 +183,8 @@ async function pingAddresses(
 
 /**
  * Runs the ping command in the source's network namespace. The image of a user's service may have
- * neither a shell nor ping, so on a remote host the host's own programs enter the namespace.
+ * neither a shell nor ping, so for such a container on a remote host, this runs the host's shell
+ * and ping inside the container's namespace.
  */
 async function pingFrom(
   all: HostSessions,

@@ -81,8 +81,8 @@ function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T | und
 }
 
 /**
- * Returns a line for each check whose result differs from `known`, and updates `known`. In the
- * first round, returns a line for each failed check.
+ * Returns a line for each check whose result changed since the previous round, and records the new
+ * results in `known`. In the first round, returns a line for each failed check.
  */
 function changesOf(
   known: Map<string, boolean>,

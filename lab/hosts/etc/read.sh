@@ -7,8 +7,8 @@
 
 limited() {
   printf '<'
-  # The reading command fails when `head` truncates its output. That failure is harmless, because
-  # the caller detects an oversized file by the output's length.
+  # The command that prints the file fails if `head` cuts its output off at BYTES. That failure is
+  # harmless, because the caller detects an oversized file by the output's length.
   code=$({ {
     "$@" 4>&- 2>/dev/null
     echo $? >&4
@@ -23,11 +23,11 @@ on_host() { limited cat "$1"; }
 # path of the engine's copy, is given, /etc/NAME must be that same file. Fails on any symlink,
 # because the kernel would resolve the symlink against the host's file system.
 in_root() {
-  # If the engine runs on another machine, PID is an unrelated process on this host, so check that
-  # the process's cgroup names the container.
+  # If the Docker engine runs on another machine, the container's PID belongs to an unrelated
+  # process on this host, so check that the process's cgroup names the container.
   grep -qF -e "$1" "/proc/$2/cgroup" || return
-  # Enter the directory first and verify its inode afterwards, so that the container cannot swap the
-  # directory for a symlink between the check and the read.
+  # Enter the container's /etc first and verify its inode afterwards, so that the container cannot
+  # swap /etc for a symlink between the check and the read.
   cd -P "/proc/$2/root/etc" || return
   entered=$(stat -c %d:%i .) && [ "$entered" = "$(stat -c %d:%i "/proc/$2/root/etc")" ] || return
   [ ! -L "$3" ] && [ -f "$3" ] || return

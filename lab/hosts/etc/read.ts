@@ -24,10 +24,10 @@ export interface EtcFile {
 }
 
 /**
- * Returns the host path of the engine-generated hosts or resolv.conf file, or undefined if the user
- * mounted a different file. The path itself must be checked, because the engine reports the source
- * of a user's mount in the same field, even for a container that only shares the network of the
- * container with the mount.
+ * Returns the host path of the hosts or resolv.conf file that the engine generated for a container,
+ * or undefined if the user mounted a different file. Checking the container's mounts is not enough:
+ * a container that shares another container's network also gets the file mounted in that other
+ * container. So the path must also look like a path that the engine generates.
  */
 function enginesCopy({ details }: Container, name: EtcName): string | undefined {
   const path = name === "hosts" ? details.hostsFile : details.resolverFile;
@@ -69,8 +69,8 @@ async function firstReadable(
   };
   if (!container) return read(sh`on_host /etc/${name}`);
 
-  // Try reading through /proc first. That needs root, but works even if the container's image has
-  // no programs.
+  // First try to read the container's file through /proc/PID/root. That needs root, but unlike
+  // `docker exec` it works even if the container's image has no programs.
   const { id, pid, details } = container;
   const copy = enginesCopy(container, name);
   const direct = await read(sh`in_root ${id} ${pid} ${name} ${copy ?? []}`, copy);
@@ -78,8 +78,9 @@ async function firstReadable(
 
   const inside = await read(sh`by_exec ${id} ${name}`);
   if (copy === undefined) return inside;
-  // If the file in /etc is a symlink, the engine mounts its generated copy at the symlink's target
-  // when the container starts. The symlink may have changed since then, so compare the contents.
+  // If /etc/hosts or /etc/resolv.conf is a symlink, the engine mounts its generated copy at the
+  // symlink's target when the container starts. The symlink may have changed since then, so compare
+  // the file that the container sees with the generated copy.
   const generated = await read(sh`on_host ${copy}`, copy);
   const hasEtcMounted = details.mounts.includes("/etc");
   if (!inside) return hasEtcMounted ? undefined : generated;

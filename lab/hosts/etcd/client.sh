@@ -11,7 +11,8 @@
 SUBJECT="etcd member $NAME"
 # shellcheck disable=SC2034 # used by common.sh
 SUPERVISOR=$([ -e "$UNIT_FILE" ] && echo systemd || echo nohup)
-# Every etcd cluster that a lab creates is a Docker cluster store, so the v2 API is always enabled.
+# Every etcd cluster that a lab creates is a Docker cluster store, which needs etcd's v2 API, so
+# that API is always enabled.
 # shellcheck disable=SC2034 # used by common.sh
 V2=yes
 # shellcheck disable=SC2034 # used by the including scripts

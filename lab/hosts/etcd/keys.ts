@@ -149,8 +149,8 @@ export const readableKey = ({ api, key }: EtcdKey): string =>
   api === "v2" ? key : JSON.stringify(Buffer.from(key, "base64").toString("utf8"));
 
 /**
- * Returns the keys in `some` that are missing from `all`, or that have a different value or index
- * in `all`.
+ * Returns the etcd keys of the first list that are missing from the second list, or that have a
+ * different value or modification index there.
  */
 export function keysWithOtherValueOrIndex(
   some: readonly EtcdKey[],
@@ -161,8 +161,8 @@ export function keysWithOtherValueOrIndex(
 }
 
 /**
- * Returns the keys in `some` that are missing from `all`, or that have a different value in `all`.
- * Indexes are ignored.
+ * Returns the etcd keys of the first list that are missing from the second list, or that have a
+ * different value there. Modification indexes are ignored.
  */
 export function keysWithOtherValue(some: readonly EtcdKey[], all: readonly EtcdKey[]): EtcdKey[] {
   const known = new Map(all.map((key) => [nameOf(key), key.value]));

@@ -10,7 +10,10 @@ import { type EtcdKey, readKeys } from "./keys.ts";
 
 /** The timeout of an etcd script on its host, in seconds. */
 const SCRIPT_SEC = 120;
-/** The extra seconds that a timed-out script gets to exit, and again for its output to arrive. */
+/**
+ * How many seconds a timed-out etcd script gets to exit before it is killed. The caller then waits
+ * the same time again for the script's output.
+ */
 const GRACE_SEC = 30;
 const BOUNDED = ["timeout", "-k", String(GRACE_SEC), String(SCRIPT_SEC), "sh", "-s"];
 const LIMIT_MS = (SCRIPT_SEC + 2 * GRACE_SEC) * 1_000;
@@ -25,9 +28,9 @@ export const etcdScriptText = (
   variables: Readonly<Record<string, string>>,
 ): string => ["set -eu", assignments(variables), readScript(script), verb].join("\n");
 
-// The script reaches the shell on stdin. A shell parses a whole subshell before running it, so
-// wrapping the script in a subshell stops its commands from consuming the rest of the script as
-// input.
+// An etcd script is piped to `sh -s`, so a command that reads stdin could consume the rest of the
+// script. Wrapping the script in a subshell prevents that, because a shell parses a whole subshell
+// before running it.
 const inputOf = (...verb: Parameters<typeof etcdScriptText>): string =>
   `(\n${etcdScriptText(...verb)}\n) </dev/null`;
 

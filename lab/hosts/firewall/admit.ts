@@ -114,8 +114,9 @@ function byUfw(
 }
 
 /**
- * True if the exception needs a new firewalld policy. Zone rules apply only to packets addressed to
- * the host itself, so forwarded and outgoing packets need a policy (firewalld.policies(5)).
+ * True if allowing traffic through this chain needs a new firewalld policy. Zone rules apply only
+ * to packets addressed to the host itself, so forwarded and outgoing packets need a policy
+ * (firewalld.policies(5)).
  */
 const needsNewPolicy = ({ scope }: ChainOwner, { hook }: Chain): boolean =>
   hook !== "input" && !scope?.startsWith("--policy=");
@@ -149,8 +150,8 @@ function byFirewalld(
 export function allowRepliesCommand(chain: Chain, reply: Traffic, device?: string): Shell {
   const ends = between(reply.source ?? "", reply.destination);
   if (!knowsConnections(chain)) return accepting(chain, [...ends, service(reply)]);
-  // Match by interface only if the name has no special characters: nft cannot escape a quote, and
-  // both iptables and nft treat some characters as wildcards.
+  // The suggested rule matches by interface only if the interface's name has no special characters:
+  // nft cannot escape a quote, and both iptables and nft treat some characters as wildcards.
   const hasPlainDevice = device !== undefined && /^[\w.-]+$/.test(device);
   const matches = hasPlainDevice ? [entering(device)] : ends;
   return accepting(chain, [...matches, REPLIES]);

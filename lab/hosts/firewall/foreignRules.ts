@@ -101,7 +101,10 @@ const PASSING: readonly string[] = ["ingress", "prerouting", "forward", "postrou
 const DECIDES: readonly string[] = ["ACCEPT", "DROP", "MASQUERADE", "DNAT"];
 const LOCAL_HOOKS: readonly string[] = ["input", "output"];
 
-/** For each kind of failure, the effects of a firewall rule that could cause the failure. */
+/**
+ * Maps each kind of failure (packets were lost, or arrived although they should be blocked) to the
+ * effects of a firewall rule that could cause that failure.
+ */
 const CAUSES: Readonly<Record<NonNullable<PacketOutcome>, readonly Effect["kind"][]>> = {
   lost: ["stops", "changes"],
   arrived: ["changes", "passes"],
@@ -127,9 +130,10 @@ export const foreignRules = (
 };
 
 /**
- * Returns a finding for each non-Docker rule that the packets reach at these hooks and that has one
- * of these effects. Skips iptables rules that come after Docker's last deciding rule in the same
- * base chain, because Docker's rules have already accepted or dropped the packets by then.
+ * Returns a finding for each non-Docker firewall rule that the packets reach at the given netfilter
+ * hooks, and that has one of the given effects (stops, changes or passes packets). Skips iptables
+ * rules that come after Docker's last terminating rule in the same base chain, because Docker's
+ * rules have already accepted or dropped the packets by then.
  */
 export function foreignRulesWithEffect(
   firewall: Firewall,
@@ -160,8 +164,8 @@ export function foreignRulesWithEffect(
     )
       return [];
     if (!effects.includes(effect.kind)) return [];
-    // An ACCEPT rule matters only for packets between Docker's bridges, because Docker would accept
-    // the other packets anyway.
+    // Report a non-Docker ACCEPT rule only if it can match packets between Docker's bridges,
+    // because Docker's rules would accept the other packets anyway.
     if (effect.kind === "passes" && !mayHold(conditions, onBridges(packets))) return [];
     if (index > (lastDecidingIndex.get(base) ?? index) && rule.backend !== "nftables") return [];
     const fix = effect.kind === "stops" ? fixForBlockingRule(way, packets) : rule.removal;

@@ -38,8 +38,9 @@ export function loginLimit(
   const limit = reached.find(isRateLimit);
   if (!limit) return undefined;
   const isUfw = managerOfRule(limit) === "ufw";
-  // Only warn if the limit might not apply: a rule may exempt the SSH login's interface, which is
-  // unknown, and a limit that is not ufw's may be high enough.
+  // Report a warning instead of a problem if the firewall's SSH rate limit might be harmless. A
+  // rule may exempt the interface that the SSH connection arrives on, which is unknown, and a limit
+  // that ufw did not create may be high enough.
   const mayPass = reached.some(
     ({ chain, conditions }) => chain === limit.chain && conditions.some(({ of }) => of === "in"),
   );

@@ -25,7 +25,8 @@ export const managerOf = ({ rules }: Firewall): FirewallManager | undefined =>
   rules.map(managerOfRule).find(Boolean);
 
 /**
- * The firewall manager that writes a chain, and the firewalld zone or policy that drops the packet.
+ * The firewall manager (ufw or firewalld) that writes a chain and, for firewalld, the zone or
+ * policy whose rules drop the packet being diagnosed.
  */
 export interface ChainOwner {
   readonly manager: FirewallManager;

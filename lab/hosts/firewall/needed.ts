@@ -111,10 +111,12 @@ export function missingRulesOfNetworks(
   networks: readonly Network[],
 ): MissingEngineRules[] {
   const all = rulePathsIn(firewall);
-  // Flushing rules leaves their chains in place. If even the DOCKER chain is absent and nftables
-  // cannot be listed, Docker's rules may be in nftables, so report nothing as missing.
+  // Flushing iptables leaves Docker's chains in place, so a missing DOCKER chain suggests that
+  // Docker keeps its rules in nftables. If nftables cannot be listed either, report no rules as
+  // missing.
   if (!firewall.hasNftables && !firewall.chains.some(({ name }) => name === "DOCKER")) return [];
-  // Skip routed and internal networks, because Docker writes different rules for those networks.
+  // Check only bridge networks in NAT mode, because Docker writes different firewall rules for
+  // routed and internal networks.
   const bridges = networks.filter(
     (each) =>
       each.driver === "bridge" &&

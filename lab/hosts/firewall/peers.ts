@@ -12,8 +12,8 @@ import type { PacketProperties } from "./ways.ts";
 export interface PeerTraffic {
   readonly own: string;
   /**
-   * The inspected host's interface that has the address `own`, or undefined if the interface is
-   * unknown.
+   * The interface that has the inspected host's own cluster address (`own`), or undefined if the
+   * interface is unknown.
    */
   readonly device: string | undefined;
   readonly peer: string;

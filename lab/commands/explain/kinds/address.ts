@@ -23,8 +23,8 @@ interface Owner {
   readonly what: string;
   readonly id?: string;
   /**
-   * If set, the workstation has no route to the address, and only this host or namespace may have a
-   * route.
+   * The name of the only host or namespace that may have a route to the IP address being explained.
+   * Set only if the workstation has no route to that address.
    */
   readonly only?: string | undefined;
 }

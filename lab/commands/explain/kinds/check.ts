@@ -20,7 +20,10 @@ export const findCheck: Finder = async (context, _, name) => {
   return found.length === 0 ? undefined : { name, explain: () => explainChecks(context, found) };
 };
 
-/** Runs and explains each check. If there are several checks, omits the method of passed checks. */
+/**
+ * Runs and explains each check. If there are several checks, a check that passes is shown without
+ * the "method" row, which says how the check works.
+ */
 async function explainChecks(
   context: EnvironmentContext,
   checks: readonly Check[],
@@ -46,8 +49,8 @@ async function explainCheck(
   const { how, mayBe } = kindOf(check);
   if (passed) {
     const rows = short ? [] : [["method", how]];
-    // Report the faults that the probes found even though the check passed: the check's packets may
-    // be too small to trigger a fault such as a wrong MTU.
+    // Although the check passed, report any faults that the probes of `lab explain` found. The
+    // check's own packets may be too small to trigger a fault such as a wrong MTU.
     const more = found.faults.length > 0 ? [...found.rows, ...faultRows(found.faults)] : [];
     return explanation(
       found.faults,

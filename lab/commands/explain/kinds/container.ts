@@ -25,8 +25,8 @@ export const findContainer = finderOnHosts("container", async (context, host, na
   const found = names.map((each) => containers.get(each)).find(Boolean);
   if (!found) return undefined;
   const name = nameInTopology(found);
-  // Some containers only hold a network namespace that simulates an outside host. For such a
-  // container, trace packets to that namespace.
+  // Some containers exist only to keep alive a network namespace that plays a machine outside the
+  // Docker host. For such a container, trace packets to that namespace.
   const heldNamespace = context.outputs.topology.nodes.find(
     (each) => each.kind === "namespace" && each.name === name,
   );
