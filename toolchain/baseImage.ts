@@ -12,9 +12,10 @@ const SCRIPT = fileURLToPath(new URL("../images/base/base.sh", import.meta.url))
 
 /**
  * Returns where this machine's container images come from. DOCKERNET_IMAGES takes precedence, then
- * the choice of the last set-up. Otherwise the origin is `official` if a registry responds, and
- * `debian` if not. The earlier choice is kept because a new origin replaces every container, and
- * because a machine that is offline today still has its images.
+ * the choice of the last set-up. Otherwise the origin is `official` (base images from a registry)
+ * if a registry responds, and `debian` (a base image built from Debian packages) if not. The last
+ * set-up's choice is kept because a new origin replaces every container, and because a machine that
+ * is offline today still has its images.
  */
 export async function imageOrigin(): Promise<ImageOrigin> {
   const chosen = chosenOrigin();
@@ -58,8 +59,8 @@ export const debianBase: Step = {
   name: "base image",
   async look() {
     const image = baseImage();
-    // The Docker engine may not be running yet, so treat an error as "image missing". `install`
-    // repeats the query and does report an error.
+    // The Docker engine may not be running yet, so treat an error as "image missing". The install
+    // phase of this set-up step asks the engine for the image again, and does report an error.
     if (await hasImage(image).catch(() => false)) return { there: image };
     return {
       missing: `the image ${image} (built from Debian packages: no image registry answers)`,

@@ -30,8 +30,8 @@ export const askSocket = (socketPath: string, timeoutMs: number): Promise<Socket
       },
     );
     asked.on("error", (error: NodeJS.ErrnoException) => {
-      // Any other error, such as a response that is not HTTP, shows that some process has
-      // responded.
+      // An error other than a timeout or a failure to connect, such as a response that is not HTTP,
+      // shows that some process has responded on the Docker socket.
       resolve(error.name === "AbortError" ? "hangs" : (STATES[error.code ?? ""] ?? "answers"));
     });
     asked.end();

@@ -77,8 +77,8 @@ export function recordSetup({ cli, plugins, images }: Machine): void {
   const lines = Object.entries(variables).map(([key, value]) => `${key}=${quote(value)}\n`);
   const file = join(CHECKOUT_DATA_FOLDER, "machine");
   const text = lines.join("");
-  // Rewrite the machine file only if the content changes, because another command may be reading
-  // it.
+  // Rewrite .dockernet/machine, which holds the set-up's results, only if the content changes,
+  // because another command may be reading the file.
   if (!existsSync(file) || readFileSync(file, "utf8") !== text) writeFileSync(file, text);
 }
 
@@ -97,8 +97,8 @@ export function recordedOrigin(): ImageOrigin | undefined {
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === "ENOENT") return undefined;
-    // Fail instead of guessing the image origin, because a wrong guess would replace every
-    // container.
+    // Fail instead of guessing whether the base images came from a registry or were built from
+    // Debian packages, because a wrong guess would make Pulumi replace every container.
     throw new SetupError(
       `cannot tell where this machine's images come from: ${message}; make that file readable`,
     );

@@ -40,7 +40,8 @@ function decoded(path: string): string {
   try {
     return decodeURIComponent(path);
   } catch {
-    // The percent-encoding is invalid, so keep the path as written. Pulumi rejects this URL too.
+    // The file backend's URL has invalid percent-encoding, so keep the path as written. Pulumi
+    // rejects such a URL too.
     return path;
   }
 }

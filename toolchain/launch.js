@@ -22,7 +22,8 @@ export async function launch(load) {
  * @returns {never}
  */
 function refuse(problem) {
-  // Strip control characters without printable.ts, because an old Node.js cannot load TypeScript.
+  // Strip control characters here instead of importing the helper in printable.ts, because this
+  // code must also run on a Node.js that cannot load TypeScript.
   console.error(`error: ${problem.replace(/(?!\n)\p{Cc}/gu, " ")}`);
   process.exit(2);
 }

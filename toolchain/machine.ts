@@ -43,8 +43,8 @@ export async function setUp(
 export async function setUpClient(extraSteps: readonly Step[] = []): Promise<void> {
   requireWritableCheckout();
   await runSetupSteps([[tools(["ssh"])], [cli, plugins, ...extraSteps]]);
-  // Keep the recorded image origin, because other environments of this checkout may use a local
-  // Docker engine.
+  // This set-up needs no local images, but keep the recorded choice of where base images come from,
+  // because other environments of this checkout may use a local Docker engine.
   await recordAndActivate(recordedOrigin());
 }
 

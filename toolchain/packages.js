@@ -35,7 +35,8 @@ export function packagesProblem(error) {
   try {
     outdated = outdatedPackages();
   } catch {
-    // If package-lock.json is unreadable, let the caller show the original error instead.
+    // If package-lock.json is unreadable, outdated npm packages cannot be detected, so let the
+    // caller show the error that it was trying to explain.
     return undefined;
   }
   if (outdated.length === 0) return undefined;

@@ -1,8 +1,9 @@
 import { UserError } from "../components/lib/util/userError.ts";
 
 /**
- * The state of a set-up requirement: `there` if already present, or `missing` if it must be
- * installed.
+ * The result of checking for something that the set-up must provide, such as the Pulumi CLI. The
+ * object has the field `there` if the requirement is already met, or the field `missing` if
+ * something must be installed.
  */
 export type StepState =
   | { readonly there: string }
@@ -11,7 +12,10 @@ export type StepState =
        * Tells the user what will be installed, for example `a Docker engine (docker.io, by apt)`.
        */
       readonly missing: string;
-      /** Installs the missing requirement, and returns a description of the result. */
+      /**
+       * Installs the missing software or image, and returns a description of the result for the
+       * set-up's output.
+       */
       readonly install: () => Promise<string>;
     };
 
@@ -56,8 +60,9 @@ export async function runSetupSteps(lanes: readonly (readonly Step[])[]): Promis
 async function runStep({ name, look }: Step, planned?: StepState): Promise<void> {
   if (planned && "there" in planned) return say(`${name}: ${planned.there}, already present`);
   const began = performance.now();
-  // Check the requirement again, because an earlier step may have provided it. For example,
-  // starting the Docker engine makes the engine's existing images available.
+  // Check again whether this set-up step has anything to install, because an earlier step may have
+  // provided what was missing. For example, starting the Docker engine makes the engine's existing
+  // images available.
   const found = await look();
   if ("there" in found) return say(`${name}: ${found.there}, now present`);
   say(`${name}: installing ${found.missing}`);

@@ -17,9 +17,10 @@ export type ShownOutputs = {
 };
 
 /**
- * Stores a copy of the stack's outputs, plus the `HostRecord`, in a resource that Pulumi does not
- * print. A failed first `up` leaves the stack without outputs, but the data-loss guards and the
- * `lab` command still need to know the environment's hosts and objects.
+ * Stores a copy of the stack's outputs, plus the hosts' order and identities (`HostRecord`), in a
+ * resource that Pulumi does not print. A failed first `up` leaves the stack without outputs, but
+ * the data-loss guards and the `lab` command still need to know the environment's hosts and
+ * objects.
  */
 class OutputRecord extends pulumi.ComponentResource {
   constructor(name: string, outputs: Outputs, hostRecord: HostRecord) {
@@ -28,7 +29,11 @@ class OutputRecord extends pulumi.ComponentResource {
   }
 }
 
-/** Records the outputs, and returns them in a form that keeps Pulumi's display short. */
+/**
+ * Stores a copy of the stack's outputs in the Pulumi state, and returns the outputs for the program
+ * to export. In a preview, long outputs are replaced with unknown values to keep Pulumi's display
+ * short.
+ */
 export async function publishOutputs(
   outputs: Outputs,
   hostRecord: HostRecord,
@@ -68,8 +73,9 @@ async function untilReady(resources: readonly pulumi.Resource[]): Promise<void> 
   // Attach a handler to every promise now, because Node.js prints a warning when a rejected promise
   // gets its first handler late. A component that rejects its arguments would cause that warning.
   for (const wait of waits.values()) wait.catch(() => undefined);
-  // A component may declare children late, but always before the component's outputs resolve.
-  // `resources` grows as children are declared, so this loop also waits for the late children.
+  // A Pulumi component may declare child resources asynchronously, but always before the
+  // component's outputs resolve. Each new child is appended to the list that this loop iterates
+  // over, so the loop also waits for those children.
   for (const resource of resources) await (waits.get(resource) ?? whenReady(resource));
 }
 

@@ -17,8 +17,9 @@ export interface Prerequisites {
   /** The `DockerEngine` resource of each of the user's hosts, by host name. */
   readonly engines: ReadonlyMap<string, DockerEngine>;
   /**
-   * The engine and reservation resources. Every lab depends on each of them directly, so that when
-   * one update removes both a lab and a prerequisite, Pulumi deletes the lab first.
+   * The resources that install Docker on the hosts and that reserve the environment's names,
+   * subnets and ports. Every lab depends on each of these resources directly, so that when one
+   * update removes both a lab and a prerequisite, Pulumi deletes the lab first.
    */
   readonly resources: pulumi.Resource[];
 }
@@ -30,8 +31,9 @@ export interface Prerequisites {
 export function declarePrerequisites(config: Config, after: pulumi.Resource[]): Prerequisites {
   const engines = new Map<string, DockerEngine>();
   const onHosts = config.hosts.map(ownLabHost).flatMap(({ name, ssh: host }) => {
-    // A host marked `gone` may have run labs that have since moved elsewhere. Keep declaring the
-    // host's script resources, or Pulumi would try to run their delete scripts on the missing host.
+    // A host marked `gone` (permanently lost) may have run labs that have since moved elsewhere.
+    // Keep declaring the host's Docker installation and reservation resources, or Pulumi would try
+    // to run their delete scripts on the lost host.
     const source = hostEngine(config, name) ?? (host.gone ? {} : undefined);
     const archive = source?.archive && archiveInput(config, source.archive);
     const args = {

@@ -17,13 +17,15 @@ export interface SharedResources
   extends LabDependencies,
     Pick<Config, "publishAddress" | "secret" | "continueFrom" | "copiesImages" | "application"> {
   /**
-   * Returns the hosts from the settings, or else the practice nodes, which the first call creates.
+   * Returns the user's hosts, from the setting `hosts`. If the user has no hosts, returns practice
+   * nodes (containers or VMs that stand in for hosts), which the first call creates.
    */
   readonly hosts: () => readonly LabHost[];
   readonly siteOf: (on: HostName) => Site;
   /**
-   * Returns the URL or the instructions for opening a web page that a host publishes on a port.
-   * `address` is the address that the port is published on, and defaults to `publishAddress`.
+   * Returns the URL, or the instructions, for opening a web page that a host publishes on a port.
+   * `address` is the host address that the port is published on. It defaults to the setting
+   * `publishAddress`.
    */
   readonly directionsTo: (
     service: string,
@@ -36,7 +38,10 @@ export interface SharedResources
    * network.
    */
   readonly overlay?: Overlay;
-  /** Returns the topology parts of the hosts. The list is empty until `hosts` has been called. */
+  /**
+   * Returns the hosts' part of the environment's topology graph. The list is empty until this
+   * object's `hosts()` has been called.
+   */
   readonly parts: () => readonly TopologyPart[];
 }
 
@@ -52,7 +57,8 @@ export function createSharedResources(config: Config): SharedResources {
     const known = declaredImages.get(service);
     if (known) return known;
     const source = imageSource(service, images);
-    // The `vm` image is built on top of the `node` image, so the `node` image must exist first.
+    // The image for practice nodes that are VMs (`vm`) is built on top of the image for practice
+    // nodes that are containers (`node`), so the `node` image must exist first.
     const resource = new ServiceImage(
       service,
       { source },

@@ -19,11 +19,12 @@ export const localSite = (
 });
 
 /**
- * Returns the `Site` for a remote host. `installed` resolves once Docker is installed on the host.
+ * Returns the `Site` (the host and Docker engine on which a single-host lab runs) for a remote
+ * host. `installed` resolves once Docker is installed on the host.
  *
- * The site has a separate Docker provider from the overlay containers. Their provider's address
- * depends on the overlay network, so with a shared provider, replacing the network would also
- * replace the site's volumes.
+ * The site does not share the Docker provider of the host's overlay containers. That provider's
+ * address depends on the overlay network, so with a shared provider, replacing the network would
+ * also replace the volumes of the single-host labs.
  */
 export function remoteSite(
   config: Config,

@@ -78,14 +78,15 @@ export type PresetName = "practice" | "basics" | "swarm";
  */
 export interface LabDescription<S extends z.ZodObject = z.ZodObject, R = unknown> {
   /**
-   * The first tutorial row that the lab covers. Labs beyond the tutorial continue the numbering.
+   * The number of the first tutorial step, or "row", that the lab covers (see
+   * docs/reference/tutorial-coverage.md). Labs beyond the tutorial continue the numbering.
    */
   readonly row: number;
   /** The schema of the lab's settings. Every setting must be optional or have a default. */
   readonly settings: S;
   /**
-   * Returns the lab's settings with omitted values filled in, for example from the lab's
-   * allocation.
+   * Returns the lab's settings with omitted values filled in, for example with the default subnet
+   * and port that the environment allocates to the lab.
    */
   resolve(settings: z.output<S>, share: LabAllocation): R;
   /**
@@ -97,8 +98,8 @@ export interface LabDescription<S extends z.ZodObject = z.ZodObject, R = unknown
     readonly ports?: Readonly<Record<string, number>>;
   };
   /**
-   * Returns the addresses and subnets that the lab uses without reserving them, keyed by setting
-   * name.
+   * Returns the addresses and subnets that the lab uses but does not reserve on a host, such as an
+   * overlay's subnet, keyed by setting name. dockernet warns if any of them is public.
    * @default - none
    */
   uses?(settings: NoInfer<R>): Readonly<Record<string, readonly string[]>>;
@@ -121,9 +122,10 @@ export interface LabDescription<S extends z.ZodObject = z.ZodObject, R = unknown
   hostEngine?(settings: NoInfer<R>): EngineSource;
   readonly needs: HostRequirements;
   /**
-   * The objects that the lab creates on its host. These are the names in the environment
-   * `practice`; other environments derive their names from these names. Each object carries the
-   * environment's labels, or has the owner mark as its interface alias.
+   * The names of the Docker objects, network namespaces and interfaces that the lab creates on its
+   * host. The environment `practice` uses these exact names; other environments derive their names
+   * from them. To show which environment created it, each object carries Docker labels or has the
+   * owner mark as its interface alias.
    * @default - nothing
    */
   readonly objects?: HostObjects;

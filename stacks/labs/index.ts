@@ -35,7 +35,10 @@ export const LAB_NAMES = Object.keys(LABS) as LabName[];
 /** The lab names, sorted by tutorial row. */
 export const LABS_BY_ROW = LAB_NAMES.toSorted((a, b) => LABS[a].row - LABS[b].row);
 
-/** Returns a lab's description, typed as the general `LabDescription`. */
+/**
+ * Returns a lab's metadata by lab name, widened from the lab's specific type to `LabDescription` so
+ * that callers can treat all labs alike.
+ */
 export const describedLab = (name: LabName): LabDescription => LABS[name];
 
 /** The settings of each lab, with every default filled in. */

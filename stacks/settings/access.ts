@@ -18,8 +18,8 @@ export type JumpAccess = z.infer<typeof JumpAccess>;
 export const HostAccess = z.strictObject({
   ...access,
   /**
-   * The host's original SSH address, which still identifies the host. Set only if the address has
-   * changed.
+   * The SSH address under which dockernet first recorded the host, which remains the host's id
+   * after an address change. Set only if the address has changed.
    */
   identity: z.string().optional(),
   /** The jump host to connect through. If omitted, SSH connects directly to the host. */

@@ -51,8 +51,8 @@ function checkedProject(config: Config, state: readonly ExistingResource[]): Pro
 
   const services = runningServices(project.model).map(([name]) => name);
   for (const host of hostsOf(config, "app") ?? []) {
-    // Called only to validate: readMountedFiles throws if the mounted files are too large to copy
-    // to the host.
+    // Discard the result: readMountedFiles is called only because it throws if the files that the
+    // Compose services mount are too large to copy to the host.
     readMountedFiles(
       project,
       services.filter((service) => hostOfService(settings, service) === host),

@@ -76,8 +76,8 @@ function displacedHosts(
 }
 
 /**
- * Reports the running swarm if its address pool differs from the default pool, because changing the
- * pool recreates the swarm.
+ * Lists the running swarm among the things that the default settings would delete, if the swarm's
+ * address pool differs from the default pool. Changing the pool recreates the swarm.
  */
 function displacedSwarm(
   { given, labs, settings }: StackConfig,

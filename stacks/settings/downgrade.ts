@@ -15,8 +15,9 @@ export function downgradeProblem(
   state: readonly ExistingResource[],
 ): string | undefined {
   if (hosts.length > 0 || nodes.lab !== "swarm" || nodes.image !== "node") return undefined;
-  // The script that waits for a practice node prints the node's Docker version. That output stays
-  // in the Pulumi state after a refresh, even if the node's container no longer exists.
+  // Read each practice node's Docker version from the stdout of the Pulumi command that waits for
+  // the node to start. That output stays in the Pulumi state after a refresh, even if the node's
+  // container no longer exists.
   const nodeScripts = state.filter(({ urn }) =>
     urn.includes(":PracticeNode$command:local:Command::"),
   );

@@ -35,8 +35,8 @@ export const subnetSchema = (least: number, most: number) =>
   });
 
 /**
- * Returns an error message if a host's address is in a reserved range. Loopback addresses are
- * allowed, because every host has them.
+ * Returns an error message if a host's IP address is in a special-purpose range, such as link-local
+ * or multicast. Loopback addresses are allowed, because every host has them.
  */
 export const hostAddressProblem = (address: string): string | undefined =>
   isAddress(address) && !isInside(LOOPBACK, address) ? reservedProblem(address) : undefined;

@@ -47,8 +47,8 @@ export function twoCountersProblems(config: Labs): string[] {
 
 /**
  * Returns an error message if the swarm's built-in hit counter is running and would be removed only
- * because another lab changes the default of `swarm.services`. The counter's volume must not be
- * deleted without an explicit setting.
+ * because the lab `counter` or `app` replaces it. Removing the counter deletes its redis volume, so
+ * the user must confirm with `swarm.services: false`.
  */
 export function swarmCounterProblem(
   config: Labs,

@@ -6,8 +6,9 @@ import type { Config } from "./resolved.ts";
 const RecordedHost = z.object({
   name: z.string(),
   /**
-   * The host's number (see `OwnHost`). Missing only in a record that was inferred from the state of
-   * an older release.
+   * The host's permanent number, which determines the name and address of the host's overlay
+   * container. Missing only for a host that was read from the Pulumi state of an older dockernet
+   * release.
    */
   number: z.int().nonnegative().optional(),
   /**
@@ -18,8 +19,8 @@ const RecordedHost = z.object({
     .object({ address: z.string(), hostKey: z.string(), identity: z.string().optional() })
     .optional(),
   /**
-   * Set only if the host is a practice node. `lab` is the lab that the node was created for, if
-   * known.
+   * The practice node's kind (container or VM) and address, and the lab that the node was created
+   * for, if known. Not set for the user's hosts.
    */
   practiceNode: z
     .object({ kind: z.enum(["container", "vm"]), lab: z.string().optional(), address: z.string() })
@@ -33,8 +34,8 @@ export type RecordedHost = z.infer<typeof RecordedHost>;
  */
 export const HostRecord = z.object({
   /**
-   * The hosts in their established order. Reordering the setting `hosts` does not change this
-   * order.
+   * The hosts in the order that earlier updates used, which decides roles such as swarm manager.
+   * Reordering the setting `hosts` does not change this order.
    */
   hosts: z.array(RecordedHost),
   /** The name of the host that created the swarm's network and holds the redis volume. */
@@ -42,7 +43,10 @@ export const HostRecord = z.object({
 });
 export type HostRecord = z.infer<typeof HostRecord>;
 
-/** Returns the `HostRecord` to store in the Pulumi state for the given settings. */
+/**
+ * Returns the hosts' order, numbers and SSH identities under the given settings, to be stored in
+ * the Pulumi state for the next update.
+ */
 export function hostRecordOf(config: Config): HostRecord {
   if (!usesHosts(config)) return { hosts: [] };
   const hosts = config.hosts.length > 0 ? recordOwnHosts(config) : recordPracticeNodes(config);

@@ -18,7 +18,7 @@ import { configuredKey, keyFileOf, keyOfAgent, keyOfFile, type UserKey } from ".
 
 /**
  * One of the user's hosts, with its settings completed from the user's SSH configuration and from
- * the `HostRecord` of the previous update.
+ * what the previous update recorded about the host in the Pulumi state.
  */
 export interface OwnHost {
   readonly name: string;
@@ -42,8 +42,8 @@ export interface OwnHost {
   };
   readonly hostKey: string;
   /**
-   * The host's original SSH address, which still identifies the host. Set only if the address has
-   * changed.
+   * The SSH address under which dockernet first recorded the host, which remains the host's id
+   * after an address change. Set only if the address has changed.
    */
   readonly identity?: string;
   /** The contents of the private key file. If omitted, the SSH agent is used. */
@@ -129,8 +129,9 @@ function userKey(file: string | undefined, config: SshConfig | undefined, who: s
 }
 
 /**
- * Returns a host's jump host from the setting `jump`, completed from the ProxyJump in `sshConfig`.
- * If no key is configured for the jump host, the login uses `fallback`.
+ * Returns a host's SSH jump host from the setting `jump`, completed from the ProxyJump in the
+ * host's ssh_config file. If no key is configured for the jump host, the login uses `fallback`, the
+ * key of the target host.
  */
 function jumpHost(
   { name: host, jump, sshConfig = "" }: HostSettings,

@@ -24,8 +24,9 @@ export function withKnownHosts(config: Config, state: readonly ExistingResource[
 }
 
 /**
- * Reads the `HostRecord` from the Pulumi state. Throws if the record is unreadable, because without
- * the record the hosts would be renumbered and no guard would protect the hosts' data.
+ * Reads the hosts' order, numbers and identities that the previous update recorded in the Pulumi
+ * state. Throws if that record is unreadable, because without it the hosts would be renumbered and
+ * settings that lose the hosts' data would go undetected.
  */
 export function readHostRecord(stack: string, state: readonly ExistingResource[]): HostRecord {
   const outputs = lastOutputs(state);

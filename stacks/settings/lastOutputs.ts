@@ -30,15 +30,16 @@ export const stackOutputs = (state: State): Outputs | undefined =>
   outputsOf(state, "pulumi:pulumi:Stack");
 
 /**
- * Returns the outputs that the previous update declared, even if that update failed. Falls back to
- * the stack's outputs, because a state from an older release has no `OutputRecord`.
+ * Returns the stored copy of the outputs that the previous update declared, even if that update
+ * failed. Falls back to the stack's outputs, because the Pulumi state of an older dockernet release
+ * has no such copy.
  */
 export const lastOutputs = (state: State): Outputs | undefined =>
   outputsOf(state, RECORD_TYPE) ?? stackOutputs(state);
 
 /**
- * Returns the ids of the probe images by host name, or undefined if no update has provided the
- * images yet.
+ * Returns, by host name, the id of the image from which checks start temporary containers to test
+ * connections. Returns undefined if no update has recorded the ids yet.
  */
 export const probeImagesIn = (state: State): unknown => outputsOf(state, PROBE_IMAGES_TYPE)?.images;
 

@@ -28,7 +28,8 @@ type Values = Partial<Record<Keyword, string>>;
 export type LoginStep = "hostKeyLookup" | "connection" | "authentication";
 
 /**
- * For each login step, the ssh_config keywords whose absence can explain a failure of that step.
+ * For each step of an SSH login, the ssh_config keywords that can explain a failure of that step if
+ * the user's SSH configuration sets them and dockernet did not apply them.
  */
 const CAUSES: Readonly<Record<LoginStep, readonly Keyword[]>> = {
   hostKeyLookup: ["HostName", "Port", "HostKeyAlias", "UserKnownHostsFile"],
@@ -79,8 +80,8 @@ export function hostLoginAdvice(settings: HostSettings, step: LoginStep): LoginA
   if (sshConfig === undefined && entry.values.HostName === address) applied.push("HostName");
   const missing = without(entry.values, applied);
 
-  // If `sshConfig` is set but has no HostName for the host, ssh connects to the host's name instead
-  // of the host's address.
+  // If the setting `sshConfig` names an ssh_config file that has no HostName for the host, ssh
+  // connects to the host's `name` instead of the host's `address`.
   const hostName = underName.HostName === undefined ? { HostName: address } : {};
   const dialsName = sshConfig !== undefined && hostName.HostName !== undefined;
   const isExplained = CAUSES[step].some((keyword) => keyword in missing);
@@ -196,8 +197,9 @@ function unloadedKey(files: readonly string[]): string | undefined {
 }
 
 /**
- * Returns the entry that sets the most keywords. `Host *` gives values to every name, so the entry
- * with the most values is the entry that the user wrote for this host.
+ * Returns the ssh_config entry that sets the most keywords. `Host *` gives values to every host
+ * name, so the entry with the most values is the entry that the user wrote for the host in
+ * question.
  */
 const entryWithMostValues = (entries: readonly Entry[]): Entry | undefined =>
   entries.toSorted((a, b) => keywordsOf(b.values).length - keywordsOf(a.values).length)[0];

@@ -136,9 +136,9 @@ function redisHostProblems(config: Labs, hosts: readonly NamedHost[]): string[] 
   const onGoneHosts = Object.entries({ host, redisHost }).filter(([, name]) =>
     goneNames.includes(name),
   );
-  // If both hosts are gone, the program skips the lab, so there is no error. If only one host is
-  // gone, skipping the lab would also delete the container on the surviving host, so report an
-  // error.
+  // If the hosts of Flask and of redis are both marked `gone`, the program skips the lab `counter`,
+  // so there is no error. If only one host is gone, skipping the lab would also delete the
+  // container on the surviving host, so report an error.
   if (onGoneHosts.length !== 1) return [];
   return onGoneHosts.map(
     ([setting, name]) => `counter.${setting}: ${name} is gone; choose another host`,

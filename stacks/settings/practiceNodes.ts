@@ -22,7 +22,10 @@ export interface PracticeNodes {
 export const nodeNames = (count: number): string[] =>
   Array.from({ length: count }, (_, i) => `docker-node${i + 1}`);
 
-/** The host part of the first practice node's address, as in the tutorial's 192.168.174.141. */
+/**
+ * The offset of the first practice node's IP address within its subnet: the 141 in the tutorial's
+ * 192.168.174.141.
+ */
 const FIRST_PLACE = 141;
 
 /** Returns the address of each practice node, by node name. */

@@ -4,8 +4,9 @@ import { quoteIfNeeded } from "../../components/lib/util/quote.ts";
 import type { ExistingResource } from "./lastOutputs.ts";
 
 /**
- * Returns the owner mark (`project/stack`) that the scripts in a Pulumi state were run with.
- * Renaming the stack does not change the recorded mark.
+ * Returns the owner mark (`project/stack`) with which dockernet's shell scripts tagged the
+ * environment's objects, read from the scripts' stdin in the Pulumi state. Renaming the stack does
+ * not change the recorded mark.
  */
 export const recordedOwner = (state: readonly ExistingResource[]): string | undefined =>
   state

@@ -17,7 +17,10 @@ export interface Reservation<T> {
 export interface Reservations {
   readonly subnets: readonly Reservation<string>[];
   readonly ports: readonly Reservation<number>[];
-  /** The names of objects on the host and on the host's Docker engine, each as `KIND/NAME`. */
+  /**
+   * The names that the environment needs for Docker objects, network namespaces and interfaces on
+   * the host, each as `KIND/NAME`, such as `interface/veth-lan`.
+   */
   readonly names: readonly string[];
 }
 
@@ -42,7 +45,10 @@ export function reservationsOn(config: Config, on: HostName): Reservations {
   };
 }
 
-/** Returns the reservations of the workstation and of each host that runs a single-host lab. */
+/**
+ * Returns the subnets, ports and names that the environment needs exclusively on the workstation
+ * and on each host that runs a single-host lab.
+ */
 export function allReservations(config: Config): Reservations[] {
   const homes = config.labs.map((lab) => primaryHostOf(config, lab));
   const hosts = new Set<HostName>([undefined, ...homes]);
@@ -84,7 +90,10 @@ function fixedNames({ hosts, settings }: Config, lab: LabName, on: HostName): st
   return Object.entries(objects).flatMap(([kind, names]) => names.map((name) => `${kind}/${name}`));
 }
 
-/** Returns every pair of reservations whose values conflict, with the earlier reservation first. */
+/**
+ * Returns every pair of reserved ports or subnets that conflict with each other. Each pair keeps
+ * the order of the input list.
+ */
 function clashes<T>(
   reservations: readonly Reservation<T>[],
   clash: (a: T, b: T) => boolean,

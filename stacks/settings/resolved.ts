@@ -28,7 +28,8 @@ export interface Config {
   readonly hostImages: HostImageSettings;
   /**
    * True if images are copied to the hosts from the workstation's engine, which is always the case
-   * for practice nodes. See also `withRecordedImages`.
+   * for practice nodes. `withRecordedImages` may override the value with the previous update's
+   * choice.
    */
   readonly copiesImages: boolean;
   /** The address of the workstation's Docker engine, in DOCKER_HOST format. */

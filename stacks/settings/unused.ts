@@ -4,8 +4,8 @@ import { hasPracticeNodes } from "./placement.ts";
 
 /** Returns a warning for each lab that the user has configured but has not listed in `labs`. */
 export function unusedSettings(config: StackConfig): string[] {
-  // The practice nodes use the settings of the lab `overlay` even if that lab is not built, so
-  // don't warn about those settings.
+  // Unless the lab `swarm` is built, the practice nodes take their settings from the lab `overlay`,
+  // even if `overlay` is not built. Don't warn that those settings are unused.
   const used = hasPracticeNodes(config) ? [...config.labs, config.nodes.lab] : config.labs;
   return LAB_NAMES.filter((lab) => config.given.includes(lab) && !used.includes(lab)).map(
     (lab) =>

@@ -47,7 +47,7 @@ export interface TopologyPart {
 /** The name of a host. Undefined stands for the workstation. */
 export type HostName = string | undefined;
 
-/** The topology facts of each built-in Docker network. */
+/** The driver and bridge interface that the topology shows for each built-in Docker network. */
 const ENGINE_NETWORKS = {
   bridge: { driver: "bridge", interface: "docker0" },
   none: { driver: "null" },
@@ -84,8 +84,8 @@ export const WORKSTATION_NODE: PartNode = {
 type PracticeNodeRuntime = { readonly container: string } | { readonly machine: string };
 
 /**
- * Returns the topology part for one of the environment's hosts. `runsIn` is set only for a practice
- * node.
+ * Returns the topology part for one of the environment's hosts. If the host is a practice node,
+ * `runsIn` names the container or VM that runs the node.
  */
 export const hostPart = (
   name: string,
@@ -114,7 +114,8 @@ export const networkPart = (
 
 /**
  * Returns the topology part for a network with a parent interface, such as a macvlan network. The
- * parent is the host-side end of a veth pair that leads to the outside namespace `lan`.
+ * parent is the host-side end of a veth pair. The argument `lan` names the network namespace at the
+ * other end, which simulates the LAN.
  */
 export const parentNetworkPart = (
   driver: (typeof PARENT_DRIVERS)[number],
@@ -136,7 +137,7 @@ export const parentNetworkPart = (
 
 export interface ContainerPart {
   readonly name: string;
-  /** The short name of the container's image, such as `box`. */
+  /** The name of the container's image among dockernet's images, such as `box` for images/box. */
   readonly image: string;
   /**
    * The names of the container's networks, built-in or user-defined. The first network is on eth0.
@@ -157,7 +158,7 @@ export interface ContainerPart {
    * If set, `networks` is empty.
    */
   readonly joins?: string | undefined;
-  /** Additional facts for the container's topology node. */
+  /** Additional key-value properties to record for the container in the topology. */
   readonly facts?: Readonly<Record<string, string>>;
   /**
    * True if the container's interfaces are numbered in the order of `networks` (eth0, eth1, and so
@@ -212,7 +213,10 @@ export function containerPart({
   };
 }
 
-/** Returns the topology part for a published port. The host `on` defaults to the workstation. */
+/**
+ * Returns the topology part for a published port. `on` names the host that publishes the port, and
+ * defaults to the workstation.
+ */
 export function publishPart(
   address: string,
   port: number,
@@ -253,8 +257,9 @@ export const vethPairLink = (
 });
 
 /**
- * Returns a full mesh with one topology link for every pair of hosts. `end` returns the name of the
- * node that the links connect on each host.
+ * Returns a full mesh with one topology link (a VXLAN tunnel or an etcd peer connection) for every
+ * pair of hosts. The callback `end` returns the name of the network or etcd member at a host's end
+ * of the link.
  */
 export const meshPart = <T extends { readonly name: string }>(
   kind: "vxlan" | "peer",

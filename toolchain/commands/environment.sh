@@ -64,8 +64,8 @@ PULUMI_SKIP_UPDATE_CHECK=true
 GOGC=${GOGC:-400}
 # With Node.js's compile cache, the Pulumi SDK loads about a second faster in every preview and up.
 NODE_COMPILE_CACHE=${NODE_COMPILE_CACHE:-$own/compile-cache}
-# Start programs through runProgram.cjs. Otherwise the source-built Pulumi language host would
-# compile the TypeScript instead of leaving that to Node.js.
+# Make Pulumi start Node.js programs through toolchain/runProgram.cjs. Otherwise a Pulumi language
+# host that was built from source would compile the TypeScript instead of leaving that to Node.js.
 PULUMI_LANGUAGE_NODEJS_RUN_PATH=${PULUMI_LANGUAGE_NODEJS_RUN_PATH:-$root/toolchain/runProgram.cjs}
 # Raise Pulumi's parallelism on small machines. The default is four operations per processor, but
 # most operations use no CPU: they wait for a container or a service to become healthy.
@@ -122,8 +122,9 @@ use_checkout_backend() {
   fi
 }
 
-# If the user is logged in to Pulumi, the backend depends on the stack. In that case, leave
-# PULUMI_BACKEND_URL unset until lab/operate/state/chooseBackend.ts chooses the backend.
+# If the user is logged in to Pulumi, a stack's state may be in the user's backend or in this
+# checkout's file backend. In that case, leave PULUMI_BACKEND_URL unset until
+# lab/operate/state/chooseBackend.ts chooses the backend for the stack.
 if [ "${PULUMI_BACKEND_URL:-}" = "$checkout_url" ]; then
   use_checkout_backend
 elif [ -z "${PULUMI_BACKEND_URL:-}" ] && [ "${changes_login:-}" != true ] && ! may_be_logged_in; then

@@ -71,7 +71,10 @@ export function buildApp(lab: Lab, settings: AppSettings, shared: SharedResource
   return { ...directionsToAll(containers, shared), checks };
 }
 
-/** Provides the probe image on every host that runs a service named in the setting `app.expect`. */
+/**
+ * Provides the image for the temporary containers that test the connections listed in the setting
+ * `app.expect`, on every host that runs a service named in that setting.
+ */
 function declareProbeImages(
   lab: Lab,
   shared: SharedResources,
@@ -98,8 +101,8 @@ function composeSite(lab: Lab, shared: SharedResources, on: HostName): ComposeSi
     opts: pulumi.ComponentResourceOptions,
   ) => {
     if (!ssh) return image;
-    // A copy on a practice node needs no repository name: all practice nodes use the same type of
-    // image store, so the image id is enough.
+    // An image that is copied to a practice node needs no repository name: all practice nodes use
+    // the same type of Docker image store, so the image id is enough to find the copy.
     const repository = ssh.resource ? undefined : `app-${digest(name)}`;
     return new ImageCopy(name, { image, host: ssh, repository }, opts).imageId;
   };

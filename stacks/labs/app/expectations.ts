@@ -57,7 +57,10 @@ type ExpectSetting = z.output<typeof expectSetting>;
 
 export interface Expectation {
   readonly from: string;
-  /** The key under which the `app.expect` entry names its target. */
+  /**
+   * The key that the `app.expect` entry uses: `reaches` if the connection must succeed, or
+   * `blocked` if the connection must fail.
+   */
   readonly verb: "reaches" | "blocked";
   /** The connection's target: a service name, an IPv4 address or a DNS name. */
   readonly to: string;
@@ -134,8 +137,8 @@ function typingDistance(typed: string, name: string): number {
 }
 
 function targetProblem(model: ComposeModel, { verb, to }: Expectation): string | undefined {
-  // Treat a name without a dot as a service name, so that a misspelled service is reported as an
-  // error and never probed as an external host.
+  // Treat an `app.expect` target without a dot as the name of a Compose service, so that a
+  // misspelled service is reported as an error and never probed as an external host.
   if (!isService(model, to) && to.includes(".")) {
     if (isAddress(to)) return undefined;
     if (/^[\d.]+$/.test(to)) return `${to} is not a valid IPv4 address`;

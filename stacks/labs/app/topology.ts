@@ -81,8 +81,9 @@ export function appContainers(
 }
 
 /**
- * True if a service may be a one-off task: either the service is a job, or Docker does not restart
- * it after a successful exit and nothing (ports, health check, dependents) marks it as a server.
+ * True if a Compose service may be a one-off task. Either another service waits for it with
+ * `service_completed_successfully`, or Docker does not restart it after a successful exit and
+ * nothing (ports, health check, dependents) marks it as a server.
  */
 function mayComplete(model: ComposeModel, name: string, service: Service): boolean {
   if (isJob(model, name)) return true;
@@ -116,8 +117,8 @@ function networkParts(
     return overlayNetworkParts(name, subnet, hosts.flatMap(hostNamed), isolation);
   if (driver === "external")
     return [{ shared: hosts.map((on) => node("network", name, on, { driver })) }];
-  // Omit the `subnet` fact for a network with IPv6: the fact is compared with the full list of the
-  // network's subnets, so the IPv4 subnet alone would not match.
+  // Omit `subnet` from the expected topology of a network with IPv6. The value is compared with the
+  // full list of the live network's subnets, so the IPv4 subnet alone would not match.
   const facts = {
     driver,
     ...(subnet !== undefined && ipv6 === undefined && { subnet }),

@@ -26,17 +26,17 @@ import type { LabSettings } from "../index.ts";
 import { OUTSIDE_INTERFACE } from "./description.ts";
 
 /**
- * The simulated outside host: `address` is its address, and `of` names the container that keeps its
- * network namespace alive.
+ * The outside host, a network namespace that simulates an external machine. `address` is the
+ * machine's IP address, and `of` names the container that keeps the namespace alive.
  */
 interface Outside {
   readonly address: string;
   readonly of: string;
 }
 
-/** The port on which the outside host's web server listens. */
+/** The port on which the web server of the simulated external machine listens. */
 const OPEN = 8080;
-/** A port of the outside host on which nothing listens. */
+/** A port of the simulated external machine on which nothing listens. */
 const CLOSED = 8081;
 
 /**

@@ -5,14 +5,16 @@ import { network, networkProblems, subnetSchema, withNetwork } from "../../setti
 import { BRIDGE_LAB_NEEDS, describeSingleHostLab } from "../describe.ts";
 
 /**
- * The host-side interface of the veth pair to the outside host. This is the name in the environment
- * `practice`; other environments derive a name from it.
+ * The host-side interface of the veth pair to the outside host, a network namespace that simulates
+ * an external machine. The environment `practice` uses this exact interface name; other
+ * environments derive a name from it.
  */
 export const OUTSIDE_INTERFACE = "veth-outside";
 
 /**
- * The outside host's default subnet is taken from the environment's /24 block with this index. The
- * labs use the blocks with lower indexes.
+ * Selects which of the environment's sixteen /24 blocks supplies the default subnet between the
+ * lab's host and the simulated external machine. The labs' default subnets use the blocks with
+ * lower indexes.
  */
 const OUTSIDE_SHARE = 15;
 

@@ -68,8 +68,8 @@ export function buildCounter(
   );
 
   const redis = { container: names.redis, ...(overlay && { on: redisHost }) };
-  // A host has no route into an overlay network, so on an overlay the checks connect from the Flask
-  // container instead.
+  // A host has no route into an overlay network, so if redis is on an overlay, the checks connect
+  // to redis from the Flask container instead of from the host.
   const neighbour = overlay ? names.web : "host";
   return {
     ...shared.directionsTo("counter", webSite.on, port),

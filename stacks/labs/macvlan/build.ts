@@ -40,10 +40,10 @@ interface OnLan extends Pick<CreatedContainer, "base" | "name"> {
 }
 
 /**
- * Builds row 10: two containers that a macvlan network attaches directly to a LAN. The LAN is
- * simulated with a veth pair, so the lab touches none of the host's network cards. One end of the
- * veth pair is the macvlan parent, and the other end leads to a simulated machine with a web
- * server.
+ * Builds row 10 of the tutorial: two containers that a macvlan network attaches directly to a LAN.
+ * The LAN is simulated with a veth pair, so the lab touches none of the host's network cards. One
+ * end of the veth pair is the macvlan parent, and the other end leads to a simulated machine with a
+ * web server.
  */
 export function buildMacvlan(
   lab: Lab,

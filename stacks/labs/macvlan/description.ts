@@ -4,8 +4,9 @@ import { subnetSchema } from "../../settings/fields.ts";
 import { describeSingleHostLab } from "../describe.ts";
 
 /**
- * The macvlan parent: the host-side interface of the veth pair to the simulated LAN. This is the
- * name in the environment `practice`; other environments derive a name from it.
+ * The macvlan network's parent interface: the host-side end of the veth pair to the simulated LAN.
+ * The environment `practice` uses this exact interface name; other environments derive a name from
+ * it.
  */
 export const MACVLAN_PARENT_INTERFACE = "veth-lan";
 

@@ -70,7 +70,8 @@ export function buildOverlay(
   // addresses come from the top of the subnet, because Docker allocates from the bottom.
   const addressAt = (number: number) => lastHostAddress(subnet, number + 1);
 
-  // Run one container on each host: test12 on the first host, test13 on the second, and so on.
+  // Run one container on the overlay network on each host, named as in the tutorial: test12 on the
+  // first host, test13 on the second, and so on.
   const places = hosts.flatMap((host) => {
     const tiny = shared.imageOn("tiny", host);
     if (!isAlive(host)) return [];

@@ -41,7 +41,10 @@ const settings = z.strictObject({
 export const overlay = describeLab({
   row: 9,
   settings,
-  /** `subnet` is the practice nodes' LAN; `network` is the overlay's subnet. */
+  /**
+   * Fills in the default for the setting `subnet`, which is the LAN between the practice nodes. The
+   * overlay network's subnet is the separate setting `network`.
+   */
   resolve: (own, share) => ({ ...own, subnet: own.subnet ?? share.subnet }),
   uses: ({ network }) => ({ network: [network] }),
   problems: ({ engine: archive }) => {

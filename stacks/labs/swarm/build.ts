@@ -30,7 +30,10 @@ import { SERVICES, STORE_LABEL, swarmChecks } from "./checks.ts";
 import { HITS_VOLUME, POOL_PREFIX } from "./description.ts";
 
 type Settings = LabSettings["swarm"];
-/** A host, together with the id of the `tiny` image on the host's engine. */
+/**
+ * A host, together with the id that the minimal container image (images/tiny) has on the host's
+ * Docker engine.
+ */
 type SuppliedHost = LabHost & { readonly tiny: pulumi.Output<string> };
 
 /**
@@ -133,8 +136,9 @@ interface RunningSwarm {
 }
 
 /**
- * Creates the hit counter as two swarm services: redis on the node with the `store` label, and a
- * web front end with one task on each host. Each host publishes the port of its local task.
+ * Creates the hit counter as two swarm services: redis, pinned to one swarm node by the node label
+ * `store`, and a web front end with one task on each host. Each host publishes the port of its
+ * local front-end task.
  */
 function hitCounter(
   lab: Lab,
@@ -158,8 +162,8 @@ function hitCounter(
     new docker.Volume(
       HITS_VOLUME,
       { name: HITS_VOLUME, labels: labelList(lab.labels) },
-      // Ignore label changes, because Pulumi would replace the volume and the hit count would be
-      // lost.
+      // Ignore changes to the labels of the redis volume, because Pulumi would replace the volume
+      // and the hit count would be lost.
       { parent: lab, deleteBeforeReplace: true, ignoreChanges: ["labels"], ...engine.options },
     );
   const store = new SwarmService(
@@ -173,8 +177,9 @@ function hitCounter(
       command: [...REDIS.command],
       healthcheck: REDIS.healthcheck,
       capabilities: [...REDIS.capabilities],
-      // Give the service the volume's labels too. When the host of redis is gone, the swarm may
-      // start redis on the next host, and create the volume there, before Pulumi does.
+      // Put the volume's labels in the redis service's mount too. When the host that ran redis is
+      // lost, the swarm may start redis on the next host and create the volume there before Pulumi
+      // does.
       volume: { name: hits?.name ?? HITS_VOLUME, path: REDIS.data, labels: lab.labels },
     },
     { parent: lab },

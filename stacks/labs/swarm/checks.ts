@@ -107,8 +107,8 @@ function counterChecks(hosts: readonly LabHost[], on: string): LabCheck[] {
 }
 
 /**
- * Returns the checks that each host publishes the port of the front-end task that runs on that
- * host.
+ * Returns the checks that the hit counter's published port on each swarm host leads to the web
+ * front-end task on that same host.
  */
 function publishedChecks(port: number, hosts: readonly LabHost[]): LabCheck[] {
   const names = hosts.map(({ name }) => name);
@@ -119,8 +119,8 @@ function publishedChecks(port: number, hosts: readonly LabHost[]): LabCheck[] {
       const title = `port ${port} of ${name} forwards to its own task of ${SERVICES.web}`;
       return httpBodyCheck(`11.6-published-${name}`, title, other, { address }, port, GREETING);
     }),
-    // The `counts` check sends requests from the workstation, so run it only against a practice
-    // node. The user's hosts may be reachable only over SSH.
+    // The check that visits raise the hit count sends its requests from the workstation, so run
+    // that check only against a practice node. The user's hosts may be reachable only over SSH.
     ...practiceNodes
       .slice(0, 1)
       .map(({ name, address }) =>

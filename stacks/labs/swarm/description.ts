@@ -59,14 +59,16 @@ export const swarm = describeLab({
   row: 11,
   settings,
   /**
-   * `subnet` is the practice nodes' LAN, `network` is the overlay's subnet, and `port` is published
-   * on each host.
+   * Fills in the defaults of the swarm's settings. `subnet` is the LAN between the practice nodes,
+   * whereas `network` is the overlay's subnet. `port` is the hit counter's published port on each
+   * host.
    */
   resolve: (own, share) => ({
     ...own,
     subnet: own.subnet ?? share.subnet,
     port: own.port ?? 5000,
-    // The labs `counter` and `app` can turn this default off: see stacks/settings/hitCounters.ts.
+    // The swarm runs its built-in hit counter by default, unless the lab `counter` or `app`
+    // replaces that counter: see stacks/settings/hitCounters.ts.
     services: own.services ?? true,
     isServicesExplicit: own.services !== undefined,
   }),
