@@ -91,7 +91,8 @@ async function show(
   const summary = isVerbose
     ? [containerTable(await inspect(environment, outputs)), resultTable(results)]
     : [labSummary(results)];
-  // Skip empty sections: labs without containers have no container table and no URLs.
+  // Skip empty sections of the printed summary: labs without containers have no container table and
+  // no URLs.
   const sections = [
     ...summary,
     await connectionInstructions(outputs),

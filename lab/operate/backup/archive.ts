@@ -52,7 +52,8 @@ export async function unpackedLength(
 ): Promise<number | undefined> {
   let length = 0;
   let nextHeader = 0;
-  // The chunk size is a multiple of the tar block size, so no header is split across two chunks.
+  // gunzip's chunk size is a multiple of the tar block size, so no tar header is split across two
+  // chunks.
   const chunks: AsyncIterable<Buffer> = createGunzip({ chunkSize: 2048 * BLOCK }).end(compressed);
   for await (const chunk of chunks) {
     for (; nextHeader < length + chunk.length; nextHeader += BLOCK) {

@@ -3,8 +3,8 @@
 # member (a temporary, isolated etcd) from it. The script removes every file that it creates.
 #
 # The script prints these facts: etcd's version, the cluster's token, the cluster's keys before and
-# after the copy, the scratch member's keys, and the sizes of two files, `data` and `snapshot`. A
-# NUL byte and the contents of both files follow.
+# after the copy, the scratch member's keys, and the sizes of two files: `data` (the packed copy)
+# and `snapshot` (etcd's v3 snapshot). A NUL byte and the contents of both files follow.
 #
 # `etcdctl snapshot save` is not enough, because it saves only the v3 keys. The v2 keys are in
 # raft's snapshots and log. `etcdctl backup` copies both keyspaces and gives the copy a new cluster
@@ -17,7 +17,7 @@
 #   NAME       the etcd member's name
 #   MAX_BYTES  the maximum size of the copy
 #   QUORUM     yes if the member has a quorum. If no, the member's files are copied directly, and
-#              the keys are listed from the first scratch member
+#              the keys are listed from the temporary etcd that replays the copied log
 # shellcheck source=lab/operate/backup/scratch.sh
 . ./scratch.sh
 
@@ -70,11 +70,11 @@ for part in iter(lambda: sys.stdin.buffer.read(1 << 20), b""):
 '
 }
 
-# revision: prints the revision of the v3 keyspace, which increases with every change.
+# revision: prints the revision of etcd's v3 keyspace, which increases with every change.
 revision() { ctl "$OWN_MEMBER" get none --keys-only -w fields | grep '^"Revision"'; }
 
-# take: copies the data of a member that has a quorum, and prints the member's keys from before and
-# after the copy.
+# take: copies the data of an etcd member that has a quorum, and prints the member's keys from
+# before and after the copy.
 take() {
   first=$(revision) || refuse "it has no quorum"
   keys before "$OWN_MEMBER" >"$WORK/before"
@@ -121,7 +121,8 @@ pack() {
   rm -rf "$WORK/data" "$WORK/data.tar"
 }
 
-# try: verifies the copy by starting a scratch member from it, and prints that member's keys.
+# try: verifies the copy of etcd's data by starting a scratch member (a temporary, isolated etcd)
+# from the copy, and prints that member's keys.
 try() {
   mkdir "$WORK/scratch"
   tar -C "$WORK/scratch" -xzf "$WORK/data.tgz"
@@ -146,8 +147,8 @@ backup() {
   cat "$WORK/data.tgz" "$WORK/snapshot.gz"
 }
 
-# progress: prints the index of the last raft entry that the member knows to be committed. Prints
-# the index 0 if the member does not respond, and nothing if the member has no data.
+# progress: prints the index of the last raft entry that the etcd member knows to be committed.
+# Prints the index 0 if the member does not respond, and nothing if the member has no data.
 progress() {
   [ -d "$STATE/data/member" ] || return 0
   index=$(PATIENCE=2 ctl "$OWN_MEMBER" endpoint status -w fields 2>/dev/null | sed -n 's/^"RaftIndex" : //p')

@@ -63,8 +63,8 @@ look() {
   keys own "$OWN_MEMBER" local 2>/dev/null || true
 }
 
-# make_folder: creates the member's state folder. The folder may have been lost along with the data,
-# which leaves $STATE as a dangling symlink, so the symlink's target is created.
+# make_folder: creates $STATE, the etcd member's state folder. If the folder was lost along with the
+# data, $STATE may be a dangling symlink, so the symlink's target is created.
 make_folder() { (umask 077 && mkdir -p "$(readlink -m "$STATE")"); }
 
 part() {
@@ -88,7 +88,8 @@ stop_member() {
 }
 
 start_member() {
-  # If the member's state folder was lost, rebuild its files from the member's systemd unit.
+  # If the etcd member's state folder was lost, rebuild the folder's files, such as the cluster
+  # token, from the member's systemd unit.
   [ -e "$STATE/token" ] || flag initial-cluster-token >"$STATE/token"
   keep_bootstrap
   [ -e "$STATE/program" ] || last_command | sed 's|/etcd .*||' >"$STATE/program"
@@ -136,8 +137,8 @@ begin() {
 first() {
   begin
   tar -C "$STATE" -xzf "$COPY" data || refuse "the copy could not be unpacked"
-  # No Docker engine may write to etcd before the restored keys are listed for verification, so etcd
-  # accepts clients only on the loopback interface.
+  # No Docker engine may write to etcd before the restored keys are listed for verification, so this
+  # temporary etcd accepts clients only on the loopback interface.
   FORCE=--force-new-cluster temporary listen-client-urls "$OWN_MEMBER"
   keys restored "$OWN_MEMBER"
   [ -z "${STORE+set}" ] || keep_networks
@@ -148,9 +149,9 @@ first() {
   await_own
 }
 
-# keep_networks: replaces the token and the Docker keys in the restored data with those of the
-# current cluster. The running engines know only the current cluster's networks, and the EtcdCluster
-# component recognises its cluster by the token.
+# keep_networks: replaces the cluster token and Docker's keys in the restored etcd data with those
+# of the cluster that ran just before the restore. The running Docker engines know only that
+# cluster's networks, and the EtcdCluster component recognises its cluster by the token.
 keep_networks() {
   ctl "$OWN_MEMBER" put dockernet/token "$(flag initial-cluster-token)" >/dev/null || refuse "it does not accept writes"
   case $(http 20 -X DELETE "$OWN_MEMBER/v2/keys/docker?recursive=true") in

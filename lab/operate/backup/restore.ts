@@ -28,8 +28,8 @@ export const restoreTargetsOf = (context: EnvironmentContext): RestoreTarget[] =
   }));
 
 /**
- * The number of base64 characters of a backup that one script uploads. A backup is sent in parts
- * because the host's shell holds the whole script in memory.
+ * The number of base64 characters in each uploaded part of an etcd backup. Each part is embedded in
+ * a shell script, and the host's shell holds a whole script in memory, so the backup is split.
  */
 const PART_LENGTH = 2 ** 23;
 
@@ -78,7 +78,8 @@ export async function restore(
   const STAMP = new Date().toISOString().replace(/\.\d+/, "").replaceAll(":", "-");
   report(`sending the backup to ${first.name}`);
   await send(first, data, STAMP);
-  // If STORE stays undefined, restore.sh keeps the networks that are in the backup.
+  // STORE passes restore.sh the etcd keys that replace the Docker networks in the backup. If STORE
+  // stays undefined, the backup's networks are kept.
   let STORE: string | undefined;
   if (networks === "none") STORE = "";
   else if (networks !== "backup") STORE = await engineKeys(networks.session);
@@ -87,7 +88,8 @@ export async function restore(
   const halted: RestoreTarget[] = [];
   try {
     for (const target of targets) {
-      // Record the member first, because it may be halted even if the script's response is lost.
+      // Add the etcd member to the rollback list before stopping it, because the member may stop
+      // even if the SSH response is lost.
       halted.push(target);
       const aside = (await runVerb(target, "halt", { STAMP })).get("aside");
       report(

@@ -24,9 +24,9 @@ export interface MemberInspection {
   /** The error that etcd logs if it cannot use the member's data; empty otherwise. */
   readonly complaint: string;
   readonly running: boolean;
-  /** True if the member has a quorum. */
+  /** True if the etcd member has a quorum. */
   readonly healthy: boolean;
-  /** The member's keys, read without requiring a quorum; undefined if they cannot be read. */
+  /** The etcd member's keys, read without requiring a quorum; undefined if they cannot be read. */
   readonly keys: readonly EtcdKey[] | undefined;
 }
 
@@ -96,8 +96,8 @@ const minor = (version: string): string => version.split(".").slice(0, 2).join("
  */
 export function restoreWarnings(backup: Backup, members: readonly MemberInspection[]): string[] {
   const { manifest, keys } = backup;
-  // A restore copies the engines' networks from a healthy member. If no member is healthy, the
-  // networks created after the backup would be lost too.
+  // A restore keeps Docker's current networks by copying their keys from a healthy etcd member. If
+  // no member is healthy, the networks created after the backup are lost like any other newer key.
   const hasHealthyMember = members.some(({ healthy }) => healthy);
   const isOverwritten = (key: EtcdKey) => !(hasHealthyMember && isInfrastructureKey(key));
   const holdsBackup = (member: MemberInspection) =>

@@ -8,15 +8,15 @@
 
 SCRATCH_URL=$(scheme)://127.0.0.1:12379
 
-# scratch FOLDER FLAG...: starts a scratch member on the data in FOLDER, sets SCRATCH_PID, and waits
-# until the member responds.
+# scratch FOLDER FLAG...: starts a scratch member (a temporary, isolated etcd) on the data in
+# FOLDER, stores its process id in SCRATCH_PID, and waits until the member responds.
 scratch() {
   folder=$1
   shift
   if [ -n "$TLS" ]; then
     set -- "$@" --cert-file "$TLS/cert.pem" --key-file "$TLS/key.pem" --trusted-ca-file "$TLS/ca.pem" --client-cert-auth
   fi
-  # The scratch member has no peers to wait for, so a short election timeout speeds up its start.
+  # The temporary etcd has no peers to wait for, so a short election timeout speeds up its start.
   # shellcheck disable=SC2046 # no word or more
   set -- "$@" --name "$NAME" --data-dir "$folder" --force-new-cluster --heartbeat-interval 10 --election-timeout 100 \
     --listen-peer-urls http://127.0.0.1:12380 --initial-advertise-peer-urls http://127.0.0.1:12380 \
@@ -25,7 +25,8 @@ scratch() {
   unshare --net sh -c 'ip link set lo up && exec "$@"' sh env NO_PROXY='*' $(architecture_variable) "$(program_folder)/etcd" "$@" \
     </dev/null >"$folder.log" 2>&1 &
   SCRATCH_PID=$!
-  # Wait until the port is open, because etcdctl pauses for a second after a refused connection.
+  # Wait until the temporary etcd's client port is open, because etcdctl pauses for a second after a
+  # refused connection.
   for _ in $(seq 20); do if scratch_listens; then break; else sleep 0.05; fi; done
   beside await_healthy "$SCRATCH_URL" "$SCRATCH_PID" || refuse "no member starts from the copy: $(tail -n 3 "$folder.log")"
 }
@@ -38,7 +39,8 @@ scratch_listens() {
 }
 
 # beside FUNCTION ARGUMENT...: calls a function of client.sh so that its curl and etcdctl run in the
-# scratch member's network namespace. etcdctl is covered because it always runs under `timeout`.
+# temporary etcd's network namespace. This works by overriding `curl` and `timeout`, since client.sh
+# always runs etcdctl under `timeout`.
 # shellcheck disable=SC2317 # called by that function
 beside() (
   curl() { enter curl "$@"; }

@@ -143,8 +143,8 @@ const isServer = (banner: SshBanner): boolean =>
   banner.kind === "banner" && banner.line.startsWith("SSH-");
 
 /**
- * Reads a host's SSH banner through the jump host. Returns a refusal if the jump host rejects the
- * login or does not forward the connection.
+ * Reads a host's SSH banner through the jump host. Returns a diagnosis of the failure instead if
+ * the jump host rejects the login or does not forward the connection.
  */
 async function readBannerThrough(
   jump: JumpAccess,
@@ -334,7 +334,8 @@ function otherRefusal(access: HostAccess, said: string, label: string): Finding 
   const wrong = (id: string, what: string, why: string, fix: string) =>
     problem(id, `${label}${what}`, { why, fix });
   if (ASKS_FOR_PASSWORD.test(said)) {
-    // sudo skips a file whose name has a dot.
+    // sudo ignores files in /etc/sudoers.d whose names contain a dot, so replace the dots of the
+    // user name.
     const file = `/etc/sudoers.d/${user.replaceAll(".", "_")}`;
     const fix = `echo ${quoteIfNeeded(`${user} ALL=(ALL) NOPASSWD: ALL`)} | sudo tee -a ${quoteIfNeeded(file)}`;
     return wrong("sudo", `sudo asks ${user} for a password`, "scripts run without a terminal", fix);
@@ -346,7 +347,8 @@ function otherRefusal(access: HostAccess, said: string, label: string): Finding 
   if (/sudo|sudoers/i.test(said)) {
     return wrong("sudo", `sudo refuses ${user}: ${said}`, "the labs need root", "see sudoers(5)");
   }
-  // The error output does not tell a failed login from a failed script, so name both causes.
+  // The error output does not show whether the SSH login or the remote script failed, so the
+  // message names both causes.
   const what = `${user}@${address}: the SSH login or a script on the host failed: ${said}`;
   const fix = `test the login alone: ssh -v ${loginArguments(access)}`;
   return wrong("ssh", what, "all scripts run over SSH", fix);

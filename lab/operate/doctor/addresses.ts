@@ -11,7 +11,10 @@ import { type Finding, ok, problem, skipped } from "../../hosts/finding.ts";
 import { operands, type Shell, sh } from "../../hosts/shell.ts";
 
 const TIMEOUT_MS = 10_000;
-/** The time limit for one query to the engine in a read-only script (look.sh), in seconds. */
+/**
+ * The time limit, in seconds, for one query to the Docker engine during a component's read-only
+ * preflight checks (look.sh).
+ */
 export const LOOK_SEC = "6";
 const RESERVATION = new URL(
   "../../../components/address-reservation/reservation.sh",
@@ -20,8 +23,8 @@ const RESERVATION = new URL(
 
 /**
  * Returns a script that prints which of the names, subnets and ports that the environment needs on
- * a host are already taken. The script also checks `moreSubnets`. {@link addressConflictsOf} parses
- * the output.
+ * a host are already taken. `moreSubnets` lists additional subnets to test for conflicts.
+ * {@link addressConflictsOf} parses the output.
  */
 export function reservationFacts(
   config: Config,
@@ -96,8 +99,8 @@ export function judgeAddresses(config: Config, obstacles: Facts, on?: HostName):
     findings.push(missingPublishAddress(what, identity));
   if (lan && overlap(lan.value, network)) findings.push(lanInOverlay(lab, lan.value, network));
   if (obstacles.get("complete") !== undefined) return findings;
-  // The probe ended early, so an address without a reported conflict may still be taken. Drop the
-  // "is free" findings.
+  // The script that looks for address conflicts ended early, so an address without a reported
+  // conflict may still be taken. Drop the findings that report an address as free.
   const unseen = skipped("addresses", "addresses and ports could not be checked");
   return [...findings.filter(({ level }) => level !== "ok"), unseen];
 }

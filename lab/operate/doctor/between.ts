@@ -212,9 +212,9 @@ function judgePathMtu(
 ): Finding {
   const id = "mtu";
   if (said === "no-ping") {
-    // A missing ping is no problem of the MTU check if the host needs an engine. `up` installs ping
-    // along with the engine, and judgePing warns about a host that already has an engine but no
-    // ping.
+    // Measuring the path MTU needs ping. Do not report a missing ping on a host that needs a Docker
+    // engine: `up` installs ping along with the engine, and a separate check (judgePing) warns if
+    // the host already has an engine but no ping.
     if (needEngine(host.labs))
       return ok(id, `the path MTU to ${name} can be measured once ping is installed`);
     const what = `ping is not installed on ${host.name}, so the path MTU to ${name} is unknown`;

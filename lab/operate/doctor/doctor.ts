@@ -146,8 +146,8 @@ async function inspectWorkstation(config: Config, vms: readonly string[]): Promi
     throw new LabError(`this host could not be inspected: ${errorTail(error, 1)}`);
   });
   const facts = readFacts(printed);
-  // If DOCKER_HOST points to another host, the workstation's kernel, firewall and disk say nothing
-  // about the engine.
+  // If DOCKER_HOST points to another host, skip the checks of the workstation's kernel, firewall
+  // and disk, because the Docker engine does not use them.
   const local = /^unix:|^$/.test(process.env.DOCKER_HOST ?? "");
   if (!local) {
     const what =

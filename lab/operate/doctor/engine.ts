@@ -132,8 +132,8 @@ function noAnswer(facts: Facts): Finding {
       "sudo usermod -aG docker $USER, then log in again; or run this as root",
     );
   }
-  // A missing dockerd explains the failure only for the default socket. Any other address may lead
-  // to an engine in a virtual machine or on another host.
+  // A missing dockerd explains a failed `docker info` only if docker used the default socket. Any
+  // other address may lead to an engine in a virtual machine or on another host.
   const isDefaultSocket = /unix:\/\/(\/var)?\/run\/docker\.sock|%2Frun%2Fdocker\.sock/.test(
     said ?? "",
   );

@@ -3,7 +3,7 @@
 # sudo. The verb prints a line `KEY VALUE` for each fact, and changes nothing.
 #
 # Variables:
-#   SLOWNESS  the factor for the time limit; default 1
+#   SLOWNESS  the factor that extends the time limit of `docker version` on a slow host; default 1
 
 # shellcheck source=components/host-script/path.sh
 . ../../../components/host-script/path.sh

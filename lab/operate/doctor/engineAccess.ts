@@ -58,14 +58,16 @@ export async function refuseDeniedEngines(environment: string): Promise<void> {
   const values = readSettingsFile(environment)?.values;
   if (values?.hosts === undefined) return;
   const checked = checkSettings(environment, values);
-  // Skip the check if the settings are invalid, because the Pulumi program will report that.
+  // Skip the check of the user's Docker access if the settings are invalid, because the Pulumi
+  // program will report the invalid settings.
   if ("wrong" in checked) return;
   const { config } = checked;
   const hosts = config.hosts.filter(
     ({ name, sudo, gone }) => sudo && !gone && hostEngine(config, name),
   );
   const looks = hosts.map(async (host) => {
-    // Ignore a host that does not respond, because Pulumi will report that host.
+    // Ignore a host that does not respond over SSH, because the `pulumi up` that follows will
+    // report that host.
     const facts = await askAsUser(config, accessToOwnHost(host)).catch(() => undefined);
     if (!facts || !isDenied(facts) || isRepairPending(facts)) return [];
     const findings = withHostInFixes(host.name, [judgeEngineAccess(facts, host.ssh.user)]);
@@ -78,10 +80,10 @@ export async function refuseDeniedEngines(environment: string): Promise<void> {
 }
 
 /**
- * Tests the user's access to the engine over the shared SSH connection, which the Docker provider
- * uses too. A connection keeps the groups that its user had at login. So if access fails, the
- * connection is no longer shared, and the next login picks up any group that the user or `up` has
- * added.
+ * Tests the user's access to the Docker engine over the shared (multiplexed) SSH connection, which
+ * the Docker provider uses too. A connection keeps the groups that its user had at login. So if
+ * access fails, this function stops sharing the connection, and the next login picks up any group
+ * that the user has joined since, by hand or through `up`.
  */
 async function askAsUser(config: Config, access: HostAccess): Promise<Facts> {
   const script = shellScript([ACCESS_FACTS, installationFacts(config)]);
@@ -92,8 +94,8 @@ async function askAsUser(config: Config, access: HostAccess): Promise<Facts> {
     return facts;
   };
   const first = await ask();
-  // The first test may have used a connection from before the user joined the docker group, so
-  // retry a denied test on a new connection.
+  // The shared SSH connection may date from before the user joined the docker group, so if access
+  // to the engine was denied, test again on a new connection.
   return isDenied(first) ? ask() : first;
 }
 
@@ -147,9 +149,9 @@ function socketIn(facts: Facts): Socket | undefined {
 function socketRemedy(facts: Facts, { path, mode, gid, group }: Socket, user: string) {
   const causes: string[] = [];
   const commands: Shell[] = [];
-  // Give the socket to the group docker if it belongs to the group root, because joining that group
-  // would grant the user too much. Do likewise if the socket's group was deleted, which stat prints
-  // as UNKNOWN.
+  // If the Docker socket belongs to the group root, advise giving the socket to the group docker,
+  // because joining the group root would grant the user too much. Do likewise if the socket's group
+  // was deleted, which stat prints as UNKNOWN.
   if (gid === "0" || group === "UNKNOWN") {
     causes.push(`${path} does not belong to the group docker`);
     if (facts.get("access.dockerGroup") === undefined)

@@ -13,8 +13,8 @@ export const findingsOn = (on: string, findings: readonly Finding[]): Finding[] 
 const BLOCKING = ["login-shell", "engine-access"];
 
 /**
- * Lowers a host's problems to warnings, for cases in which the next `up` repairs the host. `fix`
- * replaces the fix of each lowered finding.
+ * Turns a host's findings of level "problem" into warnings, for cases in which the next `up`
+ * repairs the host. If `fix` is given, it replaces the advice of each changed finding.
  */
 export const lowerToWarnings = (findings: readonly Finding[], fix?: string): Finding[] =>
   findings.map((each) =>
@@ -26,8 +26,8 @@ export const lowerToWarnings = (findings: readonly Finding[], fix?: string): Fin
 const KIB_PER_MIB = 1024;
 
 /**
- * Checks that the free memory or disk space, `kib`, is at least `least` MiB. `lacking` creates the
- * finding for too little. Returns no finding if `kib` is unknown.
+ * Checks that the free memory or disk space, `kib` KiB, is at least `least` MiB. If there is less,
+ * returns the finding that the callback `lacking` creates. Returns no finding if `kib` is unknown.
  */
 export function judgeFreeSpace(
   what: string,

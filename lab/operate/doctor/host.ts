@@ -107,7 +107,8 @@ export async function inspectPlannedHost(
     findings.push(...judgeChecks(facts, lab, storeEngineFix));
   if (overlay) findings.push(...judgeOverlaySubnet(addressConflictsOf(facts), config, overlay));
   findings.push(...judgeDirectRouting(facts, config, host.name));
-  // On a host without an engine, `up` checks the names, subnets and ports after installing Docker.
+  // Skip the search for name, subnet and port conflicts on a host without an engine, where `up`
+  // does that search after installing Docker.
   if (usesEngine && !hangs && !isBare(facts))
     findings.push(...judgeAddresses(config, addressConflictsOf(facts), host.name));
   if (usesEngine) findings.push(...judgeNoise(host.access, entered.noise));
@@ -128,7 +129,8 @@ const limitOf = ({ slowness = 1 }: HostAccess) => ({
 
 /**
  * Returns a script that runs the named preflight checks of a component (look.sh). The script prints
- * each result as the fact `check.PART.NAME`.
+ * each result under the key `check.PART.NAME`, where PART identifies the component's script and
+ * NAME the check.
  */
 const checksOf = (
   part: Part,
@@ -245,7 +247,8 @@ function judgeHostEngine(facts: Facts, labs: readonly LabName[]): Finding[] {
       ...judgeFirewall(facts),
     ];
   if (!needEngine(labs)) return [ok("engine", "it has no engine, and needs none")];
-  // If a removed engine has left its systemd unit behind, `up` does not install a new engine.
+  // If an uninstalled Docker engine has left its systemd unit behind, `up` does not install a new
+  // engine, so report the missing dockerd.
   if (facts.get("installation") === "none") return [engineGone(facts)];
   return [ok("engine", "it has no engine yet; up installs one")];
 }
@@ -260,9 +263,9 @@ const PARTS: Readonly<Record<ClusterLab, readonly Part[]>> = {
 };
 
 /**
- * Returns the labs whose preflight checks apply to a host. The only check of a single-host lab is
- * for installing the engine, so one such lab is included, and only if no overlay or swarm lab
- * installs the engine.
+ * Returns the labs whose preflight checks apply to a host. All single-host labs have the same
+ * check, whether Docker can be installed, so only one such lab is included. None is included if an
+ * overlay or swarm lab already runs that check.
  */
 function checkedLabs(labs: readonly LabName[]): LabName[] {
   const installing = overlayOf(labs) ? [] : labs.filter((lab) => needEngine([lab])).slice(0, 1);
@@ -315,8 +318,8 @@ export const judgeChecks = (facts: Facts, lab: LabName, storeEngineFix = ON_THE_
   (isClusterLab(lab) ? PARTS[lab] : (["install"] as const)).flatMap((part) =>
     Object.entries(fixesIn(lab, storeEngineFix)[part]).flatMap(([name, fix]): Finding[] => {
       if (name === "engine" && isBare(facts)) return [];
-      // If another environment owns the etcd member, skip these two checks. Their fixes, to stop
-      // etcd and to remove its data, would harm that environment.
+      // If another environment owns the etcd member, skip the checks of etcd's ports and data.
+      // Their fixes, to stop etcd and to remove its data, would harm that environment.
       if (["ports", "data"].includes(name) && facts.get("check.member.owner")) return [];
       const id = `${lab}-${name}`;
       const unseen = facts.get(`unseen.${part}.${name}`);

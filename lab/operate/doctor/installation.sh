@@ -4,7 +4,7 @@
 # not need root.
 #
 # Variables:
-#   OWNER  the owner mark, as project/stack
+#   OWNER  the mark that identifies this environment as an installation's owner: project/stack
 
 # shellcheck source=components/docker-engine/engine.sh
 . ../../../components/docker-engine/engine.sh

@@ -11,9 +11,9 @@ export function explainRefusal(
   if (!failure || !settings) return refused;
   const advice = (failure.isJump ? jumpLoginAdvice : hostLoginAdvice)(settings, failure.step);
   if (!advice) return withDefaultUser(refused, failure, settings);
-  // If all keys were rejected, the user name is probably wrong, so drop the original fix of copying
-  // a key to that account. Any other failure may have a second cause, so keep the original fix as
-  // well.
+  // If the SSH server rejected all keys, the user name is probably wrong, so drop the general
+  // advice to copy a key to that account. Any other login failure may have a second cause, so show
+  // the general advice after the advice on the settings.
   const fix = failure.rejectsAllKeys ? advice.fix : `${advice.fix}; otherwise: ${refused.fix}`;
   return { ...refused, why: advice.cause, fix };
 }

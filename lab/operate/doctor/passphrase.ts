@@ -54,8 +54,9 @@ export async function judgePassphrase(
   const from = given === undefined ? `in ${source}` : "in PULUMI_CONFIG_PASSPHRASE";
   const what = `the passphrase ${from} is not the one that ${file ?? "the stack"} was made with`;
   const fixes = ["set PULUMI_CONFIG_PASSPHRASE to the original passphrase"];
-  // The project's commands set PULUMI_CONFIG_PASSPHRASE_FILE to the checkout's passphrase file
-  // themselves. If that file is already in use, unsetting the variable would not help.
+  // dockernet's commands point PULUMI_CONFIG_PASSPHRASE_FILE at the checkout's passphrase file by
+  // default. If the wrong passphrase came from that file, do not advise unsetting the variable,
+  // which would change nothing.
   const usesCheckoutPassphrase = source === PASSPHRASE && given === undefined;
   if (!usesCheckoutPassphrase) fixes.push("unset the variable to use this checkout's passphrase");
   if (file)

@@ -8,8 +8,9 @@
 #   SIZE      the MTU of this host's interface
 #   SLOWNESS  the factor for time limits; default 1
 
-# answer COMMAND RESULT: prints RESULT if the command succeeds. Otherwise prints `refused` if the
-# connection was refused, or `silent` for any other failure, such as a firewall that drops packets.
+# answer COMMAND RESULT: runs COMMAND, which connects to a peer's port, and prints RESULT if it
+# succeeds. Otherwise prints `refused` if the connection was refused, or `silent` for any other
+# failure, such as a firewall that drops packets.
 answer() {
   if said=$(timeout "$((2 * ${SLOWNESS:-1}))" bash --norc -c "$1" 2>&1); then
     echo "$2"

@@ -9,7 +9,7 @@ const ASK = new URL("../../hosts/etcd/ask.sh", import.meta.url);
 /**
  * The state of a host's etcd member: `quorum` if the member has a quorum, `data` if it has data but
  * no quorum, `empty` if it has no data, and `unknown` if the probe gave no result. If the probe
- * could not be run over SSH, the state is the refusal.
+ * could not be run over SSH, the value is the diagnosis of the SSH failure.
  */
 export type MemberState = "quorum" | "data" | "empty" | "unknown" | SshRefusal;
 

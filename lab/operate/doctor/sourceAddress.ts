@@ -25,7 +25,8 @@ export function judgeSourceAddress(
   peers: readonly Peer[],
 ): Finding[] {
   const id = "source-address";
-  // Skip this check if the host does not have the address at all, which another finding reports.
+  // Skip the source address check if no interface of the host has the configured address, which
+  // another finding reports.
   if (facts.get("check.member.address")) return [];
   const routes = peers.map((peer) => ({ peer, source: sourceAddressTo(answers, peer) }));
   const wrong = routes.filter(({ source }) => source !== undefined && source !== host.address);
@@ -44,8 +45,8 @@ export function judgeSourceAddress(
     `it connects to ${peerNames} from ${sources.join(" and ")}, ` +
     `not from its address ${host.address}`;
   const why = "etcd accepts a peer only from the address in the peer's certificate";
-  // Suggest changing the host's address only if the host has no etcd member yet. An existing member
-  // can change its address only while its peers respond.
+  // Suggest changing the host's address in the settings only if the host has no etcd member yet. An
+  // existing member can change its address only while its peers respond.
   const hasMember = facts.get("certificate") !== undefined;
   if (!hasMember && sources.length === 1 && wrong.length === peers.length) {
     return [

@@ -48,7 +48,8 @@ export async function judgeSshLimit(
 export async function warnOfSshLimits(environment: string): Promise<void> {
   const looks = hostsOfSettings(environment).map(async (host) => {
     const access = accessToOwnHost(host);
-    // Ignore a host that does not respond, because Pulumi will report that host.
+    // Ignore a host that does not respond over SSH, because the `pulumi` command that follows will
+    // report that host.
     const printed = await ask(access, shellScript([FIREWALL_FACTS])).catch(() => "");
     for (const { what, why, fix } of await judgeSshLimit(host.name, access, readFacts(printed))) {
       console.error(

@@ -83,7 +83,8 @@ export async function readDeployment(
     findings.push(...judgeLocks(environment, locks, visibleProcesses()));
   }
   findings.push(...judgePending(environment, deployment?.pending.length ?? 0));
-  // Leave out the finding for an engine that does not respond, which the host's inspection reports.
+  // Leave out the finding that the Docker engine does not respond, because the doctor reports that
+  // when it inspects the host.
   if (engineFinding && isEngineOrStateMismatch(engineFinding)) findings.push(engineFinding);
   const hosts = hostsIn(resources);
   if (!("text" in config)) return { findings, settings: undefined, hosts, resources };

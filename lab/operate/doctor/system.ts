@@ -10,7 +10,8 @@ const LEAST_MEMORY_MIB = 512;
 
 /**
  * Checks a host's kernel modules, disk space and memory. Also checks IP forwarding, AppArmor and
- * ping, unless the host has no engine yet (`isBare`), because installing the engine sets those up.
+ * ping, unless the host has no Docker engine yet (`isBare`), because installing the engine sets
+ * those up.
  */
 export function judgeSystem(facts: Facts, labs: readonly LabName[], isBare = false): Finding[] {
   const findings = modulesOf(labs).map((name) => judgeModule(facts, name, withoutModule(name)));

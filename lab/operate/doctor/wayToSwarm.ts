@@ -19,8 +19,9 @@ export function swarmMigrationAdvice(config: Config, isOverlayRunning: boolean):
     "Settings in dockernet:overlay belong in dockernet:etcd or dockernet:swarm, except engine";
   if (!isOverlayRunning) return `set ${withSwarm.join(" and ")}. ${otherSettings}`;
 
-  // Between the two updates no network spans the hosts, so the counter's flask container must move
-  // to the host of redis. Removing the counter lab instead would delete the hit count.
+  // Moving from the overlay lab to swarm takes two updates, and no network spans the hosts in
+  // between. So the counter lab's flask container must move to the host of its redis container.
+  // Removing the counter lab instead would delete the hit count in redis.
   if (isCounterAcrossHosts(config)) {
     const { host, redisHost } = config.settings.counter;
     withoutOverlay.push(`dockernet:counter.host: ${redisHost}`);

@@ -15,18 +15,22 @@ import { PROJECT } from "../../../toolchain/environment.ts";
 /** A kind of object that cannot have Docker labels, and carries an owner mark instead. */
 interface MarkedKind {
   /**
-   * The script that lists the objects of this kind (verb `owned`) and removes one (verb `down`).
+   * The shell script that lists a host's objects of this kind (called with `owned`) and removes one
+   * object (called with `down`).
    */
   readonly script: URL;
   /** True if the environment could have created an object of this kind with the given name. */
   readonly isNamed: (name: string, identity: Identity) => boolean;
   /**
-   * Returns the component that creates the named object, followed by the names that identify the
-   * object among the triggers of the component's script. No names follow if a host has at most one
-   * object of this kind.
+   * Returns what to look for in the Pulumi state to find the named object: the type of the
+   * component that creates the object, then the names that the `triggers` input of the component's
+   * command must contain. No names follow if a host has at most one object of this kind.
    */
   readonly madeBy: (name: string) => readonly [component: string, ...names: string[]];
-  /** A phrase for messages that says where the object's owner mark is stored. */
+  /**
+   * A phrase for messages that says where the object stores its owner mark, which names the
+   * environment that created the object.
+   */
   readonly mark: string;
 }
 

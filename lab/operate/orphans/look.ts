@@ -19,9 +19,9 @@ const SCRIPTS = SWEPT_KINDS.flatMap((kind) =>
   kind === "key file" ? [] : (ORPHAN_KINDS[kind]?.script ?? []),
 );
 /**
- * The script that lists all objects with an owner mark on a host, in the format of owned.sh. The
- * final `echo end` protects the last owner mark from being trimmed, because a mark with trailing
- * spaces is a different mark.
+ * The script that lists a host's objects that carry an owner mark (project/stack), in the format of
+ * owned.sh. The final `echo end` keeps the last mark intact when the output is trimmed, because a
+ * mark with trailing spaces names a different owner.
  */
 const FIND = `${shellScript(SCRIPTS.map((script) => ({ script, call: "owned" })))}echo end\n`;
 const KEYS = join(PROJECT, ".dockernet", "keys");
@@ -42,8 +42,8 @@ export interface HostSearch {
 /**
  * Lists every object on a host that may belong to this project, without changing anything. Throws
  * if the workstation's engine does not respond. If the engine of another host does not respond, the
- * error is only reported in `unseen`, because that host may still have systemd units and data to
- * remove.
+ * search continues, because that host may still have systemd units and data to remove. The error is
+ * then returned in the result's `unseen` list.
  */
 export async function searchHost(
   session: HostSession,

@@ -85,8 +85,9 @@ const LISTS: Partial<Record<SweptKind, string[]>> = {
 };
 
 /**
- * True if the engine confirms that the object no longer exists. Always false for objects that a
- * script removes, because the scripts already succeed if the object is missing.
+ * True if the Docker engine confirms that an orphaned container, network or volume no longer
+ * exists. Always false for other kinds of object, whose removal scripts already succeed if the
+ * object is missing.
  */
 async function isGone({ kind, id, on }: Leftover): Promise<boolean> {
   const list = LISTS[kind];

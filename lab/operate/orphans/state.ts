@@ -21,9 +21,10 @@ export interface StateObjects {
   /** The ids of the recorded containers and networks, and the names of the recorded volumes. */
   readonly ids: ReadonlySet<string>;
   /**
-   * One entry for each resource that stands for an object on a host. `within` lists the types of
-   * the resource and its parent components. `triggers` are the script's triggers, which identify
-   * the object that the script created, and are undefined if they are secret.
+   * One entry for each Pulumi resource that stands for an object on a host. `within` lists the
+   * types of the resource and its parent components. `triggers` is a command resource's input of
+   * that name, which identifies the object that the command created; undefined if the input is
+   * secret.
    */
   readonly made: readonly {
     readonly within: readonly string[];
@@ -115,8 +116,8 @@ export async function hostsInSettings(
 /** Extracts the recorded objects from the output of `pulumi stack export`. */
 export function parseInventory(environment: string, printed: unknown): StateObjects {
   const resources = resourcesOf(environment, printed);
-  // Count only Docker and command resources, because a component can remain in the state after all
-  // its children were removed.
+  // Only the resources of the Docker and command providers stand for real objects. A Pulumi
+  // component can remain in the state after all its children were removed.
   const real = resources.filter(({ type }) => /^(docker|command):/.test(type));
   return {
     ids: new Set(real.flatMap(idsOf)),

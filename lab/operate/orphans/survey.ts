@@ -59,9 +59,9 @@ export interface OrphanSurvey {
 }
 
 /**
- * Selects the environments to search for orphans. `environment` selects a single environment.
- * Otherwise all environments with a state in the backend are searched, and `all` adds the
- * environments without a state.
+ * Selects the environments to search for orphans. If `environment` is set, only that environment is
+ * searched. Otherwise every environment with a Pulumi state in the backend is searched, and if
+ * `all` is true, so are environments that have left objects behind but have no state.
  */
 export interface OrphanSearchScope {
   readonly environment?: string | undefined;

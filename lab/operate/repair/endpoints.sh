@@ -4,9 +4,10 @@
 # name then fails to start with `endpoint with name … already exists in network …`.
 #
 # Verbs:
-#   stale      Prints `endpoint NAME` for each stale endpoint, and changes nothing.
-#   release    Waits for a pending engine restart, removes the stale endpoints, and prints any that
-#              remain. Also restarts the engine if it can no longer attach containers.
+#   stale      Prints `endpoint NAME` for each stale network endpoint, and changes nothing.
+#   release    Waits for a pending restart of the Docker engine, removes the stale endpoints, and
+#              prints any that remain. Also restarts the engine if it can no longer attach
+#              containers to networks.
 #
 # Variables:
 #   SLOWNESS   The factor by which time limits are multiplied (default: 1).

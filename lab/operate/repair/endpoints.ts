@@ -53,7 +53,8 @@ async function release(hosts: readonly StoreHost[]): Promise<void> {
 }
 
 /**
- * Runs `stale` or `release` from endpoints.sh on a host, and returns the stale endpoints it prints.
+ * Runs endpoints.sh on a host to list (`stale`) or remove (`release`) stale Docker network
+ * endpoints. Returns the stale endpoints that still exist.
  */
 async function endpointsOn(
   [name, access]: StoreHost,

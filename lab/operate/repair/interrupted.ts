@@ -46,9 +46,10 @@ export const deadRunSteps = (orphans: readonly Process[], locks: readonly Lock[]
 ];
 
 /**
- * True if an update was interrupted before it recorded a container or the container's final
- * `-ready` step. Such a container may still pass its checks. Containers from earlier releases have
- * no `-ready` step, and are recognised by their missing digests label.
+ * True if an update was interrupted before the Pulumi state recorded a container or its last helper
+ * resource, `NAME-ready`. Such a container may still pass its checks. Containers from earlier
+ * releases never had that resource and do not count; they are recognised by lacking the Docker
+ * label DIGESTS_LABEL.
  */
 export const hasUnfinishedContainer = (resources: readonly Resource[]): boolean =>
   resources
@@ -79,8 +80,9 @@ export const restoreStateStep = (
   });
 
 /**
- * Returns the step that moves an environment to the current Docker engine. `why` is the message
- * that names the old engine, and `record` is the URN of the resource that recorded the old engine.
+ * Returns the repair step that moves an environment to the current Docker engine. `why` is the
+ * message that names the old engine, and `record` is the URN of the resource that stores the old
+ * engine's identity in the Pulumi state.
  */
 export const moveStep = (environment: string, why: string, record: string): Finding =>
   step({
@@ -92,16 +94,18 @@ export const moveStep = (environment: string, why: string, record: string): Find
       "objects, volumes and their data included",
     repair: async () => {
       await refuseUnknown(environment);
-      // Ignore a failed refresh. The practice nodes do not exist on the new engine yet, so their
-      // own engines cannot respond. The following `pulumi up` recreates the nodes.
+      // Ignore a failed `pulumi refresh`. The practice nodes (containers that stand in for hosts)
+      // do not exist on the new Docker engine yet, so the engines inside the nodes cannot respond.
+      // The following `pulumi up` recreates the nodes.
       await pulumiOnAnyEngine(environment, ["refresh", "--clear-pending-creates"]);
       await pulumiOnAnyEngine(environment, ["up", "--replace", record]);
     },
   });
 
 /**
- * Returns a step that refreshes the Pulumi state and removes unrecorded containers and networks.
- * `what` tells the user why the state may be out of date.
+ * Returns a repair step that refreshes the Pulumi state, and removes the environment's containers
+ * and networks that the state does not record. `what` tells the user why the state may be out of
+ * date.
  */
 export const refreshStep = (environment: string, what: string): Finding =>
   step({

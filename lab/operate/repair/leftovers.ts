@@ -39,8 +39,8 @@ export async function refuseUnknown(environment: string): Promise<void> {
 }
 
 /**
- * Removes the environment's orphaned objects that `picks` selects, by default the containers and
- * networks. Throws a LabError if an object cannot be removed.
+ * Removes the environment's orphaned objects that pass the filter `picks`, by default the
+ * containers and networks. Throws a LabError if an object cannot be removed.
  */
 export async function removeUnknown(
   environment: string,
@@ -71,8 +71,9 @@ export async function unrecordedSteps(
   topology: Topology | undefined,
 ): Promise<Finding[]> {
   const recorded = new Set(resources.flatMap(idsOf));
-  // If the first `pulumi up` failed, the state may have no topology. Then assume that the program
-  // declares every name.
+  // If the first `pulumi up` failed, the stack outputs may lack the topology, which lists the
+  // declared containers and networks. Then assume that the Pulumi program needs the name of every
+  // object found.
   const isWanted = (name: string) => topology?.nodes.some((node) => node.name === name) ?? true;
   const own = Object.fromEntries(
     hostsOfSettings(environment).map((host) => [host.name, accessToOwnHost(host)]),
@@ -87,8 +88,8 @@ export async function unrecordedSteps(
           (each) =>
             environmentOf(each) === environment && !recorded.has(each.id) && isWanted(each.name),
         )
-        // Skip the overlay and swarm labs on remote hosts, because other repair steps handle those
-        // labs.
+        // Leave the containers and networks of the overlay and swarm labs on remote hosts alone,
+        // because other repair steps handle those labs.
         .filter(({ labels }) => host === undefined || !isClusterLab(labels[LAB_LABEL] ?? ""))
         .map(({ name }) => ({ name, host }))
     );

@@ -37,8 +37,9 @@ export function swarmLossSteps(environment: string, swarm: FoundSwarm | undefine
   const [survivor = "", ...others] = inState(managers, "there");
   const needsNewCluster =
     !hasQuorum && lost.length > failureTolerance(managers.length) && survivor !== "";
-  // Force excluded nodes to leave only while the swarm has a quorum. Without a quorum, an excluded
-  // node may have the last copy of the swarm's data.
+  // A node that has swarm data but cannot take part in the swarm is "excluded". Force such nodes to
+  // leave only while the swarm has a quorum, because otherwise one may have the last copy of the
+  // swarm's data.
   const excluded = hasQuorum ? inState(all, "excluded") : [];
   const rejoins = survivor !== "" && [...lost, ...excluded].includes(first);
   const holders =
@@ -146,8 +147,8 @@ async function forceNewCluster(
   const outputs = await readOutputs(environment);
   const copy = (await onNode(outputs, survivor, "go_alone")).get("copy");
   console.log(`${survivor} is the only manager of the swarm; the old data is in ${copy} there`);
-  // The other managers still belong to the old Raft cluster, so they must leave before they can
-  // rejoin.
+  // After `swarm init --force-new-cluster`, the other managers still belong to the old Raft
+  // cluster, so they must leave the swarm before they can rejoin.
   await leave(environment, others);
 }
 
@@ -165,7 +166,8 @@ async function recreate(environment: string, name: string): Promise<void> {
 }
 
 /**
- * Tries a command on each swarm manager except `first`, and returns the first successful output.
+ * Tries a command on each swarm manager except the one named `first`, until the command succeeds.
+ * Returns that manager and the command's output.
  */
 async function onOtherManager(
   environment: string,
@@ -188,8 +190,9 @@ async function onOtherManager(
 }
 
 /**
- * Joins the first manager to the swarm again through another manager. The join token is a secret,
- * so it is passed inside the script and never as a command-line argument.
+ * Rejoins the first manager, through which nodes normally join, to the swarm by way of another
+ * manager. The join token is a secret, so it is passed in the text of the remote script and never
+ * as a command-line argument.
  */
 async function rejoin(environment: string, first: string): Promise<void> {
   const outputs = await readOutputs(environment);

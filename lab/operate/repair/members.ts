@@ -29,8 +29,8 @@ export async function damagedMemberSteps(
   const perMember = members.map(async ({ name, client, session }) => {
     if (await etcdHealthy(session)) return "healthy";
     const room = await readEtcdStorage(session, name, [client]);
-    // A full disk also makes etcd report errors, so replace a member only if damage is its sole
-    // problem.
+    // A full disk also makes etcd report errors, so replace an etcd member only if damaged data is
+    // its sole storage problem.
     const ids = room && !room.gone ? etcdStorageProblems(room).map(({ id }) => id) : [];
     return ids.join() === "etcd-replace" ? "damaged" : "other";
   });

@@ -19,8 +19,9 @@ export function ownedBy(labs: readonly string[], resources: readonly Resource[])
   };
   const neededBySelected = neededBy((lab) => labs.includes(lab));
   const neededByOthers = neededBy((lab) => !labs.includes(lab));
-  // One lab can depend on another, such as the overlay lab on the same host. A lab is therefore
-  // owned only if `labs` names it, never because another lab depends on it.
+  // One lab can depend on another, such as the overlay lab on the same host. Unlike a shared
+  // resource, a lab is included in the result only if the caller named it in `labs`, never because
+  // a named lab depends on it.
   const isOwned = (top: Resource) =>
     isLab(top) ? labs.includes(nameOf(top)) : neededBySelected.has(top) && !neededByOthers.has(top);
   return resources.filter((each) => isOwned(topOf(each)));

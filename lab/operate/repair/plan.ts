@@ -75,8 +75,8 @@ export interface PlanOptions {
 
 /**
  * Inspects an environment and returns a repair plan, without changing anything. Throws a LabError
- * if the environment cannot be recovered, is not up, or is on another engine while `moves` is not
- * set.
+ * if the environment cannot be recovered, is not up, or was created on another Docker engine and
+ * the user has not allowed a move (`--move`).
  */
 export async function planFor(
   environment: string,
@@ -105,8 +105,9 @@ export async function planFor(
   }
 
   const outputs = outputsIn(environment, state.resources);
-  // Outputs in an unknown format give no topology, so there is no way to tell which unrecorded
-  // objects conflict with declared objects. Remove nothing in that case.
+  // If this release cannot parse the stack outputs, the declared containers and networks are
+  // unknown. There is then no way to tell which objects outside the Pulumi state have conflicting
+  // names, so remove nothing.
   if (outputs === "unknown-format")
     return planWithoutChecks(environment, [...deadRun, ...halfDone]);
   if (outputs === "none") {
@@ -125,7 +126,8 @@ type State = Awaited<ReturnType<typeof readExport>>;
 const EMPTY_PLAN: RepairPlan = { steps: [], first: [], foreign: [], checks: 0 };
 
 /**
- * Returns a plan of the given steps plus an update, for an environment whose checks cannot run yet.
+ * Returns a repair plan of the given steps followed by `pulumi up`, for an environment on which the
+ * checks of `lab verify` cannot run yet.
  */
 const planWithoutChecks = (environment: string, steps: readonly Finding[]): RepairPlan => ({
   ...EMPTY_PLAN,
@@ -203,8 +205,9 @@ function stepToEndDrill(environment: string): Finding | undefined {
 }
 
 /**
- * Returns steps that remove objects that Pulumi created but did not record in the state. Returns no
- * steps if the state has pending operations, because the refresh step then handles such objects.
+ * Returns repair steps that remove objects that Pulumi created but did not record in the state.
+ * Returns no steps if the state has pending operations, because the repair step that runs
+ * `pulumi refresh` then removes such objects.
  */
 async function stepsForUnrecorded(
   environment: string,
@@ -226,8 +229,8 @@ async function planFromChecks(
   }: { readonly deadRun: readonly Finding[]; readonly halfDone: readonly Finding[] },
 ): Promise<RepairPlan> {
   const machines = await faultyMachines(environment, outputs);
-  // Skip the checks if a virtual machine is off, because checks on that machine would only time
-  // out.
+  // Skip the checks of `lab verify` if a virtual machine is off, because checks on that machine
+  // would only time out.
   const isAnyOff = machines.some((machine) => machine.state !== "unsupervised");
   const results = isAnyOff ? [] : await verify(outputs);
   const failed = results.filter(({ passed }) => !passed);
@@ -295,9 +298,9 @@ async function faultyMachines(environment: string, { topology }: Outputs): Promi
 const UNKNOWN = "checks cannot run yet";
 
 /**
- * Returns the last two steps of every plan: run an update, then recreate the labs that still fail.
- * The second step has no `repair` function, because the failing labs are known only after the
- * update. lab/commands/recover/run.ts carries out that step.
+ * Returns the last two steps of every repair plan: run `pulumi up`, then recreate the labs that
+ * still fail. The second step has no `repair` callback, because the failing labs are known only
+ * after the update. lab/commands/recover/run.ts carries out that step.
  */
 function updateSteps(environment: string, what: string, held?: Finding): Finding[] {
   const whatIsKept = held

@@ -14,13 +14,16 @@ import { ownedBy } from "./owned.ts";
  */
 const KEPT_TYPES = /^(pulumi:|docker:index\/(remoteImage|volume))/;
 const KEPT_PARTS = /(PracticeNodes|DockerEngine|HostImage|EtcdCluster|SwarmCluster)\$/;
-/** Matches the resources that record the engine's identity and reserved addresses for all labs. */
+/**
+ * Matches the URNs of two components that all labs share: the record of which Docker engine is
+ * used, and the reservation of names, subnets and ports.
+ */
 const RECORDS = /(AddressReservation|EngineIdentity)\$/;
 
 /**
- * True if a resource is replaced when its lab is recreated. The remote script of an ImageCopy is
- * excluded: Pulumi would send the image again first, and deleting the old script would then remove
- * that image from the host.
+ * True if a resource is replaced when its lab is recreated. The remote command of an ImageCopy,
+ * which copies an image to a host, is excluded: Pulumi would run the new command first, and
+ * deleting the old command would then remove the freshly copied image from the host.
  */
 export const isRecreatedWithLab = ({ urn, type, custom }: Resource): boolean =>
   custom === true &&

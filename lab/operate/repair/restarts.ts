@@ -59,8 +59,9 @@ export async function restartSteps(
         void (await session.run(["systemctl", "restart", "docker"], RESTART_MS));
       return [step({ id, what, fix: `restarts the engine: ${fix}`, caution, repair })];
     }
-    // Ask the user for a restart only if firewall rules are lost. A suspected gossip problem may be
-    // harmless, so it does not justify stopping other people's containers.
+    // Ask the user to restart the Docker engine only if its firewall rules are lost. A suspected
+    // problem with the overlay network's gossip may be harmless, so it does not justify stopping
+    // other people's containers.
     return lost.length > 0 ? [step({ id, what, fix: String(fix), caution })] : [];
   });
   return (await Promise.all(perEngine)).flat();

@@ -9,7 +9,10 @@ export const step = (problem: Omit<Finding, "level"> & { readonly fix: string })
   level: "problem",
 });
 
-/** Returns one repair step that covers all items in `found`, or no step if `found` is empty. */
+/**
+ * Returns a list with one repair step for `problem`, or an empty list if `found`, the items that
+ * have the problem, is empty.
+ */
 export const stepFor = (
   found: readonly unknown[],
   problem: Parameters<typeof step>[0],

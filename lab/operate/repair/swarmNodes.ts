@@ -45,7 +45,7 @@ export interface FoundSwarm {
   readonly demoted: readonly string[];
   /** The hosts marked `gone: true` in the settings. Such a host counts as `removed` for good. */
   readonly gone: readonly string[];
-  /** The nodes whose own engine reports that the node is a worker. */
+  /** The swarm nodes that are workers according to their own Docker engine. */
   readonly workers: readonly string[];
 }
 
@@ -75,8 +75,9 @@ export async function findSwarm(
     await Promise.all(names.map(async (name) => [name, await inspect(name)] as const)),
   );
   const states = new Map([...found].map(([name, { state }]) => [name, state]));
-  // Even a failed update writes the desired roles to the stack outputs, so the outputs may no
-  // longer list a gone host as a manager. The swarm nodes still do, so use their list in that case.
+  // Even a failed update writes the desired swarm roles to the stack outputs, so the outputs may no
+  // longer list a host marked `gone: true` as a manager. If the swarm's nodes still report such a
+  // host as a manager, use their list of managers instead.
   const known = knownManagers(outputs, found);
   const managers = known.some((name) => gone.includes(name)) ? known : managersOf(check);
   const running = await localContainers(context);

@@ -49,7 +49,8 @@ export async function otherOrganizations(
 }
 
 /**
- * Returns advice on how to switch to the stack of an organization from {@link otherOrganizations}.
+ * Returns advice on how to switch to another Pulumi Cloud organization that has a stack of the same
+ * name (see {@link otherOrganizations}).
  */
 export function organizationFix(organizations: readonly string[]): string {
   const commands = organizations.map((name) => sh`npx pulumi org set-default ${name}`);

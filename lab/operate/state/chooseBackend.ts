@@ -24,7 +24,8 @@ const CHECKOUT_VARIABLE = sh`PULUMI_BACKEND_URL=${CHECKOUT_URL}`;
 export async function useBackendOf(environment: string): Promise<void> {
   if (process.env.PULUMI_BACKEND_URL || !(await isInCheckout(environment, PROJECT))) return;
   process.env.PULUMI_BACKEND_URL = CHECKOUT_URL;
-  // Set up the process environment again, to add the passphrase of the checkout's backend.
+  // Load the environment variables again, so that they include the Pulumi passphrase for the file
+  // backend in this checkout.
   await loadShellEnvironment();
 }
 
@@ -56,7 +57,8 @@ export async function isInCheckout(stack: string, cwd: string): Promise<boolean>
   }
   if (isOtherProject(cwd) || inspectStateFile(CHECKOUT_BACKEND, name).kind === "missing")
     return false;
-  // If `pulumi login` points at the checkout's own folder, the two backends are the same.
+  // If `pulumi login` points at this checkout's file backend, the stack has only one state, so no
+  // warning about a second state is needed.
   if (backendFolder(await backendUrl()) === CHECKOUT_BACKEND) return true;
   const removeStack = sh`npx pulumi stack rm ${name} --force --preserve-config`;
   console.error(

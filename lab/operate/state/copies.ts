@@ -83,8 +83,8 @@ export function goodCopies(backend: string, stack: string): Checkpoint[] {
 function readGood(file: string): Checkpoint[] {
   try {
     const checkpoint = readCheckpoint(file);
-    // The file name of a copy made by dockernet records when the state was written. Prefer that
-    // time to the time at which the copy was made.
+    // When dockernet copies a Pulumi state file, the copy's file name records when the state was
+    // written. Prefer that time to the time at which the copy was made.
     const named = /(\d{4}-\d\d-\d\dT[\d:.]+Z)\.json$/.exec(file)?.[1];
     return [named ? { ...checkpoint, time: new Date(named) } : checkpoint];
   } catch (error) {

@@ -23,7 +23,10 @@ import {
 
 const SCRIPT = new URL("../../../components/engine-identity/identity.sh", import.meta.url);
 
-/** Maps each exit code of identity.sh to the id of the finding that the exit code stands for. */
+/**
+ * Maps each exit code of identity.sh, which compares the Docker engine with the one in the Pulumi
+ * state, to the id of the finding to report.
+ */
 const REFUSALS = { 1: "other-engine", 3: "no-engine", 4: "failing-engine" } as const;
 
 /**
@@ -34,8 +37,9 @@ export const isEngineOrStateMismatch = ({ id }: Finding): boolean =>
   id !== "no-engine" && [...Object.values(REFUSALS), "renamed", "other-state"].includes(id);
 
 /**
- * How much to verify. `same_engine` only compares the engine with the Pulumi state. `check`, used
- * before an update, also detects a renamed stack or a second state.
+ * How much to verify before a `pulumi` command. `same_engine` only checks that the Docker engine is
+ * the one recorded in the Pulumi state. `check`, used before an update, also detects a renamed
+ * stack, or objects that another Pulumi state created for the same environment.
  */
 export type IdentityCheck = "check" | "same_engine";
 
@@ -76,8 +80,8 @@ export async function engineProblem(
           `the engine could not be compared with the state: ${errorTail(error, 3)}`,
         );
       const lines = errorTail(error).split("\n");
-      // The script's message starts with "environment ". Skip the earlier lines, which are warnings
-      // from the docker command.
+      // The error message of identity.sh starts with "environment ". Skip the earlier lines, which
+      // are warnings from the docker command.
       const [what = "", fix] = lines.slice(
         lines.findLastIndex((line) => line.startsWith("environment ")),
       );
@@ -103,8 +107,9 @@ export async function secondState(
 }
 
 /**
- * Works like {@link secondState}, but returns undefined instead of throwing if the environment
- * needs the workstation's engine and that engine does not respond.
+ * Returns a finding if another Pulumi state has created the environment's objects. Unlike
+ * {@link secondState}, returns undefined instead of throwing if the environment needs the
+ * workstation's engine and that engine does not respond.
  */
 export async function secondStateIfVisible(
   environment: string,

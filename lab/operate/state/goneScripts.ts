@@ -2,10 +2,10 @@ import { editState } from "./editState.ts";
 import { nameOf, type Resource } from "./stackExport.ts";
 
 /**
- * Sets `retainOnDelete` in the Pulumi state on the scripts of hosts marked `gone: true`, so that
- * Pulumi drops the scripts without an SSH login. The program can set that option only on scripts
- * that it still declares, which excludes a destroy, and scripts that move to another host, such as
- * swarm services.
+ * Sets `retainOnDelete` in the Pulumi state on the remote commands of hosts marked `gone: true`, so
+ * that Pulumi drops those resources without an SSH login. The Pulumi program can set that option
+ * only on resources that it still declares. That does not cover a destroy, or commands that move to
+ * another host, such as those of swarm services.
  */
 export async function retainGoneScripts(
   stack: string,

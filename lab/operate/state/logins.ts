@@ -7,8 +7,8 @@ import { readSettingsFile } from "./settingsFile.ts";
 type Hosts = Readonly<Record<string, HostAccess>>;
 
 /**
- * Returns the result of `read`, or an empty list if the settings are invalid. The Pulumi program
- * reports invalid settings later.
+ * Calls `read`, which parses a list from the settings, and returns an empty list if it throws. The
+ * Pulumi program reports invalid settings later.
  */
 function ifValid<T>(read: () => T[]): T[] {
   try {

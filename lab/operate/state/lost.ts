@@ -102,9 +102,10 @@ export function copyFor(
 }
 
 /**
- * Returns advice on switching to the checkout's backend, if another backend is in use but the
- * checkout has the environment's state, or a state copy that records any of `objectIds`. `backend`
- * is the folder of the backend in use, or undefined if that backend is not a file backend.
+ * Returns advice on switching to the Pulumi file backend in this checkout, if another backend is in
+ * use but the checkout has the environment's state, or a backup of a state that records any of the
+ * Docker ids in `objectIds`. `backend` is the folder of the backend in use, or undefined if that
+ * backend is not a file backend.
  */
 export function checkoutFix(
   backend: string | undefined,

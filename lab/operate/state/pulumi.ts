@@ -33,9 +33,10 @@ export async function pulumi(
 }
 
 /**
- * A URN pattern for the steps that fail an update if a container is missing. The `lab` command
- * excludes these steps from an update without a refresh, because such an update only prepares the
- * hosts for a later update with a refresh.
+ * A URN pattern for the `NAME-missing` helper resources of containers, which fail an update if
+ * their container no longer exists. The `lab` command excludes these resources from an update
+ * without a refresh, because such an update only prepares the hosts for a later update with a
+ * refresh.
  */
 export const MISSING_STEPS = "**:Container$command:local:Command::*-missing";
 
@@ -125,8 +126,8 @@ export async function forgetGoneEngines(
   const lost = resources.filter((resource) => gone.some((host) => isOnEngineOf(host, resource)));
   if (lost.length === 0) return;
   const what = `the Docker resources on ${gone.join(" and ")} (gone: true)`;
-  // Require --yes. Pulumi's confirmation prompt comes after this edit of the state, so answering
-  // "no" would not undo the edit.
+  // Require --yes before deleting resources from the Pulumi state. Pulumi's own confirmation prompt
+  // comes only afterwards, so answering "no" would not bring the resources back.
   if (!isConfirmed)
     throw new LabError(`${what} must first be removed from the state; add --yes to confirm that`);
   await deleteFromState(stack, urnsOf(lost));

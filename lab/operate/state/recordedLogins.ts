@@ -21,8 +21,9 @@ interface Recorded {
 }
 
 /**
- * The command for which the recorded SSH logins are updated. For a refresh, scripts keep their old
- * logins, so that the next update sees a change and reruns the scripts on what may be a new host.
+ * The `pulumi` command before which the SSH logins in the state are updated. For a refresh, remote
+ * command resources keep their old logins, so that the next update sees a change and reruns the
+ * commands on what may be a new host.
  */
 export type LoginPurpose = "refresh" | "destroy";
 

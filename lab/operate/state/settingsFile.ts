@@ -18,7 +18,8 @@ import { settingsOf } from "./environments.ts";
 /** Top-level keys that Pulumi reads in a settings file (ProjectStack in pulumi's sdk/go). */
 const TOP_KEYS = ["config", "environment", "secretsprovider", "encryptedkey", "encryptionsalt"];
 /**
- * The other namespaces that a setting may have: Pulumi's own, and the namespaces of the providers.
+ * The namespaces besides `dockernet:` that a config key may have: Pulumi's own, and those of the
+ * providers.
  */
 const NAMESPACES = ["pulumi", "docker", "command"];
 

@@ -28,16 +28,16 @@ export async function up(environment: string): Promise<number> {
 }
 
 /**
- * Runs an update without a refresh, to bring unreachable engines back. A reinstalled engine lacks
- * the networks recorded in the state, so the update may fail on a container. The update still
- * counts as successful if all engines respond afterwards.
+ * Runs `pulumi up` without a refresh, to bring unreachable Docker engines back. A reinstalled
+ * engine lacks the networks recorded in the state, so creating a container on those networks may
+ * fail. The update still counts as successful if all engines respond afterwards.
  */
 async function updateHosts(environment: string): Promise<number> {
   let isInterrupted = false;
   const onSignal = (signal: NodeJS.Signals): void => {
     isInterrupted = true;
-    // Until Pulumi has started, this listener is the signal's only handler, so it must exit the
-    // process.
+    // A signal listener turns off Node's default exit. Until Pulumi has started, no other listener
+    // handles the signal, so this listener must exit the process.
     if (process.listenerCount(signal) === 1) process.exit(INTERRUPTED);
   };
   for (const signal of SIGNALS) process.on(signal, onSignal);

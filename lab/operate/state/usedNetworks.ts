@@ -16,8 +16,8 @@ import { readOutputs } from "./outputs.ts";
  */
 export async function refuseUsedNetworks(environment: string): Promise<void> {
   const outputs = await readOutputs(environment).catch((error) => {
-    // There is nothing to check if the environment is not up, or its outputs are from an older
-    // release.
+    // Skip the search for foreign containers on the environment's networks if the environment is
+    // not up, or its stack outputs are from an older release.
     if (error instanceof LabError) return undefined;
     throw error;
   });
