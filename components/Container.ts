@@ -113,8 +113,9 @@ export class Container extends pulumi.ComponentResource {
     });
 
     this.started = Promise.race([announcedStart, children.then(({ container }) => container)]);
-    // The component's outputs already report a failure. Ignore the rejection of `started`, which
-    // would be unhandled if no resource waits for the container's start.
+    // The component's outputs already report a failed container. Ignore the rejection of the
+    // promise `started`, which would be an unhandled rejection if no resource waits for the
+    // container's start.
     this.started.catch(() => undefined);
 
     const onceReady = <T>(value: (made: Awaited<typeof children>) => pulumi.Output<T>) =>
@@ -136,15 +137,15 @@ export class Container extends pulumi.ComponentResource {
       hostname,
       hostPorts,
     }));
-    // The individual outputs already report an error. Catch the error, or `registerOutputs` would
-    // print it a second time, with a stack trace.
+    // If declaring the container fails, each output of the component already reports the error.
+    // Catch the error, or `registerOutputs` would print it a second time, with a stack trace.
     this.registerOutputs(outputs.catch(() => ({})));
   }
 }
 
 /**
- * Returns the id of a job's container if the job has exited with code 0. Otherwise the returned
- * output fails with the job's last log lines.
+ * Returns the id of a one-off job's container if the container has exited with code 0. Otherwise
+ * the returned output fails with the container's last log lines.
  */
 const succeeded = ({ id, urn, exitCode, containerLogs }: docker.Container): pulumi.Output<string> =>
   pulumi.unsecret(

@@ -22,7 +22,8 @@ export interface HitCounterArgs {
     readonly volume: pulumi.Input<string>;
   };
   /**
-   * Port of the web container to publish; redis is never published.
+   * The host address and host port at which the web container is published. The redis container is
+   * never published.
    * @default - none
    */
   readonly publish?: Pick<Publish, "address" | "port">;
@@ -46,9 +47,12 @@ export interface HitCounterArgs {
      * resource.
      */
     readonly redisAfter: pulumi.Resource | undefined;
-    /** Labels of the web container, in place of `labels`. */
+    /** Labels of the web container, used instead of the `HitCounter` component's `labels`. */
     readonly webLabels: Record<string, string>;
-    /** Options of the web container, in place of the component's options. */
+    /**
+     * Pulumi resource options that place the web container on its own engine, used instead of the
+     * `HitCounter` component's options.
+     */
     readonly webOptions: pulumi.ComponentResourceOptions;
   };
   /** @internal */

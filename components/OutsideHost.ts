@@ -10,19 +10,23 @@ import { interfaceNameProblem } from "./lib/util/kernelNames.ts";
 import { reservedProblem } from "./lib/util/ranges.ts";
 
 export interface OutsideHostArgs {
-  /** Name on the engine of the container that holds the outside host's network namespace. */
+  /**
+   * Docker name of the container that holds the network namespace of the simulated outside host.
+   */
   readonly containerName: pulumi.Input<string>;
   /** Id of the container's image, which must be built from images/box. */
   readonly image: pulumi.Input<string>;
   /** Name of the host's end of the veth pair, at most 15 bytes (IFNAMSIZ in netdevice(7)). */
   readonly interface: pulumi.Input<string>;
   /**
-   * IPv4 subnet of the veth pair in CIDR notation. The engine's host gets the first address, and
-   * the outside host gets the second address.
+   * IPv4 subnet, in CIDR notation, of the veth pair between the engine's host and the simulated
+   * outside host. The engine's host gets the first address, and the outside host gets the second
+   * address.
    */
   readonly subnet: pulumi.Input<string>;
   /**
-   * TCP port of the outside host's web server, which responds with each client's source address.
+   * TCP port of the web server on the simulated outside host. The server responds with each
+   * client's source address.
    * @default 8080
    */
   readonly port?: pulumi.Input<number>;
@@ -61,11 +65,11 @@ const PORT = 8080;
  * ```
  */
 export class OutsideHost extends pulumi.ComponentResource {
-  /** IPv4 address of the outside host. Known once the outside host's web server responds. */
+  /** IPv4 address of the simulated outside host. Known once that host's web server responds. */
   readonly address: pulumi.Output<string>;
   /**
-   * IPv4 address of the host's end of the veth pair, which is the address at which the outside host
-   * sees the engine's host. Known once the web server responds.
+   * IPv4 address of the engine's host on the veth pair, which is the address at which the simulated
+   * outside host sees the engine's host. Known once the outside host's web server responds.
    */
   readonly gateway: pulumi.Output<string>;
   /** Name of the host's end of the veth pair. Known once the web server responds. */

@@ -13,10 +13,10 @@ export interface RemoteEngineArgs {
    */
   readonly host: SshHost;
   /**
-   * The host's address, for cases where the address is known earlier than the address in the SSH
-   * connection. If the address changes, everything on the engine is deleted from the old host and
-   * created on the new host. If `host` has a `resource` or an `identity`, a change of that field
-   * triggers the move instead.
+   * The address that identifies the engine's host. Set this argument if Pulumi knows the address
+   * earlier than the address in the SSH connection. If the address changes, everything on the
+   * engine is deleted from the old host and created on the new host. If `host` has a `resource` or
+   * an `identity`, a change of that field triggers the move instead.
    * @default - the address of the connection
    */
   readonly address?: pulumi.Input<string>;

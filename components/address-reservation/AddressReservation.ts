@@ -16,9 +16,10 @@ export interface AddressReservationArgs {
   /** The TCP ports to reserve on the host, as `ADDRESS:PORT`. */
   readonly ports: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * The setting that each subnet and port comes from, as `SETTING VALUE`. Moving a value from one
-   * setting to another in a single update is refused, because Pulumi deletes the old network or
-   * container too late to free the value. This check works only if `host` is the workstation.
+   * The configuration setting that each reserved subnet and port comes from, as `SETTING VALUE`.
+   * Moving a subnet or port from one setting to another in a single update is refused, because
+   * Pulumi deletes the old network or container too late to free that subnet or port. This check
+   * works only if `host` is the workstation.
    * @default - no such check
    */
   readonly settings?: pulumi.Input<pulumi.Input<string>[]>;

@@ -56,15 +56,15 @@ engine_blocks() {
   fi
 }
 
-# Reads the output of engine_blocks, and prints the subnet and a description of each Docker network
-# that does not belong to OWNER.
+# Reads the engine's subnets (the output of engine_blocks) from standard input, and prints the
+# subnet and a description of each Docker network that does not belong to the environment OWNER.
 networks() {
   awk -v owner="$OWNER" 'NF && $3 != owner { print $1, "the network " $4 " (" $1 ")" ($3 == "/" ? "" : " of environment " $3) }'
 }
 
-# Reads the output of engine_blocks, and prints the subnet and a description of every route, address
-# and policy rule of the host, from all routing tables. Skips default routes, the addresses and
-# routes of Docker's bridges, and the interfaces listed in INTERFACES.
+# Prints the subnet and a description of every route, address and policy rule of the host, from all
+# routing tables. Skips default routes, the interfaces listed in INTERFACES, and the addresses and
+# routes of Docker's bridges, which are read from standard input (the output of engine_blocks).
 routes() {
   host_rules=$(ip -4 -oneline rule show) && host_routes=$(ip -4 -oneline route show table all) || return
   {
@@ -101,8 +101,9 @@ holder() {
   pid=$(ss --listening --tcp --numeric --no-header --processes "sport = :${1##*:}" |
     sed -n 's/.*pid=\([0-9]*\).*/\1/p' | head -n 1)
   if [ -z "$pid" ]; then
-    # Only root can see the process of a container that uses host networking. If this environment
-    # has a host-network container, assume that the container holds the port.
+    # ss did not show which process listens on the port, and only root can see the process of a
+    # container that uses host networking. If this environment has a host-network container, assume
+    # that the container holds the port.
     engine ps --filter network=host --format "$OWNED" | awk -v owner="$OWNER" '$1 == owner { print "own" }'
     echo "another process"
     return
@@ -170,7 +171,8 @@ host_names() {
   done
 }
 
-# Prints each name in NAMES that is already taken by an object without OWNER's owner mark.
+# Prints each name to be reserved (NAMES) that is already taken by a Docker object, interface or
+# network namespace that is not marked as belonging to the environment OWNER.
 taken_names() {
   [ -n "${NAMES-}" ] || return 0
   existing=$(engine_names && host_names) || return
@@ -205,8 +207,8 @@ obstacles() {
   done
 }
 
-# Prints a message for each subnet or port that belonged to a different setting in the previous
-# update.
+# Prints a message for each subnet or port to be reserved that a different configuration setting
+# used in the previous Pulumi update.
 exchanged() {
   echo "${SETTINGS-}" | while read -r setting value; do
     others=$(echo "${PULUMI_COMMAND_STDOUT:-}" | awk -v own="$setting" 'NF == 2 && $1 != own { print $2, $1 }')
@@ -220,8 +222,8 @@ exchanged() {
 check() {
   moved=$(exchanged | head -n 1)
   [ -z "$moved" ] || refuse "$moved until this update is done; change one of the two first, then the other"
-  # Ignore exit code 3 (the engine did not list its subnets): Docker itself refuses to create a
-  # network whose subnet overlaps another Docker network.
+  # Ignore exit code 3 of the conflict search, which means that the engine did not list its subnets.
+  # Docker itself refuses to create a network whose subnet overlaps another Docker network.
   found=$(obstacles) || case $? in
   3) ;;
   4) refuse "cannot determine which subnets and ports are free; check that ip route and ss work here" ;;

@@ -43,7 +43,8 @@ export interface ClusterStoreEngineArgs {
    */
   readonly clientKey?: pulumi.Input<string>;
   /**
-   * Token of the etcd cluster. A new token means a new cluster, so the engine is configured again.
+   * The token that identifies the etcd cluster (`EtcdCluster.token`). A new token means a new
+   * cluster, so the Docker engine is configured again.
    */
   readonly clusterToken: pulumi.Input<string>;
   /**
@@ -161,7 +162,8 @@ export class ClusterStoreEngine extends pulumi.ComponentResource {
 
     if (args.host.kind === "ssh") appendToChain(engineChainKey(args.host), script.command);
 
-    // The private key makes Pulumi mark the script's output as secret, but the store URL is public.
+    // Pulumi marks the output of engine.sh as secret because the etcd client key is an input, but
+    // the output is only the cluster store's URL, which is public.
     this.store = pulumi.unsecret(script.stdout);
     this.registerOutputs({ store: this.store });
   }
@@ -173,8 +175,9 @@ const LAUNCH = readScript(new URL("launch.sh", import.meta.url));
 const STARTED = readScript(new URL("started.sh", import.meta.url));
 
 /**
- * Timeout of engine.sh, in seconds. The script may first have to wait for the engine to load an
- * image, which may take half of this time.
+ * Timeout, in seconds, of the script that configures the cluster store (engine.sh). Before
+ * restarting Docker, the script may have to wait for a running image load, which may take half of
+ * this time.
  */
 const WAITING_SEC = 600;
 

@@ -81,9 +81,9 @@ put_script() {
   mv "$1.new" "$1"
 }
 
-# add_scripts FILE: installs launch.sh and started.sh, and edits the drop-in FILE to start the
-# engine through launch.sh. Prefixes of the ExecStart command (-, +, ! and :) are systemd options,
-# so they stay in front.
+# add_scripts FILE: installs dockerd's wrapper (launch.sh) and post-start script (started.sh), and
+# edits the systemd drop-in FILE to start dockerd through launch.sh. Prefixes of the ExecStart
+# command (-, +, ! and :) are systemd options, so they stay in front.
 add_scripts() {
   mkdir -p "$STATE"
   put_script "$LAUNCH_SCRIPT" "${LAUNCH:?}"
@@ -93,15 +93,16 @@ add_scripts() {
 }
 
 start_engine() {
-  # A drop-in written by an earlier release does not use launch.sh. Adding launch.sh needs no
-  # restart.
+  # A systemd drop-in written by an earlier dockernet release starts dockerd without the wrapper
+  # launch.sh. Add the wrapper to the drop-in, which needs no restart of Docker.
   if [ -e "$DROP_IN" ]; then
     add_scripts "$DROP_IN"
     systemctl daemon-reload
   fi
   systemctl reset-failed docker.service docker.socket 2>/dev/null || :
   if mark_if_unrestored; then action=restart; else action=start; fi
-  # Ignore a failure: if started.sh has queued a restart of the engine, systemd cancels this start.
+  # Ignore a failure of systemctl: if Docker's post-start script (started.sh) has queued a restart
+  # of the engine, systemd cancels this start.
   timeout $((${BOOT_SEC:?} + 60)) systemctl $action docker.service || :
   if await_idle && systemctl --quiet is-active docker.service; then return; fi
   refuse "it does not start; journalctl -u docker.service says why"
@@ -174,7 +175,7 @@ ask_etcd() {
 
 check() {
   as_root
-  # The checks below need a responding engine, so an update first starts a stopped engine.
+  # The preflight checks query Docker, so a Pulumi update first starts the engine if it is stopped.
   if [ "${VERB-}" = update ]; then start_engine; fi
   check_engine
   check_store
@@ -223,9 +224,9 @@ drop_in() {
   if behind_proxy; then command="$(past_proxy) $command"; fi
   printf '# Owner: %s\n[Service]\nExecStart=\nExecStart=%s\n' "$OWNER" "$command --cluster-store=$(store_url) --cluster-advertise=$ADDRESS:${PORT:?}$(store_options)"
   # ExecStartPre waits for etcd at boot, because Docker does not start containers on overlay
-  # networks while etcd is unreachable. Engines that had to wait then sleep for a time that depends
-  # on their address: if two engines write to etcd at once, one engine leaves stale endpoints there
-  # permanently.
+  # networks while etcd is unreachable. Engines that had to wait would all start together, so each
+  # sleeps for a time that depends on its address: if two engines write to etcd at once, one engine
+  # leaves stale network endpoints in etcd permanently.
   printf 'ExecStartPre=-/usr/bin/timeout %s /bin/sh -c "%s; %s"\n' "${BOOT_SEC:?}" \
     "until no_proxy=* NO_PROXY=* ETCDCTL_API=3 etcdctl $(credentials 3) --endpoints=${ENDPOINT:?} endpoint health; do waited=yes; sleep 0.3; done" \
     "test -z \$\$waited || sleep $((${ADDRESS##*.} % 4 * 4))"
@@ -318,7 +319,8 @@ up() {
     if [ -e "$DROP_IN" ]; then
       cp "$DROP_IN" "$STATE/previous"
       [ "$(setting advertise)" = "$ADDRESS:$PORT" ] || has_moved=yes
-      # Run forget_engine in a subshell, because the function overwrites the variable TLS.
+      # Delete the engine's old address from etcd in a subshell, because forget_engine overwrites
+      # the variable TLS, which this function still needs.
       [ -z "$has_moved" ] || (forget_engine "$(store_url)" "$(setting advertise)")
     fi
     cp "$STATE/drop-in" "$DROP_IN"
@@ -358,7 +360,8 @@ roll_back() {
   exit 1
 }
 
-# setting NAME: prints the value of dockerd's flag --cluster-NAME in the drop-in.
+# setting NAME: prints the value of dockerd's flag --cluster-NAME in dockernet's systemd drop-in for
+# docker.service.
 setting() { sed -n "s/^ExecStart=.* --cluster-$1[= ]\([^ ]*\).*/\1/p" "$DROP_IN"; }
 
 # forget_engine STORE_URL ADDRESS:PORT: deletes an engine's registration from etcd. The registration
@@ -371,8 +374,9 @@ forget_engine() {
 
 down() {
   as_root
-  # Proceed if any owner mark is OWNER: after a failed change of owner, the drop-in and the state
-  # folder have different marks.
+  # Remove the cluster store configuration if either of its owner marks names the environment OWNER.
+  # After a failed change of owner, the systemd drop-in and the script's state folder have different
+  # marks.
   [ -z "${OWNER-}" ] || case ,$(owner_mark), in *",$OWNER,"*) ;; *) return 0 ;; esac
   if [ -e "$DROP_IN" ]; then
     store=$(setting store) advertised=$(setting advertise)
@@ -380,8 +384,8 @@ down() {
     restart
     forget_engine "$store" "$advertised"
   fi
-  # Remove docker_gwbridge only after the restart, when the engine no longer depends on etcd, which
-  # may be down.
+  # Remove the network docker_gwbridge only after Docker has restarted without the cluster store.
+  # Until then the engine depends on etcd, which may be down.
   remove_gwbridge
   rmdir --ignore-fail-on-non-empty "$DROP_INS" 2>/dev/null || true
   rm -rf "$STATE"

@@ -25,8 +25,8 @@ met() {
 }
 
 # await_gossip: waits until the engine listens on the gossip port, which happens once the engine
-# sees its own entry in the store. The engine first lists the store and then watches it, so it can
-# miss that entry until the next heartbeat of any engine, up to 20 s later.
+# sees its own registration in etcd. The engine first lists the registrations and then watches them,
+# so it can miss its own registration until the next heartbeat of any engine, up to 20 s later.
 await_gossip() {
   for _ in $(seq 120); do
     sockets=$(ss -H -ltn 'sport = :7946') || return

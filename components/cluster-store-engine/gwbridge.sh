@@ -3,8 +3,8 @@
 # container on a multi-host network, and never removes the network again.
 #
 # Variables:
-#   STATE  folder for this script's records
-#   PEERS  addresses that the host must still reach (subnets.sh)
+#   STATE  folder on the host that stores the ids of the Docker networks that predate dockernet
+#   PEERS  addresses of other hosts, which docker_gwbridge must not make unreachable (subnets.sh)
 # shellcheck source=components/host-script/engineObjects.sh
 . ../host-script/engineObjects.sh
 # shellcheck source=components/docker-engine/subnets.sh

@@ -47,9 +47,9 @@ keep_config() {
 lend_live_restore() {
   case $(systemctl show -p ExecStart docker.service) in *" --live-restore"*) return ;; esac
   if ! settings=$(settings_with true "$CONFIG"); then return 0; fi
-  # Never reload an engine that has a cluster store: Docker 20.10 then stops announcing itself to
-  # the store, and hangs at the second reload. An engine with a store was started with live-restore
-  # anyway.
+  # Never reload (systemctl reload) an engine that has a cluster store: Docker 20.10 then stops
+  # announcing itself to etcd, and hangs at the second reload. Such an engine needs no reload,
+  # because it was started with live-restore on.
   if keep_config && write_config "$settings" && { ! store=$(shown_store) || [ -n "$store" ] || reload true; }; then return; fi
   put_config_back
 }
@@ -80,8 +80,8 @@ put_config_back() {
   fi
 }
 
-# Waits until systemd has no pending job for docker.service. started.sh (ExecStartPost) may have
-# queued another restart, and live-restore must stay set for that restart too.
+# Waits until systemd has no pending job for docker.service. Docker's post-start script (started.sh)
+# may have queued another restart, and live-restore must stay in daemon.json for that restart too.
 await_idle() {
   for _ in $(seq 180); do
     if [ -z "$(systemctl show -p Job --value docker.service)" ]; then return; fi
@@ -90,8 +90,9 @@ await_idle() {
   return 1
 }
 
-# await_unused takes an exclusive lock on /run: it waits until no other script uses the engine
-# (engineInUse.sh), and blocks those scripts until this script exits.
+# await_unused takes an exclusive lock on /run, so that a restart of Docker interrupts no image
+# load. The function waits until no other dockernet script uses the engine (engineInUse.sh), and
+# blocks those scripts until this script exits.
 unused=
 await_unused() {
   if [ "$unused" = yes ] || ! command -v flock >/dev/null; then return; fi
@@ -103,8 +104,8 @@ await_unused() {
   }
 }
 
-# restart restarts the engine. Containers keep running if live-restore can be turned on; otherwise
-# the containers are started again afterwards.
+# restart: restarts the Docker engine. Containers keep running if live-restore can be turned on;
+# otherwise the containers are started again afterwards.
 running=
 restart() {
   await_unused

@@ -8,11 +8,11 @@
 # (https://github.com/moby/libnetwork/issues/1838). Namespaces that are still in use are listed in
 # /var/run/docker/netns.
 strays() {
-  # Use stat instead of readlink: if a thread exits meanwhile, the readlink of uutils skips all
-  # remaining threads.
+  # Read the network namespace of each dockerd thread with stat instead of readlink: if a thread
+  # exits meanwhile, the readlink of uutils (Rust coreutils) skips all remaining threads.
   threads=$(stat -L -c 'net:[%i]' "/proc/$1/task"/*/ns/net 2>/dev/null || :)
-  # Take the namespace that most threads are in as dockerd's own. The main thread is not reliable,
-  # because the main thread may be watching an overlay network.
+  # Take the network namespace that most threads are in as dockerd's own. The main thread is not
+  # reliable, because the main thread may have entered an overlay network's namespace to watch it.
   known=$(echo "$threads" | sort | uniq -c | sort -rn | sed -n '1s/.* //p')
   # Ignore a failure of stat: /var/run/docker/netns has no files until the engine has run a
   # container.

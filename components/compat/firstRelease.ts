@@ -2,7 +2,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { recordedOfType } from "../lib/pulumi/recorded.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 
-// Needed by: programs and states of the first 0.1.0 release (81c5658).
+// Needed by: Pulumi programs written for, and Pulumi states created by, dockernet's first 0.1.0
+// release (commit 81c5658).
 
 /**
  * The type of the `after` argument, which programs written for the first release pass instead of
@@ -21,11 +22,11 @@ export const withAfter = <T extends pulumi.ResourceOptions>(
   after === undefined ? opts : (pulumi.mergeOptions(opts, { dependsOn: after }) as T);
 
 /**
- * Returns the URN of the parent that a script's command had in the first release, for use in an
- * alias. In that release each script was a `HostScript` component with the command as its child. An
- * etcd member's script had different identity variables then, so that script gets the alias only if
- * its last run is recorded in the Pulumi state. `keptTriggers` needs that record to prevent a
- * replacement, which would delete the member's data.
+ * Returns the URN of the parent that a host script's Command resource had in dockernet's first
+ * release, for use in an alias. In that release the parent was a `HostScript` component. An etcd
+ * member's script had different replacement triggers then, so that script gets the alias only if
+ * its last run is recorded in the Pulumi state. `stableTriggers` needs that run's triggers to
+ * prevent a replacement, which would delete the member's data.
  */
 export const firstReleaseParentUrn = (
   name: string,

@@ -4,7 +4,8 @@ import { needsKill } from "../container/parts.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { quote } from "../lib/util/quote.ts";
 
-// Needed by: containers of the 0.1.0 releases before 42bc41b, which lack the capability KILL.
+// Needed by: containers that dockernet's 0.1.0 releases created before commit 42bc41b. Those
+// containers lack the kernel capability KILL.
 
 /**
  * Warns if the existing container needs the capability KILL and lacks it. The container is not

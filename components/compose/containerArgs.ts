@@ -36,7 +36,7 @@ export interface ServiceResources {
   networkName(key: string): pulumi.Input<string>;
   volumeName(key: string): pulumi.Input<string>;
   bindSource(path: string): pulumi.Input<string>;
-  /** Returns the id of the first container of another service. */
+  /** Returns the container id of the first replica of the given Compose service. */
   containerId(service: string): pulumi.Input<string>;
   readonly publishAddress: pulumi.Input<string>;
   readonly labels: Readonly<Record<string, pulumi.Input<string>>>;

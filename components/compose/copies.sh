@@ -17,8 +17,8 @@ SUBJECT="files of ${PROJECT:?}"
 if [ "$(id -u)" -eq 0 ]; then base=/var/lib; else base=${HOME:?}/.local/share; fi
 home=$base/dockernet/compose/$PROJECT
 copies=$home/files
-# The manifest has one line per copied file: the SHA-256 of the content that was last copied, and
-# the file's path.
+# The manifest lists the Compose project's files that were copied to this host. Each line has the
+# SHA-256 of the content that was last copied, and the file's path.
 manifest=$home/manifest
 
 # state_of PATH: prints the SHA-256 of the copy at PATH if the copy is a regular file, otherwise
@@ -38,8 +38,8 @@ state_of() {
   if is_absent "$at"; then
     echo missing
   elif [ -s "$at-wal" ] || [ -s "$at-journal" ]; then
-    # The file is an SQLite database with pending changes in its journal, so treat the file as
-    # modified.
+    # A non-empty -wal or -journal file means that the copied file is an SQLite database with
+    # pending changes, so treat the copy as modified.
     echo other
   elif [ -f "$at" ] && sum=$(sha256sum 2>/dev/null <"$at"); then
     echo "${sum%% *}"
@@ -54,23 +54,24 @@ is_absent() { [ ! -e "$1" ] || { [ -d "$1" ] && entries=$(ls -A "$1") && [ -z "$
 
 recorded() { if [ -e "$manifest" ]; then cat "$manifest"; fi; }
 
-# under MOUNT 0|1: reads manifest lines from standard input, and prints the lines whose path is
-# outside (0) or inside (1) the mounted path MOUNT.
+# under MOUNT 0|1: reads lines of the manifest of copied files from standard input, and prints the
+# lines whose path is outside (0) or inside (1) the mounted path MOUNT.
 under() {
   MOUNT=$1 awk -v wanted="$2" '{ path = substr($0, 66) "/" }
     (ENVIRON["MOUNT"] == "." || index(path, ENVIRON["MOUNT"] "/") == 1) == wanted'
 }
 
-# lost_mounts: prints the mounted paths whose copies have all disappeared. If only some files are
-# missing from a mounted folder, those files are assumed to be deleted on purpose.
+# lost_mounts: prints each bind-mounted path of the Compose project whose copied files have all
+# disappeared from this host. If only some files are missing from a mounted folder, those files are
+# assumed to be deleted on purpose.
 lost_mounts() {
   echo "${MOUNTS:?}" | while read -r mount; do
     if is_absent "$copies/$mount" && [ -n "$(recorded | under "$mount" 1)" ]; then echo "$mount"; fi
   done
 }
 
-# still_recorded: prints the manifest without the files of lost mounts, so that those files count as
-# new and are copied again.
+# still_recorded: prints the manifest of copied files, leaving out each mounted path whose files
+# have all disappeared from this host, so that those files count as new and are copied again.
 still_recorded() {
   lines=$(recorded)
   while read -r mount; do
@@ -81,9 +82,10 @@ LOST
   echo "$lines"
 }
 
-# action_for SHA256 PATH: prints what to do with the host's copy of a project file: `same` (the copy
-# is up to date), `keep` (only the copy changed), `write` (copy the file) or `conflict` (both
-# changed). Expects the manifest in the variable `last`.
+# action_for SHA256 PATH: prints what to do with the host's copy of a Compose project's file, whose
+# hash on the workstation is SHA256: `same` (the copy is up to date), `keep` (only the copy
+# changed), `write` (copy the file) or `conflict` (both changed). Expects the manifest of the files
+# that were last copied in the variable `last`.
 action_for() {
   copied=$(echo "$last" | WANTED=$2 awk 'substr($0, 66) == ENVIRON["WANTED"] { print $1 }')
   state=$(state_of "$2")
@@ -98,9 +100,9 @@ action_for() {
   fi
 }
 
-# refuse_other_folder: fails if the project's containers mount copies from another folder. The
-# folder of the copies depends on the SSH user, so a different user would start the services without
-# their data.
+# refuse_other_folder: fails if the Compose project's containers mount copied files from a different
+# folder than this run would copy to. That folder depends on the SSH user, so a different user would
+# start the services without their data.
 refuse_other_folder() {
   engine_says ps --all --quiet --filter "label=com.docker.compose.project=$PROJECT"
   [ -n "${found?}" ] || return 0
@@ -120,9 +122,9 @@ check() {
   done
 }
 
-# remove_unwanted WANTED: deletes the unmodified copies whose paths are not in WANTED (one path per
-# line). Unwanted copies that were modified on the host are kept, and their manifest lines are
-# printed.
+# remove_unwanted WANTED: deletes the files that were copied to this host and are no longer listed
+# in WANTED (one path per line). A copy that was modified on the host is kept, and its line for the
+# manifest of copied files is printed.
 remove_unwanted() {
   echo "$last" | while read -r copied path; do
     if [ -z "$path" ] || echo "$1" | grep -Fqx -- "$path"; then continue; fi
@@ -146,8 +148,8 @@ write_copy() {
 
 up() {
   mkdir -p "$copies"
-  # The copies must be readable by every user inside a container. Make their parent folder private,
-  # so that other users of the host cannot read the copies.
+  # The copied project files must be readable by every user inside a container. Make their parent
+  # folder private, so that other users of the host cannot read the files.
   chmod 700 "$home"
   if [ ! -s "$home/id" ] || [ -n "$(lost_mounts)" ]; then od -An -N8 -tx1 /dev/urandom | tr -d ' ' >"$home/id"; fi
   last=$(still_recorded)
@@ -179,8 +181,8 @@ down() {
   remove_unwanted "" >"$manifest.new"
   mv "$manifest.new" "$manifest"
   rm -f "$home/id" "$home/new" "$home/contents"
-  # Ignore errors, because a container may have created folders that the SSH user cannot read or
-  # remove.
+  # Ignore errors while deleting the empty folders, because a container may have created folders
+  # that the SSH user cannot read or remove.
   find "$copies" -depth -type d -empty -delete 2>/dev/null || :
   if [ -e "$copies" ]; then
     echo "$SUBJECT: the files that have changed on this host stay in $copies" >&2

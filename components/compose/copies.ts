@@ -10,8 +10,9 @@ export interface HostFileCopies {
   /** Returns the path on the remote host to use as the source of a bind mount. */
   sourceOnHost(source: string): pulumi.Input<string>;
   /**
-   * Returns a digest that changes whenever the copied files that a service mounts change. Returns
-   * undefined if the service mounts no copied file.
+   * Returns a digest of the files that were copied to the remote host and that a Compose service
+   * mounts. The digest changes whenever those files change. Returns undefined if the service mounts
+   * no copied file.
    */
   versionFor(service: string): pulumi.Output<string> | undefined;
 }
@@ -63,8 +64,8 @@ export function declareCopies(
       const version = printed.apply(({ id }) =>
         digest([id, ...mounted.map(({ sha256, mode, path }) => `${sha256} ${mode} ${path}`)]),
       );
-      // If the service mounts a secret or config, encrypt the digest too, because a short secret
-      // could be guessed from its hash.
+      // If the service mounts a secret or config, make the digest of the mounted files a Pulumi
+      // secret, because a short secret could be guessed from its hash.
       const mountsSecret = Boolean(project.files.get(service)?.mounted.length);
       return mountsSecret ? pulumi.secret(version) : version;
     },

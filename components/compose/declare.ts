@@ -68,8 +68,9 @@ export class ProjectResources {
   }
 
   /**
-   * Returns the options for a resource of the project. Every resource depends on the project's
-   * record, so the project's name is in the Pulumi state before any volume exists.
+   * Returns the Pulumi options for a resource of the Compose project. Every resource depends on the
+   * resource that records the project's name, so the name is in the Pulumi state before any volume
+   * exists.
    */
   private optionsOn(site?: ComposeSite): pulumi.ComponentResourceOptions {
     return pulumi.mergeOptions(site?.options, { parent: this.component, dependsOn: this.record });
@@ -158,8 +159,8 @@ export class ProjectResources {
    */
   private containersOf(name: string): Container[] {
     const service = this.model.services[name];
-    // A service can be missing from the model: a dependency with `required: false` may belong to an
-    // inactive profile.
+    // A service can be missing from the output of `compose config`: a `depends_on` entry with
+    // `required: false` may name a service of an inactive profile.
     if (!service) return [];
     const containers = this.containers.get(name) ?? this.declareService(name, service);
     this.containers.set(name, containers);

@@ -6,7 +6,10 @@ import { hostSuffix } from "./record.ts";
 import type { ComposeSite } from "./sites.ts";
 
 interface ImagePlan {
-  /** The image's part of the resource name, unique among the project's images. */
+  /**
+   * The part of an image's Pulumi resource name that is unique among the Compose project's images,
+   * such as `build-web`.
+   */
   readonly name: string;
   readonly source: RegistryImage | BuiltImage;
 }
@@ -25,8 +28,8 @@ function planImage(model: ComposeModel, name: string, service: Service): ImagePl
       ? undefined
       : Object.entries(model.services).find(([, other]) => isBuilderOf(other));
   const [builder, { build, image }] = shared ?? [name, service];
-  // Replace the @ of an image digest, because in this project's resource names an @ introduces a
-  // host name.
+  // Replace the @ of an image digest, because in dockernet's Pulumi resource names an @ introduces
+  // a host name.
   if (!build)
     return { name: `image-${image?.replace("@", "-")}`, source: { reference: image ?? "" } };
   const repository = image?.replace(/:[^:/]+$/, "") ?? `${model.name}-${builder}`.toLowerCase();

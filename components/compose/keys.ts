@@ -3,7 +3,7 @@ import type { ComposeModel } from "./model.ts";
 // Lists the supported keys of a Compose file. Every other key is refused, so a key that a later
 // Compose version adds is never silently ignored.
 
-/** Marks a supported key whose value is not searched for unsupported keys. */
+/** Marks a Compose key as supported with any value, so the keys nested below it are not checked. */
 const ANY = true;
 /** A wildcard for keys that the user chooses, such as service names. */
 const EACH = "*";

@@ -2,7 +2,7 @@
 // In that output, Compose has expanded all short forms and made all paths absolute.
 
 type Strings = Readonly<Record<string, string>>;
-/** Compose prints some numbers as strings. */
+/** A number in the output of `compose config`, which prints some numbers as strings. */
 export type Numeric = number | string;
 
 export interface ComposeModel {

@@ -16,8 +16,9 @@ export interface MountedFile {
   readonly path: string;
   readonly sha256: string;
   /**
-   * The mode of the file's copy. As in Git, only the owner's execute bit counts, because the other
-   * permission bits depend on the umask of each clone.
+   * The permission bits that a mounted file gets when it is copied to a remote host. As in Git,
+   * only the owner's execute bit of the original counts, because the other bits depend on the umask
+   * of each clone.
    */
   readonly mode: "644" | "755";
   readonly content: Buffer;
@@ -102,8 +103,8 @@ const shown = (path: string): string => JSON.stringify(path);
  * followed if the symlink is the mounted path itself, and a missing path counts as an empty folder.
  */
 function* filesAt(folder: string, path: string): Generator<[string, Stats]> {
-  // copies.sh reads one path per line, so a path must not contain control characters or begin or
-  // end with whitespace.
+  // The script that copies mounted files to a remote host (copies.sh) reads one path per line, so a
+  // path must not contain control characters or begin or end with whitespace.
   if (/\p{Cc}|^\s|\s$/u.test(path))
     throw new Error(
       `${shown(path)} has a control character or a leading or trailing space. Rename the file`,

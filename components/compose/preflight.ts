@@ -17,8 +17,8 @@ import { type ComposeSite, type Placement, placesByNetwork } from "./sites.ts";
  */
 export interface CheckedSite {
   /**
-   * The site's Docker engine. Undefined under Pulumi's test mocks, and in a preview that does not
-   * know the engine's address yet.
+   * The Docker engine that the preflight checks inspected. Undefined under Pulumi's test mocks, and
+   * in a preview that does not know the engine's address yet.
    */
   readonly engine: Engine | undefined;
   /**

@@ -11,11 +11,14 @@ export const PROJECT_TYPE = "dockernet:index:ComposeProject";
 const COMMAND_TYPE = "command:local:Command";
 
 export interface RecordedService {
-  /** The name of the service's host. Set only if a lab has placed the service. */
+  /**
+   * The name of the host that runs the Compose service. Set only if the lab `app` has assigned the
+   * service to a host.
+   */
   readonly host?: string | undefined;
   /**
-   * Identifies the machine that the service's host name refers to, so that a move to another
-   * machine is detected.
+   * An id of the machine that runs the Compose service. A different machine may take over a host
+   * name, so this id is used to detect that the service has moved.
    */
   readonly machine?: string | undefined;
   /** The named volumes that the service mounts. */
@@ -39,7 +42,10 @@ export interface ProjectRecord {
   readonly services: Readonly<Record<string, RecordedService>>;
 }
 
-/** Returns the host and the machine on which a Compose service runs. */
+/**
+ * Returns the name of the host on which a Compose service runs, and the id of the machine behind
+ * that name.
+ */
 export type PlaceOf = (service: string) => Pick<RecordedService, "host" | "machine">;
 
 /** A resource as recorded in the Pulumi state. */
@@ -118,8 +124,9 @@ export function previousProjectStateOf(
   const component = urns.find(recordAt);
   if (component === undefined) return undefined;
   const record = parseRecord(recordAt(component)?.RECORD);
-  // Look up the container's helper steps (`ready`, `volumes`) instead of the container. If a
-  // container is removed by hand, a refresh drops the container from the state but keeps its steps.
+  // Search the Pulumi state for the container's helper resources (`-ready`, `-volumes`) instead of
+  // the container. If a container is removed by hand, a refresh drops the container from the state
+  // but keeps those resources.
   const stepOf = (service: string, step: string): string => {
     const name = containerResourceName(
       nameIn(component),
@@ -157,7 +164,8 @@ function parseRecord(text: unknown): ProjectRecord {
     ]);
     if (typeof record.projectName === "string" && lists.every(isList)) return record;
   } catch {
-    // A malformed record leads to the ComposeError below.
+    // If the Compose project's record in the Pulumi state cannot be parsed, fall through to the
+    // error that reports an unreadable record.
   }
   throw new ComposeError(
     "the state's record of the Compose project cannot be read, so nothing was changed. " +
@@ -167,8 +175,9 @@ function parseRecord(text: unknown): ProjectRecord {
 }
 
 /**
- * Returns a message for each forbidden change since the previous update: an implicit rename of the
- * project, a move that leaves data behind, or a container name or host port that is still taken.
+ * Returns a message for each forbidden change to a Compose project since the previous update: a new
+ * project name that `projectName` did not ask for, a service that moves to another machine without
+ * its data, or a container name or host port that a departing service still holds.
  */
 export function changeProblems(
   project: Project,
@@ -221,9 +230,9 @@ function moveProblems(
 }
 
 /**
- * Returns a problem if a service needs the container name or host port of a service that leaves the
- * machine in the same update. Pulumi creates new resources before it deletes old resources, so the
- * name or port would still be taken.
+ * Returns an error message if a Compose service needs the container name or host port of another
+ * service that the same update removes from that machine. Pulumi creates new resources before it
+ * deletes old resources, so the name or port would still be taken.
  */
 function successorProblems(
   name: string,

@@ -27,8 +27,9 @@ export interface ServiceFiles {
 
 const FOLDERS = { secrets: "/run/secrets", configs: "/" } as const;
 /**
- * The size limit for a file that is written into a container. The Pulumi state holds each written
- * file twice, and Pulumi saves the state after every step.
+ * The size limit for a Compose secret or config that is written into a container. Larger files
+ * would slow updates down: the Pulumi state holds each written file twice, and Pulumi saves the
+ * state after every resource operation.
  */
 const MAX_WRITTEN_BYTES = MIB;
 

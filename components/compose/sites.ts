@@ -9,11 +9,14 @@ import { networkKeysOf, runningServices } from "./services.ts";
  * engine.
  */
 export interface ComposeSite {
-  /** The name of the engine's host. Set only if a lab has placed the services. */
+  /**
+   * The name of the Docker engine's host. Set only if the lab `app` has assigned the Compose
+   * services to hosts.
+   */
   readonly host?: string | undefined;
   /**
-   * Identifies the machine that the site's host name refers to, so that a move to another machine
-   * is detected.
+   * An id of the machine that runs the Docker engine. A different machine may take over a host
+   * name, so this id is used to detect that Compose services have moved.
    */
   readonly machine?: string | undefined;
   /**
@@ -21,15 +24,17 @@ export interface ComposeSite {
    * the workstation's files directly.
    */
   readonly ssh?: SshHost | undefined;
-  /** The Pulumi resource options for every resource on the site's engine. */
+  /**
+   * The Pulumi resource options for every resource that the Compose project creates on this engine.
+   */
   readonly options: pulumi.ComponentResourceOptions;
   readonly publishAddress: pulumi.Input<string>;
-  /** Labels for the containers and networks on the site's engine. */
+  /** Labels for the containers and networks that the Compose project creates on this engine. */
   readonly labels: Readonly<Record<string, string>>;
   /**
-   * Declares the copy of an image from the workstation's engine to the site's engine, and returns
-   * the id of the copied image. If this function is set, images are pulled and built on the
-   * workstation's engine.
+   * Declares a resource that copies an image from the workstation's engine to the engine that runs
+   * the Compose services, and returns the id of the copied image. If this function is set, images
+   * are pulled and built on the workstation's engine.
    */
   readonly copyImage?: (
     name: string,
@@ -42,13 +47,13 @@ export interface ComposeSite {
 export interface Placement {
   readonly project: Project;
   /**
-   * Returns the site on which a service runs. All services on one host get the same object, so
-   * sites can be compared by identity.
+   * Returns the site (a Docker engine with its settings) on which a Compose service runs. All
+   * services on one host get the same object, so sites can be compared by identity.
    */
   siteOf(service: string): ComposeSite;
   /**
    * Declares an overlay network for services on several hosts, and returns the network's name.
-   * Needed only if the project has several sites.
+   * Needed only if the Compose project runs on several engines.
    */
   overlay?(
     name: string,
@@ -58,8 +63,9 @@ export interface Placement {
 }
 
 /**
- * Returns a map from each network's Compose key to the distinct places (sites or hosts) where the
- * network's services run. Networks without services are left out.
+ * Returns a map from each network's Compose key to the distinct engines or hosts on which the
+ * network's services run. `placeOf` gives a service's engine or host. Networks without services are
+ * left out.
  */
 export function placesByNetwork<Place>(
   model: ComposeModel,

@@ -34,8 +34,8 @@ function placesOf(name: string, call: ComposeCall): string[] {
     const { json } = composeConfig({ ...call, variables: { [name]: MARK } });
     return [...new Set(markedPaths(JSON.parse(json), []))];
   } catch (error) {
-    // Compose rejects the marker in a typed key such as a port. The key is then unknown, so name
-    // the whole file.
+    // Compose rejects the text that stands in for the unset variable if the variable is used in a
+    // typed key, such as a port. The key cannot be identified then, so name the whole Compose file.
     if (error instanceof ComposeError) return ["the Compose file"];
     throw error;
   }

@@ -86,8 +86,9 @@ const recordedComponents = perRun(
 );
 
 /**
- * Returns the holder container, if one exists. Release 42bc41b kept anonymous volumes in a stopped
- * holder container during a replacement, and a failed update left the holder behind.
+ * Returns the "holder" container, if one exists. The dockernet release at commit 42bc41b kept a
+ * container's anonymous volumes in a second, stopped container (the holder) during a replacement,
+ * and a failed update left the holder behind.
  */
 async function holderOf({
   engine,
@@ -104,9 +105,10 @@ async function holderOf({
 }
 
 /**
- * Declares the step `holder`, which removes the stopped container that release 42bc41b used to hold
- * anonymous volumes. The step runs once the volumes are recorded in the Pulumi state.
- * `docker rm --volumes` deletes only the volumes that the holder's own image added.
+ * Declares the helper resource `-holder`, which removes the stopped container that the dockernet
+ * release at commit 42bc41b used to hold anonymous volumes. The removal runs once the volumes are
+ * recorded in the Pulumi state. `docker rm --volumes` deletes only the volumes that the stopped
+ * container's own image added.
  */
 export async function removeHolder(
   context: ContainerContext,
@@ -137,8 +139,9 @@ export const unprotectedContainers = perRun(async () => {
     if (!COMPONENT_TYPES.includes(typeIn(parent))) return [];
     if (old.removeVolumes === false)
       return (await recordedStep({ urns: [parent] }, "volumes")) ? [] : [old];
-    // A recorded stop grace period marks a release that has the `removeVolumes` argument, so the
-    // program asked for the deletion. Older releases deleted the volumes without being asked.
+    // The provider will delete this container's anonymous volumes. If the state has a stop grace
+    // period, the container comes from a dockernet release with the `removeVolumes` argument, so
+    // the program asked for the deletion. Older releases deleted the volumes without being asked.
     return typeof old.destroyGraceSeconds === "number" ? [] : [old];
   });
   return (await Promise.all(all)).flat();

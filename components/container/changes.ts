@@ -13,10 +13,10 @@ import { recordedStep } from "./steps.ts";
 // the new trigger without replacing the container.
 
 /**
- * Container inputs that the provider reads back with a different value: a stopped container has no
- * `ports`, `cpus` is rounded, IPv6 `hosts` are truncated, and other inputs gain defaults from the
- * engine, the image or an earlier release. Pulumi is told to ignore each of these inputs while its
- * digest is unchanged.
+ * Container inputs that the Docker provider reads back with a different value: a stopped container
+ * has no `ports`, `cpus` is rounded, IPv6 `hosts` are truncated, and other inputs gain defaults
+ * from the engine, the image or an earlier release. Pulumi is told to ignore each of these inputs
+ * while the input's hash matches the hash in a label on the container.
  */
 export const MISREAD_INPUTS = [
   "capabilities",
@@ -32,8 +32,9 @@ export const MISREAD_INPUTS = [
   "ulimits",
 ] as const;
 /**
- * Container inputs whose removal the provider does not notice. The digests label records only
- * whether each of these inputs is set.
+ * Container inputs whose removal the Docker provider does not notice. To detect a removal, the
+ * container's label with input digests records whether each of these inputs is set, but not its
+ * value.
  */
 const STICKY = [
   "command",
@@ -46,9 +47,10 @@ const STICKY = [
   "workingDir",
 ] as const;
 /**
- * More inputs whose removal the provider does not notice. These inputs are recorded only if they
- * were passed as `Container` arguments. Existing programs set the same inputs with transformations,
- * and the digests of those programs' containers must not change.
+ * Further container inputs whose removal the Docker provider does not notice. The container's label
+ * with input digests lists these inputs only if they were passed as `Container` arguments. Existing
+ * programs set the same inputs with transformations, and a changed label would replace those
+ * programs' containers.
  */
 const STICKY_ARGUMENTS = ["ipcMode", "runtime", "shmSize"] as const;
 const TRACKED = [...MISREAD_INPUTS, ...STICKY, ...STICKY_ARGUMENTS];
@@ -56,8 +58,9 @@ const TRACKED = [...MISREAD_INPUTS, ...STICKY, ...STICKY_ARGUMENTS];
 type Values = Partial<pulumi.Unwrap<Pick<docker.ContainerArgs, (typeof TRACKED)[number]>>>;
 
 /**
- * Returns the digests of a container's tracked inputs. The digests are stored in a container label,
- * so a release that computes a digest differently would replace existing containers.
+ * Returns digests of the container inputs that the Docker provider cannot compare reliably. The
+ * digests are stored in a container label, so a dockernet release that computes a digest
+ * differently would replace existing containers.
  */
 export function digestsOf(values: Values): URLSearchParams {
   const present = (key: keyof Values) => !isEmpty(values[key]);
@@ -69,32 +72,35 @@ export function digestsOf(values: Values): URLSearchParams {
 }
 
 /**
- * Returns the value of a container's digests label. Returns undefined for a container that no
- * `Container` component created, and for a container of a 0.1.0 release.
+ * Returns the value of the label that holds the digests of a container's inputs. Returns undefined
+ * for a container that no `Container` component created, and for a container that a 0.1.0 release
+ * of dockernet created.
  */
 export const labelledDigests = (container: ContainerContext["old"]): string | undefined =>
   container?.labels?.find(({ label }) => label === DIGESTS_LABEL)?.value;
 
 export interface ChangeDetection {
-  /** The value of the digests label that a newly created container gets. */
+  /**
+   * The digests of the program's container inputs, which a newly created container gets as a label.
+   */
   readonly digests: pulumi.Output<string>;
   readonly ignoreChanges: readonly string[];
   /**
-   * The digests of an existing container that has no digests label. The step `ready` stores these
-   * digests in the Pulumi state instead.
+   * The input digests of an existing container that has no label to hold them. The container's
+   * helper resource `-ready` stores these digests in the Pulumi state instead.
    */
   readonly unlabelled?: pulumi.Output<string>;
   /**
-   * If set, the environment variables to send to the provider instead of the variables from the
-   * program.
+   * If set, the Docker provider gets this `envs` input instead of the program's environment
+   * variables. An empty list keeps the provider from replacing an imported container.
    */
   readonly envs?: readonly string[];
 }
 
 /**
- * Compares the program's inputs with the inputs of the existing container, and returns the new
- * digests and the inputs that Pulumi should ignore. `ignored` is the program's own `ignoreChanges`
- * list.
+ * Compares the program's container inputs with the inputs of the existing container. Returns the
+ * digests of the program's inputs, for the container's label, and the inputs that Pulumi should
+ * ignore. `ignored` is the program's own `ignoreChanges` list.
  */
 export async function findChanges(
   context: ContainerContext,
@@ -118,9 +124,9 @@ export async function findChanges(
   const isIgnored = (key: string) =>
     ignored.some((path) => path === "*" || path.split(/[.[]/)[0] === key);
   const changed = TRACKED.filter((key) => !(key in values) || had.get(key) !== wanted.get(key));
-  // Leave a change that the provider detects to the provider, so that every way of ignoring the
-  // change still works. For a change that the provider would miss, the changed digests label forces
-  // the replacement.
+  // If the Docker provider detects a changed input, let the provider replace the container, so that
+  // every way of ignoring the change still works. If the provider would miss the change, force the
+  // replacement by changing the container's label with input digests.
   const hasOtherPortCount = (key: string) =>
     key === "ports" && old?.ports?.length !== values.ports?.length;
   const isSeenByProvider = (key: keyof Values) =>

@@ -32,8 +32,8 @@ export interface ContainerContext {
   /** The component's container as recorded in the Pulumi state when this run began. */
   readonly old: RecordedContainer | undefined;
   /**
-   * True if a repair step has ever reconnected or restarted the container, which may have changed
-   * the container's address.
+   * True if dockernet has ever reconnected or restarted the container with docker commands,
+   * bypassing the provider. Such a repair may have changed the container's address.
    */
   isRepaired?: boolean;
 }
@@ -43,9 +43,9 @@ export async function containerContextOf(
 ): Promise<ContainerContext> {
   const { component, name, opts } = given;
   const [engine] = await Promise.all([engineOf(component), recordedContainers()]);
-  // Start inspecting the recorded containers right away. By the time this component's steps run,
-  // the replacement of a dependency may already have removed the container. An error is ignored for
-  // now, because later calls of `survey` report it.
+  // Start inspecting the containers in the Pulumi state right away. By the time this component's
+  // helper resources run, the replacement of a dependency may already have removed the container.
+  // An error is ignored for now, because later calls of `inspectRecordedContainer` report it.
   if (engine) inspectRecordedContainer(engine, "").catch(() => undefined);
   const urns = await possibleUrns(component);
   const old =

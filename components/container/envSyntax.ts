@@ -12,11 +12,11 @@ export interface Variable {
 
 export interface Statement extends Variable {
   /**
-   * True if the value contains `$NAME` or `${…}`. Compose expands such references, but dockernet
-   * keeps the text as written.
+   * True if the variable's value in the env file contains `$NAME` or `${…}`. Compose expands such
+   * references, but dockernet keeps the text as written.
    */
   readonly hasReference: boolean;
-  /** The number of characters that the statement takes up in the env file. */
+  /** The number of characters that this `NAME=VALUE` statement takes up in the env file. */
   readonly length: number;
 }
 
@@ -36,7 +36,10 @@ const ESCAPES: Readonly<Record<string, string>> = {
   $: "$$",
 };
 
-/** Parses the statement at the start of `text`. Returns undefined if the statement is malformed. */
+/**
+ * Parses the env file statement (`NAME=VALUE` or `NAME`) at the start of `text`. Returns undefined
+ * if the statement is malformed.
+ */
 export function firstStatement(text: string): Statement | undefined {
   const [head = "", name, separator] = NAME.exec(text) ?? [];
   if (name === undefined) return undefined;

@@ -7,7 +7,10 @@ import type { Healthcheck } from "./parts.ts";
  * because each start of a container gets a new /dev/shm.
  */
 const PASSED = "/dev/shm/passed";
-/** Seconds that a health probe sleeps before running its command, if the previous probe passed. */
+/**
+ * Seconds that a health probe sleeps before running its command if the previous probe passed, so
+ * that a healthy container is probed less often.
+ */
 const CALM_SEC = 28;
 
 /**
@@ -28,8 +31,8 @@ export const healthProbe = (command: string, limitSec: number) => ({
 });
 
 /**
- * Extracts the original command from the `tests` of a {@link healthProbe}. Returns undefined for
- * any other health check.
+ * Extracts the user's command from the `tests` of a Docker health check that {@link healthProbe}
+ * wrapped in shell code. Returns undefined for any other health check.
  */
 export function probedCommand([, line = ""]: readonly string[]): string | undefined {
   const pattern = new RegExp(`; timeout \\d+ sh -c '(.*)' && : >${PASSED}$`, "s");
@@ -64,8 +67,8 @@ export function healthcheckProblem(
 ): string | undefined {
   if (typeof check !== "object") return undefined;
   const { tests, interval, timeout, startPeriod, retries = 1 } = check;
-  // The engine silently ignores a test that is neither CMD nor CMD-SHELL, so the container would
-  // never become ready.
+  // Docker silently ignores a health check whose test starts with neither CMD nor CMD-SHELL, so the
+  // container would never become ready.
   if (!Array.isArray(tests) || !["CMD", "CMD-SHELL"].includes(tests[0] ?? "") || tests.length < 2) {
     return "healthcheck.tests: expected CMD or CMD-SHELL, and a command";
   }

@@ -64,8 +64,8 @@ async function repairableDrift(
  */
 async function findDrift(engine: Engine, inputs: docker.ContainerArgs, old: RecordedContainer) {
   const recorded = membershipsOf(old);
-  // In an update, awaiting the network inputs waits until the networks exist. In a preview the
-  // inputs may be unknown.
+  // In an update, awaiting the container's network inputs blocks until Pulumi has created those
+  // networks. In a preview the inputs may be unknown, and the result is then undefined.
   const known = await valueIfKnown({
     networkMode: inputs.networkMode,
     networksAdvanced: inputs.networksAdvanced,

@@ -3,9 +3,9 @@ import * as pulumi from "@pulumi/pulumi";
 import type { InspectedContainer } from "../lib/util/inspected.ts";
 import type { ContainerContext } from "./context.ts";
 
-// Computes a container's address and host ports. The provider does not reread these values after it
-// restarts a container, and does not know about repair steps. In those cases the values are read
-// from the engine.
+// Computes a container's address and host ports. The Docker provider does not reread these values
+// after it restarts a container, and does not notice when dockernet reconnects or restarts the
+// container with docker commands. In those cases the values are read from the engine.
 
 /**
  * Reads a container's network settings from the engine. In a preview an error gives undefined,

@@ -10,11 +10,11 @@ import { declareContainerStep, recordedStep, runRepairStep } from "./steps.ts";
 import { needsRestart, startProblem } from "./wait.ts";
 
 /**
- * Waits for the container to become ready, then declares the step `ready`. The step is recorded in
- * the Pulumi state if the container became ready, and fails otherwise. The step runs no command:
- * waiting only reads from the engine, so the program does the waiting and uses none of Pulumi's
- * parallel slots. A container that failed in an earlier update is first restarted by the step
- * `restart`. The returned output resolves after the step `ready`.
+ * Waits for the container to become ready, then declares the helper resource `-ready`. That
+ * resource is recorded in the Pulumi state if the container became ready, and fails otherwise. The
+ * resource runs no command: waiting only reads from the engine, so the program does the waiting and
+ * uses none of Pulumi's parallel slots. A container that failed in an earlier update is first
+ * restarted by the helper resource `-restart`. The returned output resolves after `-ready` is done.
  */
 export async function becomeReady(
   context: ContainerContext,
@@ -40,24 +40,25 @@ export async function becomeReady(
   const problem = id && waits ? await startProblem(context, args, id) : undefined;
   if (problem && wasReady) await pulumi.log.warn(problem, context.component);
 
-  // Release 1.0.0 recorded `docker stop` as the delete command of the step `ready`. Updating the
-  // step to inputs without any command removes that delete command and runs nothing.
+  // dockernet 1.0.0 recorded `docker stop` as the delete command of the container's helper resource
+  // `-ready`. Updating that resource to inputs without any command removes the delete command and
+  // runs nothing.
   const inputs = {
     environment: isOld && unlabelled ? { DIGESTS: unlabelled } : undefined,
     triggers: [container.id],
   };
   const ready = declareContainerStep(context, "ready", local.Command, inputs, {
-    // Never protect the step `ready`: the step is replaced with its container, and one update can
-    // both unprotect and replace the container.
+    // Never set Pulumi's `protect` on the helper resource `-ready`: the resource is replaced with
+    // its container, and one update can both unprotect and replace the container.
     protect: false,
-    // Give the step an explicit alias. After an update has failed because an alias was missing,
-    // Pulumi no longer passes the component's aliases on to its children, and would delete the
-    // step.
+    // Give the container's helper resource `-ready` an explicit alias. After an update has failed
+    // because an alias was missing, Pulumi no longer passes the component's aliases on to its
+    // children, and would delete the resource.
     ...(last && context.opts?.aliases && { aliases: [last.urn] }),
     ...veto(`${context.urns[0]} ready`, problem),
   });
-  // If the container is ready, return the step's URN and not its id. Only the URN is known in the
-  // preview of an upgrade from an earlier release, so that preview shows no false changes to the
-  // container's dependents.
+  // If the container is ready, return the URN of the helper resource `-ready` and not its id. The
+  // preview of an upgrade from an earlier dockernet release knows only the URN, and an unknown id
+  // would show false changes to the container's dependents.
   return problem ? ready.id : ready.urn;
 }

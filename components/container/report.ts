@@ -28,8 +28,8 @@ export interface FailedStart {
 export function startReport(start: FailedStart): string {
   const { found, output, exited } = start;
   const probe = found.State.Health?.Log?.at(-1);
-  // Give no hint for a Compose service, because the hints name `Container` arguments that a Compose
-  // file does not have.
+  // Suggest no likely cause when a Compose service fails to start, because the suggestions name
+  // `Container` arguments that a Compose file does not have.
   const hint = start.args.likeCompose ? undefined : likelyCause(start);
   const code =
     found.State.Status === "running" ? "repeatedly" : `with code ${found.State.ExitCode}`;

@@ -31,8 +31,8 @@ export interface DeclaredContainer {
   readonly container: docker.Container;
   readonly unlabelled: ChangeDetection["unlabelled"];
   /**
-   * True if an earlier dockernet release created the existing container and found the container
-   * ready.
+   * True if an earlier dockernet release created the existing container. That release has already
+   * waited for the container to become ready.
    */
   readonly isUpgrade: boolean;
   /**
@@ -43,9 +43,9 @@ export interface DeclaredContainer {
 }
 
 /**
- * Declares the component's `docker.Container`. The anonymous volumes and the digests label are
- * added after the program's transformations have run, because a transformation may change or ignore
- * inputs.
+ * Declares the component's `docker.Container`. The anonymous volumes and the label with the digests
+ * of the inputs are added after the program's transformations have run, because a transformation
+ * may change or ignore inputs.
  */
 export async function declareContainer(
   context: ContainerContext,
@@ -60,14 +60,15 @@ export async function declareContainer(
   if (!takeOver) await warnIfLacksKill(context);
   const refusal = veto(`${urns[0]}`, volumes.problem ?? (await creationProblem(context, takeOver)));
   // The engine cannot remove a memory reservation in place, so a change to the reservation replaces
-  // the container. Apply that rule only if a reservation is or was set: older states lack the
-  // property, and the provider's default would count as a change.
+  // the container. Apply that rule only if a reservation is or was set: Pulumi states of older
+  // releases lack `memoryReservation`, and the provider's default would count as a change.
   const reservesMemory = inputs.memoryReservation !== undefined || Boolean(old?.memoryReservation);
   const options = pulumi.mergeOptions(containerOptions(component, opts), {
     dependsOn: volumes.record,
     replaceOnChanges: [...MISREAD_INPUTS, ...(reservesMemory ? ["memoryReservation"] : [])],
-    // The first update of a take-over must not delete the container. If the preview was skipped, a
-    // replacement in that update fails on the duplicate container name before anything is deleted.
+    // The first update that takes over an imported or plain `docker.Container` must not delete that
+    // container. Without `deleteBeforeReplace`, a replacement that no preview caught fails on the
+    // duplicate container name before anything is deleted.
     ...(takeOver === "record" && { deleteBeforeReplace: false }),
     // Give the container an explicit alias. Pulumi does not pass a component's alias for a plain
     // `docker.Container` on to the children, and passes on no alias once a failed update has
@@ -89,8 +90,9 @@ export async function declareContainer(
     return unchangedDuringTakeOver(arriving, given);
   };
   const complete: pulumi.ResourceTransformation = ({ props, opts }) => {
-    // Under Pulumi's test mocks, add no digests label: there is no existing container to compare
-    // with, and a user's test expects exactly the labels that the program set.
+    // Under Pulumi's test mocks, do not add the label with the digests of the inputs: there is no
+    // existing container to compare with, and a user's test expects exactly the labels that the
+    // program set.
     if (!connection())
       return { props, opts: pulumi.mergeOptions(opts, { ignoreChanges: [...MISREAD_INPUTS] }) };
     const given = props as docker.ContainerArgs;
@@ -105,8 +107,9 @@ export async function declareContainer(
     const envs = changes.then((found) => found.envs ?? given.envs);
     return {
       props: { ...props, labels, envs, mounts: withVolumes(given, volumes) },
-      // Release 42bc41b stored a different `replacementTrigger`. Send no trigger during the
-      // upgrade, because Pulumi treats a missing trigger as unchanged.
+      // The dockernet release at commit 42bc41b stored a different `replacementTrigger`, which
+      // would replace the container. Send no trigger when upgrading from an earlier release,
+      // because Pulumi treats a missing trigger as unchanged.
       opts: {
         ...opts,
         ...refusal,

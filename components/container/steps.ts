@@ -58,9 +58,10 @@ const asSecretAsEngine = <T>({ engine }: ContainerContext, value: T): pulumi.Inp
 const FUNCTIONS = readScriptWithoutComments(new URL("repair.sh", import.meta.url));
 
 /**
- * Runs docker commands as a repair step, and waits for the step. Most containers never need a
- * repair, so the step is first declared when there are commands to run. From then on the step is
- * always declared, or the next update would show the step's deletion as a change.
+ * Declares a Command resource that repairs a container with docker commands, and waits for the
+ * resource. Most containers never need a repair, so the resource is first declared when there are
+ * commands to run. From then on the resource is always declared, or the next update would show its
+ * deletion as a change.
  */
 export async function runRepairStep(
   context: ContainerContext,
@@ -75,8 +76,8 @@ export async function runRepairStep(
   const inputs = {
     interpreter: asSecretAsEngine(context, [...interpreter]),
     environment: asSecretAsEngine(context, environment),
-    // The counter at the end changes the command, so Pulumi runs the step again even if the same
-    // repair has run before.
+    // The command ends in a counter that grows with each repair, so Pulumi sees a changed command
+    // and runs it even if the same container repair has run before.
     create: `sh -s ${suffix} ${Number(last?.create?.split(" ").at(-1) ?? 0) + 1}`,
     stdin: [FUNCTIONS, ...commands].join("\n"),
     logging: "stderr" as const,

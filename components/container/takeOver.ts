@@ -32,9 +32,9 @@ import { recordedStep } from "./steps.ts";
 const GUIDE = "docs/guides/existing-containers.md";
 
 /**
- * The placeholder that the step `ready` stores instead of input digests for a container that was
- * just taken over. No real digests match the placeholder, so the next update replaces the
- * container.
+ * The placeholder that is stored in the Pulumi state, instead of the digests of a container's
+ * inputs, when a `Container` takes over a container that it did not create. No real digests match
+ * the placeholder, so the next update replaces the container.
  */
 const FOREIGN_DIGESTS = "origin=foreign";
 
@@ -45,8 +45,9 @@ const FOREIGN_DIGESTS = "origin=foreign";
 const REMOVAL_INPUTS = ["removeVolumes", "destroyGraceSeconds"];
 
 /**
- * The phase of a container take-over that is due: `record` in the first update, and `replace` in
- * the second update. Undefined if the container needs no take-over.
+ * The phase that is due when a `Container` takes over a container that it did not create. The first
+ * update (`record`) only corrects the Pulumi state, and the second update (`replace`) replaces the
+ * container. Undefined if the container needs no take-over.
  */
 export type TakeOverPhase = "record" | "replace" | undefined;
 
@@ -55,15 +56,16 @@ export async function takeOverPhaseOf(context: ContainerContext): Promise<TakeOv
   if (!old || labelledDigests(old) !== undefined) return undefined;
   const ready = await recordedStep(context, "ready");
   if (ready?.environment?.DIGESTS === FOREIGN_DIGESTS) {
-    // If the first update excluded the container (`--exclude`), the state still has the old removal
-    // settings, and the `record` phase must run again.
+    // If the take-over's first update skipped the container (`pulumi up --exclude`), the state
+    // still has the old `removeVolumes` and `destroyGraceSeconds`, so the phase that corrects them
+    // (`record`) must run again.
     const isCorrected =
       typeof old.destroyGraceSeconds === "number" && !(old.removeVolumes && !inputs.removeVolumes);
     return isCorrected ? "replace" : "record";
   }
-  // Check the component's former URNs too. Pulumi renames a component's children as soon as it sees
-  // the component's alias, so the container's own URN may no longer show that another component
-  // type created the container.
+  // To tell whether another component type created the container, check the component's former URNs
+  // too. Pulumi renames a component's children as soon as it sees the component's alias, so the
+  // container's own URN may no longer show the old type.
   const wasOtherComponent = !ready && urns.some((urn) => !COMPONENT_TYPES.includes(typeIn(urn)));
   return isPlain(old) || isImported(old) || wasOtherComponent ? "record" : undefined;
 }
@@ -79,9 +81,10 @@ const isImported = ({ removeVolumes }: RecordedContainer): boolean =>
   typeof removeVolumes !== "boolean";
 
 /**
- * Returns what the Pulumi state records about the foreign container that this update takes over, or
- * undefined if the update takes over no container. `opts` are the options of the component's
- * `docker.Container`, to which a transformation may have added `import` or an alias.
+ * Returns what the Pulumi state records about the container that this update takes over (one that
+ * no `Container` component created), or undefined if the update takes over no container. `opts` are
+ * the options of the component's `docker.Container`, to which a transformation may have added
+ * `import` or an alias.
  */
 export async function containerBeingTakenOver(
   context: ContainerContext,
@@ -98,15 +101,17 @@ export async function containerBeingTakenOver(
 }
 
 /**
- * Returns the digests and `ignoreChanges` list with which the first update of a take-over leaves
- * the container unchanged. `given` are the inputs that the program wants.
+ * Returns the placeholder digests and the `ignoreChanges` list that leave an imported or plain
+ * `docker.Container` unchanged in the first update that takes it over. `given` are the inputs that
+ * the program wants.
  */
 export function unchangedDuringTakeOver(
   arriving: Partial<RecordedContainer>,
   given: docker.ContainerArgs,
 ): ChangeDetection {
-  // An import records no environment variables. The provider replaces a container whose state has
-  // no `envs` list, unless the new `envs` input is an empty list.
+  // Importing a container into Pulumi records no environment variables. The Docker provider
+  // replaces a container whose state has no `envs` list, unless the new `envs` input is an empty
+  // list.
   const envs = arriving.envs ? undefined : [];
   const changing = envs ? [...REMOVAL_INPUTS, "envs"] : REMOVAL_INPUTS;
   const ignoreChanges = Object.keys(given).filter((key) => !changing.includes(key));
@@ -122,16 +127,17 @@ export const announceTakeOver = ({ component }: ContainerContext): Promise<void>
   );
 
 /**
- * Fails the preview if the first update of a take-over would replace the container, whose data the
- * state does not protect yet. In that update, only the replacement of a dependency can cause the
+ * Fails the preview if the first update that takes over an imported or plain `docker.Container`
+ * would replace that container. The container's volumes are not recorded in the Pulumi state yet,
+ * so data could be lost. In that update, only the replacement of a dependency can cause the
  * container's replacement.
  */
 export async function refuseEarlyReplacement(
   { engine, old }: ContainerContext,
   container: docker.Container,
 ): Promise<void> {
-  // Allow a container that no longer exists: a preview with a refresh shows the container being
-  // created again, which loses no data.
+  // Allow the replacement if the container no longer exists on the engine: a preview with a refresh
+  // shows the container being created again, which loses no data.
   const isGone = engine && old && (await inspectRecordedContainer(engine, old.id)) === undefined;
   if (isGone) return;
   await refuseInPreviewIfReplaced(
@@ -143,9 +149,9 @@ export async function refuseEarlyReplacement(
 }
 
 /**
- * Returns an error message if a foreign container has a writable mount that its replacement would
- * lack. The mounts are read from the engine, because the Pulumi state does not record the mounts of
- * an imported container.
+ * Returns an error message if a container that no `Container` component created has a writable
+ * mount that its replacement would lack. The mounts are read from the engine, because the Pulumi
+ * state does not record the mounts of an imported container.
  */
 export async function missingMountProblem({
   engine,

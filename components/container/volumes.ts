@@ -26,14 +26,17 @@ import { takeOverPhaseOf } from "./takeOver.ts";
 
 export interface KeptVolumes {
   /**
-   * All recorded anonymous volumes of the component. The value is unknown in a preview that cannot
-   * determine the volume names yet.
+   * All anonymous volumes that the Pulumi state records for the `Container` component. The value is
+   * unknown in a preview that cannot determine the volume names yet.
    */
   readonly all: pulumi.Input<readonly AnonymousVolume[]>;
   /** The anonymous volumes that the existing container has. */
   readonly found?: readonly AnonymousVolume[];
   readonly record?: pulumi.Resource;
-  /** An error message if a newly created container could start without its data. */
+  /**
+   * An error message, set if a newly created container could start without the data in its
+   * anonymous volumes.
+   */
   readonly problem?: string;
 }
 
@@ -73,8 +76,9 @@ export async function keepVolumes(context: ContainerContext): Promise<KeptVolume
     valueIfKnown(inputs.image),
     valueIfKnown({ volumes: inputs.volumes, tmpfs: inputs.tmpfs }),
   ]);
-  // During a take-over, do not trust the recorded volumes. If a transformation imported or aliased
-  // the foreign container, the record was written before that container's volumes were known.
+  // While taking over a container that no `Container` component created, do not trust the anonymous
+  // volumes recorded in the Pulumi state. If a transformation imported or aliased that container,
+  // the record was written before the container's volumes were known.
   const isForeign = (await takeOverPhaseOf(context)) !== undefined;
   const existing = await existingAnonymousVolumes(
     context,
@@ -113,8 +117,9 @@ export async function keepVolumes(context: ContainerContext): Promise<KeptVolume
 }
 
 /**
- * Marks each volume at a path that the program mounts as declared by the program, not by the image.
- * An imported container does not show which of its anonymous volumes came from the image.
+ * Clears the flag `ofImage` of each anonymous volume that the Pulumi program itself asks for. The
+ * flag needs correcting because an imported container does not show which of its anonymous volumes
+ * came from the image's `VOLUME` lines.
  */
 function asDeclared(volumes: readonly AnonymousVolume[], wanted: Mounts = {}): AnonymousVolume[] {
   return volumes.map((volume) =>
@@ -166,9 +171,10 @@ async function warnOfUnmounted(
 }
 
 /**
- * Returns the container's `mounts` input, extended by the recorded anonymous volumes whose paths no
- * other mount uses. If the container mounts the volumes of another container (`fromContainer`), no
- * new anonymous volume is added, because those volumes may use any path.
+ * Returns the container's `mounts` input, plus each anonymous volume from the Pulumi state whose
+ * path no other mount uses. If the container mounts the volumes of another container
+ * (`--volumes-from`), no new anonymous volume is added, because the other container's volumes may
+ * use any path.
  */
 export const withVolumes = (
   { volumes, tmpfs, mounts }: docker.ContainerArgs,
