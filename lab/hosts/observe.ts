@@ -27,7 +27,7 @@ export interface VethLink {
 /**
  * Returns functions that read a host's containers, networks, interfaces and firewall. Each result
  * is read on first use and cached for the session. A function throws a ProbeError if it cannot
- * inspect the host, so an empty result always means that nothing exists. `judged`
+ * inspect the host, so an empty result always means that nothing exists. `findingsOrSkipped`
  * (findings/unseen.ts) converts the error into a finding.
  */
 export function observe(session: HostSession) {

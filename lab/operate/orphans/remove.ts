@@ -25,7 +25,7 @@ const SCRIPT_SEC = 300;
 const KILL_SEC = 30;
 
 /**
- * Removes orphans in sequence, in the order that {@link survey} returned, and continues after a
+ * Removes orphans in sequence, in the order that `surveyOrphans` returned, and continues after a
  * failure. Removals are not parallel because an engine that removes two containers of one network
  * at once may miscount the network's endpoints (docs/internals/design.md).
  */

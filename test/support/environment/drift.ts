@@ -57,7 +57,7 @@ export async function repairedByUp(
     assert.deepEqual(removed, [], stdout);
     const unnamed = names.filter((name) => !updated.includes(name) || !drifted.includes(name));
     // A drift probe often gets no response if its resource depends on a drifted object. Pass the
-    // preview's warnings on to `conclusive` only if an expected resource was not reported.
+    // preview's warnings on to `conclusivePreview` only if an expected resource was not reported.
     return { unnamed, stdout: unnamed.length > 0 ? stdout : "" };
   });
   assert.deepEqual(last.unnamed, [], last.stdout);

@@ -115,6 +115,10 @@ export function describeUpgrade({
     };
 
     it("passes lab verify before its first update, or lab verify tells the user to run npm start", async () => {
+      // An old release lacks npm packages that `lab` needs now, so follow the advice to add them.
+      await clone.shell(
+        `if npx lab verify ${name} 2>&1 | grep 'npm run setup'; then npm run setup; fi`,
+      );
       const verify = clone.shell(`npx lab verify ${name}`);
       if (backs) assert.match(await verify, /^[1-9]\d* passed, 0 failed$/m);
       else await assert.rejects(verify, new RegExp(`error: .* npm start -- ${name} `));

@@ -422,8 +422,8 @@ describe("the Pulumi program", () => {
       const module = await import(new URL(file, folder).href);
       assert.equal(typeof module[name], "function", file);
       assert.match(
-        String(module[name]),
-        new RegExp(`super\\("dockernet:index:${name}", name, \\{\\}, componentOptions\\(opts`),
+        String(module[name]).replaceAll(/\s/g, ""),
+        new RegExp(`super\\("dockernet:index:${name}",name,\\{\\},componentOptions\\(opts`),
         file,
       );
     }

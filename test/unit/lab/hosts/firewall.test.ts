@@ -156,7 +156,7 @@ describe("foreign firewall rules (rules that Docker did not add)", () => {
   it("are reported with their effect and the command that removes them", () => {
     const accept = "-A DOCKER-USER -p icmp -j ACCEPT";
     const [one] = foreignRules(firewall(...HEAD, accept, "-A FORWARD -o br-1 -j DOCKER"), PACKETS);
-    assert.match(one?.what ?? "", /^iptables .*: -A DOCKER-USER -p icmp -j ACCEPT \(.*through/);
+    assert.match(one?.what ?? "", /^iptables .*: -A DOCKER-USER -p icmp -j ACCEPT \(.*accepts/);
     assert.equal(one?.fix, "iptables -t filter -D DOCKER-USER -p icmp -j ACCEPT");
     const direct = [
       "*nat",
