@@ -123,7 +123,7 @@ describe("changing the members of a running etcd cluster", function () {
     const wrong = { members: NODES, flags: { "snapshot-counts": "5000" } };
     await assert.rejects(stack.up({ program: program(wrong) }), (error: Error) => {
       assert.match(error.message, /member node\d: .*stay up/);
-      const left = error.message.match(/member node\d: unchanged\b.*? node\d/g);
+      const left = error.message.match(/member node\d: .*?\bunchanged\b.*? node\d/g);
       assert.equal(new Set(left).size, 2, error.message);
       return true;
     });
