@@ -138,7 +138,7 @@ describe("upgrades of a running etcd cluster", function () {
     const flags = { "snapshot-counts": "5000" };
     const said = await failure({ plain: { source: v35, flags }, store: {} });
     assert.match(said, /member plain-node\d: .*stay up.*restored/s);
-    const left = said.match(/member plain-node\d: unchanged\b.*? plain-node\d/g);
+    const left = said.match(/member plain-node\d: .*?\bunchanged\b.*? plain-node\d/g);
     assert.equal(new Set(left).size, 2, said);
     assert.deepEqual(await nodes.onEach("ls /usr/local | grep -c etcd || :"), ["0", "0", "0"]);
     for (const each of await versions("plain")) assert.match(each, /^3\.4\.\d+ 3\.4\.0$/);
