@@ -1,3 +1,4 @@
+import { quoteIfNeeded } from "../../../components/lib/util/quote.ts";
 import type { Model, State } from "../../teach/picture/model.ts";
 
 /**
@@ -23,8 +24,9 @@ export function failureReason(environment: string, model: Model): string | undef
   const lines = [`Exit code 1: the environment ${environment} differs from its state.`];
   if (faultyObjects.length > 0) lines.push(`Objects: ${shortList(faultyObjects)}`);
   if (failedChecks.length > 0) lines.push(`Failed checks: ${shortList(failedChecks)}`);
-  const verb = failedChecks.length > 0 ? "explain" : "inspect";
-  lines.push(`Details: npx lab ${verb} ${environment}`);
+  const [firstCheck] = failedChecks;
+  if (firstCheck === undefined) lines.push(`Details: npx lab inspect ${environment}`);
+  else lines.push(`Details: npx lab explain ${environment} ${quoteIfNeeded(firstCheck)}`);
   return lines.join("\n");
 }
 

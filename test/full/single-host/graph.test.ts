@@ -91,15 +91,13 @@ describe("lab graph", function () {
       assert.equal(find(model, `container:${name("peer5")}`)?.state, "up");
       // The packet counter is above zero because the checks have already sent packets.
       assert.ok(Number(find(model, cable("peer5", name("bridge-net")))?.live.txPackets) > 0);
-      const args = ["graph", environment.name, "--live", "--lab", "ports", "--format", "dot"];
-      await assert.rejects(
-        run("lab", args, { cwd: PROJECT, env: environment.env }),
-        ({ code, stdout, stderr }) => {
-          assert.equal(code, 1);
-          assert.match(stdout, /failed: 6\.2-published/);
-          return naming(name("web"), "6.2-published")({ message: stderr });
-        },
-      );
+      const args = ["--live", "--lab", "ports", "--format", "dot"];
+      const { code, stdout, stderr } = await labCommand(environment, "graph", ...args);
+      assert.equal(code, 1);
+      assert.match(stdout, /failed: 6\.2-published/);
+      naming(name("web"), "6.2-published")({ message: stderr });
+      const advisedCheck = /npx lab explain \S+ (\S+)/.exec(stderr)?.[1] ?? assert.fail(stderr);
+      assert.equal((await labCommand(environment, "explain", advisedCheck)).code, 1);
     } finally {
       await run("docker", ["rm", "--force", stranger]);
       await environment.stack.up({ refresh: true });
