@@ -5,7 +5,7 @@ import type { Host, SshHost } from "./host.ts";
 import type { LastRun } from "./lastRun.ts";
 import { maskProbeSecrets } from "./masking.ts";
 import { type DriftProbeAnswer, PROBE_MARK, type ProbeTarget, runDriftProbe } from "./probe.ts";
-import { assignments } from "./scriptText.ts";
+import { assignments, withoutComments } from "./scriptText.ts";
 
 // A drift probe runs a script with the text, variables and SSH login that are recorded in the
 // Pulumi state. A probe therefore waits for no other resource, and all probes of a host start
@@ -15,8 +15,10 @@ import { assignments } from "./scriptText.ts";
  * Returns true if a script can detect drift: the script defines `holds` and calls `drifted` or
  * `lost`. In a script without these calls, a function named `holds` is not a drift probe.
  */
-export const hasProbe = (script: string): boolean =>
-  /^holds *\(\)/m.test(script) && /\b(drifted|lost) /.test(script);
+export function hasProbe(script: string): boolean {
+  const code = withoutComments(script);
+  return /^holds *\(\)/m.test(code) && /\b(drifted|lost) /.test(code);
+}
 
 export interface DriftAssessment {
   /**

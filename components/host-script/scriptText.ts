@@ -36,7 +36,8 @@ export const readScript = (script: URL): string => ECHO + included(script);
  */
 const COMMENT = /<<'?(\w+)'?.*\n[\s\S]*?^\1$|^[ \t]*(#.*)?\n/gm;
 
-const withoutComments = (script: string): string =>
+/** Removes the empty lines and comment lines of a script. Comments after code are kept. */
+export const withoutComments = (script: string): string =>
   script.replaceAll(COMMENT, (text) => (text.startsWith("<<") ? text : ""));
 
 /** Reads a .sh file without its comments, for a script that the Pulumi state stores many times. */

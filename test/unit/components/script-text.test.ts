@@ -11,6 +11,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { hasProbe } from "../../../components/host-script/drift.ts";
 import { assignments, readScript, withVerbs } from "../../../components/host-script/scriptText.ts";
 import { shellScript } from "../../../lab/hosts/facts.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
@@ -121,6 +122,12 @@ describe("shell scripts, as assembled for a host", () => {
         each,
       );
     }
+  });
+
+  it("have a drift probe only if their code, and not a comment line, calls `drifted` or `lost`", () => {
+    assert.equal(hasProbe('holds() {\n  [ -e file ] || lost "the file is gone"\n}\n'), true);
+    assert.equal(hasProbe("# A lost lock is taken again.\nholds() {\n  touch lock\n}\n"), false);
+    assert.equal(hasProbe("holds() {\n  # The clock has drifted by now.\n  true\n}\n"), false);
   });
 
   it("define no function twice, and redefine no function of verbs.sh", () => {
