@@ -49,8 +49,8 @@ async function faultsOf(
     ...faults,
     ...(await findingsOrSkipped(host, cableFaults(host, container, expected))),
     ...(await findingsOrSkipped(host, hostsFileFaults(host, container, expected?.links ?? []))),
-    ...nameFaults(context, container),
-    ...environmentFaults(context, container),
+    ...nameFaults(context, host, container),
+    ...environmentFaults(context, host, container),
     ...healthFaults(container),
   ]);
 }
@@ -147,12 +147,13 @@ function publishFaults({ name, published }: Container, expected: ExpectedContain
 /** Reports names that a DNS check expects and the container lacks. */
 function nameFaults(
   { outputs }: EnvironmentContext,
+  host: EnvironmentHost,
   { name, addresses, details }: Container,
 ): Finding[] {
   const known = [name, ...Object.values(details.aliases).flat()];
   const missingNames = outputs.checks.flatMap((check) => {
-    if (check.kind !== "dns" || check.expect === "unknown" || check.expect.container !== name)
-      return [];
+    if (check.kind !== "dns" || check.expect === "unknown") return [];
+    if (check.expect.container !== name || check.expect.on !== host.on) return [];
     const client = expectedContainerOf(outputs.topology, check.from.container, check.from.on);
     const isLinkAlias = client?.links.includes(check.name);
     return isLinkAlias || known.includes(check.name) ? [] : [check.name];
@@ -171,9 +172,13 @@ function nameFaults(
   });
 }
 
-function environmentFaults(context: EnvironmentContext, { name, details }: Container): Finding[] {
+function environmentFaults(
+  context: EnvironmentContext,
+  host: EnvironmentHost,
+  { name, details }: Container,
+): Finding[] {
   return context.outputs.checks.flatMap((check) => {
-    if (check.kind !== "environment" || check.container !== name) return [];
+    if (check.kind !== "environment" || check.container !== name || check.on !== host.on) return [];
     const found = details.env.find((each) => each.startsWith(`${check.variable}=`));
     if (found === `${check.variable}=${check.expect}`) return [];
     const actual = found ?? `no variable ${check.variable}`;
