@@ -91,6 +91,9 @@ export const textOf = ({ bytes }: ShellOutput): string => String(bytes).trim();
 /** Thrown if the SSH login succeeded, but the login shell exited before running the command. */
 export class LoginShellError extends Error {}
 
+/** Thrown if the login and sudo succeeded, and the script itself failed. */
+export class ScriptError extends Error {}
+
 /**
  * Runs a sh script on a host, and throws if the script fails. Any text that the login shell prints
  * is stripped from both the script's output and the error.
@@ -148,7 +151,7 @@ function withoutNoise(shell: HostShell, error: CommandFailure): Error {
   const err = unframed(stderr);
   if (out !== undefined || err !== undefined) {
     const message = `a command failed on ${shell.login ?? "this host"}, with exit code ${code}`;
-    return Object.assign(new Error(message), { stdout: out ?? "", stderr: err ?? "", code });
+    return Object.assign(new ScriptError(message), { stdout: out ?? "", stderr: err ?? "", code });
   }
   // If ssh or sudo itself failed, standard error already explains why, so keep the error as it is.
   if (typeof code !== "number" || code === SSH_FAILED || /\bsudo\b/.test(stderr)) return error;

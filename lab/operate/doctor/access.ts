@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { LoginShellError, textOf } from "../../../components/host-script/hostShell.ts";
+import { LoginShellError, ScriptError, textOf } from "../../../components/host-script/hostShell.ts";
 import { jumpCommand } from "../../../components/host-script/sshOptions.ts";
 import { counted } from "../../../components/lib/util/lists.ts";
 import { quoteIfNeeded } from "../../../components/lib/util/quote.ts";
@@ -76,6 +76,9 @@ export async function runOrDiagnoseSsh(access: HostAccess, script: string): Prom
       };
     }
     if (error instanceof TimeoutError) return { refused: timedOut(access, timeoutMs) };
+    // Do not diagnose a script's error as ssh's or sudo's: any of the three can print "Permission
+    // denied".
+    if (error instanceof ScriptError) return { refused: scriptFailed(access, error) };
     const said = errorTail((error as Error).cause ?? error, 3);
     return (await diagnoseConnection(access, said)) ?? (await refusal(access, said));
   }
@@ -88,6 +91,16 @@ const loginShellExited = ({ message }: LoginShellError): Finding =>
       "on the host, remove the exit from ~/.bashrc or a similar file, " +
       "or the forced command from ~/.ssh/authorized_keys",
   });
+
+const scriptFailed = ({ user, address }: HostAccess, error: ScriptError): Finding =>
+  problem(
+    "ssh",
+    `${user}@${address} accepts the login, but a script failed: ${errorTail(error, 3)}`,
+    {
+      why: "the doctor reads the host's state with scripts",
+      fix: "remove the cause of that error on the host, then run npx lab doctor again",
+    },
+  );
 
 const timedOut = ({ user, address }: HostAccess, timeoutMs: number): Finding =>
   problem("ssh", `${user}@${address} did not answer within ${timeoutMs / 1_000} s`, {
@@ -269,7 +282,7 @@ function noServer(
 /** Matches the errors that sudo and sudo-rs print when they need a password. */
 const ASKS_FOR_PASSWORD = /sudo(-rs)?: .*(password|askpass|terminal|interactive authentication)/i;
 
-/** Diagnoses why a script failed on a host, from the error output of ssh, sudo or the script. */
+/** Diagnoses why a script did not run on a host, from the error output of ssh or sudo. */
 async function refusal(access: HostAccess, said: string, label = ""): Promise<SshRefusal> {
   const login = { isJump: label === JUMP_LABEL, user: access.user };
   if (/Host key verification failed|no matching host key type/i.test(said)) {
@@ -347,9 +360,7 @@ function otherRefusal(access: HostAccess, said: string, label: string): Finding 
   if (/sudo|sudoers/i.test(said)) {
     return wrong("sudo", `sudo refuses ${user}: ${said}`, "the labs need root", "see sudoers(5)");
   }
-  // The error output does not show whether the SSH login or the remote script failed, so the
-  // message names both causes.
-  const what = `${user}@${address}: the SSH login or a script on the host failed: ${said}`;
+  const what = `SSH to ${user}@${address} failed: ${said}`;
   const fix = `test the login alone: ssh -v ${loginArguments(access)}`;
   return wrong("ssh", what, "all scripts run over SSH", fix);
 }

@@ -5,7 +5,7 @@ import { createServer, type Server } from "node:net";
 import { delimiter, join } from "node:path";
 import { run } from "../../../components/lib/util/run.ts";
 import type { Finding } from "../../../lab/hosts/finding.ts";
-import { fingerprint } from "../../../lab/operate/doctor/access.ts";
+import { fingerprint, runOrDiagnoseSsh } from "../../../lab/operate/doctor/access.ts";
 import { inspectBetweenHosts } from "../../../lab/operate/doctor/between.ts";
 import { runDoctor } from "../../../lab/operate/doctor/doctor.ts";
 import { inspectPlannedHost } from "../../../lab/operate/doctor/host.ts";
@@ -309,24 +309,20 @@ describe("lab doctor on a user's hosts", function () {
     );
   };
   const config = parseConfig({ project: "dockernet", stack: "doctor" }, { labs: '["overlay"]' });
+  const accessTo = (index: number): HostAccess => {
+    const { server, address } = host(index);
+    const hostKey = server.connection.hostKey.trim();
+    return { address, port: 22, user: "root", keyFile, hostKey, sudo: false };
+  };
   const look = (
     index: number,
     change: Partial<HostAccess> = {},
     labs: readonly LabName[] = ["overlay"],
   ) => {
-    const { server, address } = host(index);
-    const access = {
-      address,
-      port: 22,
-      user: "root",
-      keyFile,
-      hostKey: server.connection.hostKey.trim(),
-      sudo: false,
-      ...change,
-    };
+    const access = { ...accessTo(index), ...change };
     return inspectPlannedHost(
       config,
-      { name: `node${index + 1}`, address, access, labs },
+      { name: `node${index + 1}`, address: host(index).address, access, labs },
       { up: false },
     );
   };
@@ -395,6 +391,20 @@ describe("lab doctor on a user's hosts", function () {
     };
     assert.match(await forced("exit 3"), /^problem login-shell: .* 3 /);
     assert.match(await forced("sleep 30"), /^problem ssh: .* 20 s$/);
+  });
+
+  it("reports a failed script with the script's error, even if the error sounds like ssh's or sudo's", async () => {
+    for (const error of [
+      "cat: /etc/etcd: Permission denied",
+      "cat: /etc/sudoers: No such file or directory",
+      "curl: Connection reset by peer",
+    ]) {
+      const result = await runOrDiagnoseSsh(accessTo(0), `echo '${error}' >&2; false`);
+      assert.ok("refused" in result);
+      assert.equal(result.refused.id, "ssh");
+      assert.ok(result.refused.what.endsWith(error), result.refused.what);
+      assert.equal(result.failure, undefined);
+    }
   });
 
   it("shows the actual and the configured fingerprint when the host key does not match", async () => {
