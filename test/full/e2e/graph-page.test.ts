@@ -223,6 +223,22 @@ describe("the HTML page that `lab graph` draws for an environment", function () 
     assert.equal(await fragment(), "#select=namespace:outside&to=container:test5");
   });
 
+  it("stops waiting for the other end of a path when the user goes back", async () => {
+    await open("#select=container:web");
+    await inList("container:test5").click();
+    await page.getByRole("button", { name: "Path to…" }).click();
+    await page.goBack();
+    await page.getByRole("button", { name: "Path to…" }).waitFor();
+    await inList("container:peer5").click();
+    assert.equal(await fragment(), "#select=container:peer5");
+  });
+
+  it("ignores a lab in the URL that does not exist, such as `constructor`", async () => {
+    await open("#select=container:test5&lab=constructor");
+    assert.match(await panel(), /test5/);
+    assert.equal(await page.getByLabel("Lab", { exact: true }).inputValue(), "");
+  });
+
   it("shows the blocking rule and where packets stop when two containers have no path", async () => {
     await open("#select=container:test5&to=container:peer5");
     assert.match(await panel(), /✕ No path: .*DOCKER-ISOLATION/);

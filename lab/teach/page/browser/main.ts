@@ -48,7 +48,7 @@ function current(): PageSelection {
   return {
     select: known(select),
     to: known(select) === undefined ? undefined : known(to),
-    lab: lab !== undefined && lab in view.labs ? lab : undefined,
+    lab: lab !== undefined && Object.hasOwn(view.labs, lab) ? lab : undefined,
   };
 }
 
@@ -77,7 +77,7 @@ function pick(byKeyboard: boolean, on = true): void {
 
 function render(): void {
   const state = current();
-  document.body.classList.remove("picking");
+  pick(false, false);
   const route = state.select && state.to ? routeBetween(view, state.select, state.to) : undefined;
   lab.value = state.lab ?? "";
   list.show(state);
