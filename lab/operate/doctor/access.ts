@@ -76,8 +76,7 @@ export async function runOrDiagnoseSsh(access: HostAccess, script: string): Prom
       };
     }
     if (error instanceof TimeoutError) return { refused: timedOut(access, timeoutMs) };
-    // Do not diagnose a script's error as ssh's or sudo's: any of the three can print "Permission
-    // denied".
+    // A script can print "Permission denied" too, which would be taken for a rejected SSH key.
     if (error instanceof ScriptError) return { refused: scriptFailed(access, error) };
     const said = errorTail((error as Error).cause ?? error, 3);
     return (await diagnoseConnection(access, said)) ?? (await refusal(access, said));

@@ -30,7 +30,7 @@ byId("summary").addEventListener("click", () => {
 document.addEventListener("keydown", (event) => {
   if (event.key !== "Escape") return;
   const { to, select, lab } = current();
-  if (picking) return pick(false, false);
+  if (picking) return setPicking(false);
   if (to !== undefined) return go({ select, lab });
   if (select !== undefined) return go({ lab });
 });
@@ -53,7 +53,6 @@ function current(): PageSelection {
 }
 
 function go(state: PageSelection): void {
-  picking = false;
   const fragment = formatFragment(state);
   if (fragment === location.hash.slice(1)) render();
   else location.hash = fragment;
@@ -65,19 +64,22 @@ function choose(id: string): void {
   else go({ select: id, lab });
 }
 
-function pick(byKeyboard: boolean, on = true): void {
+function setPicking(on: boolean): void {
   picking = on;
   document.body.classList.toggle("picking", on);
   const button = document.getElementById("pick");
   if (button) button.textContent = on ? "Choose the other end…" : "Path to…";
-  if (!on) return;
+}
+
+function pick(byKeyboard: boolean): void {
+  setPicking(true);
   say("Choose the other end of the path, in the list or in the picture. Press Escape to cancel.");
   if (byKeyboard) list.focus();
 }
 
 function render(): void {
   const state = current();
-  pick(false, false);
+  setPicking(false);
   const route = state.select && state.to ? routeBetween(view, state.select, state.to) : undefined;
   lab.value = state.lab ?? "";
   list.show(state);
