@@ -5,7 +5,8 @@ import { run } from "../../components/lib/util/run.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { RELEASES } from "../support/released/releases.ts";
 import { isForNewImage } from "../support/released/replacement.ts";
-import { readStored } from "../support/released/stored.ts";
+import { writeProject } from "../support/compose/projects.ts";
+import { readStored, STORED_COMPOSE_FILE } from "../support/released/stored.ts";
 import { scratchFolder } from "../support/workshop.ts";
 
 /**
@@ -16,7 +17,7 @@ const HOLDERS = {
   volumes: [/\$docker:index\/volume:Volume::/, 3],
   nodes: [/:PracticeNode\$docker:index\/container:Container::/, 2],
   members: [/:EtcdMember\$command:remote:Command::etcd-(docker-node\d)@\1$/, 2],
-  images: [/:ImageCopy\$.*command:remote:Command::/, 2],
+  images: [/:ImageCopy\$.*command:remote:Command::(?!app-)/, 2],
 } as const;
 
 interface Step {
@@ -29,11 +30,11 @@ interface Step {
 for (const { commit, keeps } of RELEASES) {
   describe(`a preview of the current code against the state from release ${commit}`, function () {
     this.timeout(180_000);
+    const { environment, passphrase, settings, state, application } = readStored(commit);
     let steps: readonly Step[];
     let diagnostics: readonly { readonly message: string }[];
 
     before(async () => {
-      const { environment, passphrase, settings, state } = readStored(commit);
       const backend = scratchFolder();
       const env = { PULUMI_BACKEND_URL: `file://${backend}`, PULUMI_CONFIG_PASSPHRASE: passphrase };
       const pulumi = (args: string[], input = "") =>
@@ -48,7 +49,7 @@ for (const { commit, keeps } of RELEASES) {
       await pulumi(["stack", "init", "--cwd", backend]);
       await pulumi(["stack", "import", "--cwd", backend], state);
       const file = join(backend, "settings.yaml");
-      writeFileSync(file, settings);
+      writeFileSync(file, settings.replace(STORED_COMPOSE_FILE, writeProject({}, application)));
       ({ steps, diagnostics = [] } = JSON.parse(
         await pulumi(["preview", "--json", "--show-sames", "--config-file", file]),
       ));
@@ -76,6 +77,21 @@ for (const { commit, keeps } of RELEASES) {
         [],
       );
     });
+
+    if (application) {
+      it("replaces and deletes nothing of the Compose project, from a clone in another folder", () => {
+        const own = steps.filter(({ urn }) => urn.includes(":ComposeProject$"));
+        const containers = own.filter(({ urn }) => urn.includes("container:Container::"));
+        assert.deepEqual(
+          containers.map(({ op }) => op),
+          ["same", "same", "same", "same"],
+        );
+        assert.deepEqual(
+          own.filter(({ op }) => /replace|delete/.test(op)).map(({ urn }) => urn),
+          [],
+        );
+      });
+    }
 
     for (const [what, [pattern, count]] of Object.entries(HOLDERS)) {
       it(`neither replaces nor deletes the ${what}`, () => {

@@ -1,8 +1,37 @@
+import { dirname, join } from "node:path";
+import { builtImage } from "../../../stacks/environment/images.ts";
+import { writeFiles } from "../compose/projects.ts";
+import { bringImages } from "../images/bring.ts";
+import { imagesFrom } from "../images/origin.ts";
 import { main } from "../../../toolchain/main.ts";
 import { SetupError } from "../../../toolchain/step.ts";
 import { checkOut } from "./checkout.ts";
 import { LABS } from "./releases.ts";
-import { writeStored } from "./stored.ts";
+import { STORED_COMPOSE_FILE, writeStored } from "./stored.ts";
+
+/** Returns the files of a Compose project that has a job, a sidecar and every kind of mount. */
+const applicationOf = (image: string) => ({
+  "compose.yaml": {
+    services: {
+      db: { image, init: true, volumes: ["data:/data", "/cache", "./db:/db", "../shared:/shared"] },
+      migration: { image, command: ["true"] },
+      site: {
+        image,
+        init: true,
+        user: "1000",
+        command: ["httpd", "-f", "-p", "8000", "-h", "/site"],
+        environment: { PASSWORD: "a-recorded-password" },
+        ports: ["8000:8000"],
+        volumes: ["./site:/site:ro", "./uploads:/uploads"],
+        depends_on: { migration: { condition: "service_completed_successfully" } },
+      },
+      sidecar: { image, init: true, network_mode: "service:site" },
+    },
+    volumes: { data: null },
+  },
+  "site/index.html": "hello\n",
+  "uploads/first": "seed\n",
+});
 
 /**
  * Implements `npm run record -- COMMIT`: deploys an environment with a released commit, and saves
@@ -15,10 +44,15 @@ await main(async () => {
   const environment = `test-${commit}`;
   const clone = await checkOut(commit);
   try {
-    clone.settle(environment, { labs: LABS });
+    await bringImages(["tiny"]);
+    const application = applicationOf(String(builtImage("tiny", imagesFrom())));
+    writeFiles(join(clone.folder, dirname(STORED_COMPOSE_FILE)), application);
+    const app = { files: [STORED_COMPOSE_FILE], host: "docker-node1" };
+    clone.settle(environment, { labs: [...LABS, "app"], app });
     await clone.shell(`npm start -- ${environment}`);
     writeStored(commit, {
       environment,
+      application,
       passphrase: await clone.shell("cat .dockernet/passphrase"),
       settings: await clone.shell(`cat stacks/Pulumi.${environment}.yaml`),
       state: await clone.shell(`npx pulumi stack export -s ${environment}`),

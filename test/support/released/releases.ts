@@ -59,6 +59,14 @@ export const RELEASES: readonly Release[] = [
     hasEtcdOnVolume: true,
     builds: "npm run build",
   },
+  {
+    commit: "dbe16987",
+    keeps: "web|flask|redis|docker-node",
+    backs: true,
+    swarms: true,
+    hasEtcdOnVolume: true,
+    builds: "npm run build",
+  },
 ];
 
 /** The labs that the upgrade tests deploy with each release. */

@@ -12,7 +12,15 @@ export interface Stored {
   readonly settings: string;
   /** The output of `pulumi stack export`. */
   readonly state: string;
+  /**
+   * The files of the environment's Compose project, keyed by path. Undefined for a release without
+   * the lab `app`.
+   */
+  readonly application?: Readonly<Record<string, string | object>>;
 }
+
+/** The path of the Compose file in the recorded settings. */
+export const STORED_COMPOSE_FILE = "../shop/compose.yaml";
 
 const fileOf = (commit: string): URL => new URL(`states/${commit}.json.gz`, import.meta.url);
 

@@ -34,7 +34,9 @@ describe("the guard against default settings replacing a lost settings file", ()
       assert.match(problemOf("mine", {}, state) ?? "", /\boverlay\b/);
       assert.match(problemOf("mine", { probes: "false" }, state) ?? "", /\boverlay\b/);
       assert.match(problemOf("swarm", {}, state) ?? "", /\bcounter\b/);
-      assert.equal(problemOf("practice", {}, state), undefined);
+      const withPractice = problemOf("practice", {}, state);
+      if (readStored(commit).application) assert.match(withPractice ?? "", /\bapp\b/);
+      else assert.equal(withPractice, undefined);
       assert.equal(problemOf("mine", { labs: '["ports"]' }, state), undefined);
     });
   }
