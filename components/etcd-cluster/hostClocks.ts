@@ -3,9 +3,9 @@ import { type Host, isGone, type SshHost } from "../host-script/host.ts";
 import { runScript, textOf } from "../host-script/hostShell.ts";
 import type { Login } from "../host-script/lastRun.ts";
 import { withLogin } from "../host-script/login.ts";
-import { stripControlCharacters } from "../host-script/probe.ts";
 import { probesOn } from "../lib/pulumi/probing.ts";
 import { connection, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { stripControlCharacters } from "../lib/util/controlCharacters.ts";
 import { errorTail } from "../lib/util/run.ts";
 import { clockOffset, nowSec } from "./clocks.ts";
 

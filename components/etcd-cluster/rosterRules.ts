@@ -1,3 +1,4 @@
+import { refusal } from "../lib/pulumi/sdk.ts";
 import { clientUrl, type MemberIdentity, memberLine } from "./settings.ts";
 
 /** An etcd member together with the identity of its host. */
@@ -175,7 +176,7 @@ function readMember(line: string): RosterMember {
   const [, memberName, scheme, address, client, peer, hostId, kind] =
     /^(\S+) (https?):\/\/([^:]+):(\d+) https?:\/\/[^:]+:(\d+) (\S+) (made|own)$/.exec(line) ?? [];
   if (memberName === undefined || address === undefined || hostId === undefined) {
-    throw new Error(
+    throw refusal(
       `cannot read the etcd member ${JSON.stringify(line)} in the state; restore a copy of the state`,
     );
   }

@@ -1,6 +1,7 @@
 import { local, remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { firstReleaseParentUrn } from "../compat/firstRelease.ts";
+import { refusal } from "../lib/pulumi/sdk.ts";
 import { dialLimits } from "./dialLimits.ts";
 import type { Host, JumpHost, PinnedConnection, SshHost } from "./host.ts";
 import { stableTriggers } from "./lastRun.ts";
@@ -142,7 +143,7 @@ const pinned = <T extends Pick<PinnedConnection, "host" | "user" | "port" | "hos
   const { host: address, user, port, hostKey } = connection;
   const valid = pulumi.output({ address, user, port, hostKey }).apply((known) => {
     const problem = loginProblem(known);
-    if (problem) throw new pulumi.RunError(problem);
+    if (problem) throw refusal(problem);
     return known.hostKey;
   });
   return { ...connection, hostKey: valid };

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { refusal } from "../lib/pulumi/sdk.ts";
 import { quote } from "../lib/util/quote.ts";
 import type { Command } from "./command.ts";
 import type { DriftAssessment } from "./drift.ts";
@@ -24,9 +25,7 @@ export function outputOf(
     // A script that does run has no output only under Pulumi's mocks, in the unit tests of a
     // program.
     if (stdout === undefined) return "";
-    throw new pulumi.RunError(
-      scriptNotRunMessage(host.kind === "ssh" ? host.name : undefined, stdout, urn),
-    );
+    throw refusal(scriptNotRunMessage(host.kind === "ssh" ? host.name : undefined, stdout, urn));
   });
 }
 

@@ -3,6 +3,7 @@ import { createInterface } from "node:readline";
 import * as pulumi from "@pulumi/pulumi";
 import { FIRST_RESPONSE_TIMEOUT_MS, probeRunState } from "../lib/pulumi/probing.ts";
 import { perRun } from "../lib/pulumi/sdk.ts";
+import { stripControlCharacters } from "../lib/util/controlCharacters.ts";
 import { quote } from "../lib/util/quote.ts";
 import { type HostShell, LOCAL_SHELL, openShell } from "./hostShell.ts";
 import type { Login } from "./lastRun.ts";
@@ -160,7 +161,3 @@ function readAnswer(kind: string | undefined, reason: string): DriftProbeAnswer 
   if (kind === "holds") return { kind };
   return kind === "drifted" || kind === "lost" ? { kind, reason } : { kind: "unknown", reason };
 }
-
-/** Strips control characters from a text, and the sequence that starts Pulumi's color codes. */
-export const stripControlCharacters = (text: string): string =>
-  text.replaceAll(/\p{Cc}|<\{%/gu, "").trim();

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { refusal } from "../lib/pulumi/sdk.ts";
 import type { SshHost } from "./HostScript.ts";
 import { loginProblem, sshOptions, withoutPrivateKey } from "./sshOptions.ts";
 
@@ -21,7 +22,7 @@ export function sshOptionsOf({
   };
   return pulumi.output(target).apply((known) => {
     const problem = loginProblem(known) ?? (known.jump && loginProblem(known.jump));
-    if (problem) throw new pulumi.RunError(problem);
+    if (problem) throw refusal(problem);
     return sshOptions(known);
   });
 }

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { refusal } from "./sdk.ts";
 
 /**
  * Validates a component's arguments and returns them as an output. `problemOf` reports invalid
@@ -13,12 +14,12 @@ export function checked<T>(
 ): pulumi.Output<pulumi.Unwrap<T>> {
   if (isPlain(args)) {
     const problem = attempt(() => problemOf(args as pulumi.Unwrap<T>));
-    if (problem) throw new pulumi.ResourceError(problem, component, true);
+    if (problem) throw refusal(problem, component);
     return pulumi.output(args);
   }
   return pulumi.output(args).apply((known) => {
     const problem = attempt(() => problemOf(known));
-    if (problem) throw new pulumi.RunError(problem);
+    if (problem) throw refusal(problem);
     return known;
   });
 }

@@ -6,6 +6,7 @@ import {
   keepResourcesOnError,
   perRun,
   readState,
+  refusal,
   type StoredResource,
   valueIfKnown,
 } from "./sdk.ts";
@@ -30,7 +31,7 @@ export const recordedState = perRun(async (): Promise<readonly StoredResource[]>
     if (!(state instanceof Error)) return state;
     // With a file backend, a read fails if this run is writing the state at that moment, so retry.
     if (attempt === READ_ATTEMPTS || !state.message.includes("failed to load checkpoint")) {
-      throw new pulumi.RunError(`cannot read the stack's state: ${state.message}`);
+      throw refusal(`cannot read the stack's state: ${state.message}`);
     }
     await setTimeout(10 * attempt);
   }

@@ -11,9 +11,11 @@ import { childUrn, nameIn, typeIn } from "../util/urn.ts";
 // SDK has changed, because a wrong result could destroy data.
 
 const unsupported = (what: string): Error =>
-  new pulumi.RunError(
-    `dockernet cannot use this version of @pulumi/pulumi (${what}). ` +
-      "Upgrade dockernet, or install an older SDK",
+  withFixedMessage(
+    new pulumi.RunError(
+      `dockernet cannot use this version of @pulumi/pulumi (${what}). ` +
+        "Upgrade dockernet, or install an older SDK",
+    ),
   );
 
 function internal<T>(owner: object, key: string): T {
@@ -75,6 +77,18 @@ export function withFixedMessage(error: Error): Error {
 /** Returns an error for the user about a resource. The error may be thrown inside an output. */
 export const refusal = (message: string, resource?: pulumi.Resource): Error =>
   withFixedMessage(new pulumi.ResourceError(message, resource, true));
+
+/**
+ * Prepares an error from reading a file, a host or an engine for being thrown inside an output. A
+ * programming error keeps its stack trace.
+ */
+export function asRefusal(error: unknown, resource?: pulumi.Resource): unknown {
+  const isBug = [TypeError, ReferenceError, RangeError].some((kind) => error instanceof kind);
+  if (isBug || !(error instanceof Error) || pulumi.isGrpcError(error)) return error;
+  // Pulumi recognises an error that it has already printed by the error's identity.
+  const isPrepared = pulumi.ResourceError.isInstance(error) || pulumi.RunError.isInstance(error);
+  return isPrepared ? withFixedMessage(error) : refusal((error as Error).message, resource);
+}
 
 /** gRPC's connectivity state for an open connection. */
 const READY = 2;
@@ -224,7 +238,9 @@ export function declareChildrenAsync<T>(
   declare: () => Promise<T>,
 ): Promise<T> {
   const data = internal<Promise<unknown>>(component, "__data");
-  const children = declaring.run(component, declare);
+  const children = declaring.run(component, declare).catch((error: unknown) => {
+    throw asRefusal(error, component);
+  });
   // Code inside the callback that declares the component's children must not wait for those
   // children. A child that depends on one of its parents would otherwise wait for itself.
   const get = () => (declaring.getStore() === component ? data : children.then(() => data));
