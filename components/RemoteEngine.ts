@@ -60,6 +60,8 @@ export class RemoteEngine extends pulumi.ComponentResource {
       name,
       {
         host: pulumi.interpolate`ssh://${user}@${connection.host}:${connection.port ?? 22}`,
+        // The provider would take a context from DOCKER_CONTEXT, and a context overrides `host`.
+        context: "",
         sshOpts: sshOptionsOf(args.host),
       },
       childOptions(opts, {

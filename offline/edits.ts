@@ -16,6 +16,11 @@ const refusal = (scheme: string): string =>
 const isCloud = (url: string): string =>
   ["s3", "gs", "azblob"].map((name) => `${url}.Scheme == "${name}"`).join(" || ");
 const CONTAINERS = "internal/provider/resource_docker_container_funcs.go";
+const IMAGES = "internal/provider/resource_docker_image_funcs.go";
+const IN_CONTEXT = `if !isLegacy && !filepath.IsAbs(specifiedDockerfile) {
+specifiedDockerfile = filepath.Join(specifiedContext, specifiedDockerfile)
+}
+`;
 const RECORD = `return RecordContainer(d, container)
 }
 var ErrUnhealthy = errContainerFailedToBeInHealthyState
@@ -70,9 +75,29 @@ export const EDITS: Readonly<Record<string, readonly Edit[]>> = {
   ],
   "github.com/terraform-providers/terraform-provider-docker": [
     // Remove the loop that logs every image on the engine, which the official provider does not do.
+    [IMAGES, block(/for id := range data\.DockerImages/)],
+    // Find the Dockerfile as the official provider does. Its buildx starts at the build context, and
+    // reads a Dockerfile that .dockerignore lists. Its legacy builder does neither.
+    [IMAGES, /\(string\), buildOptions\.Dockerfile/g, '$&, rawBuild["use_legacy_builder"] == true'],
     [
-      "internal/provider/resource_docker_image_funcs.go",
-      block(/for id := range data\.DockerImages/),
+      IMAGES,
+      /specifiedDockerfile string(\).*\n)/g,
+      `specifiedDockerfile string, isLegacy bool$1${IN_CONTEXT}`,
+    ],
+    [
+      IMAGES,
+      lines(/CanonicalTarNameForPath/),
+      "if !isLegacy {\nspecifiedDockerfile = relDockerfile\n}\n",
+    ],
+    [
+      IMAGES,
+      lines(/return buildCtx, specifiedDockerfile/),
+      'if relDockerfile != "" {\nspecifiedDockerfile = relDockerfile\n}\n$&',
+    ],
+    [
+      "internal/provider/resource_docker_registry_image_funcs.go",
+      /(prepareBuildContext\(.*)\)/g,
+      "$1, true)",
     ],
     // The upstream read function waits, and removes a stopped container. Extract only its part that
     // records the container's state, as RecordContainer, and stop create from calling the read

@@ -23,6 +23,8 @@ func alignedProvider() *schema.Provider {
 	alignNetwork(p.ResourcesMap["docker_network"])
 	alignVolume(p.ResourcesMap["docker_volume"])
 	alignGetNetwork(p.DataSourcesMap["docker_network"])
+	// Accept an empty context, which selects none. CheckConfig refuses any other value.
+	p.Schema["context"] = &schema.Schema{Type: schema.TypeString, Optional: true}
 	connectLikeVersion5(p)
 	return p
 }
@@ -34,8 +36,8 @@ func alignImage(r *schema.Resource) {
 	// Accept the provenance option but ignore it: this provider uses the engine's built-in builder,
 	// which never adds an attestation.
 	r.Schema["build"].Elem.(*schema.Resource).Schema["provenance"] = &schema.Schema{Type: schema.TypeString, Optional: true}
-	// Accept use_legacy_builder but ignore it: the option selects the engine's built-in builder,
-	// which this provider always uses.
+	// use_legacy_builder selects the engine's built-in builder, which this provider always uses. The
+	// option only changes how the Dockerfile is found (see edits.ts).
 	r.Schema["build"].Elem.(*schema.Resource).Schema["use_legacy_builder"] = &schema.Schema{Type: schema.TypeBool, Optional: true}
 }
 

@@ -65,7 +65,12 @@ func (s *server) CheckConfig(ctx context.Context, req *pulumirpc.CheckRequest) (
 	}
 	delete(news, "version")
 	delete(news, "pluginDownloadURL")
-	if refused := refusals("pulumi:providers:docker", news, config, s.info.Config); refused != nil {
+	const token = "pulumi:providers:docker"
+	refused := refusals(token, news, config, s.info.Config)
+	if name := news["context"]; name.IsString() && name.StringValue() != "" {
+		refused = append(refused, refusal(token, "context"))
+	}
+	if refused != nil {
 		return &pulumirpc.CheckResponse{Failures: refused}, nil
 	}
 	return s.ResourceProviderServer.CheckConfig(ctx, req)

@@ -65,11 +65,15 @@ func nameAll(known tfshim.SchemaMap, infos fields) {
 func refusals(token string, given resource.PropertyMap, known tfshim.SchemaMap, infos fields) []*pulumirpc.CheckFailure {
 	var failures []*pulumirpc.CheckFailure
 	for _, path := range unknown("", given, known, infos) {
-		failures = append(failures, &pulumirpc.CheckFailure{Property: path, Reason: fmt.Sprintf(
-			"%s: property %q is not available in the docker provider built from source, which stands on "+
-				"terraform-provider-docker %s", token, path, upstream)})
+		failures = append(failures, refusal(token, path))
 	}
 	return failures
+}
+
+func refusal(token, path string) *pulumirpc.CheckFailure {
+	return &pulumirpc.CheckFailure{Property: path, Reason: fmt.Sprintf(
+		"%s: property %q is not available in the docker provider built from source, which stands on "+
+			"terraform-provider-docker %s", token, path, upstream)}
 }
 
 // unknown returns the paths of the given properties that the Terraform schema lacks. The paths use

@@ -40,7 +40,14 @@ const SETTINGS = {
 } as const;
 type Settings = Readonly<Partial<Record<keyof typeof SETTINGS, string>>>;
 
-const VARIABLES = [...Object.values(SETTINGS), "DOCKER_CONFIG", "HOME", "PATH", "SSH_AUTH_SOCK"];
+const VARIABLES = [
+  ...Object.values(SETTINGS),
+  "DOCKER_CONFIG",
+  "HOME",
+  "PATH",
+  "PWD",
+  "SSH_AUTH_SOCK",
+];
 const SEPARATOR = "\u001e";
 const providerEnvironmentCache = perRun((): { variables?: Promise<NodeJS.ProcessEnv> } => ({}));
 
@@ -99,10 +106,12 @@ export async function engineShellOf(
   ]);
   if (given.some(isUnknown)) return undefined;
   const settings: Settings = Object.fromEntries(
-    names.map((name, index) => [
-      name,
-      (given[index] as string | undefined) || defaults[SETTINGS[name]],
-    ]),
+    names.map((name, index) => {
+      const value = given[index] as string | undefined;
+      // An empty `context` tells the provider to ignore DOCKER_CONTEXT.
+      const isGiven = name === "context" ? value !== undefined : Boolean(value);
+      return [name, isGiven ? value : defaults[SETTINGS[name]]];
+    }),
   );
   const isSecret = provider
     ? await pulumi.isSecret(pulumi.all(inputs))
