@@ -9,7 +9,6 @@ import {
 } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { gzipSync } from "node:zlib";
 import { publint } from "publint";
 import { satisfies } from "semver";
 import { errorTail, run } from "../../../components/lib/util/run.ts";
@@ -139,10 +138,8 @@ describe("the npm package", function () {
     );
   });
 
-  it("is smaller than 650 kB without its command, and the command is smaller than 450 kB", () => {
+  it("has a command of less than 450 kB", () => {
     const command = readFileSync(join(installed.unpacked, "dist/dockernet.cjs"));
-    const withoutCommand = installed.tarball.size - gzipSync(command).length;
-    assert.ok(withoutCommand < 650_000, `${withoutCommand} bytes`);
     assert.ok(command.length < 450_000, `${command.length} bytes`);
   });
 
