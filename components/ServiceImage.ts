@@ -1,10 +1,9 @@
 import * as docker from "@pulumi/docker";
-import { getVersion } from "@pulumi/docker/utilities.js";
 import * as pulumi from "@pulumi/pulumi";
 import { childOptions, componentOptions } from "./lib/pulumi/childOptions.ts";
 import { asImageId } from "./lib/pulumi/imageIds.ts";
-import { isOnOtherEngine } from "./lib/pulumi/otherEngine.ts";
-import { type BuiltImage, builtImageTag } from "./service-image/builtImage.ts";
+import type { BuiltImage } from "./service-image/builtImage.ts";
+import { declareBuiltImage } from "./service-image/declareBuiltImage.ts";
 
 /** An image from a registry. */
 export interface RegistryImage {
@@ -15,6 +14,11 @@ export interface RegistryImage {
 export interface ServiceImageArgs {
   /** Source of the image. */
   readonly source: RegistryImage | BuiltImage;
+  /**
+   * True to declare the step `NAME-trial`, which shows the output of a build that fails.
+   * @internal
+   */
+  readonly showsFailedBuild?: boolean;
 }
 
 /**
@@ -42,59 +46,14 @@ export class ServiceImage extends pulumi.ComponentResource {
     // Ignore changes to `build`: the image's tag already changes with the build inputs that affect
     // the image, and the other build inputs differ between providers and checkout folders.
     const own = { parent: this, ignoreChanges: ["build"] };
-    const image = new docker.RemoteImage(
-      name,
-      imageArgs(this, args.source),
-      childOptions(opts, own),
-    );
+    const options = childOptions(opts, own);
+    const { source } = args;
+    const image =
+      "reference" in source
+        ? new docker.RemoteImage(name, { name: source.reference, keepLocally: true }, options)
+        : declareBuiltImage(this, name, source, options, args.showsFailedBuild);
 
     this.imageId = asImageId(image.imageId);
     this.registerOutputs({ imageId: this.imageId });
   }
-}
-
-function imageArgs(
-  component: pulumi.Resource,
-  source: RegistryImage | BuiltImage,
-): docker.RemoteImageArgs {
-  if ("reference" in source) return { name: source.reference, keepLocally: true };
-  const { repository, context, dockerfile, target, buildArgs, base, release } = source;
-  const tag = builtImageTag(source);
-  return {
-    name: `${repository}:${tag}`,
-    build: {
-      context,
-      dockerfile,
-      target,
-      buildArgs: {
-        ...buildArgs,
-        ...(base !== undefined && { BASE: base }),
-        ...(release !== undefined && { RELEASE: release }),
-      },
-      ...withoutAttestation(component),
-      // The Docker provider's buildx ignores the provider's `host` and builds on the local engine.
-      // With `useLegacyBuilder`, the remote engine's own BuildKit builds the image.
-      ...(isOnOtherEngine(component) && { useLegacyBuilder: true }),
-    },
-    triggers: { context: tag },
-    keepLocally: true,
-  };
-}
-
-/**
- * Returns the build option that turns off provenance attestations, or warns if the provider is too
- * old for that option. An attestation contains the build time, so with containerd's image store
- * each build would get a new image id. The new image would take the tag from other stacks, whose
- * containers would then be replaced.
- */
-function withoutAttestation(component: pulumi.Resource): { provenance?: string } {
-  const version = getVersion();
-  if (!version.startsWith("5.0.")) return { provenance: "false" };
-  pulumi.log.warn(
-    `@pulumi/docker ${version} cannot turn off build attestations, ` +
-      "so with containerd's image store a build may replace the " +
-      "containers of other stacks that use this image. Upgrade @pulumi/docker to 5.1.0 or newer",
-    component,
-  );
-  return {};
 }

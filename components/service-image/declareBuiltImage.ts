@@ -1,0 +1,109 @@
+import { join } from "node:path";
+import * as docker from "@pulumi/docker";
+import { getVersion } from "@pulumi/docker/utilities.js";
+import * as pulumi from "@pulumi/pulumi";
+import { rebuildTrigger } from "../compat/misbuiltImage.ts";
+import { isOnOtherEngine } from "../lib/pulumi/otherEngine.ts";
+import { asRefusal, connection, refusal, unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { type BuiltImage, builtImageTag } from "./builtImage.ts";
+import { dockerfilePathOf, needsStaging, stageContext } from "./stagedContext.ts";
+import { declareTrialBuild } from "./trialBuild.ts";
+
+export function declareBuiltImage(
+  component: pulumi.Resource,
+  name: string,
+  source: BuiltImage,
+  options: pulumi.CustomResourceOptions,
+  showsFailedBuild = false,
+): docker.RemoteImage {
+  const { repository, target, buildArgs, base, release } = source;
+  const tag = tagOrRefuse(component, source);
+  const imageName = `${repository}:${tag}`;
+  // The Docker provider's buildx ignores the provider's `host` and builds on the local engine.
+  // With `useLegacyBuilder`, the remote engine's own BuildKit builds the image.
+  const isLegacyBuilder = isOnOtherEngine(component);
+  const { context, dockerfile, cleanUp } = buildPaths(component, source, isLegacyBuilder);
+  const args: docker.RemoteImageArgs = {
+    name: imageName,
+    build: {
+      context,
+      dockerfile,
+      target,
+      buildArgs: {
+        ...buildArgs,
+        ...(base !== undefined && { BASE: base }),
+        ...(release !== undefined && { RELEASE: release }),
+      },
+      ...withoutAttestation(component),
+      ...(isLegacyBuilder && { useLegacyBuilder: true }),
+    },
+    triggers: isLegacyBuilder
+      ? rebuildTrigger(component, source, imageName).then((more) => ({ context: tag, ...more }))
+      : { context: tag },
+    keepLocally: true,
+  };
+  if (showsFailedBuild) {
+    const trial = declareTrialBuild(component, name, source, imageName, options.dependsOn);
+    args.name = trial.then(() => imageName);
+  }
+  const image = new docker.RemoteImage(name, args, options);
+  void valueIfKnown(image.urn).then(cleanUp, cleanUp);
+  return image;
+}
+
+function tagOrRefuse(component: pulumi.Resource, source: BuiltImage): string {
+  try {
+    return builtImageTag(source);
+  } catch (error) {
+    throw refusal(`cannot read the build context: ${(error as Error).message}`, component);
+  }
+}
+
+interface BuildPaths extends Pick<docker.types.input.RemoteImageBuild, "context" | "dockerfile"> {
+  /** Removes the temporary copy of the context. */
+  cleanUp(): void;
+}
+
+function buildPaths(
+  component: pulumi.Resource,
+  source: BuiltImage,
+  isLegacyBuilder: boolean,
+): BuildPaths {
+  const cleanUp = () => undefined;
+  if (!connection() || !needsStaging(source, isLegacyBuilder)) {
+    // The legacy builder looks for a relative Dockerfile in the program's folder first.
+    const dockerfile = isLegacyBuilder ? dockerfilePathOf(source) : source.dockerfile;
+    return { context: source.context, dockerfile, cleanUp };
+  }
+  if (pulumi.runtime.isDryRun()) {
+    const temporaryPath = pulumi.output(unknown as string);
+    return { context: temporaryPath, dockerfile: temporaryPath, cleanUp };
+  }
+  const staged = stageContext(source).catch((error) => Promise.reject(asRefusal(error, component)));
+  return {
+    context: staged.then(({ context }) => context),
+    // Given the original Dockerfile, buildx also keeps an ignored Dockerfile out of the image.
+    dockerfile: isLegacyBuilder
+      ? staged.then(({ context, dockerfile }) => join(context, dockerfile))
+      : dockerfilePathOf(source),
+    cleanUp: () => void staged.then(({ remove }) => remove(), cleanUp),
+  };
+}
+
+/**
+ * Returns the build option that turns off provenance attestations, or warns if the provider is too
+ * old for that option. An attestation contains the build time, so with containerd's image store
+ * each build would get a new image id. The new image would take the tag from other stacks, whose
+ * containers would then be replaced.
+ */
+function withoutAttestation(component: pulumi.Resource): { provenance?: string } {
+  const version = getVersion();
+  if (!version.startsWith("5.0.")) return { provenance: "false" };
+  pulumi.log.warn(
+    `@pulumi/docker ${version} cannot turn off build attestations, ` +
+      "so with containerd's image store a build may replace the " +
+      "containers of other stacks that use this image. Upgrade @pulumi/docker to 5.1.0 or newer",
+    component,
+  );
+  return {};
+}

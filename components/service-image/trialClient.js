@@ -1,0 +1,217 @@
+// @ts-check
+import { spawn } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { writeSync } from "node:fs";
+import { request } from "node:http";
+import { createServer } from "node:http2";
+import { createInterface } from "node:readline";
+import { Duplex } from "node:stream";
+import { json, text } from "node:stream/consumers";
+import { stripVTControlCharacters } from "node:util";
+
+// The program of the step `NAME-trial` (trialBuild.ts). Reads a Trial from standard input, runs the
+// build, and prints the last lines if the build fails. The file is JavaScript, so that Node.js 20
+// can run it.
+
+/**
+ * @typedef {{ interpreter: string[], environment: Record<string, string> }} Shell
+ * @typedef {object} Trial
+ * @property {Shell} shell The shell in which the docker command reaches the engine.
+ * @property {boolean} usesApi True to send the context as an archive, false for `docker build`.
+ * @property {string} context
+ * @property {string} dockerfile
+ * @property {string} [target]
+ * @property {Record<string, string>} [buildArgs]
+ */
+
+const SHOWN_LINES = 20;
+const KEPT_BYTES = 32_000;
+
+/** @type {import("node:child_process").ChildProcess[]} */
+const children = [];
+
+/**
+ * Starts a POST request to the engine.
+ * @param {Shell} shell
+ * @param {string} path
+ * @param {Record<string, string>} headers
+ */
+function post({ interpreter: [program = "", ...words], environment }, path, headers) {
+  const child = spawn(program, [...words, "exec docker system dial-stdio"], {
+    env: { ...process.env, ...environment },
+    stdio: ["pipe", "pipe", "ignore"],
+  });
+  children.push(child);
+  const createConnection = () => Duplex.from({ readable: child.stdout, writable: child.stdin });
+  return request({ method: "POST", path, headers, createConnection });
+}
+
+/**
+ * Opens a BuildKit session, without which the engine pulls no base image, and returns its id. The
+ * engine calls gRPC services through the session. Like the provider's session for a remote engine,
+ * this session answers only the health check, so pulls are anonymous.
+ * @param {Shell} shell
+ */
+async function openSession(shell) {
+  const id = randomUUID();
+  const headers = { Connection: "Upgrade", Upgrade: "h2c", "X-Docker-Expose-Session-Uuid": id };
+  const upgrade = post(shell, "/session", headers);
+  upgrade.on("response", () => upgrade.emit("error", new Error("the engine has no BuildKit")));
+  const [, socket, head] = await once(upgrade.end(), "upgrade");
+  const OK = "0";
+  const UNIMPLEMENTED = "12";
+  const EMPTY_MESSAGE = Buffer.alloc(5);
+  const server = createServer((call, response) => {
+    const isHealthCheck = call.url === "/grpc.health.v1.Health/Check";
+    response.setHeader("content-type", "application/grpc");
+    response.addTrailers({ "grpc-status": isHealthCheck ? OK : UNIMPLEMENTED });
+    call.resume();
+    response.end(isHealthCheck ? EMPTY_MESSAGE : "");
+  });
+  socket.unshift(head);
+  server.emit("connection", socket);
+  return id;
+}
+
+/**
+ * Starts the build, and returns the engine's response.
+ * @param {Trial} trial
+ * @returns {Promise<import("node:http").IncomingMessage>}
+ */
+async function startBuild({ shell, context, dockerfile, target = "", buildArgs = {} }) {
+  const query = new URLSearchParams({
+    version: "2",
+    session: await openSession(shell),
+    dockerfile,
+    target,
+    buildargs: JSON.stringify(buildArgs),
+  });
+  const build = post(shell, `/build?${query}`, { "Content-Type": "application/x-tar" });
+  // The provider sends all files as root's, and the owner is part of the build cache's key.
+  const tar = spawn("tar", ["-czf", "-", "--owner=0", "--group=0", "--numeric-owner", "."], {
+    cwd: context,
+    env: { ...process.env, COPYFILE_DISABLE: "1" },
+    stdio: ["ignore", "pipe", "ignore"],
+  });
+  children.push(tar);
+  tar.stdout.pipe(build);
+  const [response] = await once(build, "response");
+  if (response.statusCode !== 200) throw new Error(await text(response));
+  return response;
+}
+
+/**
+ * Returns the values of a string or message field in a protobuf message. BuildKit's progress
+ * messages have only such fields and varints.
+ * @param {Buffer} message
+ * @param {number} field
+ */
+function valuesOf(message, field) {
+  const LENGTH_DELIMITED = 2;
+  let offset = 0;
+  const readVarint = () => {
+    let value = 0;
+    for (let weight = 1; ; weight *= 128) {
+      const byte = message.readUInt8(offset++);
+      value += (byte % 128) * weight;
+      if (byte < 128) return value;
+    }
+  };
+  /** @type {Buffer[]} */
+  const values = [];
+  while (offset < message.length) {
+    const tag = readVarint();
+    const length = readVarint();
+    if (tag % 8 !== LENGTH_DELIMITED) continue;
+    if (tag >> 3 === field) values.push(message.subarray(offset, offset + length));
+    offset += length;
+  }
+  return values;
+}
+
+// Field numbers of BuildKit's control.proto, in which a vertex is an instruction.
+const STATUS = { vertexes: 1, logs: 3 };
+const VERTEX = { digest: 1, name: 3, error: 7 };
+const LOG = { vertex: 1, text: 4 };
+
+/**
+ * Follows a build to its end, and returns the instruction that has failed, with its last lines.
+ * @param {import("node:http").IncomingMessage} response
+ */
+async function failureIn(response) {
+  /** @type {Map<string, Buffer>} */
+  const outputs = new Map();
+  /** @type {Buffer | undefined} */
+  let failed;
+  for await (const line of createInterface({ input: response })) {
+    if (!line.includes('"moby.buildkit.trace"')) continue;
+    const status = Buffer.from(JSON.parse(line).aux ?? "", "base64");
+    for (const log of valuesOf(status, STATUS.logs)) {
+      const vertex = String(valuesOf(log, LOG.vertex));
+      const output = Buffer.concat([
+        outputs.get(vertex) ?? Buffer.of(),
+        ...valuesOf(log, LOG.text),
+      ]);
+      outputs.set(vertex, output.subarray(-KEPT_BYTES));
+    }
+    for (const vertex of valuesOf(status, STATUS.vertexes)) {
+      const error = String(valuesOf(vertex, VERTEX.error));
+      if (error !== "" && !error.endsWith("context canceled")) failed ??= vertex;
+    }
+  }
+  const output = failed && outputs.get(String(valuesOf(failed, VERTEX.digest)));
+  if (!failed || !output) return "";
+  return `${valuesOf(failed, VERTEX.name)}\n${lastLines(output)}`;
+}
+
+/**
+ * Runs the build with the workstation's docker command, and returns its last lines if it fails.
+ * @param {Trial} trial
+ */
+async function failureOfCommand({ shell, context, dockerfile, target = "", buildArgs = {} }) {
+  const options = Object.entries(buildArgs).map(([name, value]) => `--build-arg=${name}=${value}`);
+  options.push("--progress=plain", `--file=${dockerfile}`, `--target=${target}`);
+  const build = spawn("docker", ["build", ...options, "--", context], {
+    env: {
+      ...process.env,
+      ...shell.environment,
+      DOCKER_BUILDKIT: "1",
+      BUILDX_NO_DEFAULT_ATTESTATIONS: "1",
+    },
+    stdio: ["ignore", "ignore", "pipe"],
+  });
+  let output = Buffer.of();
+  build.stderr.on("data", (part) => {
+    output = Buffer.concat([output, part]).subarray(-KEPT_BYTES);
+  });
+  const [code] = await once(build, "close");
+  // The command ends with a summary, of which the provider's error repeats the essentials.
+  return code === 0 ? "" : lastLines(String(output).split(/^------$/m)[0] || output);
+}
+
+/** @param {Buffer | string} output */
+const lastLines = (output) =>
+  stripVTControlCharacters(String(output))
+    .replaceAll("\0", "")
+    .trimEnd()
+    .split("\n")
+    .slice(-SHOWN_LINES)
+    .join("\n");
+
+function exit() {
+  for (const child of children) child.kill();
+  process.exit(0);
+}
+
+// The provider's build follows, and reports every error that matters to the image. So a trial that
+// cannot run must not fail the update.
+process.on("uncaughtException", (error) => {
+  writeSync(process.stderr.fd, error.message);
+  exit();
+});
+process.on("beforeExit", exit);
+const trial = /** @type {Trial} */ (await json(process.stdin));
+const failure = trial.usesApi ? failureIn(await startBuild(trial)) : failureOfCommand(trial);
+writeSync(process.stdout.fd, await failure);
+exit();
