@@ -4,19 +4,20 @@ import { removeHolder } from "./container/adoption.ts";
 import type { ContainerArgs } from "./container/args.ts";
 import { CONTAINER_TYPE, containerContextOf, FORMER_TYPES } from "./container/context.ts";
 import { containerInputs } from "./container/inputs.ts";
+import { succeeded } from "./container/job.ts";
 import { refuseMissing, warnIfPruned } from "./container/missing.ts";
 import { reconnect } from "./container/networks.ts";
 import { addressOf, hostPortsOf } from "./container/outputs.ts";
 import type { Publish } from "./container/parts.ts";
 import { becomeReady } from "./container/ready.ts";
-import { lastLines } from "./container/report.ts";
 import { declareContainer } from "./container/resource.ts";
+import { restartIfNeeded } from "./container/restart.ts";
+import { formerRunOf } from "./container/stopped.ts";
 import { keepVolumes, pullImage } from "./container/volumes.ts";
 import { componentOptions } from "./lib/pulumi/childOptions.ts";
 import { ensureCommandProvider } from "./lib/pulumi/commandProvider.ts";
 import { gated } from "./lib/pulumi/gated.ts";
 import { declareChildrenAsync } from "./lib/pulumi/sdk.ts";
-import { quote } from "./lib/util/quote.ts";
 
 export type { ContainerArgs, Publish };
 
@@ -98,17 +99,19 @@ export class Container extends pulumi.ComponentResource {
       const volumes = await keepVolumes(context);
       const wasDisconnected = await reconnect(context, args.restartOnReconnect);
       await warnIfPruned(context);
-      const declared = await declareContainer(context, volumes);
+      const former = await formerRunOf(context, args);
+      const declared = await declareContainer(context, args, volumes, former);
       await refuseMissing(context, declared.container);
+      const start = await restartIfNeeded(context, args, declared, former);
       announceStart(declared.container);
       await removeHolder(context, volumes.record);
-      const ready = await becomeReady(context, args, declared, wasDisconnected);
+      const ready = await becomeReady(context, args, declared, start, wasDisconnected);
 
       const { container } = declared;
       return {
         context,
         container,
-        id: gated(args.job ? succeeded(container) : container.id, ready),
+        id: gated(args.job ? succeeded(context, args, container) : container.id, ready),
       };
     });
 
@@ -142,18 +145,3 @@ export class Container extends pulumi.ComponentResource {
     this.registerOutputs(outputs.catch(() => ({})));
   }
 }
-
-/**
- * Returns the id of a one-off job's container if the container has exited with code 0. Otherwise
- * the returned output fails with the container's last log lines.
- */
-const succeeded = ({ id, urn, exitCode, containerLogs }: docker.Container): pulumi.Output<string> =>
-  pulumi.unsecret(
-    pulumi.all([id, urn, exitCode, containerLogs]).apply(([known, urn, code = 0, logs = ""]) => {
-      if (code === 0) return known;
-      throw new pulumi.RunError(
-        `the job ended with exit code ${code}; its last output:\n${lastLines(logs)}\n` +
-          `Fix the cause, then run it again: pulumi up --replace ${quote(urn)}`,
-      );
-    }),
-  );

@@ -11,6 +11,7 @@ export {
   ComposeProject,
   type ComposeProjectArgs,
 } from "./compose/ComposeProject.ts";
+export type { ComposeHostPaths } from "./compose/plan/types.ts";
 export type { ComposeSource } from "./compose/readProject.ts";
 export type {
   ContainerFile,

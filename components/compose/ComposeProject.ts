@@ -2,15 +2,20 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Container } from "../Container.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { ensureCommandProvider } from "../lib/pulumi/commandProvider.ts";
+import { engineOf } from "../lib/pulumi/engine.ts";
 import { dockerProviderOf, providerHosts } from "../lib/pulumi/engineShell.ts";
-import { declareChildrenAsync, refusal } from "../lib/pulumi/sdk.ts";
+import { recordedState } from "../lib/pulumi/recorded.ts";
+import { asRefusal, declareChildrenAsync, possibleUrns, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { ComposeError, findCompose, HOW_TO_GET_COMPOSE } from "./command.ts";
 import { ProjectResources } from "./declare.ts";
+import { type History, historyOf } from "./plan/history.ts";
+import { planProject } from "./plan/plan.ts";
+import type { ComposeHostPaths, Place } from "./plan/types.ts";
 import { preflight } from "./preflight.ts";
 import { type ComposeSource, type Project, readProject } from "./readProject.ts";
 import type { ComposeSite, Placement } from "./sites.ts";
 
-export interface ComposeProjectArgs extends ComposeSource {
+export interface ComposeProjectArgs extends ComposeSource, ComposeHostPaths {
   /**
    * The host address to listen on for published ports that have no address in the Compose file.
    * Docker Compose listens on all addresses; set `0.0.0.0` to get that behaviour.
@@ -18,7 +23,7 @@ export interface ComposeProjectArgs extends ComposeSource {
    */
   readonly publishAddress?: pulumi.Input<string>;
   /**
-   * The Compose project that the lab `app` has already read and assigned to hosts. If `placement`
+   * The Compose project that the lab `app` has already planned for its hosts. If `placement`
    * is set, the other arguments have no effect.
    * @internal
    */
@@ -80,18 +85,17 @@ export class ComposeProject extends pulumi.ComponentResource {
     super("dockernet:index:ComposeProject", name, {}, componentOptions(opts));
     ensureCommandProvider(this, name);
 
-    const placement = args.placement ?? onOwnEngine(this, args, opts);
-    const { model, warnings } = placement.project;
-    for (const warning of warnings) void pulumi.log.warn(warning, this);
+    const project = args.placement?.plan.project ?? readOrRefuse(this, args);
+    for (const warning of project.warnings) void pulumi.log.warn(warning, this);
 
     const outputs = declareChildrenAsync(this, async () => {
-      const checked = await preflight(this, placement).catch((error) =>
-        Promise.reject(withoutStack(error, this)),
-      );
-      const { containers } = new ProjectResources(this, name, placement, checked, opts?.dependsOn);
+      const history = historyOf(await possibleUrns(this), await recordedState());
+      const placement = args.placement ?? (await onOwnEngine(this, project, history, args, opts));
+      await preflight(this, placement, history);
+      const { containers } = new ProjectResources(this, name, placement, opts?.dependsOn);
       return containerOutputs(containers);
     });
-    this.projectName = pulumi.output(model.name);
+    this.projectName = pulumi.output(project.model.name);
     this.services = pulumi.output(outputs.then(({ services }) => services));
     this.containers = pulumi.output(outputs.then(({ containers }) => containers));
     // Register the outputs only after all children are declared. An inline Pulumi program ends as
@@ -104,13 +108,14 @@ export class ComposeProject extends pulumi.ComponentResource {
   }
 }
 
-/** Reads the project, and places all services on the engine of the component's provider. */
-function onOwnEngine(
+/** Plans all services on the engine of the component's provider. */
+async function onOwnEngine(
   component: pulumi.Resource,
+  project: Project,
+  history: History,
   args: ComposeProjectArgs,
   opts?: pulumi.ComponentResourceOptions,
-): Placement {
-  const project = readOrRefuse(component, args);
+): Promise<Placement> {
   const provider = dockerProviderOf(component);
   const site: ComposeSite = {
     ssh: provider && providerHosts.get(provider),
@@ -118,7 +123,21 @@ function onOwnEngine(
     publishAddress: args.publishAddress ?? "127.0.0.1",
     labels: {},
   };
-  return { project, siteOf: () => site };
+  // The plan is stored in clear, so the plan must not have a secret address.
+  const isSecret = await pulumi.isSecret(pulumi.output(site.publishAddress));
+  const place: Place = {
+    access: await accessOf(component, site),
+    publishAddress: isSecret ? undefined : await valueIfKnown(site.publishAddress),
+  };
+  return { plan: planProject(project, () => place, args, history), siteOn: () => site };
+}
+
+async function accessOf(
+  component: pulumi.Resource,
+  { ssh }: ComposeSite,
+): Promise<Place["access"]> {
+  if (ssh) return "ssh";
+  return (await engineOf(component))?.shell.isRemote ? "api" : "local";
 }
 
 function readOrRefuse(component: pulumi.Resource, source: ComposeSource): Project {
@@ -127,12 +146,9 @@ function readOrRefuse(component: pulumi.Resource, source: ComposeSource): Projec
     if (!command) throw new ComposeError(HOW_TO_GET_COMPOSE);
     return readProject(source, command, process.cwd());
   } catch (error) {
-    throw withoutStack(error, component);
+    throw asRefusal(error, component);
   }
 }
-
-const withoutStack = (error: unknown, component: pulumi.Resource): unknown =>
-  error instanceof ComposeError ? refusal(error.message, component) : error;
 
 type ContainerOutputs = Pick<Container, keyof ComposeContainer>;
 

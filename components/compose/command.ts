@@ -1,5 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { UserError } from "../lib/util/userError.ts";
+import type { ComposeModel } from "./model.ts";
 
 /** The command that starts Compose: a program and its first arguments, such as `docker compose`. */
 export type ComposeCommand = readonly string[];
@@ -44,6 +45,8 @@ export interface ComposeCall {
   readonly command: ComposeCommand;
   /** The Compose options that come before the subcommand `config`. */
   readonly options: readonly string[];
+  /** The options of the subcommand `config`. */
+  readonly configOptions?: readonly string[];
   /** The Compose project's folder, in which Compose runs. */
   readonly folder: string;
   /** Environment variables for Compose, in addition to the environment of this process. */
@@ -67,6 +70,7 @@ export interface ComposeOutput {
 export function composeConfig({
   command,
   options,
+  configOptions = [],
   folder,
   variables,
   override,
@@ -75,7 +79,7 @@ export function composeConfig({
   const lastFile = override === undefined ? [] : ["--file", "-"];
   const result = spawnSync(
     program,
-    [...words, ...options, ...lastFile, "config", "--format", "json"],
+    [...words, ...options, ...lastFile, "config", ...configOptions, "--format", "json"],
     {
       // A Compose file may use $PWD and expect the project's folder, where a user would run
       // Compose.
@@ -95,6 +99,19 @@ export function composeConfig({
   // `compose config` prints a valid Compose file, in which a literal dollar sign is escaped as
   // `$$`. Undo that escaping.
   return { json: result.stdout.replaceAll("$$", () => "$"), warnings: [...new Set(messages)] };
+}
+
+/**
+ * Runs `compose config` with options that not every Compose version or project allows. Returns the
+ * parsed output, or undefined if Compose fails.
+ */
+export function composeModelOrUndefined(call: ComposeCall): ComposeModel | undefined {
+  try {
+    return { services: {}, ...JSON.parse(composeConfig(call).json) };
+  } catch (error) {
+    if (error instanceof ComposeError || error instanceof SyntaxError) return undefined;
+    throw error;
+  }
 }
 
 function whyAborted({ code, message }: NodeJS.ErrnoException): string {

@@ -5,7 +5,8 @@ import type { Mount, Publish, Ulimit } from "../container/parts.ts";
 import { COMPOSE_PROJECT, COMPOSE_SERVICE } from "../lib/util/dockerNames.ts";
 import { nonEmptyOrUndefined } from "../lib/util/lists.ts";
 import type { Service } from "./model.ts";
-import { bindsOf, type Project } from "./readProject.ts";
+import type { PlannedBind, PlannedService } from "./plan/types.ts";
+import type { Project } from "./readProject.ts";
 import {
   extraHostsOf,
   isAwaitedAs,
@@ -13,8 +14,8 @@ import {
   isJob,
   joinedService,
   MIB,
+  mayComplete,
   networkKeysOf,
-  publishedPortsOf,
   restartPolicyOf,
   sizesOf,
 } from "./services.ts";
@@ -35,7 +36,7 @@ export interface ServiceResources {
   imageEntrypoint(): pulumi.Input<string[]>;
   networkName(key: string): pulumi.Input<string>;
   volumeName(key: string): pulumi.Input<string>;
-  bindSource(path: string): pulumi.Input<string>;
+  bindSource(bind: PlannedBind): pulumi.Input<string>;
   /** Returns the container id of the first replica of the given Compose service. */
   containerId(service: string): pulumi.Input<string>;
   readonly publishAddress: pulumi.Input<string>;
@@ -50,10 +51,10 @@ const STAY_UP_SEC = 1;
 
 export function containerArgs(
   project: Project,
-  name: string,
-  service: Service,
+  planned: PlannedService,
   resources: ServiceResources,
 ): Omit<ContainerArgs, "containerName"> {
+  const { name, declared: service } = planned;
   const sizes = sizesOf(service);
   const extraHosts = extraHostsOf(service);
   return {
@@ -76,13 +77,13 @@ export function containerArgs(
     ...networkArgs(name, service, resources),
     hostname: service.hostname,
     domainname: service.domainname,
-    ports: publishedPorts(service, resources.publishAddress),
+    ports: publishedPorts(planned, resources.publishAddress),
     dns: service.dns,
     dnsSearch: service.dns_search,
     dnsOptions: service.dns_opt,
     extraHosts: extraHosts.length > 0 ? Object.fromEntries(extraHosts) : undefined,
 
-    mounts: mountsOf(project, name, service, resources),
+    mounts: mountsOf(planned, resources),
     tmpfs: tmpfsOf(service),
     files: nonEmptyOrUndefined(project.files.get(name)?.written),
     readOnly: service.read_only,
@@ -141,14 +142,23 @@ function environmentOf({ environment = {} }: Service): ContainerArgs["environmen
   return Object.fromEntries(variables.map(([key, value]) => [key, pulumi.secret(value)]));
 }
 
-function lifecycleArgs({ model }: Project, name: string, service: Service): Partial<ContainerArgs> {
-  if (isJob(model, name)) return { job: true };
+function lifecycleArgs(
+  { model, files }: Project,
+  name: string,
+  service: Service,
+): Partial<ContainerArgs> {
+  const likeCompose = {
+    requiresCheck: isAwaitedAs(model, name, "service_healthy"),
+    mayComplete: mayComplete(model, name, service),
+    mountedSecrets: files.get(name)?.mounted.flatMap(({ content }) => content ?? []) ?? [],
+  };
+  if (isJob(model, name)) return { job: true, likeCompose };
   const { policy, retries } = restartPolicyOf(service);
   const common = {
     restart: policy as ContainerArgs["restart"],
     restartRetries: retries,
     stayUpSec: STAY_UP_SEC,
-    likeCompose: { requiresCheck: isAwaitedAs(model, name, "service_healthy") },
+    likeCompose,
   };
   if (isHealthcheckOff(service)) return common;
   if (!service.healthcheck) return { ...common, imageHealthcheck: true };
@@ -192,30 +202,33 @@ function networkArgs(name: string, service: Service, resources: ServiceResources
   };
 }
 
-function publishedPorts(service: Service, publishAddress: pulumi.Input<string>): Publish[] {
-  return publishedPortsOf(service).map(({ host_ip, published, target, protocol }) => ({
-    address: host_ip ?? publishAddress,
-    port: Number(published ?? 0),
-    containerPort: target,
-    protocol: protocol === "udp" ? "udp" : "tcp",
+function publishedPorts(
+  { ports }: PlannedService,
+  publishAddress: pulumi.Input<string>,
+): Publish[] {
+  return ports.map(({ address, hostPort, containerPort, protocol }) => ({
+    address: address ?? publishAddress,
+    port: hostPort,
+    containerPort,
+    protocol,
   }));
 }
 
-function mountsOf(
-  project: Project,
-  name: string,
-  { volumes = [] }: Service,
-  resources: ServiceResources,
-): Mount[] {
-  const ofVolumes = volumes
+function mountsOf({ declared, binds }: PlannedService, resources: ServiceResources): Mount[] {
+  const ofVolumes = (declared.volumes ?? [])
     .filter(({ type }) => type === "volume")
     .map(({ source, target, read_only }) => ({
       source: source && resources.volumeName(source),
       target,
       readOnly: read_only,
     }));
-  const ofPaths = bindsOf(project, name).map(
-    (bind): Mount => ({ ...bind, type: "bind", source: resources.bindSource(bind.source) }),
+  const ofPaths = binds.map(
+    (bind): Mount => ({
+      type: "bind",
+      source: resources.bindSource(bind),
+      target: bind.target,
+      readOnly: bind.readOnly,
+    }),
   );
   return [...ofVolumes, ...ofPaths];
 }

@@ -4,17 +4,17 @@ import * as pulumi from "@pulumi/pulumi";
 import { BridgeNetwork } from "../BridgeNetwork.ts";
 import { Container } from "../Container.ts";
 import { commandOptions } from "../lib/pulumi/commandProvider.ts";
-import type { Engine } from "../lib/pulumi/engine.ts";
+import { type Engine, engineOf } from "../lib/pulumi/engine.ts";
 import { labelList } from "../lib/pulumi/labels.ts";
-import { unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { refusal, unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { containerArgs, type ServiceResources } from "./containerArgs.ts";
 import { declareCopies, type HostFileCopies } from "./copies.ts";
 import { projectImages } from "./images.ts";
-import type { ComposeModel, Dependency, Service } from "./model.ts";
-import type { Preflight } from "./preflight.ts";
-import { containerResourceName, hostSuffix, recordName } from "./record.ts";
-import { containerNames, runningServices } from "./services.ts";
-import { type ComposeSite, type Placement, placesByNetwork } from "./sites.ts";
+import type { Dependency } from "./model.ts";
+import { recordOf } from "./plan/record.ts";
+import { hostSuffix } from "./plan/resourceNames.ts";
+import type { ComposePlan, PlannedNetwork, PlannedService } from "./plan/types.ts";
+import type { ComposeSite, Placement } from "./sites.ts";
 import { composeSubnetsOf } from "./subnets.ts";
 
 /**
@@ -22,6 +22,8 @@ import { composeSubnetsOf } from "./subnets.ts";
  * changes, the label changes, and Pulumi replaces the container.
  */
 const FILES_LABEL = "dockernet.files";
+/** The same as {@link FILES_LABEL}, for the secrets and configs that are mounted without a copy. */
+const SECRETS_LABEL = "dockernet.secrets";
 /**
  * A container label with the container ids of the dependencies that have `restart: true` in
  * `depends_on`. When such a dependency is replaced, the label changes, and Pulumi replaces the
@@ -37,12 +39,12 @@ export class ProjectResources {
   private readonly component: pulumi.Resource;
   private readonly name: string;
   private readonly placement: Placement;
-  private readonly model: ComposeModel;
-  private readonly checked: Preflight;
+  private readonly plan: ComposePlan;
   private readonly record: pulumi.Resource;
   private readonly imageOf: ReturnType<typeof projectImages>;
   private readonly networks: ReadonlyMap<string, pulumi.Input<string>>;
-  private readonly copies: ReadonlyMap<ComposeSite, HostFileCopies>;
+  /** Keyed by the name of the host. */
+  private readonly copies: ReadonlyMap<string | undefined, HostFileCopies>;
   private readonly volumes = new Map<string, pulumi.Input<string>>();
 
   /**
@@ -52,19 +54,19 @@ export class ProjectResources {
     component: pulumi.Resource,
     name: string,
     placement: Placement,
-    checked: Preflight,
     dependsOn: pulumi.ResourceOptions["dependsOn"],
   ) {
     this.component = component;
     this.name = name;
     this.placement = placement;
-    this.model = placement.project.model;
-    this.checked = checked;
+    this.plan = placement.plan;
     this.record = this.declareRecord(dependsOn);
-    this.imageOf = projectImages(component, name, this.model, this.record);
-    this.networks = this.declareNetworks();
+    this.imageOf = projectImages(component, name, placement, this.record);
+    this.networks = new Map(
+      this.plan.networks.map((each) => [each.key, this.declareNetwork(each)]),
+    );
     this.copies = this.declareFileCopies();
-    for (const [service] of runningServices(this.model)) this.containersOf(service);
+    for (const service of this.plan.services) this.containersOf(service.name);
   }
 
   /**
@@ -81,50 +83,42 @@ export class ProjectResources {
    * no command.
    */
   private declareRecord(dependsOn: pulumi.ResourceOptions["dependsOn"]): pulumi.Resource {
-    const environment = { RECORD: JSON.stringify(this.checked.record) };
+    const environment = { RECORD: JSON.stringify(recordOf(this.plan)) };
     const options = { ...commandOptions(this.component), parent: this.component, dependsOn };
-    return new local.Command(recordName(this.name), { environment }, options);
+    return new local.Command(`${this.name}-record`, { environment }, options);
   }
 
-  private declareNetworks(): Map<string, pulumi.Input<string>> {
-    const places = [...placesByNetwork(this.model, this.placement.siteOf)];
-    return new Map(places.map(([key, sites]) => [key, this.declareNetwork(key, sites)]));
-  }
-
-  private declareNetwork(
-    key: string,
-    [site, ...otherSites]: readonly ComposeSite[],
-  ): pulumi.Input<string> {
-    const network = this.model.networks?.[key] ?? { name: key };
-    const resource = `${this.name}-${key}`;
-    if (network.external) return network.name;
-    if (otherSites.length > 0) {
+  private declareNetwork(network: PlannedNetwork): pulumi.Input<string> {
+    const { key, name, driver, declared, hosts } = network;
+    const resource = `${this.name}-${network.resource}`;
+    if (driver === "external") return name;
+    if (driver === "overlay") {
       if (!this.placement.overlay)
         throw new Error(`the network ${key} is on several hosts, which have no overlay`);
       return this.placement.overlay(resource, network, this.optionsOn());
     }
+    const site = this.placement.siteOn(hosts[0]);
     const args = {
-      networkName: network.name,
-      ...composeSubnetsOf(network),
-      internal: network.internal,
-      options: network.driver_opts,
-      labels: { ...network.labels, ...site?.labels },
+      networkName: name,
+      ...composeSubnetsOf(declared),
+      internal: declared.internal,
+      options: declared.driver_opts,
+      labels: { ...declared.labels, ...site.labels },
     };
-    return new BridgeNetwork(`${resource}${hostSuffix(site?.host)}`, args, this.optionsOn(site))
-      .networkName;
+    return new BridgeNetwork(resource, args, this.optionsOn(site)).networkName;
   }
 
-  private declareFileCopies(): Map<ComposeSite, HostFileCopies> {
-    const copies = new Map<ComposeSite, HostFileCopies>();
-    for (const [site, { mounted }] of this.checked.sites) {
-      if (!site.ssh || !mounted?.mounts.length) continue;
+  private declareFileCopies(): Map<string | undefined, HostFileCopies> {
+    const byHost = new Map<string | undefined, HostFileCopies>();
+    for (const { host, copies } of this.plan.sites) {
+      if (!copies) continue;
+      const site = this.placement.siteOn(host);
+      const args = { plan: this.plan, copies, host: site.ssh, imageOf: this.imageOf };
       const options = pulumi.mergeOptions(this.optionsOn(), { dependsOn: site.options.dependsOn });
-      copies.set(
-        site,
-        declareCopies(`${this.name}-files`, this.placement.project, mounted, site.ssh, options),
-      );
+      const provider = commandOptions(this.component);
+      byHost.set(host, declareCopies(`${this.name}-files`, args, { ...options, ...provider }));
     }
-    return copies;
+    return byHost;
   }
 
   /**
@@ -132,22 +126,23 @@ export class ProjectResources {
    * driver, driver options or labels. The engine creates any other volume at the first mount. No
    * volume is ever deleted.
    */
-  private volumeName(key: string, site: ComposeSite): pulumi.Input<string> {
+  private volumeName(key: string, host: string | undefined): pulumi.Input<string> {
     const {
       name = key,
       external,
       driver,
       driver_opts: driverOpts,
       labels,
-    } = this.model.volumes?.[key] ?? {};
+    } = this.plan.project.model.volumes?.[key] ?? {};
     if (external || !(driver || driverOpts || labels)) return name;
-    const resource = `${this.name}-${name}${hostSuffix(site.host)}`;
+    const resource = `${this.name}-${name}${hostSuffix(host)}`;
     const known = this.volumes.get(resource);
     if (known) return known;
     // Ignore changes to the volume's settings, because the engine leaves an existing volume
     // unchanged. The preflight checks have already compared the driver and its options.
     const keep = { retainOnDelete: true, ignoreChanges: ["driver", "driverOpts", "labels"] };
     const args = { name, driver, driverOpts, labels: labels && labelList(labels) };
+    const site = this.placement.siteOn(host);
     const volume = new docker.Volume(resource, args, { ...this.optionsOn(site), ...keep });
     this.volumes.set(resource, volume.name);
     return volume.name;
@@ -158,58 +153,51 @@ export class ProjectResources {
    * the service's dependencies. The recursion ends because Compose refuses dependency cycles.
    */
   private containersOf(name: string): Container[] {
-    const service = this.model.services[name];
-    // A service can be missing from the output of `compose config`: a `depends_on` entry with
-    // `required: false` may name a service of an inactive profile.
+    const service = this.plan.services.find((each) => each.name === name);
+    // A `depends_on` entry may name a service without replicas, or of an inactive profile.
     if (!service) return [];
-    const containers = this.containers.get(name) ?? this.declareService(name, service);
+    const containers = this.containers.get(name) ?? this.declareService(service);
     this.containers.set(name, containers);
     return [...containers.values()];
   }
 
-  private declareService(name: string, service: Service): Map<string, Container> {
-    const names = containerNames(this.model, name, service);
-    if (names.length === 0) return new Map();
-    const site = this.placement.siteOf(name);
-    const dependsOn = Object.entries(service.depends_on ?? {}).flatMap(([other, { condition }]) =>
-      this.containersOf(other).map((container) => whenMet(container, condition)),
+  private declareService(service: PlannedService): Map<string, Container> {
+    const site = this.placement.siteOn(service.place.host);
+    const dependsOn = Object.entries(service.declared.depends_on ?? {}).flatMap(
+      ([other, { condition }]) =>
+        this.containersOf(other).map((container) => whenMet(container, condition)),
     );
-    const args = containerArgs(
-      this.placement.project,
-      name,
-      service,
-      this.resourcesFor(name, service, site),
-    );
+    const args = containerArgs(this.plan.project, service, this.resourcesFor(service, site));
     const options = pulumi.mergeOptions(this.optionsOn(site), { dependsOn });
-    const declare = (containerName: string, replica: number) =>
-      new Container(
-        containerResourceName(this.name, name, replica, site.host),
-        { ...args, containerName },
-        options,
-      );
     return new Map(
-      names.map((containerName, replica) => [containerName, declare(containerName, replica)]),
+      service.containers.map(({ name, resource }) => [
+        name,
+        new Container(`${this.name}-${resource}`, { ...args, containerName: name }, options),
+      ]),
     );
   }
 
-  private resourcesFor(name: string, service: Service, site: ComposeSite): ServiceResources {
-    const image = this.imageOf(name, service, site);
-    const copies = this.copies.get(site);
+  private resourcesFor(service: PlannedService, site: ComposeSite): ServiceResources {
+    const { name, declared, place, secretsDigest } = service;
+    const image = this.imageOf(service);
+    const copies = this.copies.get(place.host);
     const filesVersion = copies?.versionFor(name);
-    const restartsWith = Object.entries(service.depends_on ?? {})
+    const restartsWith = Object.entries(declared.depends_on ?? {})
       .filter(([, { restart }]) => restart)
       .flatMap(([other]) => this.containersOf(other).map(({ startedId }) => startedId));
     return {
       image,
-      imageEntrypoint: () => entrypointOf(image, this.checked.sites.get(site)?.engine),
+      imageEntrypoint: () => entrypointOf(image, engineOf(this.component, site.options.provider)),
       networkName: (key) => this.networks.get(key) ?? key,
-      volumeName: (key) => this.volumeName(key, site),
-      bindSource: (path) => copies?.sourceOnHost(path) ?? path,
+      volumeName: (key) => this.volumeName(key, place.host),
+      bindSource: ({ projectPath, hostPath }) =>
+        copies && projectPath !== undefined ? copies.pathOf(projectPath) : hostPath,
       containerId: (other) => this.containersOf(other)[0]?.startedId ?? other,
       publishAddress: site.publishAddress,
       labels: {
         ...site.labels,
         ...(filesVersion && { [FILES_LABEL]: filesVersion }),
+        ...(secretsDigest && { [SECRETS_LABEL]: pulumi.secret(secretsDigest) }),
         ...(restartsWith.length > 0 && {
           [RESTARTS_WITH_LABEL]: pulumi.all(restartsWith).apply((ids) => ids.join(",")),
         }),
@@ -235,15 +223,18 @@ async function whenMet(
 
 function entrypointOf(
   image: pulumi.Output<string>,
-  engine: Engine | undefined,
+  pendingEngine: Promise<Engine | undefined>,
 ): pulumi.Output<string[]> {
   return image.apply(async (id) => {
-    const config = await engine?.image(id);
+    const engine = await pendingEngine;
+    const config = await engine?.image(id).catch((error: Error) => {
+      throw refusal(`cannot read the entrypoint of the image ${id}: ${error.message}`);
+    });
     if (config) return [...(config.Entrypoint ?? [])];
     // Under Pulumi's test mocks there is no engine to inspect the image on.
     if (!engine) return [];
     if (pulumi.runtime.isDryRun()) return unknown as string[];
-    throw new pulumi.RunError(
+    throw refusal(
       `the engine does not have the image ${id}; run pulumi up --refresh to restore the image`,
     );
   });

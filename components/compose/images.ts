@@ -2,8 +2,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { type RegistryImage, ServiceImage } from "../ServiceImage.ts";
 import type { BuiltImage } from "../service-image/builtImage.ts";
 import type { ComposeModel, Service } from "./model.ts";
-import { hostSuffix } from "./record.ts";
-import type { ComposeSite } from "./sites.ts";
+import { hostSuffix } from "./plan/resourceNames.ts";
+import type { PlannedService } from "./plan/types.ts";
+import type { Placement } from "./sites.ts";
 
 interface ImagePlan {
   /**
@@ -47,7 +48,7 @@ function planImage(model: ComposeModel, name: string, service: Service): ImagePl
 export function projectImages(
   component: pulumi.Resource,
   name: string,
-  model: ComposeModel,
+  placement: Placement,
   dependsOn: pulumi.Resource,
 ) {
   const ids = new Map<string, pulumi.Output<string>>();
@@ -56,22 +57,20 @@ export function projectImages(
     ids.set(resource, id);
     return id;
   };
-  return (serviceName: string, service: Service, site: ComposeSite): pulumi.Output<string> => {
-    const plan = planImage(model, serviceName, service);
-    const { source } = plan;
+  return (service: PlannedService): pulumi.Output<string> => {
+    const site = placement.siteOn(service.place.host);
+    const plan = planImage(placement.plan.project.model, service.name, service.declared);
+    const args = { source: plan.source, showsFailedBuild: true };
     const own = { parent: component, dependsOn };
-    const resourceOnSite = `${name}-${plan.name}${hostSuffix(site.host)}`;
+    const resourceOnSite = `${name}-${plan.name}${hostSuffix(service.place.host)}`;
     const { copyImage } = site;
     if (!copyImage) {
       const options = pulumi.mergeOptions(site.options, own);
-      return once(
-        resourceOnSite,
-        (resource) => new ServiceImage(resource, { source }, options).imageId,
-      );
+      return once(resourceOnSite, (resource) => new ServiceImage(resource, args, options).imageId);
     }
     const local = once(
       `${name}-${plan.name}`,
-      (resource) => new ServiceImage(resource, { source }, own).imageId,
+      (resource) => new ServiceImage(resource, args, own).imageId,
     );
     return once(resourceOnSite, (resource) => copyImage(resource, local, own));
   };

@@ -36,6 +36,8 @@ export interface Service {
   readonly dns_search?: string[];
   readonly domainname?: string;
   readonly entrypoint?: string[] | null;
+  /** Printed only with `--no-interpolate`. Otherwise Compose merges the files into `environment`. */
+  readonly env_file?: readonly { readonly path?: string }[];
   /**
    * The service's environment variables. A value is null if the file only passes the variable
    * through from the shell, and the shell does not set it.

@@ -1,14 +1,17 @@
-import { existsSync, realpathSync, statSync } from "node:fs";
+import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
+import { envFileSizeProblem } from "../container/limits.ts";
+import { forTerminal } from "../lib/util/controlCharacters.ts";
+import { type Bind, readBinds } from "./binds.ts";
 import { type ComposeCall, type ComposeCommand, ComposeError, composeConfig } from "./command.ts";
 import { unsupportedKeys } from "./keys.ts";
+import { envFileProblems, sizeProblems } from "./limits.ts";
 import type { ComposeModel } from "./model.ts";
-import { type Bind, type ServiceFiles, serviceFiles } from "./serviceFiles.ts";
-import { replicasOf, runningServices } from "./services.ts";
+import { type ServiceFiles, serviceFiles } from "./serviceFiles.ts";
+import { runningServices } from "./services.ts";
 import { unsupportedValues } from "./values.ts";
 import { isAboutUnsetVariable, secretAndConfigVariables, unsetVariables } from "./variables.ts";
 
-export const MAX_COMPOSE_CONTAINERS = 500;
 const MAX_SHOWN_PROBLEMS = 20;
 
 /**
@@ -51,6 +54,8 @@ export interface Project {
    * The secrets and configs of each service that has at least one replica, keyed by service name.
    */
   readonly files: ReadonlyMap<string, ServiceFiles>;
+  /** The bind mounts under the key `volumes` of each such service, keyed by service name. */
+  readonly binds: ReadonlyMap<string, readonly Bind[]>;
   readonly warnings: readonly string[];
 }
 
@@ -72,6 +77,11 @@ export function readProject(source: ComposeSource, command: ComposeCommand, base
   ];
   if (source.projectName !== undefined) options.push(`--project-name=${source.projectName}`);
   const call: ComposeCall = { command, options, folder };
+  const variableFiles = envFiles.length > 0 ? envFiles : [join(folder, ".env")];
+  throwIfComposeProblems(variableFiles.flatMap((file) => envFileSizeProblem(file) ?? []));
+  // Measuring the env files of services takes a run of Compose, which most projects can skip.
+  if (files.some((file) => readFileSync(file).includes("env_file")))
+    throwIfComposeProblems(envFileProblems(call));
   const { json, warnings } = composeConfig(call);
   const model: ComposeModel = { services: {}, ...JSON.parse(json) };
   throwIfComposeProblems(sizeProblems(model));
@@ -90,6 +100,7 @@ export function readProject(source: ComposeSource, command: ComposeCommand, base
     folder,
     isNamed: source.projectName !== undefined,
     files: new Map(ofServices),
+    binds: readBinds(call, model),
     warnings: [
       ...warnings.filter((warning) => !isAboutUnsetVariable(warning)),
       ...unlistedOverrides(files),
@@ -100,9 +111,7 @@ export function readProject(source: ComposeSource, command: ComposeCommand, base
 /** Throws a ComposeError that lists the given problems. Does nothing if the list is empty. */
 export function throwIfComposeProblems(problems: readonly string[]): void {
   if (problems.length === 0) return;
-  const shown = problems
-    .slice(0, MAX_SHOWN_PROBLEMS)
-    .map((problem) => problem.replaceAll(/(?!\n)\p{Cc}|<\{%/gu, ""));
+  const shown = problems.slice(0, MAX_SHOWN_PROBLEMS).map(forTerminal);
   const hidden = problems.length - shown.length;
   if (hidden > 0) shown.push(`and ${hidden} more problems`);
   throw new ComposeError(shown.join("\n"));
@@ -118,15 +127,6 @@ function regularFile(argument: string, path: string): string {
   return path;
 }
 
-function sizeProblems(model: ComposeModel): string[] {
-  const count = runningServices(model).reduce((sum, [, service]) => sum + replicasOf(service), 0);
-  if (count <= MAX_COMPOSE_CONTAINERS) return [];
-  return [
-    `services: expected at most ${MAX_COMPOSE_CONTAINERS} containers, got ${count}. ` +
-      "Split the project, or lower its replicas",
-  ];
-}
-
 /**
  * Returns a warning for each override file, such as compose.override.yaml, that exists but is not
  * listed in `files`. Plain `docker compose` reads that file automatically, so a user may expect its
@@ -140,20 +140,4 @@ function unlistedOverrides([first = "", ...others]: readonly string[]): string[]
     .map((extension) => join(dirname(first), `${stem}.override.${extension}`))
     .filter((file) => existsSync(file) && !listed.includes(realpathSync(file)))
     .map((file) => `${file} is not read. Add it to files if you want its settings`);
-}
-
-/**
- * Returns the bind mounts of a service, including the secrets and configs that are mounted as
- * files.
- */
-export function bindsOf({ model, files }: Project, service: string): Bind[] {
-  const binds = (model.services[service]?.volumes ?? []).filter(({ type }) => type === "bind");
-  return [
-    ...binds.map(({ source = "", target, read_only = false }) => ({
-      source,
-      target,
-      readOnly: read_only,
-    })),
-    ...(files.get(service)?.mounted ?? []),
-  ];
 }

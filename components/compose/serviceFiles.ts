@@ -2,6 +2,7 @@ import { isUtf8 } from "node:buffer";
 import { readFileSync, statSync } from "node:fs";
 import { posix } from "node:path";
 import type { ContainerFile } from "../container/parts.ts";
+import type { Bind } from "./binds.ts";
 import type { ComposeModel, FileSource, Service } from "./model.ts";
 import { MIB } from "./services.ts";
 
@@ -9,15 +10,10 @@ import { MIB } from "./services.ts";
 // container, so no file is needed on the engine's host, and a changed text replaces the container.
 // If the Docker provider cannot write a file, the file is bind-mounted instead, as Compose does.
 
-export interface Bind {
-  readonly source: string;
-  readonly target: string;
-  readonly readOnly: boolean;
-}
-
 export interface ServiceFiles {
   readonly written: readonly (ContainerFile & { readonly content: string })[];
-  readonly mounted: readonly Bind[];
+  /** `content` is undefined unless the mounted file is a small text. */
+  readonly mounted: readonly (Bind & { readonly content: string | undefined })[];
   /**
    * Error messages about the service's secrets and configs. Each message begins with the Compose
    * key, such as `secrets.NAME`.
@@ -43,7 +39,7 @@ export function serviceFiles(
   variables: Readonly<Record<string, string>>,
 ): ServiceFiles {
   const written: ServiceFiles["written"][number][] = [];
-  const mounted: Bind[] = [];
+  const mounted: ServiceFiles["mounted"][number][] = [];
   const problems: string[] = [];
   for (const kind of ["secrets", "configs"] as const) {
     for (const use of service[kind] ?? []) {
@@ -55,7 +51,7 @@ export function serviceFiles(
           source.file === undefined ? inlineText(source, variables) : textOf(source.file);
         if (content !== undefined && isWritable) written.push({ target, content });
         else if (source.file !== undefined)
-          mounted.push({ source: source.file, target, readOnly: true });
+          mounted.push({ source: source.file, target, readOnly: true, content });
         else
           throw new Error(
             `${target} is in a read-only container or under a mount. ` +

@@ -1,5 +1,6 @@
 import { existsSync, statSync } from "node:fs";
 import { isAbsolute, resolve } from "node:path";
+import { deviceProblem } from "../container/devices.ts";
 import { healthcheckProblem } from "../container/healthProbes.ts";
 import { firstDuplicate } from "../lib/util/lists.ts";
 import { poolProblem } from "../network/pools.ts";
@@ -173,21 +174,20 @@ const sizeProblems: Rule = (service) =>
     );
 
 const mountProblems: Rule = ({ volumes = [] }) =>
-  volumes.flatMap(({ type, source = "", target, bind }) => {
+  volumes.flatMap(({ type, source = "", target }) => {
     if (!["bind", "volume", "tmpfs"].includes(type))
       return `volumes: the type ${type} is not supported. Use a volume`;
     if (!target.startsWith("/"))
       return `volumes: expected an absolute path in the container, got ${target}`;
     if (`${source}${target}`.includes(":"))
       return `volumes: a colon in the mount of ${target} is not supported`;
-    if (bind?.create_host_path === false) {
-      return (
-        "volumes.bind.create_host_path: false is not supported. Remove the key; " +
-        "a missing path is then created"
-      );
-    }
+    if (/\p{Cc}/u.test(source))
+      return `volumes: the source of ${target} has a control character. Rename the source`;
     return [];
   });
+
+const deviceProblems: Rule = ({ devices = [] }) =>
+  devices.flatMap(({ source }) => deviceProblem(source) ?? []);
 
 const RULES: readonly Rule[] = [
   imageProblems,
@@ -198,6 +198,7 @@ const RULES: readonly Rule[] = [
   namespaceProblems,
   sizeProblems,
   mountProblems,
+  deviceProblems,
 ];
 
 function networkProblems(network: Network): string[] {

@@ -106,12 +106,19 @@ export interface ContainerArgs extends Limits {
    */
   readonly stayUpSec?: number;
   /**
-   * If set, the container's readiness is decided as in Compose: any health check of the container
-   * or its image must pass, and an exit with code 0 is not a failure. `requiresCheck` is true if
-   * another service waits for this container to be healthy.
+   * Set for a service of a Compose project. As in Compose, any health check of the container or its
+   * image must pass, an exit with code 0 is not a failure, a stopped container is started, and a
+   * failed job runs again.
    * @internal
    */
-  readonly likeCompose?: { readonly requiresCheck: boolean };
+  readonly likeCompose?: {
+    /** True if another service waits for this container to be healthy. */
+    readonly requiresCheck: boolean;
+    /** True if nothing in the Compose file marks the service as a server. */
+    readonly mayComplete: boolean;
+    /** The texts of the secrets and configs that the container mounts, to mask in its output. */
+    readonly mountedSecrets: readonly string[];
+  };
   /**
    * True if the container is a one-off job, such as a migration. A job is ready when it has exited
    * with code 0. Any other exit code fails the current `up` and every later `up` until the

@@ -13,7 +13,9 @@ export const COMPONENT_TYPE = "dockernet:index:Container";
 export const FORMER_TYPES = ["dockernet:index:LabContainer", "dockernet:index:PublishedService"];
 export const COMPONENT_TYPES = [COMPONENT_TYPE, ...FORMER_TYPES];
 
-type Outputs = pulumi.Unwrap<docker.ContainerArgs & Pick<docker.Container, "id" | "networkDatas">>;
+type Outputs = pulumi.Unwrap<
+  docker.ContainerArgs & Pick<docker.Container, "id" | "networkDatas" | "exitCode">
+>;
 export type RecordedContainer = RecordedResource<Outputs> & { readonly id: string };
 
 /** The facts that a `Container` component gathers before it declares its `docker.Container`. */

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { parseLineAsEarlierReleases } from "../compat/envLine.ts";
 import { firstStatement, type Statement, type Variable } from "./envSyntax.ts";
+import { envFileSizeProblem, environmentSizeProblem } from "./limits.ts";
 
 // Messages about an env file give only the line number and never quote the line, because any part
 // of a line may be a secret.
@@ -32,6 +33,8 @@ interface Entry {
  * would replace the container. Each line that Compose would read differently gets a warning.
  */
 export function readEnvFile(file: string): EnvFile {
+  const fileProblem = envFileSizeProblem(file);
+  if (fileProblem !== undefined) throw new Error(fileProblem);
   const text = readFileSync(file, "utf8");
   const lineAt = (offset: number) => `${file}, line ${text.slice(0, offset).split("\n").length}`;
   const variables = new Map<string, string>();
@@ -55,7 +58,10 @@ export function readEnvFile(file: string): EnvFile {
     }
     rest = rest.slice(entry.length).trimStart();
   }
-  return { variables: Object.fromEntries(variables), warnings };
+  const environment = Object.fromEntries(variables);
+  const sizeProblem = environmentSizeProblem(environment);
+  if (sizeProblem !== undefined) throw new Error(`${file}: ${sizeProblem}`);
+  return { variables: environment, warnings };
 }
 
 function firstEntry(text: string): Entry | undefined {

@@ -9,12 +9,13 @@ import { refusal } from "../lib/pulumi/sdk.ts";
 import { isEngineNetwork } from "../lib/util/dockerNames.ts";
 import { nonEmptyOrUndefined } from "../lib/util/lists.ts";
 import type { ContainerArgs } from "./args.ts";
+import { deviceInputs } from "./devices.ts";
 import { readEnvFile } from "./envFile.ts";
 import { healthcheckProblem, healthProbe } from "./healthProbes.ts";
+import { portCountProblem } from "./limits.ts";
 import { normalizeContainerPath } from "./mounts.ts";
 import {
   capabilitySet,
-  type Device,
   type Mount,
   mountProblem,
   type NetworkPlace,
@@ -86,7 +87,7 @@ export function containerInputs(
       }),
     securityOpts: args.securityOpts ?? ["no-new-privileges"],
     privileged: args.privileged,
-    devices: nonEmptyOrUndefined(args.devices?.map(deviceInput)),
+    ...deviceInputs(args.devices),
     pidMode: args.pidMode,
     ipcMode: args.ipcMode,
     runtime: args.runtime,
@@ -200,12 +201,16 @@ const networkInput = ({ name, address, aliases = [] }: pulumi.Unwrap<NetworkPlac
  * Returns an error message if a container's published ports are invalid. Unlike a swarm service, a
  * container may use host port 0 to let the engine choose a port, but not in a port range.
  */
-const portsProblem = (ports: readonly pulumi.Unwrap<Publish>[]): string | undefined =>
-  publishProblem(
+function portsProblem(ports: readonly pulumi.Unwrap<Publish>[]): string | undefined {
+  const problem = publishProblem(
     ports.map((each) =>
       each.port === 0 && each.lastPort === undefined ? { ...each, port: 1 } : each,
     ),
   );
+  if (problem !== undefined) return problem;
+  const count = ports.reduce((sum, { port, lastPort = port }) => sum + lastPort - port + 1, 0);
+  return portCountProblem(count);
+}
 
 /**
  * Expands port ranges into one provider entry per port, sorted in the order in which the provider
@@ -245,7 +250,7 @@ async function resolveBindSources(
 ) {
   const relative = mounts.find(isRelative);
   if (relative && (await engineShellOf(component))?.isRemote) {
-    throw new pulumi.RunError(
+    throw refusal(
       `mount ${JSON.stringify(relative.target)}: the engine is on another host; ` +
         "give an absolute path on that host",
     );
@@ -296,16 +301,6 @@ function uploadList(component: pulumi.Resource, { secrets, files }: ContainerArg
     ...(files ?? []).map(({ target, content }) => upload(`file ${target}`, target, content)),
   ];
 }
-
-/**
- * Converts a device into the provider's input. Every field is set, because the provider would
- * report the engine's defaults for missing fields as changes.
- */
-const deviceInput = ({ source, target = source, permissions = "rwm" }: Device) => ({
-  hostPath: source,
-  containerPath: target,
-  permissions,
-});
 
 const hostList = (hosts: Readonly<Record<string, string>>) =>
   Object.entries(hosts).map(([host, ip]) => ({ host, ip }));

@@ -57,12 +57,12 @@ export async function refuseMissing(
   context: ContainerContext,
   container: docker.Container,
 ): Promise<void> {
-  const { old, urns, component } = context;
+  const { old, name, component } = context;
   if (!old || (await valueIfKnown(container.id)) !== old.id || !(await isGone(context))) return;
   const reason = `container ${old.name} is gone; pulumi up --refresh creates it again`;
   await reportDrift(reason, component);
   // Do not fail a preview for a missing container, so that the preview can show all other drift
   // too.
-  const refusal = veto(`${urns[0]} missing`, pulumi.runtime.isDryRun() ? undefined : reason);
+  const refusal = veto(`${name} exists`, pulumi.runtime.isDryRun() ? undefined : reason);
   await valueIfKnown(declareContainerStep(context, "missing", local.Command, {}, refusal).urn);
 }

@@ -1,5 +1,6 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { refusal } from "../lib/pulumi/sdk.ts";
 import type { InspectedContainer } from "../lib/util/inspected.ts";
 import type { ContainerContext } from "./context.ts";
 
@@ -12,12 +13,13 @@ import type { ContainerContext } from "./context.ts";
  * because the engine's host may be off until the update starts that host.
  */
 const settingsOf = async (
-  { engine }: ContainerContext,
+  { engine, component }: ContainerContext,
   id: string,
 ): Promise<InspectedContainer["NetworkSettings"] | undefined> => {
-  const found = await engine
-    ?.inspect(id)
-    .catch((error) => (pulumi.runtime.isDryRun() ? undefined : Promise.reject(error)));
+  const found = await engine?.inspect(id).catch((error: Error) => {
+    if (pulumi.runtime.isDryRun()) return undefined;
+    throw refusal(`cannot read the container's addresses and ports: ${error.message}`, component);
+  });
   return found?.NetworkSettings;
 };
 

@@ -87,7 +87,10 @@ export interface ContainerFile {
 
 /** A device of the host in a container, like `docker run --device SOURCE:TARGET:PERMISSIONS`. */
 export interface Device {
-  /** Path of the device on the engine's host. */
+  /**
+   * Path of the device on the engine's host, or a plain string with a CDI name such as
+   * `nvidia.com/gpu=all`.
+   */
   readonly source: pulumi.Input<string>;
   /**
    * Path of the device inside the container.

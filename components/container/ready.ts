@@ -1,41 +1,27 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { veto } from "../lib/pulumi/veto.ts";
-import { quote } from "../lib/util/quote.ts";
 import type { ContainerArgs } from "./args.ts";
 import type { ContainerContext } from "./context.ts";
 import type { DeclaredContainer } from "./resource.ts";
-import { declareContainerStep, recordedStep, runRepairStep } from "./steps.ts";
-import { needsRestart, startProblem } from "./wait.ts";
+import type { Start } from "./restart.ts";
+import { declareContainerStep, recordedStep } from "./steps.ts";
+import { startProblem } from "./wait.ts";
 
 /**
  * Waits for the container to become ready, then declares the helper resource `-ready`. That
  * resource is recorded in the Pulumi state if the container became ready, and fails otherwise. The
  * resource runs no command: waiting only reads from the engine, so the program does the waiting and
- * uses none of Pulumi's parallel slots. A container that failed in an earlier update is first
- * restarted by the helper resource `-restart`. The returned output resolves after `-ready` is done.
+ * uses none of Pulumi's parallel slots. The returned output resolves after `-ready` is done.
  */
 export async function becomeReady(
   context: ContainerContext,
   args: ContainerArgs,
-  declared: DeclaredContainer,
+  { container, unlabelled }: DeclaredContainer,
+  { id, isOld, wasReady, restartCount }: Start,
   wasDisconnected: boolean,
 ): Promise<pulumi.Output<unknown>> {
-  const { container, isUpgrade, isTakenOver, unlabelled } = declared;
-  const [id, last] = await Promise.all([
-    valueIfKnown(container.id),
-    recordedStep(context, "ready"),
-  ]);
-  const isOld = Boolean(id) && (isTakenOver || id === context.old?.id);
-  const wasReady = isOld && (isUpgrade || isTakenOver || last?.triggers?.[0] === id);
-  const restarts = id && isOld && !wasReady && (await needsRestart(context, args, id));
-  await runRepairStep(
-    context,
-    "restart",
-    restarts ? [`attach restart ${quote(id)}`] : [],
-    container,
-  );
+  const last = await recordedStep(context, "ready");
   const waits = !wasReady || (wasDisconnected && args.restartOnReconnect);
   const problem = id && waits ? await startProblem(context, args, id) : undefined;
   if (problem && wasReady) await pulumi.log.warn(problem, context.component);
@@ -45,7 +31,8 @@ export async function becomeReady(
   // runs nothing.
   const inputs = {
     environment: isOld && unlabelled ? { DIGESTS: unlabelled } : undefined,
-    triggers: [container.id],
+    // With the count, a restarted service counts as ready only once it has become ready again.
+    triggers: restartCount === 0 ? [container.id] : [container.id, restartCount],
   };
   const ready = declareContainerStep(context, "ready", local.Command, inputs, {
     // Never set Pulumi's `protect` on the helper resource `-ready`: the resource is replaced with
@@ -55,7 +42,7 @@ export async function becomeReady(
     // because an alias was missing, Pulumi no longer passes the component's aliases on to its
     // children, and would delete the resource.
     ...(last && context.opts?.aliases && { aliases: [last.urn] }),
-    ...veto(`${context.urns[0]} ready`, problem),
+    ...veto(`${context.name} is ready`, problem),
   });
   // If the container is ready, return the URN of the helper resource `-ready` and not its id. The
   // preview of an upgrade from an earlier dockernet release knows only the URN, and an unknown id

@@ -1,23 +1,24 @@
+import { forTerminal } from "../lib/util/controlCharacters.ts";
 import type { InspectedContainer } from "../lib/util/inspected.ts";
+import { maskParts } from "../lib/util/mask.ts";
 import type { ContainerArgs } from "./args.ts";
 
 /** The number of lines of a container's output that an error message shows. */
 export const SHOWN_OUTPUT_LINES = 10;
 
-/** Returns the last lines of a program's output, without control characters. */
-export const lastLines = (output: string): string =>
-  output
-    .replace(/(?![\n\t])\p{Cc}/gu, "")
-    .trim()
-    .split("\n")
-    .slice(-SHOWN_OUTPUT_LINES)
-    .join("\n");
+/** Returns the last lines of a program's output, without control characters and `secrets`. */
+export function lastLines(output: string, secrets: readonly string[]): string {
+  const lines = forTerminal(output).trim().split("\n").slice(-SHOWN_OUTPUT_LINES);
+  return maskParts(lines.join("\n"), secrets);
+}
 
 export interface FailedStart {
   readonly found: Pick<InspectedContainer, "State">;
   /** The container's log output, or undefined if the logs cannot be read. */
   readonly output: string | undefined;
   readonly args: Partial<ContainerArgs>;
+  /** The texts to mask in the output. */
+  readonly secrets?: readonly string[];
   readonly exited: boolean;
 }
 
@@ -26,7 +27,11 @@ export interface FailedStart {
  * container and its health check, and a hint at the argument that probably fixes the failure.
  */
 export function startReport(start: FailedStart): string {
-  const { found, output, exited } = start;
+  const { found, output, exited, secrets = [] } = start;
+  const shown = (text: string): string => {
+    const tail = lastLines(text, secrets);
+    return tail === "" ? " none" : `\n${tail}`;
+  };
   const probe = found.State.Health?.Log?.at(-1);
   // Suggest no likely cause when a Compose service fails to start, because the suggestions name
   // `Container` arguments that a Compose file does not have.
@@ -42,9 +47,6 @@ export function startReport(start: FailedStart): string {
   if (hint) lines.push(`Likely cause: ${hint}`);
   return lines.join("\n");
 }
-
-const shown = (output: string): string =>
-  lastLines(output) === "" ? " none" : `\n${lastLines(output)}`;
 
 function likelyCause({
   found: { State },

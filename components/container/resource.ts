@@ -1,14 +1,23 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { warnIfLacksKill } from "../compat/killCapability.ts";
-import { connection, deferredIgnoreChanges, withFinalTransformation } from "../lib/pulumi/sdk.ts";
+import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
+import {
+  asRefusal,
+  connection,
+  deferredIgnoreChanges,
+  withFinalTransformation,
+} from "../lib/pulumi/sdk.ts";
 import { veto } from "../lib/pulumi/veto.ts";
 import { DIGESTS_LABEL } from "../lib/util/digest.ts";
+import { CREATOR_LABEL, ownerOf } from "../lib/util/identity.ts";
 import { replacementProblem } from "./adoption.ts";
+import type { ContainerArgs } from "./args.ts";
 import { type ChangeDetection, findChanges, labelledDigests, MISREAD_INPUTS } from "./changes.ts";
 import { type ContainerContext, warnIfRenamed } from "./context.ts";
 import { containerOptions } from "./options.ts";
 import { recordedStep } from "./steps.ts";
+import type { FormerRun } from "./stopped.ts";
 import {
   announceTakeOver,
   containerBeingTakenOver,
@@ -26,6 +35,9 @@ import { type KeptVolumes, withVolumes } from "./volumes.ts";
  * inputs apply only when a container is created.
  */
 const NEVER_COMPARED = ["mounts", "stopTimeout", "wait", "waitTimeout", "memorySwap"];
+
+/** The label with the id of the failed job's container that a container replaces. */
+const RETRY_LABEL = "dockernet.retry-of";
 
 export interface DeclaredContainer {
   readonly container: docker.Container;
@@ -49,16 +61,21 @@ export interface DeclaredContainer {
  */
 export async function declareContainer(
   context: ContainerContext,
+  args: ContainerArgs,
   volumes: KeptVolumes,
+  former: FormerRun | undefined,
 ): Promise<DeclaredContainer> {
-  const { component, name, inputs, opts, old, urns } = context;
+  const { component, name, inputs, opts, old } = context;
   const takeOver = await takeOverPhaseOf(context);
   const isUpgrade =
     old !== undefined &&
     labelledDigests(old) === undefined &&
     !(await recordedStep(context, "ready"));
   if (!takeOver) await warnIfLacksKill(context);
-  const refusal = veto(`${urns[0]}`, volumes.problem ?? (await creationProblem(context, takeOver)));
+  const refusal = veto(
+    `${name} can be created`,
+    volumes.problem ?? (await creationProblem(context, takeOver)),
+  );
   // The engine cannot remove a memory reservation in place, so a change to the reservation replaces
   // the container. Apply that rule only if a reservation is or was set: Pulumi states of older
   // releases lack `memoryReservation`, and the provider's default would count as a change.
@@ -76,6 +93,13 @@ export async function declareContainer(
     ...(old && opts?.aliases && { aliases: [old.urn] }),
     ...(inputs.attach && { additionalSecretOutputs: ["containerLogs"] }),
   });
+
+  // These labels are not part of the digests, so they never replace a container by themselves.
+  const creationLabels: { label: string; value: string }[] = [];
+  if (args.likeCompose)
+    creationLabels.push({ label: CREATOR_LABEL, value: ownerOf(ownIdentity()) });
+  const failedJob = args.likeCompose && args.job && old?.exitCode ? old : undefined;
+  if (failedJob) creationLabels.push({ label: RETRY_LABEL, value: failedJob.id });
 
   let changes: Promise<ChangeDetection> | undefined;
   let isTakenOver = false;
@@ -97,12 +121,16 @@ export async function declareContainer(
       return { props, opts: pulumi.mergeOptions(opts, { ignoreChanges: [...MISREAD_INPUTS] }) };
     const given = props as docker.ContainerArgs;
     const ignored = deferredIgnoreChanges();
-    changes = compare(given, opts);
+    changes = compare(given, opts).catch((error) => Promise.reject(asRefusal(error, component)));
     const labels = changes.then(({ digests, ignoreChanges }) => {
-      ignored.fill([...ignoreChanges, ...NEVER_COMPARED]);
+      const keys = new Set([...ignoreChanges, ...NEVER_COMPARED]);
+      if (failedJob) keys.delete("labels");
+      // After a refresh, the provider would start every stopped container.
+      if (former?.isFinished) keys.add("mustRun");
+      ignored.fill([...keys]);
       return pulumi
         .all([given.labels, digests])
-        .apply(([own = [], value]) => [...own, { label: DIGESTS_LABEL, value }]);
+        .apply(([own = [], value]) => [...own, ...creationLabels, { label: DIGESTS_LABEL, value }]);
     });
     const envs = changes.then((found) => found.envs ?? given.envs);
     return {

@@ -2,6 +2,7 @@ import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { readScriptWithoutComments } from "../host-script/scriptText.ts";
 import { commandOptions } from "../lib/pulumi/commandProvider.ts";
+import { IDLE, runCountOf } from "../lib/pulumi/onDemand.ts";
 import { recordedChild } from "../lib/pulumi/recorded.ts";
 import { valueIfKnown, withFinalTransformation } from "../lib/pulumi/sdk.ts";
 import type { ContainerContext } from "./context.ts";
@@ -76,21 +77,13 @@ export async function runRepairStep(
   const inputs = {
     interpreter: asSecretAsEngine(context, [...interpreter]),
     environment: asSecretAsEngine(context, environment),
-    // The command ends in a counter that grows with each repair, so Pulumi sees a changed command
-    // and runs it even if the same container repair has run before.
-    create: `sh -s ${suffix} ${Number(last?.create?.split(" ").at(-1) ?? 0) + 1}`,
+    create: `sh -s ${suffix} ${runCountOf(last) + 1}`,
     stdin: [FUNCTIONS, ...commands].join("\n"),
     logging: "stderr" as const,
   };
   const repairStep =
     commands.length > 0
       ? declareContainerStep(context, suffix, local.Command, inputs, { dependsOn })
-      : declareContainerStep(
-          context,
-          suffix,
-          local.Command,
-          {},
-          { ignoreChanges: Object.keys(inputs) },
-        );
+      : declareContainerStep(context, suffix, local.Command, {}, IDLE);
   await valueIfKnown(repairStep.urn);
 }

@@ -6,9 +6,10 @@ import type { ContainerArgs } from "./args.ts";
 import type { ContainerContext } from "./context.ts";
 import { retryTimeSec } from "./healthProbes.ts";
 import { SHOWN_OUTPUT_LINES, startReport } from "./report.ts";
+import { secretsOf } from "./secrets.ts";
 
 const STAY_UP_SEC = 3;
-const READY_SEC = 60;
+export const READY_SEC = 60;
 /**
  * The interval of the readiness poll. Polls are aligned to the clock, so that all waiting
  * containers share one `docker inspect` command.
@@ -21,7 +22,7 @@ const NO_COMPOSE_CHECK =
   "but neither the service nor its image has a health check. " +
   "Add healthcheck to the service, or use the condition service_started";
 
-const hasCompleted = ({ State }: InspectedContainer): boolean =>
+export const hasCompleted = ({ State }: InspectedContainer): boolean =>
   State.Status === "exited" && State.ExitCode === 0;
 const hasCheck = (args: ContainerArgs): boolean =>
   args.healthcheck !== undefined || args.imageHealthcheck === true;
@@ -40,35 +41,12 @@ export async function timeLimitSec({
 }
 
 /**
- * Returns true if a container that never became ready is now stopped, crash-looping or failing its
- * health check. Returns false if the engine does not respond, because `startProblem` reports that
- * error.
- */
-export async function needsRestart(
-  { engine }: ContainerContext,
-  args: ContainerArgs,
-  id: string,
-): Promise<boolean> {
-  const found = args.job ? undefined : await engine?.inspect(id).catch(() => undefined);
-  if (!found) return false;
-  const { Status, Health, StartedAt } = found.State;
-  // A crash-looping container is briefly "running", so count a recent restart as a failure.
-  // Otherwise a preview and the following update could disagree.
-  const hasJustCrashed =
-    found.RestartCount > 0 && Date.now() - Date.parse(StartedAt) < 1000 * READY_SEC;
-  if (Status !== "running") return true;
-  if (Health?.Status === "healthy") return false;
-  const hasFailedProbe = Boolean(Health?.Log?.at(-1)?.ExitCode);
-  return hasJustCrashed || hasFailedProbe;
-}
-
-/**
  * Waits for a newly started container to become ready. Returns an error message if the container
  * does not become ready, otherwise undefined. The wait continues while the engine restarts a
  * crashed container, because a later start may succeed.
  */
 export async function startProblem(
-  { engine, component }: ContainerContext,
+  { engine, component, inputs }: ContainerContext,
   args: ContainerArgs,
   id: string,
 ): Promise<string | undefined> {
@@ -81,6 +59,7 @@ export async function startProblem(
       found,
       output,
       args,
+      secrets: await secretsOf(inputs, args),
       exited: found.State.Status !== "running" || found.RestartCount > 0,
     });
   };

@@ -52,7 +52,7 @@ export function declareNetwork(
     });
     const declared = new docker.Network(name, args, {
       ...options,
-      ...veto(`${own?.urn}`, problem),
+      ...veto(`${name} can be replaced`, problem),
     });
     if (plain) await refuseInPreviewIfReplaced(declared, mismatch(plain));
     return declared;

@@ -1,41 +1,34 @@
 import { RunError } from "@pulumi/pulumi/errors.js";
 import { ComposeError, findCompose } from "../../components/compose/command.ts";
-import { readMountedFiles } from "../../components/compose/mountedFiles.ts";
-import {
-  type Project,
-  readProject,
-  throwIfComposeProblems,
-} from "../../components/compose/readProject.ts";
-import {
-  changeProblems,
-  PROJECT_TYPE,
-  previousProjectStateOf,
-  recordOf,
-} from "../../components/compose/record.ts";
-import { runningServices } from "../../components/compose/services.ts";
+import { type History, historyOf } from "../../components/compose/plan/history.ts";
+import { planProject } from "../../components/compose/plan/plan.ts";
+import { PROJECT_TYPE } from "../../components/compose/plan/resourceNames.ts";
+import type { ComposePlan, Place } from "../../components/compose/plan/types.ts";
+import { readProject, throwIfComposeProblems } from "../../components/compose/readProject.ts";
+import { renameAndMoveProblems } from "../../components/compose/review/moves.ts";
 import { CHECKOUT_COMPOSE, PROJECT } from "../../toolchain/environment.ts";
 import { expectationProblems } from "../labs/app/expectations.ts";
-import { hostOfService } from "../labs/app/networks.ts";
 import { servicePlacementProblems } from "../labs/app/problems.ts";
+import { LOCAL } from "./fields.ts";
 import type { ExistingResource } from "./lastOutputs.ts";
-import { hostsOf, machineOf } from "./placement.ts";
+import { machineOf, publishAddressOn } from "./placement.ts";
 import type { Config } from "./resolved.ts";
 
 /**
- * Reads the Compose project of the lab `app` and adds the project to the config. Throws a RunError
+ * Reads the Compose project of the lab `app` and adds its plan to the config. Throws a RunError
  * for every problem that can be detected without contacting a Docker engine.
  */
 export function withApplication(config: Config, state: readonly ExistingResource[]): Config {
   if (!config.labs.includes("app")) return config;
   try {
-    return { ...config, application: checkedProject(config, state) };
+    return { ...config, application: checkedPlan(config, state) };
   } catch (error) {
     if (error instanceof ComposeError) throw new RunError(`app: ${error.message}`);
     throw error;
   }
 }
 
-function checkedProject(config: Config, state: readonly ExistingResource[]): Project {
+function checkedPlan(config: Config, state: readonly ExistingResource[]): ComposePlan {
   const settings = config.settings.app;
   const command = findCompose([CHECKOUT_COMPOSE]);
   if (!command) {
@@ -44,28 +37,28 @@ function checkedProject(config: Config, state: readonly ExistingResource[]): Pro
     );
   }
   const project = readProject(settings, command, PROJECT);
-  throwIfComposeProblems(
-    servicePlacementProblems(project, settings, config.labs.includes("swarm")),
-  );
+  const history = applicationHistory(state);
+  const plan = planProject(project, (service) => placeOf(config, service), settings, history);
+  const hasSwarm = config.labs.includes("swarm");
+  throwIfComposeProblems(servicePlacementProblems(plan, settings.placement, hasSwarm));
   throwIfComposeProblems(expectationProblems(project.model, settings.expect));
+  // Refuse a move before the update starts to prepare the new host.
+  throwIfComposeProblems(renameAndMoveProblems(plan, history));
+  return plan;
+}
 
-  const services = runningServices(project.model).map(([name]) => name);
-  for (const host of hostsOf(config, "app") ?? []) {
-    // Discard the result: readMountedFiles is called only because it throws if the files that the
-    // Compose services mount are too large to copy to the host.
-    readMountedFiles(
-      project,
-      services.filter((service) => hostOfService(settings, service) === host),
-    );
-  }
-
-  const placeOf = (service: string) => {
-    const host = hostOfService(settings, service);
-    return { host, machine: host && machineOf(config, host) };
-  };
+export function applicationHistory(state: readonly ExistingResource[]): History {
   const urns = state.filter(({ type }) => type === PROJECT_TYPE).map(({ urn }) => urn);
-  throwIfComposeProblems(
-    changeProblems(project, recordOf(project, placeOf), previousProjectStateOf(urns, state)),
-  );
-  return project;
+  return historyOf(urns, state);
+}
+
+function placeOf(config: Config, service: string): Place {
+  const { host: defaultHost, placement } = config.settings.app;
+  const host = Object.hasOwn(placement, service) ? placement[service] : defaultHost;
+  if (host === undefined || host === LOCAL) {
+    const access = config.engine.startsWith("unix:") ? "local" : "api";
+    return { access, publishAddress: config.publishAddress };
+  }
+  const publishAddress = publishAddressOn(config, host);
+  return { host, machine: machineOf(config, host), access: "ssh", publishAddress };
 }

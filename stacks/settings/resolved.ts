@@ -1,4 +1,4 @@
-import type { Project } from "../../components/compose/readProject.ts";
+import type { ComposePlan } from "../../components/compose/plan/types.ts";
 import type { Identity } from "../../components/lib/util/identity.ts";
 import type { ImageOrigin } from "../environment/images.ts";
 import type { LabName, LabSettings } from "../labs/index.ts";
@@ -38,6 +38,6 @@ export interface Config {
   readonly hosts: readonly OwnHost[];
   /** The practice nodes' settings, which apply only if the environment uses practice nodes. */
   readonly nodes: PracticeNodes;
-  /** The Compose project of the lab `app`. Undefined until `fitToState` has read the project. */
-  readonly application?: Project;
+  /** The plan of the lab `app`. Undefined until `fitToState` has read the Compose project. */
+  readonly application?: ComposePlan;
 }

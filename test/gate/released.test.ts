@@ -3,9 +3,9 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../../components/lib/util/run.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
+import { writeProject } from "../support/compose/projects.ts";
 import { RELEASES } from "../support/released/releases.ts";
 import { isForNewImage } from "../support/released/replacement.ts";
-import { writeProject } from "../support/compose/projects.ts";
 import { readStored, STORED_COMPOSE_FILE } from "../support/released/stored.ts";
 import { scratchFolder } from "../support/workshop.ts";
 

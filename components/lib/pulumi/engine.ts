@@ -93,13 +93,9 @@ export class Engine {
     return printed.split("\n").map((line) => JSON.parse(line));
   }
 
-  /**
-   * Returns the containers, running or stopped, that have all of the given labels. Each label is
-   * `KEY` or `KEY=VALUE`.
-   */
-  async labelled(labels: readonly string[]): Promise<readonly InspectedContainer[]> {
-    const filters = labels.flatMap((label) => ["--filter", `label=${label}`]);
-    const ids = await this.read(["docker", "ps", "--all", "--quiet", "--no-trunc", ...filters]);
+  /** Returns all containers of the engine, running or stopped. */
+  async containers(): Promise<readonly InspectedContainer[]> {
+    const ids = await this.read(["docker", "ps", "--all", "--quiet"]);
     return this.inspectAll(ids === "" ? [] : ids.split("\n"));
   }
 
@@ -131,6 +127,29 @@ export class Engine {
   /** Returns the engine's operating system and architecture, such as `linux/amd64`. */
   platform(): Promise<string> {
     return this.read(["docker", "version", "--format", "{{.Server.Os}}/{{.Server.Arch}}"]);
+  }
+
+  /**
+   * Returns whether the engine has the Container Device Interface. `devices` is undefined if the
+   * engine lists no CDI devices, as older engines never do.
+   */
+  async cdi(): Promise<{ readonly isOn: boolean; readonly devices?: readonly string[] }> {
+    const info: { CDISpecDirs?: string[] | null; DiscoveredDevices?: { ID: string }[] | null } =
+      JSON.parse(await this.read(["docker", "info", "--format", "{{json .}}"]));
+    const devices = info.DiscoveredDevices?.map(({ ID }) => ID);
+    return { isOn: Boolean(info.CDISpecDirs?.length), devices };
+  }
+
+  /**
+   * Returns true if the engine has sent a signal to an exited container during its last run, as
+   * `docker stop` does. The engine remembers only its last 256 events, and none across a restart.
+   */
+  async wasSignalled({ Id, State }: InspectedContainer): Promise<boolean> {
+    // The engine may log the signal just after the container's exit.
+    const until = new Date(Date.parse(State.FinishedAt) + 1000).toISOString();
+    const period = [`--since=${State.StartedAt}`, `--until=${until}`];
+    const filters = [`--filter=container=${Id}`, "--filter=event=kill"];
+    return (await this.read(["docker", "events", ...period, ...filters])) !== "";
   }
 
   /**

@@ -1,16 +1,20 @@
 import * as pulumi from "@pulumi/pulumi";
-import { digest } from "../util/digest.ts";
-import { refusal, valueIfKnown } from "./sdk.ts";
+import { perRun, refusal, valueIfKnown } from "./sdk.ts";
+
+/** Counts the hooks for each condition, because two hooks must not have the same name. */
+const hookCounts = perRun(() => new Map<string, number>());
 
 /**
  * Returns resource options that fail the run with `reason` if Pulumi decides to create or replace
  * the resource, even in a preview. The failure comes before the old resource is deleted. Any other
  * operation on the resource succeeds, so the program does not have to predict Pulumi's decision.
- * `key` must be unique in the program.
+ * Pulumi prints `before hook "check that CONDITION" failed:` in front of the reason.
  */
-export function veto(key: string, reason: string | undefined): pulumi.CustomResourceOptions {
+export function veto(condition: string, reason: string | undefined): pulumi.CustomResourceOptions {
   if (reason === undefined) return {};
-  const name = `dockernet-${digest(key)}`;
+  const count = (hookCounts().get(condition) ?? 0) + 1;
+  hookCounts().set(condition, count);
+  const name = count === 1 ? `check that ${condition}` : `check that ${condition} (${count})`;
   const refuse = (): never => {
     throw new Error(reason);
   };

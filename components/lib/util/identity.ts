@@ -76,3 +76,12 @@ export const ownerLabels = (identity: Identity, lab: string): Record<string, str
   ...stackLabels(identity),
   [LAB_LABEL]: lab,
 });
+
+/** The label with the `PROJECT/STACK` that has created a container of a Compose project. */
+export const CREATOR_LABEL = "dockernet.creator";
+
+/** Returns the `PROJECT/STACK` that an object's labels name, or undefined if they name no stack. */
+export function ownerInLabels(labels: Readonly<Record<string, string>>): string | undefined {
+  const { "dockernet.project": project, "dockernet.stack": stack } = labels;
+  return project && stack ? ownerOf({ project, stack }) : labels[CREATOR_LABEL];
+}

@@ -12,6 +12,7 @@ export interface Config {
   readonly StopSignal?: string;
   readonly Labels?: Readonly<Record<string, string>> | null;
   readonly Volumes?: Readonly<Record<string, unknown>> | null;
+  readonly ExposedPorts?: Readonly<Record<string, unknown>> | null;
   readonly Healthcheck?: { readonly Test?: readonly string[] };
 }
 
@@ -27,6 +28,8 @@ export interface InspectedContainer {
   readonly Config: Config;
   readonly HostConfig: {
     readonly NetworkMode: string;
+    readonly PidMode?: string;
+    readonly IpcMode?: string;
     readonly NanoCpus: number;
     readonly PortBindings: Ports;
     readonly ExtraHosts: readonly string[] | null;
@@ -34,6 +37,7 @@ export interface InspectedContainer {
   readonly State: {
     readonly Status: string;
     readonly StartedAt: string;
+    readonly FinishedAt: string;
     readonly ExitCode: number;
     readonly OOMKilled: boolean;
     readonly Health?: {
@@ -63,6 +67,8 @@ export interface InspectedVolume {
 }
 
 export interface InspectedNetwork {
+  readonly Id: string;
+  readonly Labels: Readonly<Record<string, string>> | null;
   readonly Name: string;
   readonly Driver: string;
   readonly Options: Readonly<Record<string, string>> | null;
@@ -71,3 +77,9 @@ export interface InspectedNetwork {
     readonly Config: readonly { readonly Subnet: string; readonly Gateway?: string }[] | null;
   };
 }
+
+/** Returns the ids of the containers whose network, process or IPC namespace a container shares. */
+export const joinedContainerIds = ({ HostConfig }: InspectedContainer): string[] =>
+  [HostConfig.NetworkMode, HostConfig.PidMode, HostConfig.IpcMode].flatMap(
+    (mode) => /^container:(.+)/.exec(mode ?? "")?.[1] ?? [],
+  );

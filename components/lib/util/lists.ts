@@ -12,3 +12,11 @@ export const nonEmptyOrUndefined = <T>(list: readonly T[] = []): T[] | undefined
 /** Formats a count with its noun in singular or plural: `1 failure`, `2 failures`. */
 export const counted = (number: number, noun: string): string =>
   `${number} ${noun}${number === 1 ? "" : "s"}`;
+
+/** Joins the distinct texts with commas. Beyond `limit`, only the last text and a count are shown. */
+export function abridged(texts: readonly string[], limit = 10): string {
+  const distinct = [...new Set(texts)];
+  if (distinct.length <= limit) return distinct.join(", ");
+  const first = distinct.slice(0, limit - 1).join(", ");
+  return `${first}, and ${distinct.length - limit + 1} more up to ${distinct.at(-1)}`;
+}

@@ -28,6 +28,7 @@ import { isEngineOrStateMismatch } from "../state/engineIdentity.ts";
 import { requireSettings } from "../state/environments.ts";
 import { readSettingsFile } from "../state/settingsFile.ts";
 import { inspectLocalAddresses } from "./addresses.ts";
+import { inspectApplication } from "./application.ts";
 import { inspectBetweenHosts, judgeClusterSize } from "./between.ts";
 import { judgeDirectRouting } from "./directRouting.ts";
 import { judgeEngine, judgeSelinux } from "./engine.ts";
@@ -97,6 +98,12 @@ export async function runDoctor(
     usesWorkstation(config) ? inspectLocalAddresses(config) : [],
     inspectHosts(config, hosts, state),
   ]);
+  // Leave out a host that has a problem, instead of waiting for that host a second time.
+  const hasProblemOn = (host: string) =>
+    hostFindings.some(({ on, level }) => on === host && level === "problem");
+  const existingHosts = hasOwnHosts ? hosts : practiceNodes(config, state.hosts);
+  const soundHosts = existingHosts.filter(({ name }) => !hasProblemOn(name));
+  const appFindings = await inspectApplication(config, soundHosts, state.resources);
   const isInUse = ({ on = "" }: Finding) => Object.hasOwn(state.hosts, on);
   const size = hasOwnHosts ? config.hosts.length : config.nodes.count;
   const addresses = engineResponds(localFindings) ? addressFindings : [unknownAddresses];
@@ -112,6 +119,7 @@ export async function runDoctor(
     ...pulumi,
     ...findingsOn(WORKSTATION_LABEL, [...localFindings, ...addresses]),
     ...findingsOn("settings", settingsFindings),
+    ...findingsOn("app", appFindings),
   ];
   if (hasOwnHosts || onVms(config)) {
     findings.push(

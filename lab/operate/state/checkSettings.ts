@@ -17,8 +17,9 @@ export function checkSettings(environment: string, raw: Readonly<Record<string, 
   // prefix.
   const stack = environment.split("/").at(-1) ?? environment;
   const settings = withPreset(stack, withoutSecretUrls(raw));
+  const engine = process.env.DOCKER_HOST || undefined;
   return refusalAsFinding(() =>
-    parseConfig(identityOf(stack), settings, process.env.DOCKERNET_IMAGES),
+    parseConfig(identityOf(stack), settings, process.env.DOCKERNET_IMAGES, engine),
   );
 }
 

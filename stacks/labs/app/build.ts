@@ -11,30 +11,32 @@ import type { Lab } from "../../environment/lab.ts";
 import { ProbeImageRecord } from "../../environment/probeImages.ts";
 import type { SharedResources } from "../../environment/shared.ts";
 import { LOCAL } from "../../settings/fields.ts";
-import { MACHINE_LABEL } from "../../settings/placement.ts";
 import type { HostName } from "../../topology/parts.ts";
+import type { LabSettings } from "../index.ts";
 import { checksOfContainer, checksOfExpectation } from "./checks.ts";
 import { type Expectation, expectationsIn } from "./expectations.ts";
-import { type AppSettings, hostOfService, overlayName, placedNetworks } from "./networks.ts";
 import { type AppContainer, appContainers, appParts } from "./topology.ts";
 
 /**
  * Builds the lab `app`, which runs the user's Compose project. A Compose network whose services run
  * on several hosts becomes an overlay network, which the lab `swarm` provides.
  */
-export function buildApp(lab: Lab, settings: AppSettings, shared: SharedResources): LabOutputs {
-  const project = shared.application;
-  if (!project) throw new Error("the Compose project has not been read");
-  const sites = new Map<HostName, ComposeSite>();
+export function buildApp(
+  lab: Lab,
+  settings: LabSettings["app"],
+  shared: SharedResources,
+): LabOutputs {
+  const plan = shared.application;
+  if (!plan) throw new Error("the Compose project has not been planned");
+  const sites = new Map(plan.sites.map(({ host }) => [host, composeSite(lab, shared, host)]));
   const placement: Placement = {
-    project,
-    siteOf(service) {
-      const on = hostOfService(settings, service);
-      const site = sites.get(on) ?? composeSite(lab, shared, on);
-      sites.set(on, site);
+    plan,
+    siteOn(host) {
+      const site = sites.get(host);
+      if (!site) throw new Error(`the plan has no service on ${host}`);
       return site;
     },
-    overlay(name, network, opts) {
+    overlay(name, { name: networkName, declared: network }, opts) {
       if (!shared.overlay?.addNetwork)
         throw new Error("only the lab swarm supplies further overlays");
       const args = {
@@ -42,7 +44,7 @@ export function buildApp(lab: Lab, settings: AppSettings, shared: SharedResource
         internal: network.internal,
         labels: { ...network.labels, ...ownerLabels(shared.identity, "app") },
       };
-      return shared.overlay.addNetwork(name, { ...args, networkName: overlayName(network) }, opts);
+      return shared.overlay.addNetwork(name, { ...args, networkName }, opts);
     },
   };
   new ComposeProject(
@@ -51,13 +53,9 @@ export function buildApp(lab: Lab, settings: AppSettings, shared: SharedResource
     { parent: lab, dependsOn: shared.reservation },
   );
 
-  const containers = appContainers(
-    project.model,
-    settings,
-    (on) => shared.siteOf(on).publishAddress,
-  );
+  const containers = appContainers(plan);
   const hostNamed = (on: HostName) => shared.hosts().filter(({ name }) => name === on);
-  lab.record(...appParts(containers, placedNetworks(project.model, settings), hostNamed));
+  lab.record(...appParts(containers, plan.networks, hostNamed));
 
   const expectations = expectationsIn(settings.expect);
   declareProbeImages(lab, shared, expectations, containers);
@@ -65,7 +63,7 @@ export function buildApp(lab: Lab, settings: AppSettings, shared: SharedResource
   const checks = [
     ...containers.flatMap(checksOfContainer),
     ...expectations.flatMap((each) =>
-      checksOfExpectation(each, project.model, containers, addressOfHost),
+      checksOfExpectation(each, plan.project.model, containers, addressOfHost),
     ),
   ];
   return { ...directionsToAll(containers, shared), checks };
@@ -107,8 +105,6 @@ function composeSite(lab: Lab, shared: SharedResources, on: HostName): ComposeSi
     return new ImageCopy(name, { image, host: ssh, repository }, opts).imageId;
   };
   return {
-    host: on,
-    machine: site.labels[MACHINE_LABEL],
     ssh,
     options: site.engine(),
     publishAddress: site.publishAddress,

@@ -26,6 +26,17 @@ export const app = describeSingleHostLab({
         "Files that define variables for the Compose files; " +
           "by default `.env` next to the first Compose file",
       ),
+    hostFolder: text("an absolute path such as /srv/shop")
+      .optional()
+      .describe(
+        "The project's folder on the hosts, in which mounts such as `./data` are; " +
+          "by default a folder that dockernet manages",
+      ),
+    hostData: list("data")
+      .default([])
+      .describe(
+        "Mounted paths in the project's folder that are the host's own, and are never copied",
+      ),
     placement: z
       .record(z.string(), text("the name of a host"), expected("a map such as {db: node2}"))
       .default({})

@@ -1,43 +1,44 @@
-import { isWithin, pathInProject } from "../../../components/compose/mountedFiles.ts";
-import { bindsOf, type Project } from "../../../components/compose/readProject.ts";
+import type { ComposeModel } from "../../../components/compose/model.ts";
+import { pathsOverlap } from "../../../components/compose/paths.ts";
+import type {
+  ComposePlan,
+  PlannedNetwork,
+  PlannedService,
+} from "../../../components/compose/plan/types.ts";
 import {
   joinedService,
   NAMESPACE_KEYS,
   namedVolumesOf,
-  runningServices,
 } from "../../../components/compose/services.ts";
 import { composeSubnetsOf } from "../../../components/compose/subnets.ts";
 import { labelLinesProblem } from "../../../components/lib/util/labelLines.ts";
-import { type AppSettings, hostOfService, type PlacedNetwork, placedNetworks } from "./networks.ts";
 
 /**
  * Returns an error message for each reason why the Compose services cannot run on the hosts that
  * the settings assign to them. Each message starts with the key of the offending setting.
  */
 export function servicePlacementProblems(
-  project: Project,
-  settings: AppSettings,
+  { project, services, networks }: ComposePlan,
+  placement: Readonly<Record<string, string>>,
   hasSwarm: boolean,
 ): string[] {
   const known = Object.keys(project.model.services);
-  const unknown = Object.keys(settings.placement).filter((service) => !known.includes(service));
+  const unknown = Object.keys(placement).filter((service) => !known.includes(service));
   if (unknown.length > 0) {
     return unknown.map(
       (service) => `placement.${service}: no such service; expected one of ${known.join(", ")}`,
     );
   }
-  const overlays = placedNetworks(project.model, settings).filter(
-    ({ driver }) => driver === "overlay",
-  );
+  const overlays = networks.filter(({ driver }) => driver === "overlay");
   return [
     ...overlays.flatMap((network) => overlayProblems(network, hasSwarm)),
-    ...pairsAcrossHosts(project, settings).flatMap(([one, other]) =>
-      sharingProblems(project, one, other),
+    ...pairsAcrossHosts(services).flatMap(([one, other]) =>
+      sharingProblems(project.model, one, other),
     ),
   ];
 }
 
-function overlayProblems({ key, declared, hosts }: PlacedNetwork, hasSwarm: boolean): string[] {
+function overlayProblems({ key, declared, hosts }: PlannedNetwork, hasSwarm: boolean): string[] {
   const subject = `networks.${key}: its services are on ${hosts.join(" and ")}, so it is an overlay`;
   if (!hasSwarm)
     return [`${subject}. Add swarm to dockernet:labs, or place these services on one host`];
@@ -57,13 +58,12 @@ function overlayProblems({ key, declared, hosts }: PlacedNetwork, hasSwarm: bool
 }
 
 /** Returns every pair of services that run on different hosts. Each pair is listed once. */
-function pairsAcrossHosts({ model }: Project, settings: AppSettings): [string, string][] {
-  const names = runningServices(model).map(([name]) => name);
-  return names.flatMap((one, index) =>
-    names
+function pairsAcrossHosts(services: readonly PlannedService[]): [PlannedService, PlannedService][] {
+  return services.flatMap((one, index) =>
+    services
       .slice(index + 1)
-      .filter((other) => hostOfService(settings, one) !== hostOfService(settings, other))
-      .map((other): [string, string] => [one, other]),
+      .filter((other) => one.place.host !== other.place.host)
+      .map((other): [PlannedService, PlannedService] => [one, other]),
   );
 }
 
@@ -72,39 +72,39 @@ function pairsAcrossHosts({ model }: Project, settings: AppSettings): [string, s
  * different hosts are meant to share. Each host would have a separate copy, so nothing would be
  * shared.
  */
-function sharingProblems(project: Project, one: string, other: string): string[] {
-  const { model } = project;
-  const first = model.services[one] ?? {};
-  const second = model.services[other] ?? {};
+function sharingProblems(
+  model: ComposeModel,
+  one: PlannedService,
+  other: PlannedService,
+): string[] {
+  const first = one.declared;
+  const second = other.declared;
   const shared: string[] = [];
   for (const [key, name] of namedVolumesOf(model, first)) {
     if (namedVolumesOf(model, second).has(key)) shared.push(`the volume ${name}`);
   }
   for (const key of NAMESPACE_KEYS) {
-    if (joinedService(first[key]) === other || joinedService(second[key]) === one)
+    if (joinedService(first[key]) === other.name || joinedService(second[key]) === one.name)
       shared.push(`a namespace (${key})`);
   }
   shared.push(
-    ...sharedWritablePaths(project, one, other).map(
-      (path) => `the path ${path}, which is not :ro in both`,
-    ),
+    ...sharedWritablePaths(one, other).map((path) => `the path ${path}, which is not :ro in both`),
   );
   return shared.map(
-    (what) => `placement: ${one} and ${other} share ${what}. Place both services on one host`,
+    (what) =>
+      `placement: ${one.name} and ${other.name} share ${what}. Place both services on one host`,
   );
 }
 
-function sharedWritablePaths(project: Project, one: string, other: string): string[] {
-  const inProject = (service: string) =>
-    bindsOf(project, service).flatMap(({ source, readOnly }) => {
-      const path = pathInProject(project, source);
-      return path === undefined ? [] : { path, readOnly };
-    });
+function sharedWritablePaths(one: PlannedService, other: PlannedService): string[] {
+  const inProject = ({ binds }: PlannedService) =>
+    binds.flatMap(({ projectPath: path, readOnly }) =>
+      path === undefined ? [] : { path, readOnly },
+    );
   const others = inProject(other);
   const isShared = (own: (typeof others)[number]) =>
     others.some(
-      ({ path, readOnly }) =>
-        !(readOnly && own.readOnly) && (isWithin(path, own.path) || isWithin(own.path, path)),
+      ({ path, readOnly }) => !(readOnly && own.readOnly) && pathsOverlap(path, own.path),
     );
   return inProject(one)
     .filter(isShared)

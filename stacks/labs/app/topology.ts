@@ -1,14 +1,13 @@
-import type { ComposeModel, Service } from "../../../components/compose/model.ts";
+import type { Service } from "../../../components/compose/model.ts";
+import type {
+  ComposePlan,
+  PlannedNetwork,
+  PlannedPort,
+} from "../../../components/compose/plan/types.ts";
 import {
-  containerNames,
-  isAwaitedAs,
-  isHealthcheckOff,
-  isJob,
+  mayComplete,
   networkKeysOf,
   networkOwnerOf,
-  publishedPortsOf,
-  restartPolicyOf,
-  runningServices,
 } from "../../../components/compose/services.ts";
 import { composeSubnetsOf } from "../../../components/compose/subnets.ts";
 import { GWBRIDGE, isEngineNetwork } from "../../../components/lib/util/dockerNames.ts";
@@ -22,15 +21,9 @@ import {
   publishPart,
   type TopologyPart,
 } from "../../topology/parts.ts";
-import { type AppSettings, hostOfService, type PlacedNetwork } from "./networks.ts";
 
-/** A port that a container publishes. */
-export interface AppPort {
+interface AppPort extends PlannedPort {
   readonly address: string;
-  /** The port on the host, or 0 if Docker picks a free port. */
-  readonly hostPort: number;
-  readonly containerPort: number;
-  readonly protocol: string;
 }
 
 /** A container of the user's Compose application. */
@@ -49,26 +42,19 @@ export interface AppContainer {
   readonly isOneOff: boolean;
 }
 
-export function appContainers(
-  model: ComposeModel,
-  settings: AppSettings,
-  publishAddressOn: (on: HostName) => string,
-): AppContainer[] {
-  return runningServices(model).flatMap(([serviceName, service]) => {
-    const on = hostOfService(settings, serviceName);
-    const ports = publishedPortsOf(service).map(
-      ({ host_ip, published, target, protocol = "tcp" }) => ({
-        address: host_ip ?? publishAddressOn(on),
-        hostPort: Number(published ?? 0),
-        containerPort: target,
-        protocol,
-      }),
-    );
+export function appContainers({ project: { model }, services }: ComposePlan): AppContainer[] {
+  return services.flatMap((planned) => {
+    const { name: serviceName, declared: service, place } = planned;
+    const { host: on, publishAddress = "" } = place;
+    const ports = planned.ports.map((port) => ({
+      ...port,
+      address: port.address ?? publishAddress,
+    }));
     const isOneOff = mayComplete(model, serviceName, service);
-    const owner = networkOwnerOf(model, serviceName);
-    const [joins] =
-      owner === serviceName ? [] : containerNames(model, owner, model.services[owner] ?? {});
-    return containerNames(model, serviceName, service).map((name) => ({
+    const ownerName = networkOwnerOf(model, serviceName);
+    const owner = services.find(({ name }) => name === ownerName);
+    const joins = owner === planned ? undefined : owner?.containers[0]?.name;
+    return planned.containers.map(({ name }) => ({
       name,
       serviceName,
       service,
@@ -80,24 +66,10 @@ export function appContainers(
   });
 }
 
-/**
- * True if a Compose service may be a one-off task. Either another service waits for it with
- * `service_completed_successfully`, or Docker does not restart it after a successful exit and
- * nothing (ports, health check, dependents) marks it as a server.
- */
-function mayComplete(model: ComposeModel, name: string, service: Service): boolean {
-  if (isJob(model, name)) return true;
-  const hasCheck = service.healthcheck !== undefined && !isHealthcheckOff(service);
-  const isNeeded =
-    isAwaitedAs(model, name, "service_started") || isAwaitedAs(model, name, "service_healthy");
-  const isServer = hasCheck || isNeeded || Boolean(service.ports?.length || service.expose?.length);
-  return !isServer && ["no", "on-failure"].includes(restartPolicyOf(service).policy);
-}
-
 /** Returns the topology parts for the application's networks, containers and published ports. */
 export function appParts(
   containers: readonly AppContainer[],
-  networks: readonly PlacedNetwork[],
+  networks: readonly PlannedNetwork[],
   hostNamed: (name: HostName) => LabHost[],
 ): TopologyPart[] {
   return [
@@ -108,7 +80,7 @@ export function appParts(
 }
 
 function networkParts(
-  { name, driver, declared, hosts }: PlacedNetwork,
+  { name, driver, declared, hosts }: PlannedNetwork,
   hostNamed: (name: HostName) => LabHost[],
 ): TopologyPart[] {
   const { subnet, ipv6 } = composeSubnetsOf(declared);
@@ -129,7 +101,7 @@ function networkParts(
 
 function servicePart(
   { name, serviceName, service, on, ports, joins, isOneOff }: AppContainer,
-  networks: readonly PlacedNetwork[],
+  networks: readonly PlannedNetwork[],
 ): TopologyPart {
   const tcpPorts = ports
     .filter(({ protocol }) => protocol === "tcp")
@@ -158,7 +130,7 @@ function servicePart(
   });
 }
 
-function attachedNetworks(service: Service, networks: readonly PlacedNetwork[]): string[] {
+function attachedNetworks(service: Service, networks: readonly PlannedNetwork[]): string[] {
   const { network_mode: mode } = service;
   if (mode !== undefined) return isEngineNetwork(mode) ? [mode] : [];
   const joined = networkKeysOf(service).flatMap((key) =>

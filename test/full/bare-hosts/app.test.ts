@@ -3,12 +3,10 @@ import { copyFileSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parse } from "yaml";
 import { nodeId } from "../../../components/lib/util/nodeId.ts";
-import { run } from "../../../components/lib/util/run.ts";
 import type { Model } from "../../../lab/teach/picture/model.ts";
 import { CHECKOUT_COMPOSE, PROJECT } from "../../../toolchain/environment.ts";
-import { which } from "../../../toolchain/run.ts";
 import { naming } from "../../support/assertions.ts";
-import { composeCommand, writeFiles } from "../../support/compose/projects.ts";
+import { composeProgram, writeFiles } from "../../support/compose/projects.ts";
 import {
   makeUser,
   readmeSettings,
@@ -26,17 +24,6 @@ const EXPECT = [
   { from: "web", reaches: "db:6379" },
   { from: "proxy", blocked: "db:6379" },
 ];
-
-/** Returns the path of this machine's Compose binary, which may be a Docker CLI plugin. */
-async function composeProgram(): Promise<string> {
-  const [program = ""] = composeCommand();
-  if (program !== "docker") return which(program) ?? program;
-  return run("docker", [
-    "info",
-    "--format",
-    '{{range .ClientInfo.Plugins}}{{if eq .Name "compose"}}{{.Path}}{{end}}{{end}}',
-  ]);
-}
 
 describe("the app lab on two bare hosts, run by two users who have no local Docker", function () {
   this.timeout(1_800_000);

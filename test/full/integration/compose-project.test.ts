@@ -322,17 +322,5 @@ describe("ComposeProject on a real Docker engine", function () {
       );
       assert.deepEqual(Object.keys(await idsOf(name)), [`${name}-db-1`]);
     });
-
-    it("refuses to rename a service that keeps its host port, and accepts the rename through `scale: 0` as the error advises", async () => {
-      const service = { ...sleeper, ports: [`${randomInt(12_000, 19_000)}:80`] };
-      await upWith({ services: { web: service } });
-      await assert.rejects(
-        upWith({ services: { site: service } }),
-        naming("services.site", "web", "scale: 0"),
-      );
-      await upWith({ services: { site: { ...service, scale: 0 } } });
-      await upWith({ services: { site: service } });
-      assert.deepEqual(Object.keys(await idsOf(name)), [`${name}-site-1`]);
-    });
   });
 });

@@ -5,6 +5,7 @@ import { stringify } from "yaml";
 import { readProject } from "../../../components/compose/readProject.ts";
 import { run } from "../../../components/lib/util/run.ts";
 import { presentCompose } from "../../../toolchain/compose.ts";
+import { which } from "../../../toolchain/run.ts";
 import { scratchFolder } from "../workshop.ts";
 
 let found: readonly string[] | undefined;
@@ -70,4 +71,15 @@ export function copyAllKeysProject(
       .join(""),
   });
   return join(folder, "compose.yaml");
+}
+
+/** Returns the path of this machine's Compose binary, which may be a Docker CLI plugin. */
+export async function composeProgram(): Promise<string> {
+  const [program = ""] = composeCommand();
+  if (program !== "docker") return which(program) ?? program;
+  return run("docker", [
+    "info",
+    "--format",
+    '{{range .ClientInfo.Plugins}}{{if eq .Name "compose"}}{{.Path}}{{end}}{{end}}',
+  ]);
 }

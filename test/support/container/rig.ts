@@ -18,7 +18,10 @@ import { scratchFolder, uniqueName, workshop } from "../workshop.ts";
 export const IMAGES = ["dockernet-test/keeper:data", "dockernet-test/keeper:more"] as const;
 
 export type EngineKind = "local" | "remote";
-type Components = Pick<typeof current, "BridgeNetwork" | "Container" | "RemoteEngine">;
+type Components = Pick<
+  typeof current,
+  "BridgeNetwork" | "ComposeProject" | "Container" | "RemoteEngine"
+>;
 
 /**
  * Describes a test's Pulumi program, which declares the container under test (resource name `it`)

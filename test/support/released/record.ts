@@ -1,10 +1,10 @@
 import { dirname, join } from "node:path";
 import { builtImage } from "../../../stacks/environment/images.ts";
+import { main } from "../../../toolchain/main.ts";
+import { SetupError } from "../../../toolchain/step.ts";
 import { writeFiles } from "../compose/projects.ts";
 import { bringImages } from "../images/bring.ts";
 import { imagesFrom } from "../images/origin.ts";
-import { main } from "../../../toolchain/main.ts";
-import { SetupError } from "../../../toolchain/step.ts";
 import { checkOut } from "./checkout.ts";
 import { LABS } from "./releases.ts";
 import { STORED_COMPOSE_FILE, writeStored } from "./stored.ts";

@@ -24,9 +24,22 @@ export interface ServiceStack {
 }
 
 /** Converts a host's SSH login details to the `SshHost` that a user's program would pass. */
-const hostOf = ({ address, hostKey, user, port, keyFile = "", sudo }: HostAccess): SshHost => {
-  const privateKey = readFileSync(resolve(PROJECT, keyFile), "utf8");
-  return { kind: "ssh", connection: { host: address, hostKey, user, port, privateKey }, sudo };
+export const hostOf = ({
+  address,
+  hostKey,
+  user,
+  port,
+  keyFile = "",
+  sudo,
+}: HostAccess): SshHost => {
+  const path = resolve(PROJECT, keyFile);
+  const privateKey = readFileSync(path, "utf8");
+  return {
+    kind: "ssh",
+    connection: { host: address, hostKey, user, port, privateKey },
+    keyFile: path,
+    sudo,
+  };
 };
 
 /**

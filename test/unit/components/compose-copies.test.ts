@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { createHash } from "node:crypto";
 import {
+  chmodSync,
   existsSync,
   mkdirSync,
   readdirSync,
@@ -11,8 +11,13 @@ import {
   symlinkSync,
 } from "node:fs";
 import { join, relative } from "node:path";
+import { copyVariables } from "../../../components/compose/copyVariables.ts";
+import { historyOf } from "../../../components/compose/plan/history.ts";
+import { surveyFiles } from "../../../components/compose/review/survey.ts";
+import { LOCAL_SHELL } from "../../../components/host-script/hostShell.ts";
 import { assignments, readScript, withVerbs } from "../../../components/host-script/scriptText.ts";
 import { writeFiles } from "../../support/compose/projects.ts";
+import { planOf } from "../../support/compose/simulated.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 import { fakePrograms } from "../fakes.ts";
 
@@ -25,27 +30,60 @@ describe("copying a Compose project's files to a host (copies.sh)", function () 
   this.timeout(20_000);
   let home: string;
   let copies: string;
+  let hostFolder: string | undefined;
+  let hostData: string[];
+  let USERS: string;
   let fakes: ReturnType<typeof fakePrograms>;
 
   beforeEach(() => {
     home = scratchFolder();
     copies = join(home, ".local/share/dockernet/compose/shop/files");
+    hostFolder = undefined;
+    hostData = [];
+    USERS = "";
     fakes = fakePrograms();
     // Simulate a non-root user, for whom the script stores the copies in the home folder.
     fakes.program("id", "echo 1000");
     fakes.program("docker", "");
   });
 
-  function run(verb: string, files: Files, mounts = ["data", "app.conf"]) {
-    const entries = Object.entries(files);
-    const line = ([path, text]: [string, string]) =>
-      `${createHash("sha256").update(text).digest("hex")} ${path.endsWith(".sh") ? 755 : 644} ${path}`;
-    const variables = {
-      PROJECT: "shop",
-      MOUNTS: mounts.join("\n"),
-      FILES: entries.map(line).join("\n"),
-      CONTENTS: entries.map(([, text]) => Buffer.from(text).toString("base64")).join("\n"),
-    };
+  /** Each mount is `PATH:ro` or `PATH:rw`, and may end in `:SERVICE`. */
+  function planWith(files: Files, mounts = ["data:ro", "app.conf:ro"]) {
+    const folder = scratchFolder();
+    for (const [path, text] of Object.entries(files)) {
+      if (path.endsWith("/")) mkdirSync(join(folder, path), { recursive: true });
+      else writeFiles(folder, { [path]: text });
+      if (path.endsWith(".sh")) chmodSync(join(folder, path), 0o755);
+      if (path.endsWith(".key")) chmodSync(join(folder, path), 0o600);
+    }
+    const all = mounts.map((mount) => {
+      const [path = "", access, service = "web"] = mount.split(":");
+      return { service, source: join(folder, path), target: `/${path}`, readOnly: access === "ro" };
+    });
+    const model = { name: "shop", services: { web: {}, proxy: {} } };
+    const binds = new Map(
+      Object.keys(model.services).map((name) => [
+        name,
+        all.filter(({ service }) => service === name),
+      ]),
+    );
+    const project = { model, folder, isNamed: false, files: new Map(), binds, warnings: [] };
+    const plan = planOf(project, { hostFolder, hostData });
+    return { plan, site: plan.sites[0] ?? assert.fail() };
+  }
+
+  async function survey(...args: Parameters<typeof planWith>) {
+    const context = { ...planWith(...args), history: historyOf([], []), facts: undefined };
+    const environment = { HOME: home, PATH: fakes.PATH };
+    return (await surveyFiles(context, { ...LOCAL_SHELL, environment })) ?? assert.fail();
+  }
+
+  const modeOf = (path: string) => statSync(join(copies, path)).mode & 0o777;
+
+  function run(verb: string, ...args: Parameters<typeof planWith>) {
+    const { plan, site } = planWith(...args);
+    const contents = site.copies?.files.map(({ content }) => content.toString("base64")) ?? [];
+    const variables = { ...copyVariables(plan, site.copies), USERS, CONTENTS: contents.join("\n") };
     return fakes.sh(`${assignments(variables)}\n${SCRIPT}`, { verb, env: { HOME: home } });
   }
 
@@ -77,7 +115,6 @@ describe("copying a Compose project's files to a host (copies.sh)", function () 
   it("copies each file's content and execute bit into a folder that only the user can enter", () => {
     succeeds("up", FILES);
     assert.deepEqual(onHost(), FILES);
-    const modeOf = (path: string) => statSync(join(copies, path)).mode & 0o777;
     assert.deepEqual(
       [modeOf("app.conf"), modeOf("data/bin/run.sh"), modeOf("..")],
       [0o644, 0o755, 0o700],
@@ -170,15 +207,115 @@ describe("copying a Compose project's files to a host (copies.sh)", function () 
     assert.deepEqual(onHost(), FILES);
   });
 
-  it("refuses to update if the containers mount the copies from another user's folder", () => {
-    fakes.program(
-      "docker",
-      "case $1 in ps) echo abc ;; *) echo /var/lib/dockernet/compose/shop/files/data ;; esac",
-    );
-    const { status, stderr } = run("update", FILES);
-    assert.deepEqual(
-      [status, stderr.includes("/var/lib/dockernet/compose/shop/files/data"), existsSync(copies)],
-      [1, true, false],
-    );
+  it("previews the files that an update writes and removes, and changes nothing", async () => {
+    assert.deepEqual((await survey(FILES)).missing, [
+      join(copies, "data"),
+      join(copies, "app.conf"),
+    ]);
+    assert.deepEqual(readdirSync(home), []);
+    succeeds("up", FILES);
+    const { "data/db": _, ...rest } = FILES;
+    const { write, remove, missing } = await survey({ ...rest, "app.conf": "two" });
+    assert.deepEqual([write, remove, missing], [["app.conf"], ["data/db"], []]);
+  });
+
+  describe("with a writable mount", () => {
+    const WRITABLE = ["data:rw"];
+    const UPLOAD = { "data/ignored": "upload" };
+
+    it("keeps a file that the next clone lacks, reports the file once, and deletes it only with :ro", async () => {
+      succeeds("up", UPLOAD, WRITABLE);
+      assert.deepEqual((await survey({}, WRITABLE)).retain, ["data/ignored"]);
+      succeeds("update", {}, WRITABLE);
+      assert.deepEqual([onHost(), (await survey({}, WRITABLE)).retain], [UPLOAD, []]);
+      succeeds("update", {}, ["data:ro"]);
+      assert.deepEqual(onHost(), {});
+    });
+
+    it("keeps the files after the writing service has left, and only a reader remains", () => {
+      succeeds("up", UPLOAD, [...WRITABLE, "data:ro:proxy"]);
+      succeeds("update", {}, ["data:ro:proxy"]);
+      succeeds("down", {}, ["data:ro:proxy"]);
+      assert.deepEqual(onHost(), UPLOAD);
+    });
+
+    it("keeps the copies of 1.1.0, whose mounts are not on record", () => {
+      succeeds("up", UPLOAD, WRITABLE);
+      rmSync(join(copies, "../mounts"));
+      succeeds("update", {}, ["other:ro"]);
+      assert.deepEqual(onHost(), UPLOAD);
+    });
+
+    it("creates empty folders, and keeps all files and empty folders on destroy", () => {
+      const files = { ...UPLOAD, "data/thumbs/": "" };
+      succeeds("up", files, WRITABLE);
+      mkdirSync(join(copies, "data/pg_tblspc"));
+      succeeds("down", files, WRITABLE);
+      assert.deepEqual(readdirSync(join(copies, "data")), ["ignored", "pg_tblspc", "thumbs"]);
+    });
+
+    it("leaves nothing on destroy if the folder has stayed empty", () => {
+      succeeds("up", {}, ["var/data:rw"]);
+      succeeds("down", {}, ["var/data:rw"]);
+      assert.deepEqual(readdirSync(join(home, ".local/share")), []);
+    });
+
+    it("lets a service of another user write, although the login cannot change owners", () => {
+      USERS = "web - 33";
+      succeeds("up", { ...UPLOAD, "app.conf": "one" }, [...WRITABLE, "app.conf:ro"]);
+      assert.deepEqual(
+        ["data", "data/ignored", "app.conf", ".."].map(modeOf),
+        [0o777, 0o666, 0o644, 0o700],
+      );
+    });
+  });
+
+  describe("with a hostFolder", () => {
+    const THEIRS = { "app.conf": "one", "data/db": "rows" };
+    const MOUNTS = ["app.conf:ro", "data:rw"];
+    beforeEach(() => {
+      hostFolder = join(home, "srv/my shop");
+      copies = hostFolder;
+      writeFiles(copies, THEIRS);
+    });
+
+    it("refuses to overwrite a file of the host, and leaves the file alone once it is hostData", async () => {
+      const trial = { ...THEIRS, "data/db": "trial" };
+      assert.deepEqual((await survey(trial, MOUNTS)).conflict, ["data/db"]);
+      assert.equal(run("up", trial, MOUNTS).status, 1);
+      hostData = ["data"];
+      succeeds("up", trial, MOUNTS);
+      assert.deepEqual(onHost(), THEIRS);
+    });
+
+    it("updates a read-only file that was there with the same content, but never deletes the file", () => {
+      chmodSync(join(copies, "app.conf"), 0o640);
+      succeeds("up", THEIRS, MOUNTS);
+      const changed = { ...THEIRS, "app.conf": "two" };
+      succeeds("update", changed, MOUNTS);
+      succeeds("down", changed, MOUNTS);
+      assert.deepEqual([onHost(), modeOf("app.conf")], [changed, 0o640]);
+    });
+
+    it("refuses to update a writable file that was there before, even if the file is unchanged", () => {
+      succeeds("up", THEIRS, MOUNTS);
+      assert.equal(run("update", { ...THEIRS, "data/db": "trial" }, MOUNTS).status, 1);
+      assert.deepEqual(onHost(), THEIRS);
+    });
+
+    it("keeps a private file from other users, and removes only its own files and folders", () => {
+      mkdirSync(join(copies, "empty"));
+      const files = { "tls/site.key": "key", "tls/site.pem": "certificate" };
+      succeeds("up", files, ["tls:ro", "empty:ro"]);
+      assert.deepEqual(Object.keys(files).map(modeOf), [0o600, 0o644]);
+      succeeds("down", files, ["tls:ro", "empty:ro"]);
+      assert.deepEqual(readdirSync(copies), ["app.conf", "data", "empty"]);
+    });
+
+    it("refuses to create a folder for another user if the login is not root", () => {
+      USERS = "web - 33";
+      assert.equal(run("up", {}, ["uploads:rw"]).status, 1);
+      assert.ok(!existsSync(join(copies, "uploads")));
+    });
   });
 });

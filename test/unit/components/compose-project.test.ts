@@ -4,11 +4,7 @@ import { readFileSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { ComposeError, composeConfig, findCompose } from "../../../components/compose/command.ts";
 import { SUPPORTED_COMPOSE_KEYS, type SupportedKeys } from "../../../components/compose/keys.ts";
-import {
-  MAX_COPIED_FILES,
-  MAX_COPIED_MIB,
-  readMountedFiles,
-} from "../../../components/compose/mountedFiles.ts";
+import { MAX_COPIED_FILES, MAX_COPIED_MIB } from "../../../components/compose/plan/mountedFiles.ts";
 import { readProject } from "../../../components/compose/readProject.ts";
 import { ComposeProject, RemoteEngine } from "../../../components/index.ts";
 import { naming } from "../../support/assertions.ts";
@@ -18,6 +14,7 @@ import {
   readFile,
   writeProject,
 } from "../../support/compose/projects.ts";
+import { planOf } from "../../support/compose/simulated.ts";
 import { fakeProgramsOnPath } from "../fakes.ts";
 import { inputsOf, recordResources, resolved, settled, textOf } from "../mocks.ts";
 
@@ -91,6 +88,22 @@ describe("ComposeProject", function () {
       ],
       "501 containers": [withWeb({ scale: 501 }), "500", "501"],
       "a billion containers": [withWeb({ scale: 1e9 }), "500"],
+      "1025 published ports in one service": [
+        withWeb({ ports: ["1-1025"] }),
+        "services.web.ports",
+        "1025",
+      ],
+      "4097 published ports": [withWeb({ ports: ["1-241"], scale: 17 }), "4096", "4097"],
+      "a variable of 128 KiB": [
+        withWeb({ environment: { KEY: "a".repeat(2 ** 17) } }),
+        "services.web.environment",
+        "KEY",
+      ],
+      "a device that is neither a path nor a CDI name": [
+        withWeb({ devices: ["gpu"] }),
+        "services.web.devices",
+        "gpu",
+      ],
       "a WebAssembly platform": [
         withWeb({ platform: "wasi/wasm" }),
         "services.web.platform",
@@ -170,6 +183,16 @@ describe("ComposeProject", function () {
       });
     }
 
+    it("an env_file or a .env of more than 1 MiB, naming the file", () => {
+      const large = "#".repeat(2 ** 20 + 1);
+      const files = { "web.env": large };
+      assert.throws(
+        () => readFile(writeProject(withWeb({ env_file: "web.env" }), files)),
+        naming("services.web", "web.env"),
+      );
+      assert.throws(() => readFile(writeProject(withWeb({}), { ".env": large })), naming(".env"));
+    });
+
     it("an empty list of files, a missing file, and a named pipe", () => {
       const pipe = join(dirname(writeProject({})), "pipe");
       execFileSync("mkfifo", [pipe]);
@@ -200,6 +223,34 @@ describe("ComposeProject", function () {
         ["other", ["debug", "web"], "prod"],
       );
     });
+
+    const DIALECTS = {
+      2: { creates: { create_host_path: true }, refuses: {} },
+      5: { creates: {}, refuses: { create_host_path: false } },
+    };
+    for (const [version, { creates, refuses }] of Object.entries(DIALECTS)) {
+      it(`reads create_host_path from the output of Compose ${version}`, () => {
+        const printing = (...binds: (object | undefined)[]) => {
+          const volumes = binds.map((bind, index) => ({
+            type: "bind",
+            source: "/a",
+            target: `/${index}`,
+            bind,
+          }));
+          return `echo '${JSON.stringify(withWeb({ volumes }, { name: "shop" }))}'`;
+        };
+        const script = `if grep -q .; then ${printing(creates)}; else ${printing(creates, refuses, undefined)}; fi`;
+        const { binds } = readProject(
+          { files: [writeProject({})] },
+          ["sh", "-c", script, "sh"],
+          "/",
+        );
+        assert.deepEqual(
+          binds.get("web")?.map(({ mustExist }) => mustExist),
+          [false, true, false],
+        );
+      });
+    }
 
     it("expands $PWD to the project's folder", () => {
       const file = writeProject(withWeb({ volumes: ["$PWD/data:/data"] }));
@@ -306,6 +357,18 @@ describe("ComposeProject", function () {
       );
     });
 
+    it("passes a CDI name as a device request, and a path as a device", async () => {
+      const { container } = await declared(
+        writeProject(withWeb({ devices: ["example.com/gpu=all", "/dev/null"] })),
+      );
+      assert.deepEqual(container("web").deviceRequests, [
+        { driver: "cdi", deviceIds: ["example.com/gpu=all"] },
+      ]);
+      assert.deepEqual(container("web").devices, [
+        { hostPath: "/dev/null", containerPath: "/dev/null", permissions: "rwm" },
+      ]);
+    });
+
     it("publishes a port that has no address on publishAddress, which defaults to 127.0.0.1", async () => {
       const file = writeProject(withWeb({ ports: ["80:80", "127.0.0.2:81:81"] }));
       const addresses = async (more: object) =>
@@ -365,7 +428,7 @@ describe("ComposeProject", function () {
       const volumes = [
         "./site:/site",
         "/var/run/docker.sock:/var/run/docker.sock",
-        "../shop-data:/data",
+        "/srv/data:/data",
       ];
       const file = writeProject(withWeb({ volumes }), { "site/index.html": "hello" });
       const connection = {
@@ -378,34 +441,43 @@ describe("ComposeProject", function () {
         () => new RemoteEngine("node1", { host: { kind: "ssh", connection } }).options,
       );
       const script = textOf(inputsOf(seen, "command:remote:Command", "shop-files").stdin);
-      assert.match(script, /^MOUNTS='site'$/m);
+      assert.match(script, /^MOUNTS='rw web site'$/m);
       const [site, ...others] = (container("web").volumes as { hostPath: string }[]).map(
         ({ hostPath }) => hostPath,
       );
       assert.ok(!site?.startsWith(dirname(file)) && site?.endsWith("/site"));
-      assert.deepEqual(others, ["/var/run/docker.sock", `${dirname(file)}-data`]);
+      assert.deepEqual(others, ["/var/run/docker.sock", "/srv/data"]);
     });
   });
 
   describe("when collecting the files to copy to a host", () => {
-    const read = (files: Parameters<typeof writeProject>[1], prepare = (_folder: string) => {}) => {
+    const read = (
+      files: Parameters<typeof writeProject>[1],
+      prepare = (_folder: string) => {},
+      hostData: string[] = [],
+    ) => {
       const file = writeProject(
         withWeb({ volumes: ["./site:/site", "./missing:/missing"] }),
         files,
       );
       prepare(dirname(file));
-      return readMountedFiles(readFile(file), ["web"]);
+      return planOf(readFile(file), { hostData }).sites[0]?.copies ?? assert.fail();
     };
 
-    it("returns only the regular files under the mounted paths", () => {
-      const { mounts, files } = read({ "site/a b": "1", "site/inner/c": "", other: "2" });
+    it("returns the regular files under the mounted paths, and a missing path as an empty folder", () => {
+      const { emptyFolders, files } = read({ "site/a b": "1", "site/inner/c": "", other: "2" });
       assert.deepEqual(
-        [mounts, files.map(({ path }) => path)],
-        [
-          ["missing", "site"],
-          ["site/a b", "site/inner/c"],
-        ],
+        [emptyFolders, files.map(({ path }) => path)],
+        [["missing"], ["site/a b", "site/inner/c"]],
       );
+    });
+
+    it("advises hostData for a folder that is too large, and then reads nothing of that folder", () => {
+      const files = { "site/a": "", "site/db/large": Buffer.alloc(3 * 2 ** 20) };
+      assert.throws(() => read(files), naming('"site"', "hostData"));
+      const copiedWith = (path: string) =>
+        read(files, undefined, [path]).files.map((file) => file.path);
+      assert.deepEqual([copiedWith("./site/"), copiedWith("site/db")], [[], ["site/a"]]);
     });
 
     it("refuses a secret that must be mounted but lies outside the project's folder", () => {
@@ -413,10 +485,7 @@ describe("ComposeProject", function () {
       const file = writeProject(withWeb({ read_only: true, secrets: ["key"] }, { secrets }), {
         "../key": "a",
       });
-      assert.throws(
-        () => readMountedFiles(readFile(file), ["web"]),
-        naming("services.web", "/run/secrets/key"),
-      );
+      assert.throws(() => planOf(readFile(file)), naming("services.web", "/run/secrets/key"));
     });
 
     it("refuses files that exceed the limit on total size or on the number of files", () => {

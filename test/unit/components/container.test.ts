@@ -169,6 +169,7 @@ describe("the error report for a container that failed to start", () => {
         Status: code === undefined ? "running" : "exited",
         ExitCode: code ?? 0,
         StartedAt: "",
+        FinishedAt: "",
         OOMKilled: false,
         Health,
       };

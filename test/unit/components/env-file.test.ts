@@ -54,6 +54,12 @@ describe("reading an env file", () => {
     assertWarns("# comment\rA=hunter2", {});
   });
 
+  it("refuses a file of more than 1 MiB, and more than 5000 variables", () => {
+    assert.throws(() => read("#".repeat(2 ** 20 + 1)), /1048577/);
+    const lines = Array.from({ length: 5001 }, (_, index) => `V${index}=1`);
+    assert.throws(() => read(lines.join("\n")), /5001/);
+  });
+
   it("refuses a malformed line, and reports the line's number but not its text", () => {
     for (const line of ['KEY="hunter2', "my hunter2"]) {
       assert.throws(

@@ -108,6 +108,7 @@ const REFUSALS: Record<string, readonly [object, ...Row[]]> = {
     [{ network: "host", networks: [{ name: "back" }] }, "host"],
     [{ publish: { port: 70_000, containerPort: 80 } }, "70000"],
     [{ ports: [{ port: 90, lastPort: 80, containerPort: 1 }] }, "80"],
+    [{ ports: [{ port: 1, lastPort: 65_535, containerPort: 1 }] }, "1024"],
     [{ mounts: [{ source: "/etc", target: "/etc" }] }, "bind"],
     [{ mounts: [{ type: "bind", source: "data", target: "/data" }] }, "source"],
     [{ mounts: [{ target: "data" }] }, "target"],

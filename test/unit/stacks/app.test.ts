@@ -237,7 +237,10 @@ describe("the app lab, which runs a Compose project", function () {
 
   it("runs on two hosts without a swarm if no network spans them", () => {
     const model = shopWith({ web: { image, networks: ["front"] } });
-    assert.equal(fitted(raw(ACROSS, model, { labs: ["app"] })).application?.model.name, "shop");
+    assert.equal(
+      fitted(raw(ACROSS, model, { labs: ["app"] })).application?.project.model.name,
+      "shop",
+    );
   });
 
   it("turns off the swarm lab's hit counter unless swarm.services is true", () => {

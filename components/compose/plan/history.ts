@@ -1,0 +1,120 @@
+import type { AnonymousVolume } from "../../container/mounts.ts";
+import { childUrn, nameIn, typeIn } from "../../lib/util/urn.ts";
+import { type ProjectRecord, parseRecord } from "./record.ts";
+import { containerResource, PROJECT_TYPE } from "./resourceNames.ts";
+
+const COMMAND_TYPE = "command:local:Command";
+const CONTAINER_TYPE = "docker:index/container:Container";
+const NETWORK_TYPE = "docker:index/network:Network";
+
+/** A resource as recorded in the Pulumi state. */
+export interface Stored {
+  readonly urn: string;
+  readonly outputs?: Readonly<Record<string, unknown>> | undefined;
+}
+
+/** What the Pulumi state knows about a Compose project from earlier updates. */
+export interface History {
+  /** Undefined before the first `up`. */
+  readonly record: ProjectRecord | undefined;
+  /** The project's containers, keyed by resource name without the component's name. */
+  readonly containers: ReadonlyMap<string, RecordedContainer>;
+  /** All containers and bridge networks of the stack, keyed by their id on the engine. */
+  readonly objects: ReadonlyMap<string, RecordedObject>;
+}
+
+interface RecordedContainer {
+  /** True if the container has been ready, so the engine must have created its mounts. */
+  readonly hasBeenReady: boolean;
+  readonly anonymousVolumes: readonly AnonymousVolume[];
+  readonly binds: readonly { readonly hostPath?: string; readonly containerPath?: string }[];
+}
+
+interface RecordedObject {
+  /** The resource's name: without the component's name if the object is the project's own. */
+  readonly resource: string;
+  readonly isOwn: boolean;
+}
+
+/**
+ * Reads a Compose project's history from the Pulumi state. `urns` are the URNs that the component
+ * may have in the state. Throws a ComposeError if the project's record is unreadable.
+ */
+export function historyOf(urns: readonly string[], state: readonly Stored[]): History {
+  const byUrn = new Map(state.map((stored) => [stored.urn, stored]));
+  const recordAt = (project: string): ProjectRecord | undefined => {
+    const step = byUrn.get(childUrn(project, COMMAND_TYPE, `${nameIn(project)}-record`));
+    return step?.outputs?.environment ? parseRecord(variableOf(step, "RECORD")) : undefined;
+  };
+  const record = urns.map(recordAt).find(Boolean);
+  const otherProjects = state
+    .filter(({ urn }) => typeIn(urn) === PROJECT_TYPE && !urns.includes(urn))
+    .map(({ urn }) => ({ urn, record: recordAt(urn) }));
+
+  // A URN does not name the parent, so `shop-db-web-1` may be a child of `shop` or of `shop-db`.
+  const ownResource = ({ urn }: Stored): string | undefined => {
+    const resource = urns.map((project) => resourceIn(project, urn)).find(Boolean);
+    if (resource === undefined || otherProjects.length === 0) return resource;
+    const isOfOther = otherProjects.some((other) =>
+      lists(other.record, resourceIn(other.urn, urn)),
+    );
+    return isOfOther ? undefined : resource;
+  };
+
+  const objects = new Map<string, RecordedObject>();
+  const containers = new Map<string, RecordedContainer>();
+  for (const stored of state) {
+    const { urn, outputs } = stored;
+    const resource = ownResource(stored);
+    if ([CONTAINER_TYPE, NETWORK_TYPE].includes(typeIn(urn)))
+      objects.set(`${outputs?.id}`, {
+        resource: resource ?? nameIn(urn),
+        isOwn: Boolean(resource),
+      });
+    if (resource === undefined || typeIn(urn) !== "dockernet:index:Container") continue;
+    // A refresh drops a container that was removed by hand from the state, but keeps its steps.
+    const child = (type: string, suffix = "") =>
+      byUrn.get(childUrn(urn, type, nameIn(urn) + suffix));
+    const binds = child(CONTAINER_TYPE)?.outputs?.volumes;
+    containers.set(resource, {
+      hasBeenReady: child(COMMAND_TYPE, "-ready") !== undefined,
+      anonymousVolumes: JSON.parse(variableOf(child(COMMAND_TYPE, "-volumes"), "VOLUMES") ?? "[]"),
+      binds: Array.isArray(binds) ? binds : [],
+    });
+  }
+  return { record, containers, objects };
+}
+
+const variableOf = (step: Stored | undefined, name: string): string | undefined =>
+  (step?.outputs?.environment as Record<string, string> | undefined)?.[name];
+
+/** Returns a resource's name without the project's name, if the URN fits a child of the project. */
+function resourceIn(project: string, urn: string): string | undefined {
+  const types = project.split("::").slice(0, 3).join("::");
+  const prefix = `${nameIn(project)}-`;
+  const fits = urn.startsWith(`${types}$`) && nameIn(urn).startsWith(prefix);
+  return fits ? nameIn(urn).slice(prefix.length) : undefined;
+}
+
+function lists(record: ProjectRecord | undefined, resource: string | undefined): boolean {
+  if (!record || resource === undefined) return false;
+  const holdings = record.sites?.flatMap((site) => site.holdings) ?? [];
+  return (
+    serviceOf(record, resource) !== undefined || holdings.some((each) => each.resource === resource)
+  );
+}
+
+/** Returns the recorded service to which a container's resource belongs. */
+export function serviceOf(record: ProjectRecord | undefined, resource: string): string | undefined {
+  return Object.entries(record?.services ?? {}).find(([name, { host }]) => {
+    const number = Number.parseInt(resource.slice(name.length + 1), 10);
+    return containerResource(name, number - 1, host) === resource;
+  })?.[0];
+}
+
+/** Returns what the state knows about the first replica of a service of the last update. */
+export const firstContainerOf = (
+  { record, containers }: History,
+  service: string,
+): RecordedContainer | undefined =>
+  containers.get(containerResource(service, 0, record?.services[service]?.host));

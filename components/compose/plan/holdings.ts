@@ -1,0 +1,118 @@
+import { posix } from "node:path";
+import { Address6 } from "ip-address";
+import { networkOf, overlap } from "../../lib/cidr.ts";
+import type { ComposeModel } from "../model.ts";
+import { pathsOverlap } from "../paths.ts";
+import { isJob } from "../services.ts";
+import { composeSubnetsOf } from "../subnets.ts";
+import type { Asset, Holding, PlannedNetwork, PlannedService } from "./types.ts";
+
+/** Lists what the services and networks of one engine hold there. */
+export const holdingsOf = (
+  model: ComposeModel,
+  services: readonly PlannedService[],
+  networks: readonly PlannedNetwork[],
+): Holding[] => [
+  ...services.flatMap((service) => serviceHoldings(model, service, networks)),
+  ...networks.flatMap(networkHoldings),
+];
+
+function serviceHoldings(
+  model: ComposeModel,
+  { name: holder, declared, place, containers, ports, binds }: PlannedService,
+  networks: readonly PlannedNetwork[],
+): Holding[] {
+  const holdings = containers.map(
+    ({ name, resource }): Holding => ({ kind: "container name", value: name, holder, resource }),
+  );
+  const hold = (asset: Omit<Holding, "holder" | "resource">) =>
+    holdings.push({ ...asset, holder, resource: containers[0]?.resource ?? holder });
+
+  for (const { type, source, target, read_only } of declared.volumes ?? []) {
+    if (type !== "volume" || source === undefined || read_only) continue;
+    const { name = source, external = false } = model.volumes?.[source] ?? {};
+    hold({ kind: "volume", value: name, target: posix.resolve(target), isExternal: external });
+  }
+  for (const { hostPath, projectPath, target, readOnly } of binds) {
+    if (readOnly || !mayHoldData(hostPath)) continue;
+    const isExternal = projectPath === undefined;
+    hold({ kind: "folder", value: hostPath, target: posix.resolve(target), isExternal });
+  }
+  // A job has given up its ports and addresses by the time that its dependents start.
+  if (isJob(model, holder)) return holdings;
+  for (const { address = place.publishAddress, hostPort, protocol } of ports) {
+    if (hostPort > 0) hold({ kind: "host port", value: `${hostPort}/${protocol}`, scope: address });
+  }
+  for (const { key, name } of networks) {
+    const address = declared.networks?.[key]?.ipv4_address;
+    if (address !== undefined) hold({ kind: "address", value: address, scope: name });
+  }
+  return holdings;
+}
+
+function networkHoldings({ key, name, resource, driver, declared }: PlannedNetwork): Holding[] {
+  if (driver === "external") return [];
+  const common = { holder: key, resource, isOverlay: driver === "overlay" };
+  const holdings: Holding[] = [{ kind: "network name", value: name, ...common }];
+  const { subnet, ipv6 } = composeSubnetsOf(declared);
+  for (const value of [subnet, ipv6]) {
+    if (value !== undefined) holdings.push({ kind: "subnet", value, ...common });
+  }
+  return holdings;
+}
+
+/** False for sockets and system paths, which many Compose files mount without `:ro`. */
+export const mayHoldData = (hostPath: string): boolean =>
+  !/\.sock$|^\/(dev|proc|sys|etc\/localtime|etc\/timezone)(\/|$)/.test(hostPath);
+
+/** True for the assets that the services of one Compose file may share. */
+export const isData = ({ kind }: Asset): boolean => kind === "volume" || kind === "folder";
+
+export const isOfNetwork = ({ kind }: Asset): boolean =>
+  kind === "network name" || kind === "subnet";
+
+/** Returns the path of a holder's key in the Compose file, such as `services.web`. */
+export const keyOf = (holding: Holding): string =>
+  `${isOfNetwork(holding) ? "networks" : "services"}.${holding.holder}`;
+
+export const describeAsset = ({ kind, value }: Asset): string => `the ${kind} ${value}`;
+
+/** True if two assets on one engine are the same, wholly or in part. */
+export function collide(one: Asset, other: Asset): boolean {
+  if (one.kind !== other.kind) return false;
+  if (one.kind === "folder") return pathsOverlap(one.value, other.value);
+  if (one.kind === "subnet") return subnetsOverlap(one.value, other.value);
+  if (one.value !== other.value) return false;
+  if (one.scope === other.scope) return true;
+  if (one.kind !== "host port") return false;
+  return listensAlsoOn(one.scope, other.scope) || listensAlsoOn(other.scope, one.scope);
+}
+
+/** The engine reports a port on all IPv4 and IPv6 addresses with an empty address. */
+const listensAlsoOn = (wildcard: string | undefined, address = ""): boolean =>
+  wildcard === "" || wildcard === (address.includes(":") ? "::" : "0.0.0.0");
+
+function subnetsOverlap(one: string, other: string): boolean {
+  if (one.includes(":") !== other.includes(":")) return false;
+  // An engine may report a subnet with host bits, such as 10.0.0.1/24.
+  if (!one.includes(":")) return overlap(networkOf(one), networkOf(other));
+  const first = new Address6(one);
+  const second = new Address6(other);
+  return first.isInSubnet(second) || second.isInSubnet(first);
+}
+
+/**
+ * Returns a problem for each asset that the Compose file gives to two holders. The engine would
+ * refuse the second holder only after Pulumi has deleted that holder's old container.
+ */
+export function duplicateProblems(holdings: readonly Holding[]): string[] {
+  const exclusive = holdings.filter((holding) => !isData(holding));
+  return exclusive.flatMap((holding) => {
+    const first = exclusive.find((other) => collide(holding, other));
+    if (!first || first.resource === holding.resource) return [];
+    return (
+      `${keyOf(holding)}: ${describeAsset(holding)} is also used by ${keyOf(first)}. ` +
+      `Choose another ${holding.kind}`
+    );
+  });
+}

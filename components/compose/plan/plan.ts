@@ -1,0 +1,85 @@
+import type { ComposeModel, Service } from "../model.ts";
+import { type Project, throwIfComposeProblems } from "../readProject.ts";
+import { containerNames, networkKeysOf, publishedPortsOf, runningServices } from "../services.ts";
+import type { History } from "./history.ts";
+import { duplicateProblems, holdingsOf } from "./holdings.ts";
+import { bindProblems, normalizeHostPaths, pinnedPathsOf, planBinds } from "./hostPaths.ts";
+import { planCopies, secretsDigestOf } from "./mountedFiles.ts";
+import { containerResource, hostSuffix } from "./resourceNames.ts";
+import type {
+  ComposeHostPaths,
+  ComposePlan,
+  Place,
+  PlannedNetwork,
+  PlannedPort,
+  PlannedService,
+  PlannedSite,
+} from "./types.ts";
+
+/**
+ * Computes the plan of a Compose project, without contacting an engine. Throws a ComposeError if
+ * the services cannot run at the places that `placeOf` gives them.
+ */
+export function planProject(
+  project: Project,
+  placeOf: (service: string) => Place,
+  hostPaths: ComposeHostPaths,
+  history: History,
+): ComposePlan {
+  const { model } = project;
+  const paths = normalizeHostPaths(hostPaths);
+  const { hostFolder } = paths;
+  const pinnedPaths = pinnedPathsOf(project, placeOf, history);
+
+  const services = runningServices(model).map(([name, declared]): PlannedService => {
+    const place = placeOf(name);
+    const binds = planBinds(project, name, place, { hostFolder, pinnedPaths });
+    const containers = containerNames(model, name, declared).map((container, replica) => ({
+      name: container,
+      resource: containerResource(name, replica, place.host),
+    }));
+    const secretsDigest = secretsDigestOf(project, name, binds);
+    return { name, declared, place, containers, ports: planPorts(declared), binds, secretsDigest };
+  });
+  throwIfComposeProblems(services.flatMap((each) => bindProblems(project, each, hostFolder)));
+
+  const networks = planNetworks(model, services);
+  const places = new Map(services.map(({ place }) => [place.host, place]));
+  const sites = [...places.values()].map((place): PlannedSite => {
+    const siteServices = services.filter((service) => service.place.host === place.host);
+    const siteNetworks = networks.filter(({ hosts }) => hosts.includes(place.host));
+    return {
+      ...place,
+      services: siteServices,
+      networks: siteNetworks,
+      holdings: holdingsOf(model, siteServices, siteNetworks),
+      copies: planCopies(project.folder, siteServices, paths),
+    };
+  });
+  throwIfComposeProblems(sites.flatMap(({ holdings }) => duplicateProblems(holdings)));
+  return { project, hostFolder, pinnedPaths, services, networks, sites };
+}
+
+const planPorts = (service: Service): PlannedPort[] =>
+  publishedPortsOf(service).map(({ host_ip, published, target, protocol }) => ({
+    address: host_ip,
+    hostPort: Number(published ?? 0),
+    containerPort: target,
+    protocol: protocol === "udp" ? "udp" : "tcp",
+  }));
+
+function planNetworks(model: ComposeModel, services: readonly PlannedService[]): PlannedNetwork[] {
+  const keys = new Set(services.flatMap(({ declared }) => networkKeysOf(declared)));
+  return [...keys].map((key): PlannedNetwork => {
+    const members = services.filter(({ declared }) => networkKeysOf(declared).includes(key));
+    const hosts = [...new Set(members.map(({ place }) => place.host))];
+    const declared = model.networks?.[key] ?? { name: key };
+    const network = { key, declared, hosts, name: declared.name, resource: key };
+    if (declared.external) return { ...network, driver: "external" };
+    // An overlay gets a name of its own, because Pulumi creates the overlay before it deletes the
+    // bridge that the overlay replaces.
+    if (hosts.length > 1)
+      return { ...network, driver: "overlay", name: `${declared.name}-overlay` };
+    return { ...network, driver: "bridge", resource: `${key}${hostSuffix(hosts[0])}` };
+  });
+}

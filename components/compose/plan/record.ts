@@ -1,0 +1,87 @@
+import { ComposeError } from "../command.ts";
+import { namedVolumesOf } from "../services.ts";
+import { mayHoldData } from "./holdings.ts";
+import type { ComposePlan, Holding, Place } from "./types.ts";
+
+// Each update stores the essentials of its plan in the Pulumi state, for the next update to compare
+// with. The record is written first, so after a failed update the engine may differ from the record.
+
+/** Readers ignore unknown keys, because a later release may add keys. */
+export interface ProjectRecord {
+  readonly projectName: string;
+  readonly services: Readonly<Record<string, RecordedService>>;
+  /** Undefined in a record of 1.1.0. */
+  readonly sites?: readonly RecordedSite[];
+  /** Undefined in a record of 1.1.0. */
+  readonly pinnedPaths?: ComposePlan["pinnedPaths"];
+}
+
+export interface RecordedService extends Pick<Place, "host" | "machine"> {
+  /** The named volumes that the service mounts. */
+  readonly volumes: readonly string[];
+  /** The container paths of the service's writable bind mounts. */
+  readonly writablePaths: readonly string[];
+}
+
+interface RecordedSite extends Pick<Place, "machine"> {
+  readonly holdings: readonly Holding[];
+}
+
+export function recordOf({
+  project: { model },
+  services,
+  sites,
+  pinnedPaths,
+}: ComposePlan): ProjectRecord {
+  const recorded = services.map(({ name, declared, place, binds }): [string, RecordedService] => [
+    name,
+    {
+      host: place.host,
+      machine: place.machine,
+      volumes: [...namedVolumesOf(model, declared).values()],
+      writablePaths: binds
+        .filter(({ readOnly, hostPath }) => !readOnly && mayHoldData(hostPath))
+        .map(({ target }) => target),
+    },
+  ]);
+  return {
+    projectName: model.name,
+    services: Object.fromEntries(recorded),
+    sites: sites.map(({ machine, holdings }) => ({
+      machine,
+      // Whether a folder is external can differ between clones, and must not show as a change.
+      holdings: holdings.map(({ isExternal: _, ...holding }) => holding),
+    })),
+    pinnedPaths,
+  };
+}
+
+export function parseRecord(text: unknown): ProjectRecord {
+  try {
+    const record: ProjectRecord = JSON.parse(text as string);
+    if (isWellFormed(record)) return record;
+  } catch {
+    // Invalid JSON and a missing key get the same error as any other damage.
+  }
+  throw new ComposeError(
+    "the state's record of the Compose project cannot be read, so nothing was changed. " +
+      "If a newer dockernet wrote the state, " +
+      "upgrade dockernet. If the state was edited, import the original with pulumi stack import",
+  );
+}
+
+function isWellFormed({
+  projectName,
+  services,
+  sites = [],
+  pinnedPaths = {},
+}: ProjectRecord): boolean {
+  const ofServices = Object.values(services).flatMap(({ volumes, writablePaths }) => [
+    ...volumes,
+    ...writablePaths,
+  ]);
+  const ofSites = sites.flatMap(({ holdings }) => holdings.map(({ value }) => value));
+  return [projectName, ...ofServices, ...ofSites, ...Object.values(pinnedPaths)].every(
+    (text) => typeof text === "string",
+  );
+}

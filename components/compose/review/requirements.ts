@@ -1,0 +1,118 @@
+import { isCdiName } from "../../container/devices.ts";
+import { covers } from "../../lib/util/covers.ts";
+import { quoteIfNeeded } from "../../lib/util/quote.ts";
+import { firstContainerOf } from "../plan/history.ts";
+import { namedVolumesOf } from "../services.ts";
+import type { Problem, SiteContext, SiteFacts } from "./types.ts";
+
+/** Returns a problem for each volume, network, platform or device that the engine lacks. */
+export function requirementProblems(context: SiteContext): Problem[] {
+  const { facts } = context;
+  if (!facts) return [];
+  return [volumeProblems, networkProblems, platformProblems, deviceProblems]
+    .flatMap((rule) => rule(context, facts))
+    .map((message) => ({ id: "requirement", message }));
+}
+
+function volumeProblems({ plan, site, history }: SiteContext, facts: SiteFacts): string[] {
+  const { model } = plan.project;
+  const names = new Map(
+    site.services.flatMap(({ declared }) => [...namedVolumesOf(model, declared)]),
+  );
+  const usedVolumes = Object.entries(history.record?.services ?? {})
+    .filter(([service]) => firstContainerOf(history, service)?.hasBeenReady)
+    .flatMap(([, { volumes }]) => volumes);
+  return [...names].flatMap(([key, name]) => {
+    const { external, driver, driver_opts } = model.volumes?.[key] ?? {};
+    const found = facts.volumes.find(({ Name }) => Name === name);
+    const user = site.services.find(({ declared }) => namedVolumesOf(model, declared).has(key));
+    const subject = `services.${user?.name}.volumes`;
+    const create = `docker volume create ${quoteIfNeeded(name)}`;
+    if (!found && external)
+      return (
+        `${subject}: the external volume ${name} does not exist. ` +
+        `Correct its name, or run ${create}`
+      );
+    if (!found && usedVolumes.includes(name)) {
+      return (
+        `${subject}: the volume ${name} was in use, but is missing on this engine. ` +
+        `Use the former engine, or restore the volume. To start with an empty volume, run ${create}`
+      );
+    }
+    if (found && !covers(found, { Driver: driver, Options: driver_opts })) {
+      return (
+        `volumes.${key}: the volume ${name} exists with another driver or other options. ` +
+        "Undo the change, or give the volume another name"
+      );
+    }
+    return [];
+  });
+}
+
+function networkProblems({ site, history }: SiteContext, facts: SiteFacts): string[] {
+  // A swarm worker lists an overlay network only while a local container is attached to it, so in a
+  // swarm an unlisted network may still exist.
+  const isListComplete = !facts.overlays.some(({ Scope }) => Scope === "swarm");
+  const external = site.networks.filter(({ driver }) => driver === "external");
+  return external.flatMap(({ key, name }) => {
+    const bridge = facts.networks.find(({ Name }) => Name === name);
+    const isDeclared = site.networks.some((each) => each.name === name && each.driver === "bridge");
+    if (bridge && history.objects.get(bridge.Id)?.isOwn && !isDeclared) {
+      return (
+        `networks.${key}: this stack has created the network ${name}, and would delete the ` +
+        "network once it is external. Undo the change, or use an external network of another name"
+      );
+    }
+    if (bridge || facts.overlays.some(({ Name }) => Name === name) || !isListComplete) return [];
+    return (
+      `networks.${key}: the external network ${name} does not exist. ` +
+      `Correct its name, or run docker network create ${quoteIfNeeded(name)}`
+    );
+  });
+}
+
+/**
+ * Maps the alternative architecture names that Compose accepts to the names that the engine
+ * reports.
+ */
+const ARCHITECTURES: Readonly<Record<string, string>> = {
+  x86_64: "amd64",
+  "x86-64": "amd64",
+  aarch64: "arm64",
+};
+
+/**
+ * Returns a problem for each service whose `platform` differs from the engine's platform. Images
+ * are always pulled and built for the engine's platform.
+ */
+function platformProblems({ site }: SiteContext, { platform: own }: SiteFacts): string[] {
+  return site.services.flatMap(({ name, declared: { platform } }) => {
+    if (!platform?.includes("/")) return [];
+    const [system, architecture = ""] = platform.split("/");
+    if (`${system}/${ARCHITECTURES[architecture] ?? architecture}` === own) return [];
+    return (
+      `services.${name}.platform: the engine is ${own}, ` +
+      `and emulation of ${platform} is not supported. Remove the key`
+    );
+  });
+}
+
+/** The engine would notice a missing device only after the old container is gone. */
+function deviceProblems({ site }: SiteContext, { cdi, files }: SiteFacts): string[] {
+  return site.services.flatMap(({ name, declared: { devices = [] } }) =>
+    devices.flatMap(({ source }) => {
+      const subject = `services.${name}.devices`;
+      if (isCdiName(source) && !cdi?.isOn) {
+        return (
+          `${subject}: ${source} is a CDI name, and this engine has no CDI. ` +
+          "Turn CDI on in Docker 25 or newer, or list the device files"
+        );
+      }
+      const isMissing = isCdiName(source)
+        ? cdi?.devices?.includes(source) === false
+        : files?.missing.includes(source);
+      if (!isMissing) return [];
+      return `${subject}: the host has no device ${source}. Correct the name, or add the device`;
+    }),
+  );
+}

@@ -1,0 +1,93 @@
+import { posix } from "node:path";
+import { isCdiName } from "../../container/devices.ts";
+import { type HostShell, LOCAL_SHELL, runScript, textOf } from "../../host-script/hostShell.ts";
+import { assignments, readScript } from "../../host-script/scriptText.ts";
+import type { Engine } from "../../lib/pulumi/engine.ts";
+import { quote } from "../../lib/util/quote.ts";
+import { errorTail } from "../../lib/util/run.ts";
+import { copyVariables } from "../copyVariables.ts";
+import { namedVolumesOf } from "../services.ts";
+import { currentHoldings, recordedSiteHoldings } from "./held.ts";
+import type { FileFacts, SiteContext, SiteFacts } from "./types.ts";
+
+const SCRIPT = new URL("survey.sh", import.meta.url);
+const TIMEOUT_MS = 120_000;
+
+/**
+ * Reads what the review of a plan must know about an engine and its host. `sudo` is true if the
+ * project's files are copied through sudo. Throws if the engine or the host does not answer.
+ */
+export async function surveySite(
+  context: Omit<SiteContext, "facts">,
+  engine: Engine,
+  sudo: boolean | undefined,
+): Promise<SiteFacts> {
+  const { plan, site } = context;
+  const declared = site.services.map((service) => service.declared);
+  const volumeNames = declared.flatMap((each) => [
+    ...namedVolumesOf(plan.project.model, each).values(),
+  ]);
+  const devices = declared.flatMap((each) => each.devices ?? []).map(({ source }) => source);
+
+  const listed = await engine.networks();
+  const localIds = listed.filter(({ Scope }) => Scope === "local").map(({ ID }) => ID);
+  const [containers, networks, volumes, platform, cdi] = await Promise.all([
+    engine.containers(),
+    engine.inspectNetworks(localIds),
+    engine.volumes([...new Set(volumeNames)]),
+    declared.some((each) => each.platform) ? engine.platform() : undefined,
+    devices.some(isCdiName) ? engine.cdi() : undefined,
+  ]);
+  const overlays = listed.filter(({ Scope }) => Scope !== "local");
+  const facts = { containers, networks, overlays, volumes, platform, cdi };
+  if (site.access === "api") return facts;
+  const shell = site.access === "ssh" ? { ...engine.shell, sudo } : LOCAL_SHELL;
+  return { ...facts, files: await surveyFiles({ ...context, facts }, shell) };
+}
+
+export async function surveyFiles(
+  context: SiteContext,
+  shell: HostShell,
+): Promise<FileFacts | undefined> {
+  const paths = pathsToInspect(context);
+  if (paths.length === 0) return undefined;
+  const variables = {
+    ...copyVariables(context.plan, context.site.copies),
+    PATHS: paths.join("\n"),
+  };
+  const script = `${assignments(variables)}\n${readScript(SCRIPT)}`;
+  // `runScript` calls its script in a way that turns `set -e` off, so use a shell of its own.
+  const inOwnShell = `printf '%s' ${quote(script)} | sh -s`;
+  const timeoutMs = Math.ceil(TIMEOUT_MS * (shell.slowness ?? 1));
+  const printed = await runScript(shell, inOwnShell, { timeoutMs }).catch((error) => {
+    throw new Error(errorTail(error, 1), { cause: error });
+  });
+  const lines = textOf(printed).split("\n");
+  const listed = (word: string) =>
+    lines.filter((line) => line.startsWith(`${word} `)).map((line) => line.slice(word.length + 1));
+  const [managedFolder] = listed("managed");
+  if (managedFolder === undefined) throw new Error("the list of the host's files is incomplete");
+  return {
+    managedFolder,
+    missing: listed("missing"),
+    empty: listed("empty"),
+    write: listed("write"),
+    remove: listed("remove"),
+    retain: listed("retain"),
+    conflict: listed("conflict"),
+  };
+}
+
+function pathsToInspect(context: SiteContext): string[] {
+  const { services, access } = context.site;
+  const sources = services.flatMap(({ binds }) => binds.map(({ hostPath }) => hostPath));
+  const formerSources = [...currentHoldings(context), ...recordedSiteHoldings(context)]
+    .filter(({ kind }) => kind === "folder")
+    .map(({ value }) => value);
+  // A local engine may run in a VM, which has other devices than the workstation.
+  const devices =
+    access === "ssh" ? services.flatMap(({ declared }) => declared.devices ?? []) : [];
+  const deviceFiles = devices.map(({ source }) => source).filter((source) => !isCdiName(source));
+  const paths = [...sources, ...formerSources, ...deviceFiles];
+  return [...new Set(paths.map((path) => posix.normalize(path).replace(/(?<=.)\/$/, "")))];
+}

@@ -1,0 +1,67 @@
+import type {
+  InspectedContainer,
+  InspectedNetwork,
+  InspectedVolume,
+} from "../../lib/util/inspected.ts";
+import type { History } from "../plan/history.ts";
+import type { ComposePlan, PlannedSite } from "../plan/types.ts";
+
+/** What an engine and its host have before an update. */
+export interface SiteFacts {
+  readonly containers: readonly InspectedContainer[];
+  /** The networks of the scope `local`. */
+  readonly networks: readonly InspectedNetwork[];
+  /** The networks that span hosts. */
+  readonly overlays: readonly { readonly Name: string; readonly Scope: string }[];
+  /** The volumes that the plan mounts, as far as they exist. */
+  readonly volumes: readonly InspectedVolume[];
+  /** Such as `linux/amd64`. Read only if a service asks for a platform. */
+  readonly platform?: string | undefined;
+  /** Read only if a service asks for a CDI device. Older engines do not list their devices. */
+  readonly cdi?: { readonly isOn: boolean; readonly devices?: readonly string[] } | undefined;
+  /** Undefined if no service needs a path of the host, or if the host's files cannot be reached. */
+  readonly files?: FileFacts | undefined;
+}
+
+/** What survey.sh has found on a host. */
+export interface FileFacts {
+  /** The folder that dockernet manages for this project and login. */
+  readonly managedFolder: string;
+  /** Absolute paths. A path that the login cannot inspect is neither missing nor empty. */
+  readonly missing: readonly string[];
+  readonly empty: readonly string[];
+  /** What copies.sh would do, as paths relative to the project's folder. */
+  readonly write: readonly string[];
+  readonly remove: readonly string[];
+  readonly retain: readonly string[];
+  readonly conflict: readonly string[];
+}
+
+/** The inputs of the rules for one engine. */
+export interface SiteContext {
+  readonly plan: ComposePlan;
+  readonly site: PlannedSite;
+  readonly history: History;
+  /** Undefined if the engine cannot be asked yet. */
+  readonly facts: SiteFacts | undefined;
+}
+
+/** Each problem stops the update before any change. */
+export interface Problem {
+  readonly id:
+    | "moved"
+    | "handover"
+    | "taken"
+    | "compose-running"
+    | "requirement"
+    | "folder-moved"
+    | "folder-missing"
+    | "file-conflict";
+  readonly message: string;
+}
+
+export interface Review {
+  readonly problems: readonly Problem[];
+  readonly warnings: readonly string[];
+  readonly notes: readonly string[];
+}

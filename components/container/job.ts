@@ -1,0 +1,36 @@
+import type * as docker from "@pulumi/docker";
+import * as pulumi from "@pulumi/pulumi";
+import { refusal } from "../lib/pulumi/sdk.ts";
+import { quote } from "../lib/util/quote.ts";
+import type { ContainerArgs } from "./args.ts";
+import type { ContainerContext } from "./context.ts";
+import { lastLines } from "./report.ts";
+import { secretsOf } from "./secrets.ts";
+
+/**
+ * Returns the id of a one-off job's container if the container has exited with code 0. Otherwise
+ * the returned output fails with the container's last log lines.
+ */
+export function succeeded(
+  { component, inputs }: ContainerContext,
+  args: ContainerArgs,
+  container: docker.Container,
+): pulumi.Output<string> {
+  const result = pulumi.all([
+    container.id,
+    container.urn,
+    container.exitCode,
+    container.containerLogs,
+  ]);
+  const checkedId = result.apply(async ([id, urn, code = 0, logs = ""]) => {
+    if (code === 0) return id;
+    const output = lastLines(logs, await secretsOf(inputs, args));
+    const rerun = args.likeCompose ? "pulumi up" : `pulumi up --replace ${quote(urn)}`;
+    throw refusal(
+      `the job ended with exit code ${code}; its last output:\n${output}\n` +
+        `Fix the cause, then run the job again: ${rerun}`,
+      component,
+    );
+  });
+  return pulumi.unsecret(checkedId);
+}

@@ -1,0 +1,49 @@
+import type { PlannedSite } from "../../../components/compose/plan/types.ts";
+import { onSite, reviewPlan } from "../../../components/compose/review/review.ts";
+import { surveySite } from "../../../components/compose/review/survey.ts";
+import type { SiteFacts } from "../../../components/compose/review/types.ts";
+import { LOCAL_SHELL } from "../../../components/host-script/hostShell.ts";
+import { applicationHistory } from "../../../stacks/settings/application.ts";
+import type { ExistingResource } from "../../../stacks/settings/lastOutputs.ts";
+import type { Config } from "../../../stacks/settings/resolved.ts";
+import { type Finding, problem, skipped, warning } from "../../hosts/finding.ts";
+import { shellOn } from "../../hosts/overSsh.ts";
+import type { PlannedHost } from "./host.ts";
+
+/** Reviews the plan of the lab `app` as `up` does. `hosts` are the hosts that can be asked. */
+export async function inspectApplication(
+  { application: plan }: Config,
+  hosts: readonly PlannedHost[],
+  state: readonly ExistingResource[],
+): Promise<Finding[]> {
+  if (!plan) return [];
+  // The class loads Pulumi's SDK, which would slow down the doctor of every other environment.
+  const { Engine } = await import("../../../components/lib/pulumi/engine.ts");
+  const history = applicationHistory(state);
+  const surveys = new Map<PlannedSite, SiteFacts>();
+  const unchecked: Finding[] = [];
+  const survey = async (site: PlannedSite): Promise<void> => {
+    const { access } = hosts.find(({ name }) => name === site.host) ?? {};
+    if (site.host !== undefined && !access) return;
+    const shell = access ? shellOn(access) : LOCAL_SHELL;
+    const isRemote = site.access !== "local";
+    const engine = new Engine(
+      { ...shell, environment: {}, isSecret: false, isRemote },
+      process.env,
+    );
+    try {
+      surveys.set(site, await surveySite({ plan, site, history }, engine, shell.sudo));
+    } catch (error) {
+      const what = `not compared with the engine, which up will do: ${(error as Error).message}`;
+      unchecked.push(skipped("app-engine", onSite(site, what)));
+    }
+  };
+  await Promise.all(plan.sites.map(survey));
+
+  const { problems, warnings } = reviewPlan(plan, history, surveys);
+  return [
+    ...problems.map(({ id, message }) => problem(`app-${id}`, message)),
+    ...warnings.map((message) => warning("app-data", message)),
+    ...unchecked,
+  ];
+}

@@ -1,0 +1,233 @@
+import assert from "node:assert/strict";
+import { randomInt } from "node:crypto";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import fc from "fast-check";
+import { run } from "../../../components/lib/util/run.ts";
+import { runDoctor } from "../../../lab/operate/doctor/doctor.ts";
+import { messageOf, naming } from "../../support/assertions.ts";
+import { itBuildsTheRightImages } from "../../support/compose/builds.ts";
+import { type Deployment, makeDeployment } from "../../support/compose/deployment.ts";
+import {
+  type App,
+  edit,
+  firstApp,
+  modelOf,
+  playEdits,
+  runningIn,
+} from "../../support/compose/edits.ts";
+import { makeEnvironment } from "../../support/environment/environment.ts";
+import { bringImages } from "../../support/images/bring.ts";
+import { uniqueName, workshop } from "../../support/workshop.ts";
+
+const sh = (script: string) => run("sh", ["-euc", script]);
+
+describe("later deploys of a Compose project on the local engine", function () {
+  this.timeout(600_000);
+  const image = `${uniqueName("busybox")}:1`;
+  const sleeper = { image, init: true };
+  const running = (script: string) => ({ ...sleeper, command: ["sh", "-c", script] });
+  const afterMigration = { migration: { condition: "service_completed_successfully" } };
+  let shop: Deployment;
+
+  before(async () => sh(`docker tag ${await bringImages(["tiny"])} ${image}`));
+  after(() => sh(`docker image rm ${image}`));
+  beforeEach(async () => {
+    shop = await makeDeployment(sh);
+  });
+  afterEach(() => shop.remove());
+
+  for (const seed of [1, 2, 3]) {
+    it(`runs all services with their data after each edit of seed ${seed}, or refuses with advice that works`, async () => {
+      const { name, folder } = shop;
+      const surroundings = { name, folder, subnet: workshop().subnet, common: sleeper };
+      const rows = new Map<string, string>();
+      const deploy = async (app: App) => {
+        shop.write(modelOf(app, surroundings));
+        const before = await shop.runs();
+        const result = await shop.up().catch((error: Error) => error);
+        if (result instanceof Error) {
+          assert.equal(await shop.runs(), before, result.message);
+          return (await shop.failure("preview")).message;
+        }
+        const expected = runningIn(app).flatMap(([service, { scale }]) =>
+          Array.from({ length: scale }, (_, index) => `/${name}-${service}-${index + 1} running`),
+        );
+        assert.deepEqual(((await shop.runs()).match(/^\S+ \w+/gm) ?? []).sort(), expected.sort());
+        for (const [service, { store, port }] of runningIn(app)) {
+          if (port)
+            assert.equal(await sh(`docker port ${name}-${service}-1 80`), `127.0.0.1:${port}`);
+          if (!store) continue;
+          rows.set(store, `${rows.get(store) ?? ""}${service},`);
+          assert.equal(
+            await shop.exec(service, `printf ${service}, >>/data/rows; cat /data/rows`),
+            rows.get(store),
+          );
+        }
+        return undefined;
+      };
+      const edits = fc.sample(edit, { seed, numRuns: 4 });
+      assert.ok((await playEdits(firstApp(randomInt(12_000, 19_000)), edits, deploy)) > 0);
+      await shop.unchanged();
+    });
+  }
+
+  it("names the owner to a second environment, in the doctor and in up, and runs both with projectName", async () => {
+    shop.write({
+      services: { db: { ...sleeper, volumes: ["data:/data"] } },
+      volumes: { data: null },
+    });
+    await shop.up();
+    const before = await shop.runs();
+    const app = { files: [join(shop.folder, "compose.yaml")] };
+    const staging = await makeEnvironment({ labs: ["app"], app });
+    const problems = async () =>
+      (await runDoctor(staging.name, staging.env)).filter(({ level }) => level === "problem");
+    try {
+      const [found = assert.fail()] = await problems();
+      assert.equal(found.id, "app-taken");
+      for (const message of [found.what, await messageOf(staging.stack.up())])
+        naming(`compose/${shop.name}`, `${shop.name}-db-1`, "projectName")({ message });
+      staging.settle({ labs: ["app"], app: { ...app, projectName: `${shop.name}-staging` } });
+      await staging.stack.up();
+      assert.deepEqual(await problems(), []);
+    } finally {
+      await staging.remove();
+    }
+    assert.equal(await shop.runs(), before);
+  });
+
+  it("mounts the anonymous volume of a returning service when the warning's advice is followed", async () => {
+    const debug = { ...sleeper, profiles: ["debug"], volumes: ["/data"] };
+    shop.write({ services: { web: sleeper, debug } });
+    shop.args = { profiles: ["debug"] };
+    await shop.up();
+    await shop.exec("debug", "echo row >/data/rows");
+    shop.args = {};
+    const { message } = await shop.up();
+    const [, mount, key = "", volume] =
+      /add "(\S+)" to services\.debug\.volumes, and (\S+): .* name: "(\w+)"/.exec(message) ??
+      assert.fail(message);
+    shop.write({
+      services: { debug: { ...sleeper, volumes: [mount] } },
+      volumes: { [key]: { external: true, name: volume } },
+    });
+    await shop.up();
+    assert.equal(await shop.exec("debug", "cat /data/rows"), "row");
+    await shop.stack.destroy();
+    await sh(`docker volume rm ${volume}`);
+  });
+
+  it("refuses a second clone whose ./data is another folder, and keeps the data with hostFolder", async () => {
+    const model = { services: { db: { ...sleeper, volumes: ["./data:/data"] } } };
+    const hostFolder = shop.folder;
+    shop.write(model);
+    naming(`${hostFolder}/data`)(await shop.up());
+    await shop.exec("db", "echo row >/data/rows");
+    shop.clone();
+    shop.write(model);
+    naming("hostFolder", hostFolder)(await shop.failure("preview"));
+    shop.args = { hostFolder };
+    await shop.up();
+    assert.equal(await shop.exec("db", "cat /data/rows"), "row");
+  });
+
+  it("gives a read_only service its new secret file", async () => {
+    const model = {
+      services: { web: { ...sleeper, read_only: true, secrets: ["key"] } },
+      secrets: { key: { file: "key" } },
+    };
+    for (const key of ["old", "new"]) {
+      rmSync(join(shop.folder, "key"), { force: true });
+      shop.write(model, { key });
+      await shop.up();
+      assert.equal(await shop.exec("web", "cat /run/secrets/key"), key);
+    }
+    await shop.unchanged();
+  });
+
+  it("starts stopped services and restarts their sidecar, but leaves finished tasks alone", async () => {
+    const services = {
+      migration: running("true"),
+      "migration-seed": running("true"),
+      web: { ...running("exec httpd -f"), depends_on: afterMigration },
+      sidecar: { ...sleeper, network_mode: "service:web" },
+      worker: running("trap 'exit 0' TERM; sleep 9999 & wait"),
+    };
+    shop.write({ services });
+    await shop.up();
+    const tasks = await shop.runs("migration");
+    for (const refresh of [false, true]) {
+      await sh(`docker stop ${shop.name}-web-1 ${shop.name}-worker-1`);
+      const stopped = await shop.runs();
+      const steps = new Set(
+        (await shop.preview()).message.match(/\w+(?=-1-restart (create|update))/g),
+      );
+      assert.deepEqual([...steps].sort(), ["sidecar", "web", "worker"]);
+      assert.equal(await shop.runs(), stopped);
+      await shop.up({ refresh });
+      assert.match(await shop.exec("sidecar", "netstat -ltn"), /:80 /);
+      assert.match(await shop.runs("worker"), / running /);
+      await shop.unchanged(refresh);
+    }
+    await shop.unchanged();
+    assert.equal(await shop.runs("migration"), tasks);
+  });
+
+  it("takes a container that the engine could not start for its own, and replaces it", async () => {
+    shop.write({ services: { web: { image, command: ["no-such-program"] } } });
+    naming("no-such-program")(await shop.failure());
+    shop.write({ services: { web: sleeper } });
+    await shop.up();
+    assert.match(await shop.runs(), / running /);
+  });
+
+  const PASSWORD = "correct-horse";
+  const failingUntilFixed = (then: string) => ({
+    ...running(
+      `test -e /flags/fixed || { echo login $$PASSWORD refused $$DEBUG; exit 3; }; ${then}`,
+    ),
+    environment: { PASSWORD, DEBUG: "true" },
+    volumes: ["./flags:/flags:ro"],
+  });
+  async function assertFailsMasked(): Promise<void> {
+    const { message } = await shop.failure();
+    naming("login [secret] refused true")({ message });
+    assert.ok(!message.includes(PASSWORD), message);
+  }
+
+  it("fails every up while a crashed service cannot start, and masks its password", async () => {
+    const model = { services: { web: failingUntilFixed("exec sleep 9999") } };
+    shop.write(model, { "flags/fixed": "" });
+    await shop.up();
+    await sh(`rm ${shop.folder}/flags/fixed; docker kill ${shop.name}-web-1`);
+    await assertFailsMasked();
+    await assertFailsMasked();
+    shop.write(model, { "flags/fixed": "" });
+    await shop.up();
+    assert.match(await shop.runs(), / running /);
+    await shop.unchanged();
+  });
+
+  it("runs a failed migration again at each up, until it has succeeded once", async () => {
+    const model = {
+      services: {
+        migration: failingUntilFixed("true"),
+        web: { ...sleeper, depends_on: afterMigration },
+      },
+    };
+    shop.write(model);
+    await assertFailsMasked();
+    const firstRun = await shop.runs();
+    await assertFailsMasked();
+    assert.notEqual(await shop.runs(), firstRun);
+    shop.write(model, { "flags/fixed": "" });
+    assert.match((await shop.preview()).message, /shop-migration-1 replace/);
+    await shop.up();
+    assert.match(await shop.runs("web"), / running /);
+    await shop.unchanged();
+    await shop.unchanged(true);
+  });
+
+  itBuildsTheRightImages(() => shop, image);
+});

@@ -1,0 +1,9 @@
+# PostgreSQL from Debian's package. Like the official image, it creates a database in an empty folder.
+ARG BASE
+FROM $BASE
+RUN apt-get update && apt-get install -y --no-install-recommends postgresql && ln -s /usr/lib/postgresql/*/bin /pg
+ENV PATH=/pg:$PATH PGDATA=/var/lib/postgresql/data
+USER postgres
+STOPSIGNAL SIGINT
+HEALTHCHECK --interval=1s --retries=60 CMD pg_isready
+CMD ["sh", "-c", "test -e $PGDATA/PG_VERSION || initdb --no-sync; exec postgres"]
