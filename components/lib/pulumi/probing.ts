@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { perRun, withFixedMessage } from "./sdk.ts";
+import { perRun, refusal } from "./sdk.ts";
 
 // Code shared by the drift probes of host scripts and the drift probes of containers.
 
@@ -50,13 +50,9 @@ const STRICT_FAILURE = "a drift probe gave no result, and dockernet:probes is st
 
 /**
  * The error for a drift probe without a result in strict mode. All probes throw the same error
- * object, so that Pulumi prints it only once. Pulumi prints the error's `stack`, so `stack` holds
- * just the message.
+ * object, so that Pulumi prints it only once.
  */
-const strictFailure = perRun(() => {
-  const error = withFixedMessage(new pulumi.RunError(STRICT_FAILURE));
-  return Object.assign(error, { stack: STRICT_FAILURE });
-});
+const strictFailure = perRun(() => refusal(STRICT_FAILURE));
 
 /**
  * Reports that a drift probe gave no result. Each distinct reason is logged only once, because all

@@ -11,11 +11,9 @@ import { childUrn, nameIn, typeIn } from "../util/urn.ts";
 // SDK has changed, because a wrong result could destroy data.
 
 const unsupported = (what: string): Error =>
-  withFixedMessage(
-    new pulumi.RunError(
-      `dockernet cannot use this version of @pulumi/pulumi (${what}). ` +
-        "Upgrade dockernet, or install an older SDK",
-    ),
+  refusal(
+    `dockernet cannot use this version of @pulumi/pulumi (${what}). ` +
+      "Upgrade dockernet, or install an older SDK",
   );
 
 function internal<T>(owner: object, key: string): T {
@@ -74,9 +72,12 @@ export function withFixedMessage(error: Error): Error {
   return Object.defineProperty(error, "message", { get: () => message, set: () => undefined });
 }
 
-/** Returns an error for the user about a resource. The error may be thrown inside an output. */
-export const refusal = (message: string, resource?: pulumi.Resource): Error =>
-  withFixedMessage(new pulumi.ResourceError(message, resource, true));
+/** Returns an error for the user, which may be thrown inside an output. */
+export function refusal(message: string, resource?: pulumi.Resource): Error {
+  return withFixedMessage(
+    resource ? new pulumi.ResourceError(message, resource, true) : new pulumi.RunError(message),
+  );
+}
 
 /**
  * Prepares an error from reading a file, a host or an engine for being thrown inside an output. A

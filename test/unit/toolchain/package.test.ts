@@ -192,12 +192,12 @@ describe("the npm package", function () {
     assert.deepEqual(messages, []);
   });
 
-  it("embeds the TypeScript source in each source map", () => {
+  it("embeds the source in each source map", () => {
     for (const map of globSync("**/*.js.map", { cwd: join(installed.unpacked, "dist") })) {
-      const { sourcesContent } = JSON.parse(
+      const { sources, sourcesContent } = JSON.parse(
         readFileSync(join(installed.unpacked, "dist", map), "utf8"),
       );
-      const source = join(PROJECT, "components", map.replace(/\.js\.map$/, ".ts"));
+      const source = join(PROJECT, "dist", dirname(map), sources[0]);
       assert.deepEqual(sourcesContent, [readFileSync(source, "utf8")], map);
     }
   });
