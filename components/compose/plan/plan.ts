@@ -1,3 +1,4 @@
+import { oldCleanUpProblems } from "../../compat/composeCleanUp.ts";
 import type { ComposeModel, Service } from "../model.ts";
 import { type Project, throwIfComposeProblems } from "../readProject.ts";
 import { containerNames, networkKeysOf, publishedPortsOf, runningServices } from "../services.ts";
@@ -57,7 +58,9 @@ export function planProject(
     };
   });
   throwIfComposeProblems(sites.flatMap(({ holdings }) => duplicateProblems(holdings)));
-  return { project, hostFolder, pinnedPaths, services, networks, sites };
+  const plan = { project, hostFolder, pinnedPaths, services, networks, sites };
+  throwIfComposeProblems(oldCleanUpProblems(plan, placeOf, history));
+  return plan;
 }
 
 const planPorts = (service: Service): PlannedPort[] =>

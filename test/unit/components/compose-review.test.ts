@@ -407,15 +407,28 @@ describe("the review of a Compose plan", function () {
       assert.equal(hostPathOf(shop({ db: mounting("../x:/x") }), { hostFolder }), "/srv/x");
     });
 
-    it("keeps the path that 1.1.0 gave ../x, in another clone and across a scale of 0", () => {
-      const { state } = deployed(shop({ db: mounting("/home/first/x:/x") }));
+    /** Returns the state that 1.1.0 leaves for a service that mounts `source` at /x. */
+    function releasedState(source: string) {
       const RECORD = JSON.stringify({
         projectName: "shop",
         services: { db: { volumes: [], writablePaths: ["/x"] } },
       });
-      const released = state.map((each) =>
+      return deployed(shop({ db: mounting(`${source}:/x`) })).state.map((each) =>
         each.urn.endsWith("-record") ? { ...each, outputs: { environment: { RECORD } } } : each,
       );
+    }
+
+    it("refuses to run the clean-up of 1.1.0 on a writable folder, until one unchanged up has run", () => {
+      const state = releasedState("./x");
+      const project = shop({ db: mounting("./x:/x") });
+      const stopped = shop({ db: { scale: 0 } });
+      assert.throws(() => planOf(stopped, { state }), naming(`${MANAGED}/x`, "upgrading.md"));
+      assert.throws(() => planOf(project, { state, hostFolder }), naming(`${MANAGED}/x`));
+      assertAccepted(reviewOf(stopped, deployed(project, { state })));
+    });
+
+    it("keeps the path that 1.1.0 gave ../x, in another clone and across a scale of 0", () => {
+      const released = releasedState("/home/first/x");
       const project = shop({ db: mounting("../x:/x") });
       const upgraded = deployed(project, { state: released });
       const stopped = deployed(shop({ db: { scale: 0 } }), upgraded);
