@@ -59,10 +59,11 @@ export function readBinds(call: ComposeCall, model: ComposeModel): Map<string, B
  * Returns the value of `create_host_path` that this Compose omits from its output: Compose 2 omits
  * false, and Compose 5 omits true. Some builds print no version, so Compose reads a sample instead.
  */
-function omittedCreateHostPath({ command }: ComposeCall): boolean {
+function omittedCreateHostPath(call: ComposeCall): boolean {
   const sample = { name: "sample", services: { sample: { image: "sample", volumes: ["/a:/a"] } } };
-  const call = { command, options: [], folder: "/", override: JSON.stringify(sample) };
-  return !composeConfig(call).json.includes("create_host_path");
+  const options = call.options.filter((option) => option.startsWith("--env-file="));
+  const { json } = composeConfig({ ...call, options, override: JSON.stringify(sample) });
+  return !json.includes("create_host_path");
 }
 
 /** Stands in for the home folder, so that `~` and `$HOME` show in the output of Compose. */
