@@ -9,7 +9,7 @@ import { defaultPort } from "../../components/lib/util/identity.ts";
 import { run } from "../../components/lib/util/run.ts";
 import { ServiceImage } from "../../components/ServiceImage.ts";
 import { runOrUndefined } from "../../toolchain/run.ts";
-import { eventually, naming } from "../support/assertions.ts";
+import { eventually } from "../support/assertions.ts";
 import { sourceHere } from "../support/package/examples.ts";
 import { inlineStack } from "../support/stacks/inlineStack.ts";
 import { unchanged } from "../support/stacks/previews.ts";
@@ -165,14 +165,6 @@ describe("the Container component", function () {
       const { address } = await stack.outputs();
       assert.equal(address?.value, await inspect("{{.NetworkSettings.Networks.bridge.IPAddress}}"));
       for (const refresh of [false, true]) await unchanged({ stack }, { program, refresh });
-    });
-
-    it("warns about a stopped container in an update without a refresh, and leaves it stopped", async () => {
-      const program = publishing(port);
-      await stack.up({ program });
-      await run("docker", ["stop", name]);
-      naming("warning", name, "--refresh")({ message: (await stack.up({ program })).stdout });
-      assert.equal(await inspect("{{.State.Status}}"), "exited");
     });
 
     it("applies a changed or removed port, also after a restart and when other ports are published", async () => {

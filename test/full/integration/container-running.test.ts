@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { Container } from "../../../components/Container.ts";
+import { naming } from "../../support/assertions.ts";
 import { IMAGES, makeRig, type Program, type Rig, released } from "../../support/container/rig.ts";
 import { retained, version } from "../../support/container/steps.ts";
 
@@ -36,6 +37,14 @@ describe("a container on a user-defined network keeps running", function () {
     await rig.begin({ network, opts: { transforms: [retained] } });
     await rig.untouched(() => rig.up({ network, instead: () => undefined }));
     await rig.docker("rm", "--force", "--volumes", rig.name);
+  });
+
+  it("stays stopped in an update without a refresh, which warns about it", async () => {
+    await rig.begin({});
+    await rig.docker("stop", rig.name);
+    await rig.untouched(async () => {
+      naming("warning", rig.name, "--refresh")({ message: (await rig.up({})).stdout });
+    });
   });
 
   for (const madeBy of ["this code", "c1602aba"]) {
