@@ -39,14 +39,6 @@ describe("a container on a user-defined network keeps running", function () {
     await rig.docker("rm", "--force", "--volumes", rig.name);
   });
 
-  it("stays stopped in an update without a refresh, which warns about it", async () => {
-    await rig.begin({});
-    await rig.docker("stop", rig.name);
-    await rig.untouched(async () => {
-      naming("warning", rig.name, "--refresh")({ message: (await rig.up({})).stdout });
-    });
-  });
-
   for (const madeBy of ["this code", "c1602aba"]) {
     it(`when its dependency fails in \`up --continue-on-error\`, after ${madeBy} created both containers and a normal update followed`, async () => {
       const withDatabase = (image: string, VERSION: string, Kind = Container): Program => ({
@@ -67,4 +59,21 @@ describe("a container on a user-defined network keeps running", function () {
       await rig.unchanged(withDatabase(IMAGES[0], "1"));
     });
   }
+});
+
+describe("a container that was stopped by hand", function () {
+  this.timeout(300_000);
+  let rig: Rig;
+  before(async () => {
+    rig = await makeRig("local");
+  });
+  after(() => rig.remove());
+
+  it("stays stopped in an update without a refresh, which warns about it", async () => {
+    await rig.begin({});
+    await rig.docker("stop", rig.name);
+    await rig.untouched(async () => {
+      naming("warning", rig.name, "--refresh")({ message: (await rig.up({})).stdout });
+    });
+  });
 });
