@@ -22,8 +22,9 @@ export function writeProgram(
   { name, block, port, image }: Surroundings,
 ): void {
   const [, shown = assert.fail("the README has no program")] =
-    /```ts\n(.*?new BridgeNetwork.*?)```/s.exec(readFileSync(join(folder, "README.md"), "utf8")) ??
-    [];
+    /```ts\n((?:(?!```).)*new BridgeNetwork.*?)```/s.exec(
+      readFileSync(join(folder, "README.md"), "utf8"),
+    ) ?? [];
   const others = { "my-": `${name}-`, "172.30.5": block, "8080": String(port) };
   const placed = Object.entries(others).reduce(
     (program, [from, to]) => program.replaceAll(from, to),
