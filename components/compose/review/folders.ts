@@ -96,9 +96,11 @@ function movedProblem(
   if (readOnly || relativePath === undefined || formerPath === path) return undefined;
   const formerFolder = folderAbove(formerPath, relativePath);
   if (formerFolder === undefined || isMissingOrEmpty(context, formerPath)) return undefined;
-  // The managed folder of a former project name: `projectName` has asked to start anew.
+  // After a failed update that has renamed the project, the old containers still mount the managed
+  // folder of the former name. The record no longer has that folder, unless `hostFolder` named it.
   const isManaged = /\/dockernet\/compose\/[^/]+\/files$/.test(formerFolder);
-  if (isManaged && context.plan.hostFolder === undefined) return undefined;
+  const isRecorded = recordedHoldings(context).some(({ value }) => value === formerPath);
+  if (isManaged && !isRecorded && context.plan.hostFolder === undefined) return undefined;
 
   let fix = `set hostFolder to ${JSON.stringify(formerFolder)}`;
   if (projectPath === undefined) fix = "write that absolute path in the Compose file";

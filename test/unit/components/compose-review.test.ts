@@ -325,6 +325,10 @@ describe("the review of a Compose plan", function () {
     const MOVES: Record<string, [before: Setting, after: Setting]> = {
       "hostFolder is set": [{}, { hostFolder }],
       "hostFolder is removed": [{ hostFolder }, {}],
+      "a hostFolder that names a former project's managed folder is removed": [
+        { hostFolder: MANAGED.replace("shop", "former") },
+        {},
+      ],
       "hostFolder changes": [{ hostFolder }, { hostFolder: "/srv" }],
       "another clone deploys to the local engine": [{ access: "local" }, { access: "local" }],
     };
