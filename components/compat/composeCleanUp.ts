@@ -4,7 +4,7 @@ import type { ComposePlan, Place } from "../compose/plan/types.ts";
 // Needed by: Compose projects that 1.1.0 has deployed to a remote host.
 
 /**
- * Returns a problem if the update would delete or replace the step that copies a host's files, while
+ * Returns a problem if the update deletes or replaces the step that copies a host's files, while
  * the state still has that step's script from 1.1.0. That script's `down` deletes unchanged copies
  * and empty folders from writable mounts.
  */

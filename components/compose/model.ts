@@ -36,7 +36,7 @@ export interface Service {
   readonly dns_search?: string[];
   readonly domainname?: string;
   readonly entrypoint?: string[] | null;
-  /** Printed only with `--no-interpolate`. Otherwise Compose merges the files into `environment`. */
+  /** Printed only with `--no-interpolate`; otherwise the files are merged into `environment`. */
   readonly env_file?: readonly { readonly path?: string }[];
   /**
    * The service's environment variables. A value is null if the file only passes the variable

@@ -3,7 +3,7 @@
 # copies.sh.
 #
 # Variables:
-#   USERS   one line per service that must own copies, with the service, its image and its key `user`
+#   USERS   one line per service that must own copies: the service, its image and its key `user`
 : "${home:?}" "${copies:?}" "${FOLDER?}" "${MOUNTS?}" "${USERS=}"
 
 # ids_of IMAGE USER: prints UID or UID:GID of a container's user. An empty USER is the image's user.
@@ -78,7 +78,7 @@ give_to_owner() {
   elif [ "$(id -u)" -eq 0 ]; then
     chown -h "$owner" "$1"
   else
-    # The managed folder keeps out the host's other users, so this opens the copy only to containers.
+    # The managed folder keeps out the host's other users, so only containers gain access.
     chmod a+rwX "$1"
   fi
 }

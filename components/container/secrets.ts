@@ -15,7 +15,7 @@ const CREDENTIAL_SETTING =
   /(?:pass|pwd|secret|token|key)\w{0,20}["']? ?[:= ] ?["']?([^\s"';&,]+)/gi;
 
 /** Returns the texts to mask for a secret value. `name` is the value's variable or file. */
-export function partsToMask(name: string, value: string): string[] {
+function partsToMask(name: string, value: string): string[] {
   const settings = [...value.matchAll(CREDENTIAL_SETTING)].map(([, setting = ""]) => setting);
   const parts = [...partsOf(value), ...settings].filter(({ length }) => length >= MIN_LENGTH);
   if (CREDENTIAL_NAME.test(name) && !SWITCH.test(value.trim())) parts.push(value.trim());

@@ -33,7 +33,7 @@ function dockerfileInContext(source: BuiltImage): string | undefined {
 
 export function needsStaging(source: BuiltImage, isLegacyBuilder: boolean): boolean {
   const dockerfilePath = dockerfilePathOf(source);
-  // DOCKER_BUILDKIT=0 selects the legacy builder on any engine, and an ignored file may be a secret.
+  // DOCKER_BUILDKIT=0 selects the legacy builder on any engine, and ignored files may be secrets.
   if (ownIgnoreFileOf(dockerfilePath)) return true;
   if (!isLegacyBuilder || !existsSync(dockerfilePath)) return false;
   const path = dockerfileInContext(source);

@@ -17,7 +17,7 @@ import { dockerfilePathOf, stageContext } from "./stagedContext.ts";
 // instruction that fails. The provider then builds from that cache, and alone decides on success.
 //
 // The cache serves a `COPY .` only if both builds get the context in the same way. The provider
-// sends an archive to the API of a remote engine, and builds like `docker build` on the local engine.
+// sends an archive to the API of a remote engine, and acts like `docker build` on the local engine.
 
 const CLIENT = fileURLToPath(new URL("trialClient.js", import.meta.url));
 

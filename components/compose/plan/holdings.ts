@@ -68,8 +68,7 @@ export const mayHoldData = (hostPath: string): boolean =>
 /** True for the assets that the services of one Compose file may share. */
 export const isData = ({ kind }: Asset): boolean => kind === "volume" || kind === "folder";
 
-export const isOfNetwork = ({ kind }: Asset): boolean =>
-  kind === "network name" || kind === "subnet";
+const isOfNetwork = ({ kind }: Asset): boolean => kind === "network name" || kind === "subnet";
 
 /** Returns the path of a holder's key in the Compose file, such as `services.web`. */
 export const keyOf = (holding: Holding): string =>

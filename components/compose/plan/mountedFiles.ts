@@ -16,7 +16,7 @@ import type {
   PlannedService,
 } from "./types.ts";
 
-// Reads the workstation's files that Compose services mount. Copies are sent as an input of a Pulumi
+// Reads the workstation's files that Compose services mount. Copies are an input of a Pulumi
 // resource and end up in the state, so the copied files must be small.
 
 export const MAX_COPIED_MIB = 2;

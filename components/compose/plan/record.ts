@@ -4,7 +4,7 @@ import { mayHoldData } from "./holdings.ts";
 import type { ComposePlan, Holding, Place } from "./types.ts";
 
 // Each update stores the essentials of its plan in the Pulumi state, for the next update to compare
-// with. The record is written first, so after a failed update the engine may differ from the record.
+// with. The record is written first, so after a failed update the engine may lag behind.
 
 /** Readers ignore unknown keys, because a later release may add keys. */
 export interface ProjectRecord {

@@ -66,7 +66,7 @@ export async function valueIfKnown<T>(input: T): Promise<pulumi.Unwrap<T> | unde
  * Pulumi's SDK would add "error serializing property" to the message, once for each dependent
  * resource. After the program's main function has returned, the SDK prints `stack` instead.
  */
-export function withFixedMessage(error: Error): Error {
+function withFixedMessage(error: Error): Error {
   const { message } = error;
   error.stack = message;
   return Object.defineProperty(error, "message", { get: () => message, set: () => undefined });

@@ -13,7 +13,7 @@ export const nonEmptyOrUndefined = <T>(list: readonly T[] = []): T[] | undefined
 export const counted = (number: number, noun: string): string =>
   `${number} ${noun}${number === 1 ? "" : "s"}`;
 
-/** Joins the distinct texts with commas. Beyond `limit`, only the last text and a count are shown. */
+/** Joins the distinct texts with commas. Beyond `limit`, shows only a count and the last text. */
 export function abridged(texts: readonly string[], limit = 10): string {
   const distinct = [...new Set(texts)];
   if (distinct.length <= limit) return distinct.join(", ");
