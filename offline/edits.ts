@@ -67,6 +67,10 @@ export const EDITS: Readonly<Record<string, readonly Edit[]>> = {
       [`cmd/pulumi/cmd/${name}`, block(/if errors\.As\(err, &apiErr\)/)],
       [`cmd/pulumi/cmd/${name}`, lines(/\/pulumi\/cloud"|cloud\.APIError/)],
     ]),
+    // Remove the debug log that every command writes into the Pulumi home. The log cannot be
+    // switched off, and takes 40% of the CLI's CPU time in a preview. `--verbose` still works.
+    ["cmd/pulumi/pulumi.go", lines(/backendlogging\.StartLogging/)],
+    ["cmd/pulumi/pulumi.go", /&backendlogging\.SlogLogExporter\{\}/g, "nil"],
     // Remove the syntax highlighter and the duplicate password-strength library from `pulumi env`.
     // Otherwise the CLI would load their lexers and password list at every start.
     ["cmd/esc/cli/env_get.go", /theme := style\.Chroma[^}]*/g, "return nil\n"],
