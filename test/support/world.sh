@@ -12,6 +12,9 @@
 #   ENGINE_SETTINGS  the engine's daemon.json (default: this machine's daemon.json)
 #   SEED             the data folder of an engine of the same kind, from which the world takes its
 #                    initial images and build cache
+#   SERVERS          the name servers and package servers that the world may reach, each as
+#                    PROTOCOL:ADDRESS:PORT. Apart from these, only HTTP and HTTPS to public
+#                    addresses leave the machine.
 set -eu
 verb=${1:?usage: world.sh up|run|down FOLDER [COMMAND]}
 folder=${2:?usage: world.sh up|run|down FOLDER [COMMAND]}
@@ -32,8 +35,24 @@ inside() {
 # traffic.
 rules() {
   iptables -t nat "$1" POSTROUTING -s "$far" ! -o "$name" -j MASQUERADE
-  iptables "$1" FORWARD -i "$name" -j ACCEPT
+  iptables "$1" FORWARD -i "$name" -j "$name"
   iptables "$1" FORWARD -o "$name" -j ACCEPT
+}
+
+# filter_uplink: creates the chain that decides which packets leave the world. A probe for a missing
+# subnet follows the default route, and must not reach a real host that has the same address. Public
+# package servers change their addresses often, so they cannot be listed.
+filter_uplink() {
+  iptables -N "$name"
+  for server in ${SERVERS:-}; do
+    endpoint=${server#*:}
+    iptables -A "$name" -p "${server%%:*}" -d "${endpoint%:*}" --dport "${endpoint#*:}" -j ACCEPT
+  done
+  private=10.0.0.0/8,100.64.0.0/10,169.254.0.0/16,172.16.0.0/12,192.168.0.0/16
+  reserved=192.0.0.0/24,192.0.2.0/24,198.18.0.0/15,198.51.100.0/24,203.0.113.0/24,224.0.0.0/3
+  iptables -A "$name" -d "$private,$reserved" -j DROP
+  for port in 80 443; do iptables -A "$name" -p tcp --dport "$port" -j ACCEPT; done
+  iptables -A "$name" -j DROP
 }
 
 # seed: copies the images and the build cache from SEED. Image layers never change, so both engines
@@ -67,6 +86,7 @@ up() {
   # refuses to start with IPv6 while forwarding is off.
   [ ! -e /proc/sys/net/ipv6 ] || ip netns exec "$name" sysctl -qw net.ipv6.conf.all.forwarding=1 net.ipv6.conf.default.forwarding=1
   sysctl -qw net.ipv4.ip_forward=1
+  filter_uplink
   rules -I
 
   # The world's PID 1 is a shell that reaps orphaned processes. The world gets a private /proc and
@@ -86,6 +106,14 @@ up() {
   parent=$!
   until pgrep --parent "$parent" >"$folder/pid"; do sleep 0.1; done
   until inside mountpoint --quiet /var/lib/containerd; do sleep 0.1; done
+  # With systemd-resolved, /etc/resolv.conf links into /run and names a server on the machine's
+  # loopback interface. Give the world the upstream servers instead.
+  resolved=/run/systemd/resolve
+  if [ -f "$resolved/resolv.conf" ]; then
+    inside mkdir -p "$resolved"
+    # shellcheck disable=SC2094 # the world has its own /run
+    inside tee "$resolved/resolv.conf" "$resolved/stub-resolv.conf" <"$resolved/resolv.conf" >/dev/null
+  fi
   settings=${ENGINE_SETTINGS:-/etc/docker/daemon.json}
   option=--default-cgroupns-mode=private
   if [ -f "$settings" ]; then
@@ -108,6 +136,8 @@ up() {
 down() {
   if [ -s "$folder/pid" ]; then kill -9 "$(cat "$folder/pid")" || :; fi
   rules -D || :
+  iptables -F "$name" || :
+  iptables -X "$name" || :
   ip netns delete "$name" || :
   # Retry the removal, because the engine's mounts disappear only after the killed processes have
   # exited.
@@ -120,7 +150,7 @@ down() {
 
 case $verb in
 up) up ;;
-run) inside env ENGINE_LOG="$folder/dockerd.log" "$@" ;;
+run) inside env ENGINE_LOG="$folder/dockerd.log" ENGINE_DATA="$folder/docker" "$@" ;;
 down) down ;;
 *)
   echo "usage: world.sh up|run|down FOLDER [COMMAND]" >&2

@@ -6,6 +6,7 @@ import { DEFAULT_ENGINE } from "../../components/lib/util/dockerNames.ts";
 import { run } from "../../components/lib/util/run.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { which } from "../../toolchain/run.ts";
+import { outsideServers } from "./outsideServers.ts";
 
 const WORLD = join(PROJECT, "test", "support", "world.sh");
 const PROGRAMS = ["dockerd", "ip", "iptables", "nsenter", "unshare", "pgrep"];
@@ -51,7 +52,8 @@ export async function makeWorld(env: NodeJS.ProcessEnv = {}): Promise<World> {
   process.on("exit", remove);
   try {
     const seed = env.ENGINE === undefined ? await dataOfEngine() : undefined;
-    await run("sh", [WORLD, "up", folder], { env: { ...env, SEED: seed ?? "" } });
+    const SERVERS = (await outsideServers({ ...process.env, ...env })).join(" ");
+    await run("sh", [WORLD, "up", folder], { env: { ...env, SERVERS, SEED: seed ?? "" } });
     if (seed === undefined) await handImages(folder);
   } catch (error) {
     remove();
@@ -68,7 +70,9 @@ async function dataOfEngine(): Promise<string | undefined> {
   const [driver, folder] = (
     await run("docker", ["info", "--format", "{{.Driver}} {{.DockerRootDir}}"])
   ).split(" ");
-  return driver === "overlay2" ? folder : undefined;
+  if (driver !== "overlay2") return undefined;
+  // In a world, the engine's folder is a bind mount of ENGINE_DATA. Hard links need that real path.
+  return process.env.ENGINE_DATA ?? folder;
 }
 
 /**
