@@ -1,6 +1,7 @@
 import { buildLabs } from "../../stacks/environment/buildLabs.ts";
 import { withApplication } from "../../stacks/settings/application.ts";
 import { parseConfig } from "../../stacks/settings/config.ts";
+import { withoutStackTraces } from "../support/stackTraces.ts";
 import { recordRequests, recordResources, settled } from "./mocks.ts";
 import { COMPATIBLE_LABS } from "./together.ts";
 
@@ -22,7 +23,10 @@ export async function buildWithMocks(
   const config = withApplication(parseConfig(identity, raw, images), []);
   const seen = await recordResources(identity);
   const requests = recordRequests();
-  const outputs = buildLabs(config);
-  await settled(seen);
+  const outputs = await withoutStackTraces(async () => {
+    const built = buildLabs(config);
+    await settled(seen);
+    return built;
+  });
   return { ...outputs, config, seen, requests };
 }

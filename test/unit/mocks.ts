@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import * as pulumi from "@pulumi/pulumi";
 import { assignments, readScript, withVerbs } from "../../components/host-script/scriptText.ts";
+import { withoutStackTraces } from "../support/stackTraces.ts";
 
 export type Registered = pulumi.runtime.MockResourceArgs;
 
@@ -109,7 +110,7 @@ export function refusalOf(seen: readonly Registered[], make: () => unknown): str
 export async function settled(seen: readonly Registered[]): Promise<void> {
   for (let count = -1; count !== seen.length; ) {
     count = seen.length;
-    await new Promise((resolve) => setTimeout(resolve, 50));
+    await withoutStackTraces(() => new Promise((resolve) => setTimeout(resolve, 50)));
   }
 }
 

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
+import { parse } from "yaml";
 import { run } from "../../../components/lib/util/run.ts";
 import { explain } from "../../../lab/commands/explain/explain.ts";
 import type { Explanation } from "../../../lab/commands/explain/format.ts";
@@ -60,14 +61,18 @@ export async function makeEnvironment(
     PULUMI_CONFIG_PASSPHRASE: "a passphrase of the tests",
   };
   const file = join(PROJECT, "stacks", `Pulumi.${name}.yaml`);
+  // Keep the passphrase's salt when the settings change, as a user does. With a new salt, Pulumi
+  // would spend a second on deriving a further key.
+  let encryptionsalt: string | undefined;
   const settle: Environment["settle"] = (all) => {
     const keyed = Object.entries(all).map(([key, value]) => [`dockernet:${key}`, value]);
-    writeFileSync(file, JSON.stringify({ config: Object.fromEntries(keyed) }));
+    writeFileSync(file, JSON.stringify({ encryptionsalt, config: Object.fromEntries(keyed) }));
   };
   settle(settings);
   const stack = testStack(
     await LocalWorkspace.createStack({ stackName: name, workDir: PROJECT }, { envVars }),
   );
+  encryptionsalt = parse(readFileSync(file, "utf8")).encryptionsalt;
 
   const objects = () => listObjects(name);
   const forget = () => {

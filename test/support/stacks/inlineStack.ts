@@ -1,5 +1,6 @@
 import { LocalWorkspace, type Stack } from "@pulumi/pulumi/automation/index.js";
 import * as settings from "@pulumi/pulumi/runtime/settings.js";
+import { withoutStackTraces } from "../stackTraces.ts";
 import { type TestStack, testStack } from "./stack.ts";
 
 // Give each inline Pulumi program a separate gRPC connection pool. An inline program leaves its
@@ -29,5 +30,14 @@ export function plainStack(
 }
 
 /** Creates a stack like {@link plainStack}, and wraps the stack as a faster {@link TestStack}. */
-export const inlineStack = (...args: Parameters<typeof plainStack>): Promise<TestStack> =>
-  plainStack(...args).then(testStack);
+export async function inlineStack(...args: Parameters<typeof plainStack>): Promise<TestStack> {
+  const stack = testStack(await plainStack(...args));
+  const untraced = <Options, Result>(operation: (options?: Options) => Promise<Result>) => ({
+    value: (options?: Options) => withoutStackTraces(() => operation.call(stack, options)),
+  });
+  return Object.create(stack, {
+    preview: untraced(stack.preview),
+    refresh: untraced(stack.refresh),
+    up: untraced(stack.up),
+  });
+}

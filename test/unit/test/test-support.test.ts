@@ -2,6 +2,25 @@ import assert from "node:assert/strict";
 import { run } from "../../../components/lib/util/run.ts";
 import { eventually, naming } from "../../support/assertions.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
+import { withoutStackTraces } from "../../support/stackTraces.ts";
+
+describe("withoutStackTraces", () => {
+  const hasTrace = (error: Error) => /\n +at /.test(error.stack ?? "");
+
+  it("switches traces off until the last of two overlapping programs ends", async () => {
+    const first = withoutStackTraces(async () => new Error());
+    const second = withoutStackTraces(() => first.then(() => new Error()));
+    assert.deepEqual([await first, await second, new Error()].map(hasTrace), [false, false, true]);
+  });
+
+  it("gives a program's error a trace, and switches traces on again", async () => {
+    await assert.rejects(
+      withoutStackTraces(() => assert.fail()),
+      hasTrace,
+    );
+    assert.ok(hasTrace(new Error()));
+  });
+});
 
 describe("eventually", () => {
   it("retries a failing command, and throws the command's error once the time is up", async () => {
