@@ -3,37 +3,55 @@ import { run } from "../../components/lib/util/run.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { RELEASES } from "../support/released/releases.ts";
 
-/** Matches the id of a finding or recovery step at the place in the source that creates it. */
-const ID = /(?:\b(?:problem|warning|skipped|ok|wrong|fault)\(\s*|\bid: )"([a-z][a-z0-9-]*)"/g;
+/**
+ * Matches the place in the source that creates a finding or a recovery step. Captures the finding's
+ * level, if the place tells the level, and the id.
+ */
+const CREATION =
+  /\b(?:(problem|warning|skipped|ok)\(|(?:level|wrong|fault|stepRepairedByUpdate)\(|id:|const id =)\s*["`]([a-z$][\w${}-]*)["`]/g;
 /**
  * Ids that earlier releases only passed from checks to `lab recover`. No command printed these ids,
  * so they may be removed.
  */
 const NEVER_PRINTED = ["no-image", "no-network", "no-service", "other-tasks", "task-on-its-way"];
-/**
- * Ids that the current source builds with a template string, mapped to the end of that template
- * string.
- */
+/** Ids that the current source builds with a template string, in which * stands for a variable. */
 const COMPOSED: Record<string, string> = {
-  "container-foreign": "}-foreign`",
-  "overlay-subnet": "}-subnet`",
+  "container-foreign": "*-foreign",
+  "overlay-*": "*-*",
+  "overlay-subnet": "*-subnet",
 };
 
 const sourceAt = (...commit: string[]) =>
   run("git", ["grep", "-h", "", ...commit, "--", "lab/*.ts"], { cwd: PROJECT });
 
+const creationsIn = (source: string) =>
+  [...source.matchAll(CREATION)].map(([, level, id = ""]) => ({
+    level,
+    id: id.replaceAll(/\$\{\w+\}/g, "*"),
+  }));
+
+/** Returns the ids that the released source creates, but the current source not at that level. */
+function lostIds(released: string, current: string): string[] {
+  const created = creationsIn(current);
+  const printed = creationsIn(released).filter(({ id }) => !NEVER_PRINTED.includes(id));
+  assert.ok(printed.length > 10);
+  const lost = printed.filter(({ id, level }) => {
+    const successors = created.filter((each) => [id, COMPOSED[id]].includes(each.id));
+    return !successors.some((each) => !level || !each.level || each.level === level);
+  });
+  return lost.map(({ id }) => id);
+}
+
 describe("the ids of findings", () => {
   for (const { commit } of RELEASES) {
     it(`still include every id that release ${commit} printed`, async () => {
-      const [released, current] = await Promise.all([sourceAt(commit), sourceAt()]);
-      const ids = [...released.matchAll(ID)]
-        .map(([, id = ""]) => id)
-        .filter((id) => !NEVER_PRINTED.includes(id));
-      assert.ok(ids.length > 10);
-      assert.deepEqual(
-        ids.filter((id) => !current.includes(COMPOSED[id] ?? `"${id}"`)),
-        [],
-      );
-    }).timeout(60_000);
+      assert.deepEqual(lostIds(await sourceAt(commit), await sourceAt()), []);
+    });
   }
+
+  it("count a renamed problem as lost, although a warning and a fact still have its name", async () => {
+    const source = await sourceAt();
+    const renamed = source.replace('problem("disk"', 'problem("space"');
+    assert.deepEqual(lostIds(source, renamed), ["disk"]);
+  });
 });
