@@ -9,6 +9,7 @@ import { decode, ETHERNET } from "../../../../lab/network/capture/decode.ts";
 import { type CapturePoint, Journeys } from "../../../../lab/network/capture/journeys.ts";
 import { framesIn } from "../../../../lab/network/capture/pcap.ts";
 import { pcapngWriter, readPcapng } from "../../../../lab/network/capture/pcapng.ts";
+import { fakePrograms } from "../../fakes.ts";
 
 const SEEDED = { seed: 4789 };
 const hex = (text: string) => Buffer.from(text.replaceAll(" ", ""), "hex");
@@ -105,9 +106,11 @@ describe("packet capture", () => {
   });
 
   it("stops the capturing process when no heartbeat arrives on standard input", async () => {
-    const shell = spawn("sh", ["-s"]);
+    const { program, PATH } = fakePrograms();
+    program("tcpdump", "exec sleep 600");
+    const shell = spawn("sh", ["-s"], { env: { PATH } });
     shell.stdin.write(
-      `SILENCE_SEC=0.2\n${readScript(new URL("../../../../lab/network/capture/tcpdump.sh", import.meta.url))}\ncapture sleep 600\n`,
+      `SILENCE_SEC=0.2\n${readScript(new URL("../../../../lab/network/capture/tcpdump.sh", import.meta.url))}\ncapture tcpdump\n`,
     );
     assert.deepEqual(await once(shell, "exit"), [143, null]);
   });

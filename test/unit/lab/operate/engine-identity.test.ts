@@ -98,7 +98,8 @@ describe("the guard against a different engine, a renamed stack or a second stat
         ps*) ${ps} ;;
         esac`;
       program("docker", script);
-      assert.equal((await engineProblem("now", state, question, ENGINE))?.id, expected);
+      const env = { ...ENGINE, PULUMI_BACKEND_URL: "file:///backend" };
+      assert.equal((await engineProblem("now", state, question, env))?.id, expected);
     });
   }
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Script } from "node:vm";
 import { instance } from "@viz-js/viz";
@@ -16,7 +16,7 @@ import { drawSvg, drawSvgWithLegend } from "../../../../lab/teach/picture/svg.ts
 import type { Check } from "../../../../stacks/checks/kinds.ts";
 import { withPreset } from "../../../../stacks/settings/presets.ts";
 import type { Topology } from "../../../../stacks/topology/topology.ts";
-import { PROJECT } from "../../../../toolchain/environment.ts";
+import { CHECKOUT_DATA_FOLDER, PROJECT } from "../../../../toolchain/environment.ts";
 import { settingsOn } from "../../../support/hosts/application.ts";
 import { scratchFolder } from "../../../support/workshop.ts";
 import { ALL_LABS_WITH_NODE_NAMESPACES, buildWithMocks } from "../../built.ts";
@@ -141,7 +141,8 @@ describe("lab graph", () => {
       typeof value === "string" ? value : JSON.stringify(value),
     ]);
     const { topology } = await buildWithMocks("mine", Object.fromEntries(raw));
-    const drawn = join(PROJECT, ".dockernet", "two-machines.svg");
+    mkdirSync(CHECKOUT_DATA_FOLDER, { recursive: true });
+    const drawn = join(CHECKOUT_DATA_FOLDER, "two-machines.svg");
     writeFileSync(drawn, await drawSvgWithLegend(offlineModel("mine", topology)));
     const isSame =
       readFileSync(drawn, "utf8") === readFileSync(join(PROJECT, "docs/two-machines.svg"), "utf8");

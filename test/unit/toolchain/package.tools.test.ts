@@ -138,9 +138,18 @@ describe("the npm package", function () {
     );
   });
 
-  it("has a command of less than 450 kB", () => {
-    const command = readFileSync(join(installed.unpacked, "dist/dockernet.cjs"));
-    assert.ok(command.length < 450_000, `${command.length} bytes`);
+  it("bundles only the listed libraries into the command, each with its license", () => {
+    const command = readFileSync(join(installed.unpacked, "dist/dockernet.cjs"), "utf8");
+    const licensed = command.match(/(?<=^\/\/ )[@a-z][a-z\d/._-]*(?=\n\/\/ $)/gm);
+    assert.deepEqual(licensed?.sort(), [
+      "@leichtgewicht/ip-codec",
+      "commander",
+      "dns-packet",
+      "fastest-levenshtein",
+      "ip-address",
+      "p-map",
+      "zod",
+    ]);
   });
 
   it("provides a working dockernet command", async () => {
