@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
 import { defaultPort, defaultSubnet } from "../../components/lib/util/identity.ts";
@@ -7,7 +7,7 @@ import { run } from "../../components/lib/util/run.ts";
 import { runOrUndefined } from "../../toolchain/run.ts";
 import { naming } from "../support/assertions.ts";
 import { type ExampleProgram, sourceHere, writeExamples } from "../support/package/examples.ts";
-import { moduleFromGit, templateFromTarball, writeProject } from "../support/package/installed.ts";
+import { templateFromTarball, writeModule, writeProject } from "../support/package/installed.ts";
 import { unchanged } from "../support/stacks/previews.ts";
 import { type TestStack, testStack } from "../support/stacks/stack.ts";
 import { pathWithoutGnu } from "../support/withoutGnu.ts";
@@ -33,7 +33,7 @@ new Container("web", {
 `;
 
 describe("a user's program that uses the npm package", function () {
-  this.timeout(900_000); // Installing from git makes npm install the package's build tools too.
+  this.timeout(600_000);
   const name = uniqueName("test");
   const identity = { project: "package", stack: name };
   const port = defaultPort(identity, 0);
@@ -54,8 +54,9 @@ describe("a user's program that uses the npm package", function () {
       PORT: String(port),
       SOURCE: JSON.stringify(await sourceHere("nginx")),
     };
-    await moduleFromGit(module);
     await templateFromTarball(project, name);
+    writeModule(module);
+    symlinkSync(join(project, "node_modules"), join(module, "node_modules"));
   });
 
   /** Returns the Docker objects and network namespaces of this test that still exist. */
@@ -75,11 +76,6 @@ describe("a user's program that uses the npm package", function () {
     );
   const fetched = (at: number) =>
     run("curl", ["-fsS", "--noproxy", "*", `http://127.0.0.1:${at}/`]);
-
-  it("installs identical files from git and from the tarball", async () => {
-    const packages = [module, project].map((folder) => join(folder, "node_modules", "dockernet"));
-    assert.equal(await run("diff", ["--recursive", ...packages]), "");
-  });
 
   it("includes an executable provider whose schema fixes the Python package name as pulumi_dockernet", async () => {
     const printed = await run(

@@ -2,7 +2,13 @@
  * The folders in test/gate and test/full whose test files share one environment. All files in
  * folders of the same name run in one process.
  */
-export const SHARED_ENVIRONMENT_FOLDERS = ["single-host", "overlay", "swarm", "own-hosts"];
+export const SHARED_ENVIRONMENT_FOLDERS = [
+  "single-host",
+  "overlay",
+  "all-labs",
+  "swarm",
+  "own-hosts",
+];
 
 /**
  * The test file patterns of each stage, across all tiers. A stage can be run by name, as in
@@ -11,7 +17,7 @@ export const SHARED_ENVIRONMENT_FOLDERS = ["single-host", "overlay", "swarm", "o
 export const STAGE_FILE_PATTERNS: Readonly<Record<string, readonly string[]>> = {
   unit: ["test/unit/**/*.test.ts"],
   integration: ["test/gate/*.test.ts", "test/*/{integration,single-host}/*.test.ts"],
-  e2e: ["test/*/{e2e,overlay,swarm,own-hosts,bare-hosts}/*.test.ts"],
+  e2e: ["test/*/{e2e,overlay,all-labs,swarm,own-hosts,bare-hosts}/*.test.ts"],
   released: ["test/*/released/*.test.ts"],
   fresh: ["test/*/fresh/*.test.ts"],
   faults: ["test/*/faults/*.test.ts"],

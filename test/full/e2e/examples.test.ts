@@ -5,6 +5,7 @@ import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
 import { run } from "../../../components/lib/util/run.ts";
 import { builtImage } from "../../../stacks/environment/images.ts";
 import { imagesFrom } from "../../support/images/origin.ts";
+import { installPackage } from "../../support/package/built.ts";
 import { sourceHere } from "../../support/package/examples.ts";
 import { moduleFromGit, templateFromTarball } from "../../support/package/installed.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
@@ -47,12 +48,12 @@ function project() {
     const envVars = { PULUMI_BACKEND_URL: `file://${work}`, PULUMI_CONFIG_PASSPHRASE: "test" };
     return testStack(await LocalWorkspace.createStack({ stackName: "test", workDir }, { envVars }));
   };
-  return { name, work, block, begin, write };
+  return { name, work, workDir, block, begin, write };
 }
 
 describe("the OverlayNetwork doc example (practice nodes, etcd, engines, a network and containers), as an ES module installed from git", function () {
   this.timeout(900_000);
-  const { name, work, block, begin, write } = project();
+  const { name, work, workDir, block, begin, write } = project();
   const nodes = [`${name}-1`, `${name}-2`] as const;
   let stack: TestStack;
   let text = "";
@@ -75,6 +76,12 @@ describe("the OverlayNetwork doc example (practice nodes, etcd, engines, a netwo
     stack = await begin(moduleFromGit, text);
   });
   after(() => stack.destroy());
+
+  it("installs identical files from git and from the tarball", async () => {
+    const { unpacked } = await installPackage(work);
+    const fromGit = join(workDir, "node_modules", "dockernet");
+    assert.equal(await run("diff", ["--recursive", fromGit, unpacked]), "");
+  });
 
   it("deploys in a single update, and then previews no changes", async () => {
     await stack.up();

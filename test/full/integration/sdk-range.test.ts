@@ -19,17 +19,45 @@ const LIBRARIES = Object.keys(manifest.dependencies).map(
 );
 
 /**
- * Test files, each with a Mocha --grep pattern for the test titles to run. Together, the selected
- * tests use everything in components/lib/pulumi/sdk.ts. Update a pattern when you reword a title
- * that the pattern matches.
+ * Test files, each with phrases from the titles of the tests to run. The empty phrase selects the
+ * whole file. Together, the selected tests use everything in components/lib/pulumi/sdk.ts.
  */
 const TESTS = {
-  "test/unit/components/sdk.test.ts": ".",
-  "test/gate/container-data.test.ts":
-    "saved plan|as an output|cannot be made|an alias|ignores it|five times|after a restart",
-  "test/full/integration/container-running.test.ts": "continue-on-error",
-  "test/full/integration/container-providers.test.ts": "registryAuth|not known",
+  "test/unit/components/sdk.test.ts": [""],
+  "test/gate/container-data.test.ts": [
+    "saved plan",
+    "cannot be made",
+    "five times",
+    "after a restart",
+  ],
+  "test/full/integration/container-steps.test.ts": ["as an output", "an alias", "ignores it"],
+  "test/full/integration/container-running.test.ts": ["continue-on-error"],
+  "test/full/integration/container-providers.test.ts": ["registryAuth", "not known"],
 };
+
+/** Runs the tests whose titles have any of the phrases, and asserts that each phrase had a test. */
+async function assertPass(cwd: string, file: string, phrases: readonly string[]): Promise<void> {
+  const report = join(scratchFolder(), "report.json");
+  const mocha = [
+    join(PROJECT, "node_modules/mocha/bin/mocha.js"),
+    "--no-config",
+    "--no-package",
+    "--exit",
+    "--pass-on-failing-test-suite",
+    "--reporter=json",
+    `--reporter-option=output=${report}`,
+    `--grep=(${phrases.join("|")})`,
+    file,
+  ];
+  await run(process.execPath, mocha, { cwd, env: { GIT_DIR: join(PROJECT, ".git") } });
+  const { passes, failures } = JSON.parse(readFileSync(report, "utf8"));
+  assert.equal(failures.length, 0, JSON.stringify(failures, undefined, 2));
+  const titles: string[] = passes.map(({ fullTitle }: { fullTitle: string }) => fullTitle);
+  for (const phrase of phrases) {
+    const hasTest = titles.some((title) => title.includes(phrase));
+    assert.ok(hasTest, `no title in ${file} has the phrase "${phrase}"`);
+  }
+}
 
 describe("the adapter for Pulumi's SDK", function () {
   this.timeout(900_000);
@@ -52,21 +80,7 @@ describe("the adapter for Pulumi's SDK", function () {
       });
       symlinkSync(join(PROJECT, "node_modules"), join(above, "node_modules"));
       await copyCheckout(cwd);
-      for (const [file, titles] of Object.entries(TESTS)) {
-        const mocha = [
-          join(PROJECT, "node_modules/mocha/bin/mocha.js"),
-          "--no-config",
-          "--no-package",
-          "--exit",
-          "--fail-zero",
-          "--grep",
-          titles,
-          file,
-        ];
-        await run(process.execPath, mocha, { cwd, env: { GIT_DIR: join(PROJECT, ".git") } }).catch(
-          (error) => assert.fail(`${error.stdout}${error.stderr}`),
-        );
-      }
+      for (const [file, phrases] of Object.entries(TESTS)) await assertPass(cwd, file, phrases);
     });
   }
 });

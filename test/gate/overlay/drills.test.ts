@@ -1,4 +1,5 @@
 import { DRILLS } from "../../../lab/teach/drills/catalogue.ts";
 import { byCommands, describeDrills, isInGate } from "../../support/environment/drills.ts";
+import { sharedEnvironment } from "../../support/environment/overlay.ts";
 
-describeDrills("lab drill (the gate's subset)", DRILLS.filter(isInGate), byCommands);
+describeDrills("lab drill", sharedEnvironment, DRILLS.filter(isInGate), byCommands);

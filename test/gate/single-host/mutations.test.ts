@@ -1,155 +1,35 @@
 import assert from "node:assert/strict";
-import { run } from "../../../components/lib/util/run.ts";
-import { explain, explainBetweenObjects } from "../../../lab/commands/explain/explain.ts";
-import { verify } from "../../../lab/verify/checks/verify.ts";
-import type { Outputs } from "../../../lab/verify/declared/outputs.ts";
-import { runOrUndefined } from "../../../toolchain/run.ts";
-import { eventually } from "../../support/assertions.ts";
-import { namesIn, reportedFaults } from "../../support/environment/accusations.ts";
-import { type Environment, failures, faultIn } from "../../support/environment/environment.ts";
+import { type Environment, failures } from "../../support/environment/environment.ts";
+import { describeMutations, healthyEnvironment } from "../../support/environment/mutatedLabs.ts";
 import { mutationsOf } from "../../support/environment/mutations.ts";
 import { sharedEnvironment } from "../../support/environment/singleHost.ts";
 
-describe("lab verify and lab explain on the single-host labs, with each check broken on purpose", function () {
+describe("lab verify on the single-host labs, with each check broken on purpose", function () {
   this.timeout(180_000);
   let lab: Environment;
-  let outputs: Outputs;
-  const mutations = mutationsOf(() => lab);
 
-  /** Waits until every container is healthy again, so that mutations do not affect each other. */
-  const settled = async () => {
-    const filters = ["starting", "unhealthy"].flatMap((health) => ["--filter", `health=${health}`]);
-    const named = ["--filter", `name=dockernet-${lab.name}-`];
-    await eventually(async () =>
-      assert.equal(await run("docker", ["ps", "--quiet", ...named, ...filters]), ""),
-    );
-  };
-  const tell = (objects: string) => {
-    const [from = "", to] = objects.split(" ");
-    return to === undefined
-      ? explain(lab.name, outputs, from)
-      : explainBetweenObjects(lab.name, outputs, from, to);
-  };
-  const names = async (objects: string, cause: string) => {
-    const told = await tell(objects);
-    return faultIn(told, cause) ?? assert.fail(told.text);
-  };
-
-  const ready = async () => {
+  before(healthyEnvironment);
+  beforeEach(async () => {
     lab = await sharedEnvironment();
-    outputs = await lab.outputs();
-    // The lesson test pauses containers, and Docker reports those containers as unhealthy until
-    // their next health check.
-    await settled();
-  };
-  before(ready);
-
-  it("all checks pass before anything is broken", async () =>
-    assert.deepEqual(failures(await lab.verify()), []));
-
-  it("lab explain reports no fault before anything is broken", async () => {
-    for (const object of [
-      "test1",
-      "test5",
-      "test8",
-      "redis",
-      "bridge-net",
-      "4.2-apart",
-      "flask-redis redis",
-    ]) {
-      assert.equal((await tell(object)).code, 0, object);
-    }
   });
 
-  it("lab explain reports no fault for any object when an unrelated VM bridge has firewall rules", async () => {
-    const link = `vm-${lab.name.slice(-6)}`;
-    const rules = ["-i", "-o"].map((way) => ["FORWARD", way, link, "-j", "ACCEPT"]);
-    await run("ip", ["link", "add", link, "type", "bridge"]);
-    await run("ip", ["address", "add", "192.0.2.1/30", "dev", link]);
-    try {
-      for (const rule of rules) await run("iptables", ["--wait", "--insert", ...rule]);
-      assert.deepEqual(await reportedFaults(lab.name, outputs), []);
-    } finally {
-      for (const rule of rules) await runOrUndefined("iptables", ["--wait", "--delete", ...rule]);
-      await run("ip", ["link", "delete", link]);
-    }
-  });
-
-  for (const { what, apply, undo, fails, causes } of mutations) {
-    describe(what, () => {
-      before(() => ready().then(apply));
-      after(async () => {
-        await undo();
-        await settled();
-        const checks = outputs.checks.filter(({ id }) => fails.includes(id));
-        await eventually(async () =>
-          assert.deepEqual(failures(await verify({ ...outputs, checks })), []),
-        );
-      });
-
-      it(`fails exactly the ${fails.length} expected checks`, async () => {
-        const results = await lab.verify();
-        const found = results
-          .filter(({ passed }) => !passed)
-          .map((each) => `${each.check.id}: ${each.actual}`);
-        assert.deepEqual(failures(results).sort(), [...fails].sort(), found.join("\n"));
-      });
-
-      it("lab explain reports the cause, and blames no unrelated object", async () => {
-        const broken = outputs.checks.filter(({ id }) => fails.includes(id));
-        // Run the explanations in parallel, because they mostly wait for probes to time out.
-        const [answers, accused] = await Promise.all([
-          Promise.all(Object.entries(causes).map(([objects, cause]) => names(objects, cause))),
-          reportedFaults(lab.name, outputs, broken),
-        ]);
-        const named = broken.flatMap(namesIn);
-        for (const { id, what: title } of accused) {
-          const isOfHost =
-            id === "firewall-rule" || (id === "interface-extra" && title.includes("veth-test"));
-          const isTrue =
-            isOfHost ||
-            answers.some((each) => each.what === title) ||
-            named.some((name) => title.includes(name));
-          assert.ok(isTrue, `${what}: lab explain blames an unrelated object: ${title}`);
-        }
-      });
-    });
-  }
-
-  it("all checks pass after the mutations are undone, and every check was broken at least once", async () => {
+  it("passes all checks before anything is broken, and has a mutation for every check", async () => {
     const results = await lab.verify();
     assert.deepEqual(failures(results), []);
-    const broken = new Set(mutations.flatMap(({ fails }) => fails));
+    const broken = new Set(mutationsOf(() => lab).flatMap(({ fails }) => fails));
     assert.deepEqual(
       results.map(({ check }) => check.id).filter((id) => !broken.has(id)),
       [],
     );
   });
 
-  it("lab explain reports a missing MASQUERADE rule as the reason why a container cannot reach the outside", async () => {
-    const subnet = await run("docker", [
-      "network",
-      "inspect",
-      "--format",
-      "{{(index .IPAM.Config 0).Subnet}}",
-      `dockernet-${lab.name}-bridge-net`,
-    ]);
-    const rules = await run("iptables", ["--wait", "-t", "nat", "-S", "POSTROUTING"]);
-    const rule =
-      rules
-        .split("\n")
-        .find((each) => each.includes(`-s ${subnet} `))
-        ?.split(" ")
-        .slice(1) ?? [];
-    await run("iptables", ["--wait", "-t", "nat", "-D", ...rule]);
-    try {
-      await names("peer5 outside", "engine-rules MASQUERADE bridge-net");
-    } finally {
-      await run("iptables", ["--wait", "-t", "nat", "-A", ...rule]);
-    }
-  });
-
-  it("lab explain suggests similar names for an unknown object, and lists the kinds of objects", async () => {
-    await assert.rejects(tell("tets5"), / tets5\b.*test5.* address, /);
+  describeMutations(({ fails }) => {
+    it(`fails exactly the ${fails.length} expected checks`, async () => {
+      const results = await lab.verify();
+      const found = results
+        .filter(({ passed }) => !passed)
+        .map((each) => `${each.check.id}: ${each.actual}`);
+      assert.deepEqual(failures(results).sort(), [...fails].sort(), found.join("\n"));
+    });
   });
 });

@@ -47,7 +47,10 @@ describe("a fresh machine", function () {
   });
 
   it("passes the docker0 lesson on an engine that has never been restarted", async () => {
-    const printed = await inClone("root", "npm test -- test/gate/single-host/lessons.test.ts");
+    const printed = await inClone(
+      "root",
+      "npm test -- --serial test/gate/single-host/lessons.test.ts",
+    );
     assert.match(printed, /^[1-9]\d* passed, 0 failed$/m);
     await assertCheckoutUnchanged("root");
   });

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { Container } from "../../../components/Container.ts";
 import { CONTAINER_TYPE } from "../../../components/container/context.ts";
@@ -32,8 +31,9 @@ export const FAILING_INSPECT =
   'case "$*" in *container*inspect*) echo "engine is busy" >&2; exit 1 ;; esac';
 
 /**
- * Defines the tests that a container keeps its data and changes only as the preview announced.
- * test/full/integration/sdk-range.test.ts selects some of these tests by words in their titles.
+ * Defines the tests that a container keeps its data and changes only as the preview announced, in the
+ * cases where the way to the engine matters. test/full/integration/container-steps.test.ts has the
+ * other cases.
  */
 export function describeSteps(place: EngineKind): void {
   describe(`a container on a ${place} engine`, function () {
@@ -43,12 +43,6 @@ export function describeSteps(place: EngineKind): void {
       rig = await makeRig(place);
     });
     after(() => rig.remove());
-    const port = (offset: number) => defaultPort({ project: "rig", stack: rig.name }, 0) + offset;
-    const publishing = (...offsets: number[]): Program => ({
-      args: { ports: offsets.map((each) => ({ port: port(each), containerPort: 80 + each })) },
-    });
-    const published = () =>
-      rig.inspect("{{range .HostConfig.PortBindings}}{{(index . 0).HostPort}} {{end}}");
 
     it("is created from a saved plan, even if its image is given by name", async () => {
       const program = { args: { image: IMAGES[1] } };
@@ -69,24 +63,6 @@ export function describeSteps(place: EngineKind): void {
       const keeps = (title: string, work: () => Promise<unknown>) =>
         it(title, () => work().then(rig.hasData));
 
-      keeps("when another component in the program has a resource as an output", async () => {
-        class Store extends pulumi.ComponentResource {
-          constructor(opts: pulumi.ComponentResourceOptions) {
-            super("test:index:Store", "store", {}, { provider: opts.provider });
-            this.registerOutputs({
-              image: new docker.RemoteImage(
-                "kept",
-                { name: IMAGES[0], keepLocally: true },
-                { parent: this },
-              ),
-            });
-          }
-        }
-        for (const number of [1, 2])
-          await rig.up(version(number, { beside: (_, opts) => new Store(opts) }));
-        assert.equal(await rig.docker("exec", rig.name, "cat", "/data/saved"), "saved\nsaved");
-      });
-
       keeps("through a failed start, a failed creation and a refresh", async () => {
         // The waiting times exceed the test's timeout, so the test fails if the update keeps
         // waiting for a container that has exited for good.
@@ -106,8 +82,10 @@ export function describeSteps(place: EngineKind): void {
       });
 
       keeps("when Ctrl-C interrupts the container's replacement halfway", async () => {
-        await rig.interrupt(publishing(0), 1);
-        await rig.up(publishing(0));
+        const port = defaultPort({ project: "rig", stack: rig.name }, 0);
+        const publishing: Program = { args: { ports: [{ port, containerPort: 80 }] } };
+        await rig.interrupt(publishing, 1);
+        await rig.up(publishing);
       });
 
       keeps("when only the Pulumi workspace has the correct DOCKER_HOST", async () => {
@@ -142,16 +120,6 @@ export function describeSteps(place: EngineKind): void {
         },
       );
 
-      keeps("while a tmpfs mount hides the volume, which the preview warns about", async () => {
-        const covered: Program = { args: { mounts: [{ type: "tmpfs", target: "/data/" }] } };
-        naming(
-          "warning",
-          await rig.inspect("{{range .Mounts}}{{.Name}}{{end}}"),
-        )(await rig.preview(covered));
-        await rig.up(covered);
-        await rig.up({});
-      });
-
       keeps("and keeps running when the replacement container cannot be made", () =>
         rig.untouched(async () => {
           await assert.rejects(rig.up({ args: { image: "NO SUCH IMAGE" } }), /NO SUCH IMAGE/);
@@ -162,13 +130,6 @@ export function describeSteps(place: EngineKind): void {
           );
         }),
       );
-
-      keeps("when the Pulumi resource is renamed, which is refused without an alias", async () => {
-        await assert.rejects(rig.up({ resource: "renamed" }), naming("aliases", '"it"'));
-        const renamed = version(6, { resource: "renamed", opts: { aliases: [{ name: "it" }] } });
-        await rig.up(renamed);
-        await rig.unchanged(renamed);
-      });
     });
 
     describe("on a network that its parent component depends on", () => {
@@ -199,59 +160,6 @@ export function describeSteps(place: EngineKind): void {
           assert.equal(await rig.inspect("{{len .NetworkSettings.Networks}}"), "1");
         }
         await rig.unchanged(program);
-      });
-
-      it("keeps running when only its readiness step is replaced, or a destroy skips it as protected", async () => {
-        await rig.untouched(async () => {
-          await rig.up(program, { replace: ["**::it-ready"] });
-          await rig.up({ ...program, opts: { protect: true } });
-          await rig.stack.destroy({ excludeProtected: true });
-          await rig.up(program);
-        });
-      });
-    });
-
-    describe("with a changed argument", () => {
-      before(() => rig.begin(publishing(0, 1)));
-
-      it("is updated even if a refresh has already run the changed program", async () => {
-        await rig.refresh(publishing(0));
-        await rig.up(publishing(0));
-        assert.equal(await published(), `${port(0)}`);
-      });
-
-      it("is left untouched by the change if a transformation or a transform ignores it", async () => {
-        const ignoring = ({ props, opts }: pulumi.ResourceTransformationResult) => ({
-          props,
-          opts: pulumi.mergeOptions(opts, { ignoreChanges: ["ports"] }),
-        });
-        await rig.untouched(async () => {
-          await rig.up({ ...publishing(1), opts: { transforms: [ignoring] } });
-          for (const offsets of [[1], []])
-            await rig.up({ ...publishing(...offsets), opts: { transformations: [ignoring] } });
-        });
-      });
-
-      it("gets the value that a transformation sets on every resource", async () => {
-        await rig.up({
-          args: { image: IMAGES[0] },
-          opts: {
-            transformations: [({ props, opts }) => ({ props: { ...props, shmSize: 1 }, opts })],
-          },
-        });
-        assert.equal(await rig.inspect("{{.HostConfig.ShmSize}}"), `${2 ** 20}`);
-      });
-
-      it("loses its environment variable when the argument `environment` is removed", async () => {
-        const args = { entrypoint: ["sh", "-c", "sleep 99", ""] };
-        await rig.up(version(1, { args }));
-        await rig.up({ args });
-        assert.doesNotMatch(await rig.inspect("{{.Config.Env}}"), /VERSION/);
-        assert.deepEqual(
-          JSON.parse(await rig.inspect("{{json .Config.Entrypoint}}")),
-          args.entrypoint,
-        );
-        await rig.unchanged({ args });
       });
     });
 

@@ -12,14 +12,9 @@ import {
 import { type EnvironmentContext, environmentHost } from "../../../lab/verify/findings/context.ts";
 import { contextIn, type Environment } from "./environment.ts";
 import { labCommand } from "./labCommand.ts";
-import { sharedEnvironment } from "./overlay.ts";
 
-/**
- * Returns true for the three drills that the gate tier tests: one breaks this machine's networking,
- * one a practice node's firewall, and one the overlay network.
- */
-export const isInGate = ({ name }: Drill): boolean =>
-  ["invisible", "wall", "cut-off"].includes(name);
+/** Returns true for the drill that the gate tests, which breaks the overlay network. */
+export const isInGate = ({ name }: Drill): boolean => name === "cut-off";
 
 /**
  * A script that prints everything that a drill may change on a host: firewall rules, interfaces,
@@ -69,7 +64,7 @@ export const byCommands: Diagnosis = async (lab, drill) => {
 
 /**
  * Starts and diagnoses a drill by calling the functions behind the `lab` commands directly. The
- * commands treat all drills alike, so only a few drills need to be tested through the commands.
+ * commands treat all drills alike, so only the gate's drill needs to be tested through the commands.
  */
 export const inProcess: Diagnosis = async (lab, drill) => {
   const context = await contextIn(lab);
@@ -80,7 +75,12 @@ export const inProcess: Diagnosis = async (lab, drill) => {
 };
 
 /** Defines a suite with one test per drill. */
-export function describeDrills(title: string, drills: readonly Drill[], diagnose: Diagnosis): void {
+export function describeDrills(
+  title: string,
+  sharedEnvironment: () => Promise<Environment>,
+  drills: readonly Drill[],
+  diagnose: Diagnosis,
+): void {
   describe(title, function () {
     this.timeout(600_000);
     let lab: Environment;

@@ -1,10 +1,7 @@
-import { DRILLS } from "../../../lab/teach/drills/catalogue.ts";
 import { shareEnvironment } from "./environment.ts";
-
-export const SHARED_LABS = [...new Set(DRILLS.map(({ lab }) => lab))];
 
 /**
  * Returns the environment that all test files in test/gate/overlay and test/full/overlay share. The
- * environment builds every lab that has a drill, including the overlay lab.
+ * drift tests need the two labs beside the overlay. Each further lab would slow every preview.
  */
-export const sharedEnvironment = shareEnvironment({ labs: SHARED_LABS });
+export const sharedEnvironment = shareEnvironment({ labs: ["namespaces", "links", "overlay"] });

@@ -38,6 +38,8 @@ export interface Cause {
   readonly names?: readonly string[];
   /** A command, such as a firewall reload, after which the fix must still work. */
   readonly survives?: string;
+  /** True for the case that represents its family of causes in the gate. */
+  readonly isInGate?: true;
 }
 
 export const nft = (hook: string, rule: string, policy = "accept") =>
@@ -58,6 +60,7 @@ export const CAUSES: readonly Cause[] = [
   },
   {
     what: "two containers share no network",
+    isInGate: true,
     breaks: "start one back -",
     ask: "one db:5432",
     finds: "network-unshared",
@@ -70,6 +73,7 @@ export const CAUSES: readonly Cause[] = [
   },
   {
     what: "container names do not resolve on the default bridge",
+    isInGate: true,
     breaks: "start one bridge -; start two bridge 80",
     ask: "one two:80",
     finds: "name-default-bridge",
@@ -83,6 +87,7 @@ export const CAUSES: readonly Cause[] = [
   },
   {
     what: "the target container is stopped",
+    isInGate: true,
     breaks: "start one front 80; docker kill one",
     ask: "app one:80",
     finds: "container-stopped",
@@ -96,6 +101,7 @@ export const CAUSES: readonly Cause[] = [
   },
   {
     what: "the container behind a published port listens only on 127.0.0.1",
+    isInGate: true,
     breaks: "start one front 127.0.0.1:80 -p 8080:80",
     ask: "host localhost:8080",
     finds: "listener-address",
@@ -150,6 +156,7 @@ export const CAUSES: readonly Cause[] = [
   },
   {
     what: "one of several INPUT rules rejects packets from containers",
+    isInGate: true,
     breaks:
       "iptables -A INPUT -m mark --mark 7 -j DROP; iptables -A INPUT -i front0 -p tcp -j REJECT",
     ask: "app host:7000",
@@ -189,12 +196,14 @@ export const CAUSES: readonly Cause[] = [
   },
   {
     what: "Docker's MASQUERADE rule was deleted",
+    isInGate: true,
     breaks: "iptables -t nat -D POSTROUTING -s 172.30.1.0/24 ! -o front0 -j MASQUERADE",
     ask: "app 203.0.113.9:80",
     finds: "engine-rules",
   },
   {
     what: "the upstream DNS server does not respond",
+    isInGate: true,
     breaks: "start one front - --dns 192.0.2.77",
     ask: "one example.test:80",
     finds: "name-upstream",
@@ -229,6 +238,7 @@ export const CAUSES: readonly Cause[] = [
   },
   {
     what: "the host end of the target's veth pair has MTU 1000",
+    isInGate: true,
     breaks: 'ip link set "$(veth_of db)" mtu 1000',
     ask: "app db:5432",
     finds: "mtu",
@@ -255,6 +265,7 @@ export const CAUSES: readonly Cause[] = [
   },
   {
     what: "the target has no return route through the router",
+    isInGate: true,
     breaks: "ip -n right route del default",
     ask: "left right",
     finds: "route-missing",

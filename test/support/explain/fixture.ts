@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { run } from "../../../components/lib/util/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import type { World } from "../world.ts";
+import { bringImages } from "../images/bring.ts";
+import { makeWorld, type World } from "../world.ts";
 
 export interface Fault {
   readonly id: string;
@@ -69,4 +70,13 @@ export function fixtureIn(
     names: async (words: string, id: string) =>
       (await finds(words, id)).fix ?? assert.fail(`${id} has no fix`),
   };
+}
+
+/** Builds the networks and containers of fixture.sh in a new world. */
+export async function buildFixture(): Promise<{ world: World; fixture: Fixture }> {
+  const [IMAGE] = await bringImages(["tiny"]);
+  const world = await makeWorld();
+  const fixture = fixtureIn(world, { IMAGE });
+  await fixture.sh("build");
+  return { world, fixture };
 }

@@ -63,11 +63,6 @@ export function itRunsBesideOwnEngines(hosts: () => BareHosts): void {
   let url: string | undefined;
 
   before(async () => {
-    // Reboot both hosts to drop the DOCKER-USER chain that the previous suite's engine left in the
-    // kernel. Otherwise a later reboot would drop the chain, and the final comparison of firewall
-    // rules would fail.
-    await Promise.all(["h1", "h2"].map(hosts().stop));
-    await Promise.all(["h1", "h2"].map(hosts().start));
     await Promise.all([hosts().on("h1", INSTALL_DOCKER_26), hosts().on("h2", INSTALL_DOCKER_28)]);
     const versions = await onBoth("docker info --format '{{.ServerVersion}}' | cut -d . -f 1");
     assert.deepEqual(versions, ["26", "28"]);

@@ -27,13 +27,19 @@ const install = (cwd: string, address: string) =>
  */
 export async function moduleFromGit(folder: string): Promise<void> {
   const repository = `${folder}-repository`;
-  for (const each of [folder, repository]) mkdirSync(each);
+  mkdirSync(repository);
   const commit = `${PACK} | tar -x -C "$2"; cd "$2"; git init --quiet; git add --all
     git -c user.name=test -c user.email=test@localhost commit --quiet --message test`;
   await run("sh", ["-euc", commit, "sh", PROJECT, repository]);
+  writeModule(folder);
+  await install(folder, `git+file://${repository}`);
+}
+
+/** Creates an ES module project without packages in the new `folder`. */
+export function writeModule(folder: string): void {
+  mkdirSync(folder);
   writeFileSync(join(folder, "package.json"), JSON.stringify({ type: "module" }));
   writeProject(folder, "index.ts");
-  await install(folder, `git+file://${repository}`);
 }
 
 /**

@@ -8,6 +8,7 @@ import { readJournal } from "../../../lab/operate/state/journal.ts";
 import { DRILLS } from "../../../lab/teach/drills/catalogue.ts";
 import { faultScriptsOf, injectDrillFault } from "../../../lab/teach/drills/drill.ts";
 import { contextOf } from "../../../lab/verify/findings/context.ts";
+import { sharedEnvironment } from "../../support/environment/allLabs.ts";
 import {
   describeDrills,
   inProcess,
@@ -19,10 +20,10 @@ import {
 } from "../../support/environment/drills.ts";
 import { contextIn, type Environment } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
-import { sharedEnvironment } from "../../support/environment/overlay.ts";
 
 describeDrills(
   "lab drill, for the drills that the gate tier does not run",
+  sharedEnvironment,
   DRILLS.filter((drill) => !isInGate(drill)),
   inProcess,
 );

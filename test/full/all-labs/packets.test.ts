@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { SSH_CONTROL_PERSIST_SEC } from "../../../components/host-script/sshOptions.ts";
+import { sharedEnvironment } from "../../support/environment/allLabs.ts";
 import { noticesEachCutOff } from "../../support/environment/cutOff.ts";
 import { labJson } from "../../support/environment/drills.ts";
 import type { Environment } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
 import { runOn } from "../../support/environment/onNode.ts";
-import { sharedEnvironment } from "../../support/environment/overlay.ts";
 
 describe("packet faults in the labs", function () {
   this.timeout(900_000);

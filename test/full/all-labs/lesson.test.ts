@@ -1,4 +1,4 @@
-import { sharedEnvironment } from "../../support/environment/overlay.ts";
+import { sharedEnvironment } from "../../support/environment/allLabs.ts";
 import { assertLessonOutput } from "../../support/lessons/shown.ts";
 
 describe("the course pages that need the overlay lab, with all of their commands run in order", function () {

@@ -7,10 +7,10 @@ import { run } from "../../../components/lib/util/run.ts";
 import type { PacketReport } from "../../../lab/commands/terminal/packets.ts";
 import { processes } from "../../../lab/hosts/processes.ts";
 import { eventually } from "../../support/assertions.ts";
+import { sharedEnvironment } from "../../support/environment/allLabs.ts";
 import type { Environment } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
 import { runOn } from "../../support/environment/onNode.ts";
-import { sharedEnvironment } from "../../support/environment/overlay.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
 describe("lab capture on the workstation and on practice nodes", function () {

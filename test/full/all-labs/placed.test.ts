@@ -5,6 +5,7 @@ import { findLeftovers } from "../../../lab/operate/orphans/survey.ts";
 import { identityOf } from "../../../lab/verify/declared/ours.ts";
 import { naming } from "../../support/assertions.ts";
 import { reportedFaults } from "../../support/environment/accusations.ts";
+import { SHARED_LABS, sharedEnvironment } from "../../support/environment/allLabs.ts";
 import {
   type Environment,
   explains,
@@ -13,7 +14,6 @@ import {
 } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
 import { on } from "../../support/environment/onNode.ts";
-import { SHARED_LABS, sharedEnvironment } from "../../support/environment/overlay.ts";
 import { settingsOn, visit } from "../../support/hosts/application.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { PROJECT } from "../../../toolchain/environment.ts";
+import { sharedEnvironment } from "../../support/environment/allLabs.ts";
 import { undoesDrill } from "../../support/environment/drills.ts";
 import type { Environment } from "../../support/environment/environment.ts";
-import { sharedEnvironment } from "../../support/environment/overlay.ts";
 
 // Test files run in alphabetical order. This file destroys the shared environment, so its name must
 // sort last.
