@@ -4,10 +4,11 @@ import { parseArgs } from "node:util";
 import { SetupError } from "../../toolchain/step.ts";
 import { TOOL_STAGES } from "./checks.ts";
 import type { Mode } from "./results.ts";
+import { parseShard, type Shard } from "./shards.ts";
 import { STAGE_FILE_PATTERNS, TIERS } from "./tiers.ts";
 
 const USAGE = `usage: npm test -- [--gate | --all | --release | STAGE... | FILE...] [--resume | --failed | --grep PATTERN]
-                   [--lanes N | --serial] [--save-durations]`;
+                   [--shard N/COUNT] [--lanes N | --serial] [--save-durations]`;
 const STAGES = [...Object.keys(TOOL_STAGES), ...Object.keys(STAGE_FILE_PATTERNS)];
 /**
  * The default number of test files that run in parallel: one more than the CPU cores, because tests
@@ -23,6 +24,7 @@ const OPTIONS = {
   resume: { type: "boolean" },
   failed: { type: "boolean" },
   grep: { type: "string" },
+  shard: { type: "string" },
   lanes: { type: "string" },
   serial: { type: "boolean" },
   "save-durations": { type: "boolean" },
@@ -34,11 +36,14 @@ export interface Arguments {
    * previous run's selection.
    */
   readonly stages: readonly string[] | undefined;
+  readonly shard: Shard | undefined;
   readonly mode: Mode;
   /** Mocha's options that select tests by their titles. */
   readonly filter: readonly string[];
   /** The number of test suites that may run in parallel. */
   readonly lanes: number;
+  /** True if the suites run one at a time on this machine's engine, instead of in lanes. */
+  readonly isSerial: boolean;
   readonly savesDurations: boolean;
 }
 
@@ -79,7 +84,18 @@ export function readArguments(args: readonly string[] = process.argv.slice(2)): 
     // --grep selects tests by title, so skip stages such as lint and types, which have no titles.
     const stages = selected?.filter((stage) => mode !== "grep" || !(stage in TOOL_STAGES));
     const filter = values.grep === undefined ? [] : ["--grep", values.grep];
-    return { stages, mode, filter, lanes, savesDurations: values["save-durations"] ?? false };
+    // Saving the durations of one shard would change which files the next shard gets.
+    oneOf("shard", "save-durations");
+    const shard = values.shard === undefined ? undefined : parseShard(values.shard);
+    return {
+      stages,
+      shard,
+      mode,
+      filter,
+      lanes,
+      isSerial: values.serial ?? false,
+      savesDurations: values["save-durations"] ?? false,
+    };
   } catch (error) {
     throw new SetupError(`${(error as Error).message}\n${USAGE}`);
   }

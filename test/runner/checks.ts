@@ -5,7 +5,7 @@ import { errorTail } from "../../components/lib/util/run.ts";
 import { go, goProgramNamed } from "../../offline/build.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { stream, which } from "../../toolchain/run.ts";
-import { type Count, showTimed, sum, timed } from "./count.ts";
+import { type Count, sum, timed } from "./count.ts";
 import { type Run, runSuite } from "./mocha.ts";
 
 /**
@@ -23,20 +23,13 @@ export const TOOL_STAGES: Readonly<Record<string, (run: Run) => Promise<Count>>>
   providers: testProviders,
 };
 
-/**
- * Runs the named tool stages (lint, types, providers) in sequence, printing directly to the
- * terminal.
- */
+/** Runs the named tool stages (lint, types, providers) in parallel. */
 export async function runToolStages(names: readonly string[], run: Run): Promise<void> {
-  for (const [name, check] of Object.entries(TOOL_STAGES).filter(([each]) =>
-    names.includes(each),
-  )) {
-    console.log(`\n${name}`);
+  const stages = Object.entries(TOOL_STAGES).filter(([name]) => names.includes(name));
+  await pMap(stages, async ([name, check]) => {
     const result = await timed(name, check(run));
-    if (run.signal.aborted) return;
-    console.log(showTimed(result));
-    run.onResult?.(result);
-  }
+    if (!run.signal.aborted) run.onResult?.(result);
+  });
 }
 
 /** Returns the paths of all shell scripts in the project, including the files in .ci. */
@@ -97,7 +90,6 @@ async function commands(lines: readonly (readonly string[])[]): Promise<Count> {
   for (const [program = "", ...args] of lines) {
     const code = await stream(program, args);
     const title = [program, ...args].join(" ").slice(0, 80);
-    console.log(`  ${code === 0 ? "✔" : "✘"} ${title}`);
     counts.push(
       code === 0
         ? { passed: 1, failures: [] }

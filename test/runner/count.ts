@@ -30,5 +30,7 @@ export async function timed(name: string, work: Promise<Count>): Promise<Result>
   return { name, seconds: (performance.now() - began) / 1000, ...count };
 }
 
-export const showTimed = (result: Result): string =>
-  `${result.name}: ${show(result)} in ${result.seconds.toFixed(1)} s`;
+export function showTimed(result: Result): string {
+  const mark = result.failures.length === 0 ? "✔" : "✘";
+  return `${mark} ${result.seconds.toFixed(1).padStart(6)} s  ${result.name}: ${show(result)}`;
+}

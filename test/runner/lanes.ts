@@ -1,18 +1,23 @@
+import { mkdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { CHECKOUT_DATA_FOLDER } from "../../toolchain/environment.ts";
 import { bringImages } from "../support/images/bring.ts";
-import { makeWorld } from "../support/world.ts";
-import { showTimed, timed } from "./count.ts";
+import { makeWorld, type World } from "../support/world.ts";
 import { type Run, runSuite, type SuiteSetting } from "./mocha.ts";
 import type { Suite } from "./suites.ts";
 
-/**
- * The minimum number of suites for which prebuilding all images pays off. With fewer suites, it
- * costs more time than it saves.
- */
-const MANY = 4;
+/** Runs a suite with its output in a log file, and prints the whole log if a test has failed. */
+async function runQuietly(suite: Suite, run: Run, place: SuiteSetting): Promise<void> {
+  const { logFolder = join(CHECKOUT_DATA_FOLDER, "test-logs") } = run;
+  mkdirSync(logFolder, { recursive: true });
+  const log = join(logFolder, `${suite.name.replaceAll(/\W+/g, "-")}.log`);
+  const { failures } = await runSuite(suite, run, { ...place, log });
+  if (failures.length > 0) console.log(`\n${log}:\n${readFileSync(log, "utf8")}`);
+}
 
 /**
  * Runs suites in parallel, with one lane per entry of `places`. Each lane takes the next suite in
- * the list as soon as it is free.
+ * the list as soon as the lane is free. A file that runs alone prints each of its tests.
  */
 export async function runInLanes(
   suites: readonly Suite[],
@@ -20,34 +25,29 @@ export async function runInLanes(
   run: Run,
 ): Promise<void> {
   const waiting = [...suites];
-  const print = places.length > 1 ? console.log : undefined;
-  const work = async (place: SuiteSetting, index: number): Promise<void> => {
-    for (let suite = waiting.shift(); suite && !run.signal.aborted; suite = waiting.shift()) {
-      console.log(`lane ${index + 1}: ${suite.name} started`);
-      const result = await timed(suite.name, runSuite(suite, run, { ...place, print }));
-      console.log(
-        `lane ${index + 1}: ${run.signal.aborted ? `${suite.name} interrupted` : showTimed(result)}`,
-      );
-    }
+  const isSingleFile = suites.flatMap(({ files }) => files).length === 1;
+  const runOne = isSingleFile ? runSuite : runQuietly;
+  const work = async (place: SuiteSetting): Promise<void> => {
+    for (let suite = waiting.shift(); suite && !run.signal.aborted; suite = waiting.shift())
+      await runOne(suite, run, place);
   };
   await Promise.all(places.map(work));
 }
 
 /**
- * Runs suites in parallel, with a separate Docker engine for each lane. The last lane uses this
- * machine's engine, and every other lane starts a private engine in separate namespaces.
+ * Runs suites in parallel, with a world for each lane. No lane uses this machine's engine, because
+ * only a world keeps the tests' packets off the machine's network.
  */
-export async function runOnSeparateEngines(
+export async function runInWorlds(
   suites: readonly Suite[],
   lanes: number,
   run: Run,
 ): Promise<void> {
-  // Build the images once on this machine's engine. Each lane's engine starts with those image
-  // layers, and would otherwise install the same packages again.
-  if (lanes > 1 && suites.length >= MANY)
-    await bringImages(["node13", "node", "box", "web", "nginx", "redis"]);
-  const worlds = [];
-  while (worlds.length < Math.min(lanes, suites.length) - 1) worlds.push(await makeWorld());
-  await runInLanes(suites, [...worlds, {}], run);
+  // Build the images once on this machine's engine. Each world starts with those image layers, and
+  // would otherwise install the same packages again.
+  await bringImages(["node13", "node", "box", "tiny", "web", "nginx", "redis"]);
+  const worlds: World[] = [];
+  while (worlds.length < Math.min(lanes, suites.length)) worlds.push(await makeWorld());
+  await runInLanes(suites, worlds, run);
   for (const world of worlds) world.remove();
 }

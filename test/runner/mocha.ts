@@ -26,6 +26,11 @@ export interface Run {
    * @default - 30 s, because ssh keeps an idle connection open for 10 s
    */
   readonly exitMs?: number;
+  /**
+   * The folder that keeps the output of each suite's last run.
+   * @default - .dockernet/test-logs
+   */
+  readonly logFolder?: string;
 }
 
 /** Where a test suite runs, and where its output goes. */
@@ -37,11 +42,10 @@ export interface SuiteSetting {
    */
   readonly inside?: readonly string[];
   /**
-   * Called with the suite's whole output when it ends, so that parallel suites do not mix their
-   * output.
+   * The file that receives the suite's output.
    * @default - the suite writes directly to the terminal
    */
-  readonly print?: (output: string) => void;
+  readonly log?: string;
 }
 
 const POLL_MS = 1_000;
@@ -56,11 +60,9 @@ export async function runSuite(
   place: SuiteSetting = {},
 ): Promise<Count> {
   const { filter, signal, onResult, exitMs = 30_000 } = run;
-  const folder = scratchFolder();
-  const journal = join(folder, "reports");
-  const log = join(folder, "log");
+  const journal = join(scratchFolder(), "reports");
   writeFileSync(journal, "");
-  const output = place.print ? openSync(log, "w") : "inherit";
+  const output = place.log ? openSync(place.log, "w") : "inherit";
   const mocha = ["mocha", "--reporter", "test/runner/reporter.ts", ...filter, ...files];
   // Give mocha a separate session. Otherwise Ctrl-C would kill nsenter immediately, and the
   // reporter's SIGINT would reach processes that mocha did not start.
@@ -88,10 +90,7 @@ export async function runSuite(
     signal.removeEventListener("abort", interrupt);
     clearInterval(polling);
   });
-  if (output !== "inherit") {
-    closeSync(output);
-    place.print?.(readFileSync(log, "utf8").trimEnd());
-  }
+  if (output !== "inherit") closeSync(output);
   collect();
 
   const isComplete = reportsIn(journal).includes("complete");

@@ -3,14 +3,15 @@
  * the next.
  */
 export interface Phase {
+  readonly title: string;
   /** Matches the names of the test files or tool stages that belong to the phase. */
   readonly has: RegExp;
   /**
    * How the phase runs:
-   * - `checks`: tool stages such as lint, in sequence
+   * - `checks`: tool stages such as lint, in parallel
    * - `unit`: test files in parallel, with one process per lane
    * - `lanes`: test files in parallel, with one Docker engine per lane
-   * - `alone`: test files in sequence
+   * - `alone`: test files in sequence, on this machine's engine
    */
   readonly runs: "checks" | "unit" | "lanes" | "alone";
   /**
@@ -27,15 +28,15 @@ export interface Phase {
  * matches its name.
  */
 const PHASES: readonly Phase[] = [
-  { has: /^(lint|types)$/, runs: "checks", isStatic: true, isQuick: true },
-  { has: /^test\/unit\//, runs: "unit", isQuick: true },
-  { has: /^providers$/, runs: "checks" },
-  { has: /^(?!test\/unit\/).*\.test\.ts$/, runs: "lanes" },
+  { title: "static checks", has: /^(lint|types)$/, runs: "checks", isStatic: true, isQuick: true },
+  { title: "unit tests", has: /^test\/unit\//, runs: "unit", isQuick: true },
+  { title: "providers", has: /^providers$/, runs: "checks" },
+  { title: "engine tests", has: /^(?!test\/unit\/).*\.test\.ts$/, runs: "lanes" },
   // Run the fault tests in a separate phase. Other suites compile Go, and under that load the
   // members of a large cluster miss their heartbeats.
-  { has: /^test\/release\/faults\/(?!history)/, runs: "lanes" },
+  { title: "fault tests", has: /^test\/release\/faults\/(?!history)/, runs: "lanes" },
   // Run the VM tests one at a time, because without KVM the virtual machines need all CPUs.
-  { has: /^test\/release\/vms\//, runs: "alone" },
+  { title: "virtual machines", has: /^test\/release\/vms\//, runs: "alone" },
 ];
 
 /** Groups test files and tool stages by phase, and returns only the phases that are not empty. */

@@ -11,18 +11,27 @@ import { canMakeWorld } from "../support/world.ts";
 import { type Arguments, readArguments } from "./arguments.ts";
 import { runToolStages } from "./checks.ts";
 import { sourceFingerprint, toolchainFingerprint } from "./conditions.ts";
-import { sum } from "./count.ts";
-import { type Durations, expectedDurations, saveDurations } from "./durations.ts";
-import { runInLanes, runOnSeparateEngines } from "./lanes.ts";
+import { type Result, showTimed, sum } from "./count.ts";
+import {
+  checkedInDurations,
+  type Durations,
+  expectedDurations,
+  saveDurations,
+} from "./durations.ts";
+import { runInLanes, runInWorlds } from "./lanes.ts";
 import type { Run } from "./mocha.ts";
 import { type Phase, phasesOf } from "./phases.ts";
 import { resultsIn, type SummaryResult } from "./results.ts";
+import { inShard, Shard } from "./shards.ts";
 import { readStored, store } from "./stored.ts";
 import { expandStages, splitUnitTests, suitesOf, unmetRequirementResult } from "./suites.ts";
 import { summary } from "./summary.ts";
 
 const RESULTS = join(CHECKOUT_DATA_FOLDER, "test-results");
-const LAST_RUN = join(RESULTS, "last-run.json");
+const LAST_RUN = join(RESULTS, "last-selection.json");
+
+const Selection = z.object({ stages: z.array(z.string()).readonly(), shard: Shard.optional() });
+type Selection = z.infer<typeof Selection>;
 
 /** Extra tools to install, each with a pattern for the test files or stages that need them. */
 const TOOLS: readonly (readonly [RegExp, readonly Tool[]])[] = [
@@ -35,11 +44,13 @@ const TOOLS: readonly (readonly [RegExp, readonly Tool[]])[] = [
 await main(async () => {
   process.chdir(PROJECT);
   const args = readArguments();
-  const { mode, filter, lanes } = args;
+  const { mode, filter } = args;
   const source = await sourceFingerprint(PROJECT);
   if (mode === "resume" && source === undefined)
     throw new SetupError("--resume needs a git clone, to notice changes");
-  const selected = expandStages(stagesOf(args));
+  const { stages, shard } = selectionOf(args);
+  const named = expandStages(stages);
+  const selected = shard ? inShard(named, shard, checkedInDurations()) : named;
   const signal = interruption();
   const shown: SummaryResult[] = [];
   let toolchain: string | undefined;
@@ -56,13 +67,25 @@ await main(async () => {
         .filter((name) => !due.includes(name))
         .flatMap((name) => results.kept(name) ?? []),
     );
-    const run: Run = { filter, signal, onResult: (result) => shown.push(results.record(result)) };
+    const onResult = (result: Result) => {
+      console.log(showTimed(result));
+      shown.push(results.record(result));
+    };
     const refused = due.flatMap((name) => unmetRequirementResult(name) ?? []);
     // With --grep, do not fail the files that cannot run on this machine, because the pattern may
     // match none of their tests.
-    if (mode !== "grep") shown.push(...refused.map(results.record));
+    if (mode !== "grep") refused.forEach(onResult);
     const possible = due.filter((name) => !refused.some((each) => each.name === name));
-    await runPhase(phase, possible, expectedDurations(results), lanes, run);
+    if (possible.length > 0) {
+      const beganSec = process.uptime();
+      console.log(`\n${phase.title}: ${possible.length} to run`);
+      await runPhase(phase, possible, expectedDurations(results), args, {
+        filter,
+        signal,
+        onResult,
+      });
+      console.log(`${phase.title}: ended after ${(process.uptime() - beganSec).toFixed(0)} s`);
+    }
     if (signal.aborted || (phase.isQuick && sum(shown).failures.length > 0)) break;
   }
 
@@ -78,28 +101,30 @@ await main(async () => {
 });
 
 /**
- * Returns the stages to run, and stores them so that a later `--resume` without arguments can
- * continue the same run.
+ * Returns the stages and the shard to run, and stores them so that a later `--resume` without
+ * arguments can continue the same run.
  */
-function stagesOf({ stages, mode }: Arguments): readonly string[] {
+function selectionOf({ stages, shard, mode }: Arguments): Selection {
   if (stages) {
-    if (mode === "whole" || mode === "resume") store(LAST_RUN, stages);
-    return stages;
+    if (mode === "whole" || mode === "resume") store(LAST_RUN, { stages, shard });
+    return { stages, shard };
   }
-  const last = readStored(LAST_RUN, z.array(z.string()));
+  const last = readStored(LAST_RUN, Selection);
   if (!last)
     throw new SetupError(
       "there is no run to resume; name a tier, as in npm test -- --all --resume",
     );
-  console.log(`resuming ${last.join(" ")}`);
-  return last;
+  const resumed = shard ?? last.shard;
+  const part = resumed ? `, shard ${resumed.number}/${resumed.count}` : "";
+  console.log(`resuming ${last.stages.join(" ")}${part}`);
+  return { stages: last.stages, shard: resumed };
 }
 
 async function runPhase(
   { runs }: Phase,
   names: readonly string[],
   durations: Durations,
-  lanes: number,
+  { lanes, isSerial }: Arguments,
   run: Run,
 ): Promise<void> {
   const wanted = TOOLS.flatMap(([pattern, own]) =>
@@ -111,9 +136,7 @@ async function runPhase(
     const shares = splitUnitTests(names, lanes, durations);
     return runInLanes(shares, Array(shares.length).fill({}), run);
   }
-  return runOnSeparateEngines(
-    suitesOf(names, durations),
-    runs === "lanes" && canMakeWorld() ? lanes : 1,
-    run,
-  );
+  const suites = suitesOf(names, durations);
+  const usesWorlds = runs === "lanes" && !isSerial && canMakeWorld();
+  return usesWorlds ? runInWorlds(suites, lanes, run) : runInLanes(suites, [{}], run);
 }

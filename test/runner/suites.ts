@@ -7,6 +7,7 @@ import { canMakeWorld } from "../support/world.ts";
 import { TOOL_STAGES } from "./checks.ts";
 import type { Result } from "./count.ts";
 import type { Durations } from "./durations.ts";
+import { equalShares } from "./shares.ts";
 import { SHARED_ENVIRONMENT_FOLDERS, STAGE_FILE_PATTERNS } from "./tiers.ts";
 
 /** A list of test files that run in order in one mocha process. */
@@ -28,10 +29,12 @@ const needsHistory = () =>
 const NEEDS: Readonly<Record<string, () => string | undefined>> = {
   "test/release/integration/python.test.ts": () =>
     which("go") ? undefined : "no Go, with which the toolchain for Python is built",
-  "test/gate/online.test.ts": needsWorld,
   "test/gate/explain.test.ts": needsWorld,
   "test/full/integration/explain-labs.test.ts": needsWorld,
   "test/full/integration/explain-package.test.ts": needsWorld,
+  "test/full/integration/more-explain.test.ts": needsWorld,
+  "test/full/integration/online.test.ts": needsWorld,
+  "test/full/integration/world.test.ts": needsWorld,
   "test/full/released/newest.test.ts": needsHistory,
   "test/release/released/older.test.ts": needsHistory,
 };
@@ -76,19 +79,10 @@ export function splitUnitTests(
   count: number,
   durations: Durations,
 ): Suite[] {
-  const shares = Array.from({ length: Math.min(count, files.length) }, () => ({
-    seconds: 0,
-    files: [] as string[],
-  }));
-  const measured = files.map((file) => ({ file, seconds: durations(file) || 1 }));
-  for (const { file, seconds } of measured.sort((a, b) => b.seconds - a.seconds)) {
-    const shortest = shares.reduce((a, b) => (b.seconds < a.seconds ? b : a));
-    shortest.seconds += seconds;
-    shortest.files.push(file);
-  }
+  const shares = equalShares(files, Math.min(count, files.length), (file) => durations(file) || 1);
   return shares.map((share, index) => ({
     name: `unit ${index + 1}/${shares.length}`,
-    files: share.files.sort(),
+    files: share.sort(),
   }));
 }
 

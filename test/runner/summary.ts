@@ -1,13 +1,10 @@
 import { show, sum } from "./count.ts";
 import type { SummaryResult } from "./results.ts";
 
-/** The summary lists a test file's duration only if it took at least this many seconds. */
-const SHOWN_SEC = 5;
-
 /**
  * How many lines the summary keeps from both the start and the end of a long error. An assertion
- * states the cause first, while Pulumi states it last. The full error was already printed when the
- * test failed.
+ * states the cause first, while Pulumi states it last. The full error was already printed with its
+ * suite's output.
  */
 const LINES = 25;
 const ends = (lines: readonly string[]): readonly string[] =>
@@ -20,21 +17,14 @@ function rerunOf({ name, failures, failedAt, source }: SummaryResult): string[] 
 }
 
 /**
- * Formats the summary of a test run: durations (slowest first), failures with their errors, notes
- * on reruns and reused results, and the totals.
+ * Formats the summary of a test run: failures with their errors, notes on reruns and reused
+ * results, and the totals.
  */
 export function summary(
   results: readonly SummaryResult[],
   selected: number,
   runSec: number,
 ): string {
-  const times = results
-    .filter(({ seconds }) => seconds >= SHOWN_SEC)
-    .sort((a, b) => b.seconds - a.seconds)
-    .map(
-      ({ name, seconds, isKept }) =>
-        `${seconds.toFixed(1).padStart(7)} s  ${name}${isKept ? " (kept)" : ""}`,
-    );
   const count = sum(results);
   const failed = count.failures.map(({ title, reason }) =>
     [`✘ ${title}`, ...ends(reason.split("\n"))].join("\n    "),
@@ -44,5 +34,5 @@ export function summary(
   if (kept > 0) origins.push(`${kept} kept from an earlier run of the same code`);
   if (selected > results.length) origins.push(`${selected - results.length} not run`);
   const notes = [...results.flatMap(rerunOf), `files and checks: ${origins.join(", ")}`];
-  return ["", ...times, "", ...failed, ...notes, show(count)].join("\n");
+  return ["", ...failed, ...notes, show(count)].join("\n");
 }

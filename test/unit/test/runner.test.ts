@@ -5,9 +5,11 @@ import { run } from "../../../components/lib/util/run.ts";
 import { readArguments } from "../../runner/arguments.ts";
 import { sourceFingerprint } from "../../runner/conditions.ts";
 import type { Result } from "../../runner/count.ts";
+import { checkedInDurations } from "../../runner/durations.ts";
 import { type Run, runSuite } from "../../runner/mocha.ts";
 import { phasesOf } from "../../runner/phases.ts";
 import { type Mode, resultsIn } from "../../runner/results.ts";
+import { inShard } from "../../runner/shards.ts";
 import { expandStages, splitUnitTests, suitesOf } from "../../runner/suites.ts";
 import { summary } from "../../runner/summary.ts";
 import { TIERS } from "../../runner/tiers.ts";
@@ -15,7 +17,7 @@ import { eventually, naming } from "../../support/assertions.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
 describe("the test runner's scheduling", () => {
-  it("runs all files of one environment in one process, with the teardown file last", () => {
+  it("runs all files of one environment in one process, across tiers", () => {
     const suites = suitesOf(
       expandStages(["test/{gate,full}/overlay/*.test.ts", "./test/gate/labs.test.ts"]),
       () => 1,
@@ -23,7 +25,38 @@ describe("the test runner's scheduling", () => {
     assert.deepEqual(suites.map(({ name }) => name).sort(), ["overlay", "test/gate/labs.test.ts"]);
     const { files } = suites.find(({ name }) => name === "overlay") ?? assert.fail();
     assert.ok(files.some((file) => file.startsWith("test/full/")));
-    assert.equal(files.at(-1), "test/gate/overlay/teardown.test.ts");
+  });
+
+  it("runs the file that destroys its environment last", () => {
+    const [suite] = suitesOf(expandStages(["test/*/all-labs/*.test.ts"]), () => 1);
+    assert.equal(suite?.files.at(-1), "test/full/all-labs/teardown.test.ts");
+  });
+
+  it("puts every file into exactly one shard, in whatever order a machine lists the files", () => {
+    const all = expandStages(TIERS.release);
+    for (const durations of [checkedInDurations(), () => undefined]) {
+      for (const count of [1, 2, 3, 7]) {
+        const shards = Array.from({ length: count }, (_, index) =>
+          inShard(index % 2 ? all : all.toReversed(), { number: index + 1, count }, durations),
+        );
+        assert.deepEqual(shards.flat().sort(), all.toSorted());
+      }
+    }
+  });
+
+  it("balances the shards by duration, and keeps the files of an environment together", () => {
+    const files = ["swarm/3.test.ts", "swarm/4.test.ts", "a/5.test.ts", "a/2.test.ts"];
+    const seconds = (file: string) => Number(/\d/.exec(file));
+    assert.deepEqual(
+      [1, 2].map((number) => inShard(files, { number, count: 2 }, seconds)),
+      [files.slice(0, 2), files.slice(2)],
+    );
+  });
+
+  it("reads --shard, and refuses a part that does not exist", () => {
+    assert.deepEqual(readArguments(["--all", "--shard", "2/3"]).shard, { number: 2, count: 3 });
+    for (const shard of ["", "1", "0/2", "3/2", "1/0", "1.5/2", "1/2/3", "1/1000000000"])
+      assert.throws(() => readArguments(["--shard", shard]), /--shard:/, shard);
   });
 
   it("starts suites with no recorded duration first, then the others from longest to shortest", () => {
@@ -169,7 +202,11 @@ describe("running a suite in a child process", () => {
       signal: new AbortController().signal,
       onResult: (each: Result) => results.push(each),
     };
-    const ended = runSuite({ name: "suite", files }, { ...own, ...options }, { print: () => {} });
+    const ended = runSuite(
+      { name: "suite", files },
+      { ...own, ...options },
+      { log: join(folder, "log") },
+    );
     const counts = ended.then(() =>
       results.map(({ passed, failures }) => [passed, failures.length]),
     );
