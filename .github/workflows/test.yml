@@ -1,5 +1,5 @@
-# This file has not been run: no GitHub runner can be reached where this project is developed. It is for forks; .ci/run runs the
-# gate, and `npm run matrix` the labs on more engines.
+# This workflow passes actionlint, but has not been run: no GitHub runner can be reached where this
+# project is developed. `npm run matrix` runs the labs on more engines.
 name: test
 on: [push, pull_request]
 permissions:
@@ -11,23 +11,38 @@ jobs:
       matrix:
         os: [ubuntu-24.04, ubuntu-24.04-arm]
     runs-on: ${{ matrix.os }}
+    timeout-minutes: 20
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
           node-version: 24
           cache: npm
-      - run: docker version
-      - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends shellcheck shfmt
       - run: npm ci
-      - run: npm run lint
-      - run: npm run unit
+      - run: npx mocha
+  gate:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          # The gate compares the source with earlier releases.
+          fetch-depth: 0
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - run: sudo env "PATH=$PATH" .ci/run
+      - if: failure() || cancelled()
+        uses: ./.github/actions/upload-logs
+        with:
+          name: logs-gate
   engine:
     strategy:
       fail-fast: false
       matrix:
         engine: ["20.10", "26.1", "28.5", "29"]
     runs-on: ubuntu-24.04
+    timeout-minutes: 40
     env:
       ENGINE: ${{ matrix.engine }}
       # Docker has no 20.10 packages for Ubuntu 24.04 (noble), so that engine comes from 22.04 (jammy).
@@ -53,7 +68,11 @@ jobs:
           sudo env "PATH=$PATH" npm start
           sudo env "PATH=$PATH" npx pulumi destroy --yes --stack practice
       - name: Run programs that use the npm package
-        run: sudo env "PATH=$PATH" npm test -- test/gate/package.test.ts test/full/integration/options.test.ts
+        run: sudo env "PATH=$PATH" npm test -- --serial test/gate/package.test.ts test/full/integration/options.test.ts
+      - if: failure() || cancelled()
+        uses: ./.github/actions/upload-logs
+        with:
+          name: logs-engine-${{ matrix.engine }}
   package:
     strategy:
       fail-fast: false
@@ -64,6 +83,7 @@ jobs:
           - { node: "22.12.0", pulumi: "3" }
           - { node: "24", pulumi: "3" }
     runs-on: ubuntu-24.04
+    timeout-minutes: 15
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
