@@ -2,6 +2,8 @@
 # Restarts this host's engine if a dockerd thread is stuck in a deleted network namespace, before
 # containers rejoin the overlay network NAME. With a stuck thread, the engine may fail to resolve
 # container names or to reach its cluster store. network.sh and visible.sh include this file.
+# shellcheck source=components/cluster-store-engine/gossip.sh
+. ../cluster-store-engine/gossip.sh
 # shellcheck source=components/cluster-store-engine/restart.sh
 . ../cluster-store-engine/restart.sh
 # shellcheck source=components/cluster-store-engine/strays.sh
@@ -22,4 +24,7 @@ settle() {
   is_unsettled || return 0
   echo "restarting Docker, so that containers can join the network $NAME again" >&2
   restart
+  # A container that joins before the engine gossips never reaches the containers of other hosts.
+  # After an outage of etcd, the gossip may begin seconds after the engine's start.
+  await_gossip
 }

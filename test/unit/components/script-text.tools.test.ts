@@ -309,6 +309,21 @@ check_unknown() { echo "no lists" >&2; exit 3; }
     assert.deepEqual([strays.status, strays.stdout], [0, "0\n"]);
   });
 
+  it("let containers rejoin an overlay network only once the restarted engine gossips", () => {
+    const settle = (gossipsAfterSleeps: number) => {
+      const host = `slept=0
+        sleep() { slept=$((slept + 1)); }
+        ss() { [ "$slept" -lt ${gossipsAfterSleeps} ] || echo LISTEN; }
+        is_unsettled() { :; }
+        restart() { :; }`;
+      const script = urlOf("components/overlay-network/settled.sh");
+      const { status, stdout } = run(script, `${host}; settle && echo "$slept"`, { NAME: "demo" });
+      return [status, stdout];
+    };
+    assert.deepEqual(settle(3), [0, "3\n"]);
+    assert.deepEqual(settle(1_000), [1, ""]);
+  });
+
   describe("restart.sh, which restarts an engine,", () => {
     const restart = urlOf("components/cluster-store-engine/restart.sh");
 
