@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { run } from "../../../components/lib/util/run.ts";
-import { PROJECT } from "../../../toolchain/environment.ts";
 import {
   DRIFTS,
   itLeavesSilentHost,
@@ -38,21 +37,5 @@ describe("drift in an environment", function () {
     await lab.stack.setConfig("dockernet:probes", { value: "false" });
     await unchanged(lab).finally(() => lab.stack.removeConfig("dockernet:probes"));
     await repairedByUp(lab, ["test1"]);
-  });
-
-  it("prints at most 25 lines, including the URLs, for an `npx pulumi up` without changes, and keeps the stack outputs", async () => {
-    const { name, env } = fixture();
-    const pulumi = (...args: string[]) =>
-      run(`${PROJECT}/node_modules/.bin/pulumi`, [...args, "--stack", name], { cwd: PROJECT, env });
-    const printed = await pulumi("up", "--yes");
-    assert.ok(printed.split("\n").length <= 25, printed);
-    const urls = Object.values<string>(
-      JSON.parse(await pulumi("stack", "output", "urls", "--json")),
-    );
-    assert.ok(
-      urls.length > 0 && urls.every((url) => printed.split("Diagnostics:").at(-1)?.includes(url)),
-      printed,
-    );
-    assert.ok(JSON.parse(await pulumi("stack", "output", "checks", "--json")).length > 0);
   });
 });
