@@ -8,6 +8,8 @@ import { CHECKOUT_DATA_FOLDER } from "../../toolchain/environment.ts";
  * workshop.ts).
  */
 const OF_TESTS = /-[0-9a-f]{6,8}(-|$)/;
+/** Matches the name of a practice node or a bare host, whose services log to a journal. */
+const OF_HOSTS = /(node|-h|-)\d$/;
 const LINES = "2000";
 const TIMEOUT_MS = 10_000;
 
@@ -45,7 +47,7 @@ export function saveFailureLogs(): string {
   });
   for (const name of (listed.stdout ?? "").split("\n").filter((each) => OF_TESTS.test(each))) {
     keep(`${name}.log`, "docker", "logs", "--timestamps", "--tail", LINES, name);
-    if (/node\d+$/.test(name))
+    if (OF_HOSTS.test(name))
       keep(`${name}.journal`, "docker", "exec", name, "journalctl", "--no-pager", "-n", LINES);
   }
   return folder;
