@@ -164,6 +164,7 @@ export function describeSteps(place: EngineKind): void {
     });
 
     describe("whose first start fails", () => {
+      before(() => rig.stack.destroy());
       const fromStart = (count: number) => [
         "sh",
         "-c",
