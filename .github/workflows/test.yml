@@ -20,6 +20,9 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npx mocha
+      - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends shellcheck shfmt
+      - run: npm run lint
+      - run: npm run unit
   gate:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
