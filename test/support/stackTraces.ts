@@ -3,7 +3,7 @@ let usualLimit = Error.stackTraceLimit;
 
 /**
  * Switches stack traces off while a Pulumi program runs in this process. Pulumi's SDK captures a
- * trace for every property of every resource, which takes a third of the program's CPU time. An
+ * trace for every property of every resource, which takes much of the program's CPU time. An
  * error of `program` gets the trace of this function's caller.
  */
 export async function withoutStackTraces<T>(program: () => Promise<T>): Promise<T> {

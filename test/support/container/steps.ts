@@ -31,9 +31,9 @@ export const FAILING_INSPECT =
   'case "$*" in *container*inspect*) echo "engine is busy" >&2; exit 1 ;; esac';
 
 /**
- * Defines the tests that a container keeps its data and changes only as the preview announced, in the
- * cases where the way to the engine matters. test/full/integration/container-steps.test.ts has the
- * other cases.
+ * Defines the tests that a container keeps its data and changes only as the preview announced, in
+ * the cases where the way to the engine matters. test/full/integration/container-steps.test.ts has
+ * the other cases.
  */
 export function describeSteps(place: EngineKind): void {
   describe(`a container on a ${place} engine`, function () {

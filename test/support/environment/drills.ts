@@ -64,7 +64,7 @@ export const byCommands: Diagnosis = async (lab, drill) => {
 
 /**
  * Starts and diagnoses a drill by calling the functions behind the `lab` commands directly. The
- * commands treat all drills alike, so only the gate's drill needs to be tested through the commands.
+ * commands treat all drills alike, so only the gate's drill is tested through the commands.
  */
 export const inProcess: Diagnosis = async (lab, drill) => {
   const context = await contextIn(lab);
