@@ -31,7 +31,7 @@ follow_moves() {
     # Start the stopped containers again even if the engine's restart fails, because the next run
     # would not know which containers this run stopped.
     restarted=0
-    restart || restarted=$?
+    { restart && await_gossip; } || restarted=$?
     # shellcheck disable=SC2086
     timeout 120 docker start $attached >/dev/null
     return "$restarted"

@@ -111,17 +111,24 @@ describe("releasing stale endpoints in a cluster store", () => {
 });
 
 describe("repairing an engine that sends packets to another host's old address", () => {
-  it("starts the stopped containers again even if the engine's restart fails", () => {
+  function followMoves(restart: string) {
     const { folder, program, sh } = fakePrograms();
     program("docker", 'if [ "$1" = ps ]; then echo web; else echo "$*" >>"$0.log"; fi');
     const script = readScript(
       new URL("../../../components/overlay-network/moved.sh", import.meta.url),
     );
-    const failing = "forwards_to_lost() { :; }; restart() { return 1; }";
-    assert.equal(
-      sh(`set -eu\nNAME=demo ADDRESSES=${HERE}\n${script}\n${failing}\nfollow_moves n1`).status,
-      1,
+    const fakes = `forwards_to_lost() { :; }; restart() { ${restart}; }; await_gossip() { docker gossips; }`;
+    const { status } = sh(
+      `set -eu\nNAME=demo ADDRESSES=${HERE}\n${script}\n${fakes}\nfollow_moves n1`,
     );
-    assert.equal(readFileSync(join(folder, "docker.log"), "utf8"), "stop web\nstart web\n");
+    return { status, log: readFileSync(join(folder, "docker.log"), "utf8") };
+  }
+
+  it("starts the containers only after the restarted engine gossips", () => {
+    assert.deepEqual(followMoves(":"), { status: 0, log: "stop web\ngossips\nstart web\n" });
+  });
+
+  it("starts the stopped containers again even if the engine's restart fails", () => {
+    assert.deepEqual(followMoves("return 1"), { status: 1, log: "stop web\nstart web\n" });
   });
 });
