@@ -15,7 +15,7 @@ import { type Interface, isUp, usesParentInterface } from "../../hosts/interface
 import { hasAddress, observe } from "../../hosts/observe.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
 import { defaultRoute } from "../../hosts/routes.ts";
-import type { ObservedHost } from "../../hosts/session.ts";
+import type { HostSession, ObservedHost } from "../../hosts/session.ts";
 import { interfacesBySysfs } from "../../hosts/sysfs.ts";
 import { hostFaults } from "../../verify/findings/host.ts";
 import { presenceOf } from "../../verify/findings/presence.ts";
@@ -46,6 +46,15 @@ const withoutEmpty = (
   return result;
 };
 
+const observedMembers = new WeakMap<HostSession, ReturnType<typeof etcdMember>>();
+
+/** Asks a host's etcd member once, so that the member's box and the member's links agree. */
+function memberOn({ session }: ObservedHost): ReturnType<typeof etcdMember> {
+  const member = observedMembers.get(session) ?? etcdMember(session);
+  observedMembers.set(session, member);
+  return member;
+}
+
 export const canInspectHost = async (host: ObservedHost): Promise<boolean> =>
   (await hostFaults(host)).length === 0;
 
@@ -69,7 +78,7 @@ async function observedNode({ node, host }: NodeOnHost): Promise<LiveObservation
   if (!host) return UNKNOWN;
   if (kind === "port") return inspectPort(host, node);
   if (kind === "member") {
-    const member = await etcdMember(host.session);
+    const member = await memberOn(host);
     return { state: stateOf(member?.healthy === true), live: withoutEmpty({ role: member?.role }) };
   }
   if (await isCompletedTask({ node, host })) return { state: "up", live: { status: "completed" } };
@@ -165,7 +174,7 @@ async function observedLink(
   }
   if (kind === "vxlan") return inspectTunnel(from.node.name, host, far);
   if (kind === "peer") {
-    const members = await Promise.all([host, far].map(({ session }) => etcdMember(session)));
+    const members = await Promise.all([host, far].map(memberOn));
     return { state: stateOf(members.every((member) => member !== undefined)), live: {} };
   }
   const isPort = kind === "publish";
