@@ -1,13 +1,9 @@
 import { itRunsTheReadme } from "../../support/hosts/application.ts";
-import { type BareHosts, makeBareHosts } from "../../support/hosts/bareHosts.ts";
+import { bareHostsOfSuite } from "../../support/hosts/bareHosts.ts";
 
 describe("the README's example on two Debian 13 hosts that have only systemd, sshd and sudo", function () {
   this.timeout(1_800_000);
-  let hosts: BareHosts;
-  before(async () => {
-    hosts = await makeBareHosts("trixie");
-  });
-  after(() => hosts?.remove());
+  const hosts = bareHostsOfSuite("trixie");
 
-  itRunsTheReadme(() => hosts);
+  itRunsTheReadme(hosts);
 });

@@ -1,13 +1,9 @@
-import { type BareHosts, makeBareHosts } from "../../support/hosts/bareHosts.ts";
+import { bareHostsOfSuite } from "../../support/hosts/bareHosts.ts";
 import { itRunsBesideOwnEngines } from "../../support/hosts/ownEngines.ts";
 
 describe("the README's example on hosts with Docker 26 and 28, each running an unrelated container", function () {
   this.timeout(1_800_000);
-  let hosts: BareHosts;
-  before(async () => {
-    hosts = await makeBareHosts("trixie");
-  });
-  after(() => hosts?.remove());
+  const hosts = bareHostsOfSuite("trixie");
 
-  itRunsBesideOwnEngines(() => hosts);
+  itRunsBesideOwnEngines(hosts);
 });

@@ -1,13 +1,9 @@
 import { itRunsTheReadme } from "../../support/hosts/application.ts";
-import { type BareHosts, makeBareHosts } from "../../support/hosts/bareHosts.ts";
+import { bareHostsOfSuite } from "../../support/hosts/bareHosts.ts";
 
 describe("the README's example with the tutorial's overlay lab, on two bare Debian 12 hosts", function () {
   this.timeout(1_800_000);
-  let hosts: BareHosts;
-  before(async () => {
-    hosts = await makeBareHosts("bookworm");
-  });
-  after(() => hosts?.remove());
+  const hosts = bareHostsOfSuite("bookworm");
 
-  itRunsTheReadme(() => hosts, { labs: ["overlay", "counter", "ports"] });
+  itRunsTheReadme(hosts, { labs: ["overlay", "counter", "ports"] });
 });

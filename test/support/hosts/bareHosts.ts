@@ -53,6 +53,16 @@ async function makeKey(file: string): Promise<string> {
 
 export type BareHosts = Awaited<ReturnType<typeof makeBareHosts>>;
 
+/** Provides two bare hosts for the duration of the calling suite. */
+export function bareHostsOfSuite(release: Release): () => BareHosts {
+  let hosts: BareHosts;
+  before(async () => {
+    hosts = await makeBareHosts(release);
+  });
+  after(() => hosts?.remove());
+  return () => hosts;
+}
+
 /**
  * Creates the bare hosts h1 and h2: two containers that stand in for freshly installed virtual
  * machines, on a LAN with the given MTU.
