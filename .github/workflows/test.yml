@@ -19,7 +19,6 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm ci
-      - run: npx mocha
       - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends shellcheck shfmt
       - run: npm run lint
       - run: npm run unit
