@@ -22,13 +22,18 @@ export async function healthyEnvironment(): Promise<Environment> {
   return lab;
 }
 
-/**
- * Defines a suite for each mutation of the single-host labs. The mutation is in place while the
- * tests of `defineTests` run.
- */
-export function describeMutations(defineTests: (mutation: Mutation) => void): void {
+interface MutationSuites {
+  /** Selects the mutations. By default, every mutation gets a suite. */
+  readonly only?: (mutation: Mutation) => boolean;
+  /** Defines further tests, which run while the mutation is in place. */
+  readonly defineTests?: (mutation: Mutation) => void;
+}
+
+/** Defines a suite for each mutation of the single-host labs, which tests `lab verify`. */
+export function describeMutations({ only = () => true, defineTests }: MutationSuites): void {
   let lab: Environment;
-  for (const mutation of mutationsOf(() => lab)) {
+  for (const mutation of mutationsOf(() => lab).filter(only)) {
+    const { fails } = mutation;
     describe(mutation.what, () => {
       before(async () => {
         lab = await healthyEnvironment();
@@ -38,12 +43,19 @@ export function describeMutations(defineTests: (mutation: Mutation) => void): vo
         await mutation.undo();
         await becomesHealthy(lab);
         const outputs = await lab.outputs();
-        const checks = outputs.checks.filter(({ id }) => mutation.fails.includes(id));
+        const checks = outputs.checks.filter(({ id }) => fails.includes(id));
         await eventually(async () =>
           assert.deepEqual(failures(await verify({ ...outputs, checks })), []),
         );
       });
-      defineTests(mutation);
+      it(`fails exactly the ${fails.length} expected checks`, async () => {
+        const results = await lab.verify();
+        const found = results
+          .filter(({ passed }) => !passed)
+          .map((each) => `${each.check.id}: ${each.actual}`);
+        assert.deepEqual(failures(results).sort(), [...fails].sort(), found.join("\n"));
+      });
+      defineTests?.(mutation);
     });
   }
 }

@@ -20,6 +20,7 @@ import { contextIn, type Environment } from "./environment.ts";
 export interface Mutation {
   /** The test's title. test/full/single-host/recover.test.ts looks mutations up by this text. */
   readonly what: string;
+  readonly isInGate?: true;
   readonly fails: readonly string[];
   /**
    * Maps the arguments of `lab explain` to the expected finding: the finding's id, followed by
@@ -254,6 +255,7 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
     },
     {
       what: "veth ends of containers are removed from user-defined bridges",
+      isInGate: true,
       ...by(
         ...["peer5", "peer6", "web-unpublished", "redis"].map((base) => detachedFromBridge(base)),
       ),

@@ -6,9 +6,10 @@ import { runOrUndefined } from "../../../toolchain/run.ts";
 import { namesIn, reportedFaults } from "../../support/environment/accusations.ts";
 import { type Environment, faultIn } from "../../support/environment/environment.ts";
 import { describeMutations, healthyEnvironment } from "../../support/environment/mutatedLabs.ts";
+import type { Mutation } from "../../support/environment/mutations.ts";
 import { sharedEnvironment } from "../../support/environment/singleHost.ts";
 
-describe("lab explain on the single-host labs, with each check broken on purpose", function () {
+describe("lab verify and lab explain on the single-host labs, with each check broken on purpose", function () {
   this.timeout(180_000);
   let lab: Environment;
   let outputs: Outputs;
@@ -58,7 +59,7 @@ describe("lab explain on the single-host labs, with each check broken on purpose
     }
   });
 
-  describeMutations(({ what, fails, causes }) => {
+  function itExplains({ what, fails, causes }: Mutation) {
     it("reports the cause, and blames no unrelated object", async () => {
       const broken = outputs.checks.filter(({ id }) => fails.includes(id));
       // Run the explanations in parallel, because they mostly wait for probes to time out.
@@ -77,7 +78,8 @@ describe("lab explain on the single-host labs, with each check broken on purpose
         assert.ok(isTrue, `${what}: lab explain blames an unrelated object: ${title}`);
       }
     });
-  });
+  }
+  describeMutations({ defineTests: itExplains });
 
   it("reports a missing MASQUERADE rule as the reason why a container cannot reach the outside", async () => {
     const subnet = await run("docker", [
