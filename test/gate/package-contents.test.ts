@@ -11,19 +11,19 @@ import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { publint } from "publint";
 import { satisfies } from "semver";
-import { errorTail, run } from "../../../components/lib/util/run.ts";
+import { errorTail, run } from "../../components/lib/util/run.ts";
 import {
   componentsOf,
   nonComponentExportsOf,
   type PublicApi,
   publicApi,
-} from "../../../docgen/api.ts";
-import { schemaText, TYPESCRIPT_ONLY_COMPONENTS } from "../../../docgen/providerSchema.ts";
-import { referencePages } from "../../../docgen/referencePages.ts";
-import { PROJECT } from "../../../toolchain/environment.ts";
-import { type Installed, installPackage } from "../../support/package/built.ts";
-import { FORWARD } from "../../support/package/examples.ts";
-import { scratchFolder } from "../../support/workshop.ts";
+} from "../../docgen/api.ts";
+import { schemaText, TYPESCRIPT_ONLY_COMPONENTS } from "../../docgen/providerSchema.ts";
+import { referencePages } from "../../docgen/referencePages.ts";
+import { PROJECT } from "../../toolchain/environment.ts";
+import { type Installed, installPackage } from "../support/package/built.ts";
+import { FORWARD } from "../support/package/examples.ts";
+import { scratchFolder } from "../support/workshop.ts";
 
 /**
  * The body of a test program that creates two components under Pulumi's mocks and prints the
