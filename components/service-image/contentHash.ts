@@ -1,5 +1,5 @@
-import { createHash } from "node:crypto";
-import { existsSync, lstatSync, readFileSync, readlinkSync } from "node:fs";
+import { createHash, type Hash } from "node:crypto";
+import { closeSync, existsSync, lstatSync, openSync, readlinkSync, readSync } from "node:fs";
 import { resolve } from "node:path";
 import { contextFiles } from "./contextFiles.ts";
 
@@ -19,8 +19,20 @@ export function contentHash(folder: string, salt = "", dockerfile = "Dockerfile"
     const stats = lstatSync(path);
     hash.update(`\0${file}\0`);
     if (stats.isSymbolicLink()) hash.update(`\0link ${readlinkSync(path)}`);
-    if (stats.isFile() || path === dockerfilePath) hash.update(readFileSync(path));
+    if (stats.isFile() || path === dockerfilePath) addContent(hash, path);
     if (stats.isFile() && stats.mode & 0o100) hash.update("\0executable");
   }
   return hash.digest("hex").slice(0, 12);
+}
+
+const chunk = Buffer.alloc(2 ** 20);
+
+function addContent(hash: Hash, path: string): void {
+  const file = openSync(path, "r");
+  try {
+    for (let size = readSync(file, chunk); size > 0; size = readSync(file, chunk))
+      hash.update(chunk.subarray(0, size));
+  } finally {
+    closeSync(file);
+  }
 }

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, opendirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import dockerignore from "@balena/dockerignore";
 
@@ -6,9 +6,12 @@ import dockerignore from "@balena/dockerignore";
 export const ownIgnoreFileOf = (dockerfilePath: string): string | undefined =>
   [`${dockerfilePath}.dockerignore`].find(existsSync);
 
+export const ignoreFileOf = (folder: string, dockerfilePath: string): string =>
+  ownIgnoreFileOf(dockerfilePath) ?? join(folder, ".dockerignore");
+
 /** Reads the rules for what a build leaves out. Paths are relative to the build context. */
 export function ignoreRulesOf(folder: string, dockerfilePath: string) {
-  const ignoreFile = ownIgnoreFileOf(dockerfilePath) ?? join(folder, ".dockerignore");
+  const ignoreFile = ignoreFileOf(folder, dockerfilePath);
   const patterns = existsSync(ignoreFile) ? readFileSync(ignoreFile, "utf8").split(/\r?\n/) : [];
   // The dockerignore package is CommonJS, but its types declare an ES default export, so cast it.
   const createRules = dockerignore as unknown as typeof dockerignore.default;
@@ -43,9 +46,20 @@ export function contextFiles(folder: string, dockerfilePath: string): ContextFil
       if (!entry.isDirectory()) continue;
       if (isIncluded) folders.push(path);
       // An ignored folder may be huge or unreadable.
-      if (isIncluded || mayHaveException(path)) visit(`${path}/`);
+      const isSearched = isIncluded || (mayHaveException(path) && isReadable(join(folder, path)));
+      if (isSearched) visit(`${path}/`);
     }
   };
   visit("");
   return { files, folders };
+}
+
+function isReadable(folder: string): boolean {
+  try {
+    opendirSync(folder).closeSync();
+    return true;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "EACCES") return false;
+    throw error;
+  }
 }

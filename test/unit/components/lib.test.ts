@@ -1,6 +1,16 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { chmodSync, existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { createHash } from "node:crypto";
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  rmdirSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { healthProbe } from "../../../components/container/healthProbes.ts";
@@ -27,6 +37,8 @@ import {
 } from "../../../components/lib/util/kernelNames.ts";
 import { quote } from "../../../components/lib/util/quote.ts";
 import { contentHash } from "../../../components/service-image/contentHash.ts";
+import { tagOrRefuse } from "../../../components/service-image/declareBuiltImage.ts";
+import { naming } from "../../support/assertions.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
 describe("cidr", () => {
@@ -195,6 +207,36 @@ describe("contentHash", () => {
     mkdirSync(join(folder, "sub"));
     writeFileSync(join(folder, "a"), "1");
     writeFileSync(join(folder, "sub", "b"), "2");
+  });
+
+  it("hashes a file of several chunks like the whole file", () => {
+    const context = scratchFolder();
+    const content = Buffer.alloc(2.5 * 2 ** 20, "abc");
+    writeFileSync(join(context, "large"), content);
+    const whole = createHash("sha256").update("\0large\0").update(content).digest("hex");
+    assert.equal(contentHash(context), whole.slice(0, 12));
+  });
+
+  it("names an unreadable folder and .dockerignore, and skips the folder once it is ignored", () => {
+    const context = mkdtempSync("/tmp/dockernet-context-");
+    chmodSync(context, 0o777);
+    mkdirSync(join(context, "pgdata"), { mode: 0 });
+    const user = process.geteuid?.() ?? 0;
+    // Root can read every folder.
+    process.seteuid?.(user || "nobody");
+    try {
+      const source = { repository: "web", context };
+      assert.throws(
+        () => tagOrRefuse(source),
+        naming(`${context}/pgdata`, `${context}/.dockerignore`),
+      );
+      writeFileSync(join(context, ".dockerignore"), "!*.md\npgdata\n");
+      assert.match(tagOrRefuse(source), /^[0-9a-f]{12}$/);
+    } finally {
+      process.seteuid?.(user);
+      rmdirSync(join(context, "pgdata"));
+      rmSync(context, { recursive: true });
+    }
   });
 
   it("changes with the salt, a file's content, a new file or symlink and the execute bit, but not other mode bits", () => {
