@@ -108,6 +108,12 @@ export const EDITS: Readonly<Record<string, readonly Edit[]>> = {
     // function.
     [CONTAINERS, /^\tif !container\.State\.Running \{\n\t\td\.Set\("exit_code"/gm, `${RECORD}\n$&`],
     [CONTAINERS, /^\treturn resourceDockerContainerRead\(ctx, d, meta\)/gm, "return nil"],
+    // Append `z` or `Z` to the options of a mount.
+    [
+      "internal/provider/resource_docker_container_structures.go",
+      lines(/retHostConfigBinds = append/),
+      'if label := volume["selinux_relabel"].(string); label != "" {\nreadWrite += "," + label\n}\n$&',
+    ],
     // Remove the initial ping, because docker/connect.go decides when to contact the engine.
     ["internal/provider/provider.go", /_, err = client\.Ping\(ctx\)/g, ""],
   ],

@@ -28,6 +28,7 @@ func alignContainer(r *schema.Resource) {
 	test.Required, test.Optional = false, true
 	r.Schema["network_data"].Elem.(*schema.Resource).Schema["mac_address"] = &schema.Schema{Type: schema.TypeString, Computed: true}
 	r.Schema["cpus"] = &schema.Schema{Type: schema.TypeString, Optional: true, ForceNew: true}
+	r.Schema["volumes"].Elem.(*schema.Resource).Schema["selinux_relabel"] = &schema.Schema{Type: schema.TypeString, Optional: true, ForceNew: true}
 	c := container{r.CreateContext, r.UpdateContext, r.DeleteContext}
 	r.CreateContext, r.ReadContext, r.UpdateContext, r.DeleteContext = c.create, c.read, c.update, c.delete
 }
