@@ -58,6 +58,15 @@ const TRACKED = [...MISREAD_INPUTS, ...STICKY, ...STICKY_ARGUMENTS];
 type Values = Partial<pulumi.Unwrap<Pick<docker.ContainerArgs, (typeof TRACKED)[number]>>>;
 
 /**
+ * The provider applies the option `systempaths` itself, and so reads `securityOpts` back without
+ * that option.
+ */
+const misreadInputsOf = ({ securityOpts }: Values): readonly (keyof Values)[] =>
+  securityOpts?.includes("systempaths=unconfined")
+    ? [...MISREAD_INPUTS, "securityOpts"]
+    : MISREAD_INPUTS;
+
+/**
  * Returns digests of the container inputs that the Docker provider cannot compare reliably. The
  * digests are stored in a container label, so a dockernet release that computes a digest
  * differently would replace existing containers.
@@ -65,9 +74,9 @@ type Values = Partial<pulumi.Unwrap<Pick<docker.ContainerArgs, (typeof TRACKED)[
 export function digestsOf(values: Values): URLSearchParams {
   const present = (key: keyof Values) => !isEmpty(values[key]);
   const digests = new URLSearchParams();
-  for (const key of MISREAD_INPUTS.filter(present))
-    digests.append(key, digest(values[key], ["tests"]));
-  for (const key of [...STICKY, ...STICKY_ARGUMENTS].filter(present)) digests.append(key, "set");
+  const misread = misreadInputsOf(values);
+  for (const key of TRACKED.filter(present))
+    digests.append(key, misread.includes(key) ? digest(values[key], ["tests"]) : "set");
   return digests;
 }
 
@@ -134,7 +143,8 @@ export async function findChanges(
   const isForced = changed.some(
     (key) => key in values && !isIgnored(key) && !isSeenByProvider(key),
   );
-  const ignoreChanges = [...ignored, ...MISREAD_INPUTS.filter((key) => !changed.includes(key))];
+  const unchanged = misreadInputsOf(values).filter((key) => !changed.includes(key));
+  const ignoreChanges = [...ignored, ...unchanged];
 
   const isSecret = await pulumi.isSecret(pulumi.all(MISREAD_INPUTS.map((key) => inputs[key])));
   const stored = (text: string) => (isSecret ? pulumi.secret(text) : pulumi.output(text));

@@ -109,6 +109,12 @@ describe("Container's argument handling", () => {
       "user=set",
     ]);
   });
+
+  it("tells security options apart if they include systempaths, which the provider does not read back", () => {
+    const lists = [["a"], ["a", "systempaths=unconfined"], ["b", "systempaths=unconfined"]];
+    const labels = lists.map((securityOpts) => `${digestsOf({ securityOpts })}`);
+    assert.equal(new Set(labels).size, 3);
+  });
 });
 
 describe("an existing anonymous volume", () => {
