@@ -1,9 +1,9 @@
-import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { childOptions, componentOptions } from "./lib/pulumi/childOptions.ts";
 import { asImageId } from "./lib/pulumi/imageIds.ts";
 import type { BuiltImage } from "./service-image/builtImage.ts";
 import { declareBuiltImage } from "./service-image/declareBuiltImage.ts";
+import { declarePulledImage, type PullAction } from "./service-image/pull.ts";
 
 /** An image from a registry. */
 export interface RegistryImage {
@@ -19,6 +19,11 @@ export interface ServiceImageArgs {
    * @internal
    */
   readonly showsFailedBuild?: boolean;
+  /**
+   * What this update does about an image from a registry.
+   * @internal
+   */
+  readonly pullAction?: PullAction;
 }
 
 /**
@@ -50,7 +55,7 @@ export class ServiceImage extends pulumi.ComponentResource {
     const { source } = args;
     const image =
       "reference" in source
-        ? new docker.RemoteImage(name, { name: source.reference, keepLocally: true }, options)
+        ? declarePulledImage(this, name, source.reference, options, args.pullAction)
         : declareBuiltImage(this, name, source, options, args.showsFailedBuild);
 
     this.imageId = asImageId(image.imageId);

@@ -1,3 +1,5 @@
+import type * as docker from "@pulumi/docker";
+import type * as pulumi from "@pulumi/pulumi";
 import { contentHash } from "./contentHash.ts";
 
 /** An image that the engine builds from a folder. */
@@ -41,6 +43,16 @@ export interface BuiltImage {
    * @default - the release of the base image
    */
   readonly release?: string;
+  /**
+   * The text of the Dockerfile, in place of a file.
+   * @internal
+   */
+  readonly dockerfileText?: string;
+  /**
+   * Build inputs of the Docker provider, for the keys of a Compose file that no field expresses.
+   * @internal
+   */
+  readonly providerInputs?: Partial<pulumi.Unwrap<docker.types.input.RemoteImageBuild>>;
 }
 
 /** Returns the tag of a built image, which is a hash of the build context and the build options. */
@@ -51,11 +63,16 @@ export function builtImageTag({
   buildArgs,
   base = "",
   release = "",
+  dockerfileText = "",
+  providerInputs = {},
 }: BuiltImage): string {
   const sorted = buildArgs && Object.entries(buildArgs).sort(([a], [b]) => (a < b ? -1 : 1));
   // Hash the build options (Dockerfile, target, build arguments) only if at least one is set, so
   // that an image without options keeps the tag that earlier releases of dockernet gave it.
   const hasOptions = Boolean(dockerfile ?? target ?? sorted);
   const options = hasOptions ? JSON.stringify([dockerfile, target, sorted]) : "";
-  return contentHash(context, `${base}${release}${options}`, dockerfile);
+  // The path of a secret differs between clones.
+  const { secrets: _, ...portable } = providerInputs;
+  const inputs = Object.keys(portable).length > 0 ? JSON.stringify(portable) : "";
+  return contentHash(context, `${base}${release}${options}${inputs}${dockerfileText}`, dockerfile);
 }

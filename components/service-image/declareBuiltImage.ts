@@ -1,11 +1,13 @@
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import * as docker from "@pulumi/docker";
 import { getVersion } from "@pulumi/docker/utilities.js";
 import * as pulumi from "@pulumi/pulumi";
 import { rebuildTrigger } from "../compat/misbuiltImage.ts";
 import { isOnOtherEngine } from "../lib/pulumi/otherEngine.ts";
 import { asRefusal, connection, refusal, unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { forTerminal } from "../lib/util/controlCharacters.ts";
 import { type BuiltImage, builtImageTag } from "./builtImage.ts";
+import { ignoreFileOf } from "./contextFiles.ts";
 import { dockerfilePathOf, needsStaging, stageContext } from "./stagedContext.ts";
 import { declareTrialBuild } from "./trialBuild.ts";
 
@@ -17,7 +19,7 @@ export function declareBuiltImage(
   showsFailedBuild = false,
 ): docker.RemoteImage {
   const { repository, target, buildArgs, base, release } = source;
-  const tag = tagOrRefuse(component, source);
+  const tag = tagOrRefuse(source, component);
   const imageName = `${repository}:${tag}`;
   // The Docker provider's buildx ignores the provider's `host` and builds on the local engine.
   // With `useLegacyBuilder`, the remote engine's own BuildKit builds the image.
@@ -34,6 +36,9 @@ export function declareBuiltImage(
         ...(base !== undefined && { BASE: base }),
         ...(release !== undefined && { RELEASE: release }),
       },
+      ...source.providerInputs,
+      // buildx reads `label`, and the legacy builder reads `labels`.
+      ...(isLegacyBuilder && { labels: source.providerInputs?.label }),
       ...withoutAttestation(component),
       ...(isLegacyBuilder && { useLegacyBuilder: true }),
     },
@@ -51,12 +56,25 @@ export function declareBuiltImage(
   return image;
 }
 
-function tagOrRefuse(component: pulumi.Resource, source: BuiltImage): string {
+export function tagOrRefuse(source: BuiltImage, component?: pulumi.Resource): string {
   try {
     return builtImageTag(source);
   } catch (error) {
-    throw refusal(`cannot read the build context: ${(error as Error).message}`, component);
+    throw refusal(forTerminal(contextProblem(source, error as NodeJS.ErrnoException)), component);
   }
+}
+
+function contextProblem(
+  source: BuiltImage,
+  { code, path, message }: NodeJS.ErrnoException,
+): string {
+  const entry = path && relative(source.context, path);
+  if (code !== "EACCES" || !entry) return `cannot read the build context: ${message}`;
+  const ignoreFile = ignoreFileOf(source.context, dockerfilePathOf(source));
+  return (
+    `you may not read ${path}, which is in the build context. ` +
+    `If the image does not need that path, add the line ${entry} to ${ignoreFile}`
+  );
 }
 
 interface BuildPaths extends Pick<docker.types.input.RemoteImageBuild, "context" | "dockerfile"> {
@@ -83,9 +101,10 @@ function buildPaths(
   return {
     context: staged.then(({ context }) => context),
     // Given the original Dockerfile, buildx also keeps an ignored Dockerfile out of the image.
-    dockerfile: isLegacyBuilder
-      ? staged.then(({ context, dockerfile }) => join(context, dockerfile))
-      : dockerfilePathOf(source),
+    dockerfile:
+      isLegacyBuilder || source.dockerfileText !== undefined
+        ? staged.then(({ context, dockerfile }) => join(context, dockerfile))
+        : dockerfilePathOf(source),
     cleanUp: () => void staged.then(({ remove }) => remove(), cleanUp),
   };
 }

@@ -10,6 +10,7 @@ import {
   rmSync,
   statSync,
   symlinkSync,
+  writeFileSync,
 } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { privateFolder } from "../host-script/privateFolder.ts";
@@ -27,6 +28,7 @@ export const dockerfilePathOf = ({ context, dockerfile = "Dockerfile" }: BuiltIm
   resolve(context, dockerfile);
 
 function dockerfileInContext(source: BuiltImage): string | undefined {
+  if (source.dockerfileText !== undefined) return undefined;
   const path = relative(realpathSync(source.context), realpathSync(dockerfilePathOf(source)));
   return path.startsWith("../") ? undefined : path;
 }
@@ -35,6 +37,7 @@ export function needsStaging(source: BuiltImage, isLegacyBuilder: boolean): bool
   const dockerfilePath = dockerfilePathOf(source);
   // DOCKER_BUILDKIT=0 selects the legacy builder on any engine, and ignored files may be secrets.
   if (ownIgnoreFileOf(dockerfilePath)) return true;
+  if (source.dockerfileText !== undefined) return true;
   if (!isLegacyBuilder || !existsSync(dockerfilePath)) return false;
   const path = dockerfileInContext(source);
   // The builder gives a Dockerfile from outside a random name, which would defeat the build cache.
@@ -62,7 +65,9 @@ export async function stageContext(source: BuiltImage): Promise<StagedContext> {
       chmodSync(join(context, folder), mode | 0o700);
     }
     for (const file of files) copyEntry(join(source.context, file), join(context, file));
-    if (!files.includes(dockerfile))
+    if (source.dockerfileText !== undefined)
+      writeFileSync(join(context, dockerfile), source.dockerfileText);
+    else if (!files.includes(dockerfile))
       copyEntry(realpathSync(dockerfilePath), join(context, dockerfile));
     // The rules have been applied, and the builder must not apply the wrong rules on top.
     if (needsStaging(source, true)) rmSync(join(context, ".dockerignore"), { force: true });

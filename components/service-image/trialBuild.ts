@@ -1,15 +1,13 @@
 import { fileURLToPath } from "node:url";
-import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { commandOptions, ensureCommandProvider } from "../lib/pulumi/commandProvider.ts";
 import { engineOf } from "../lib/pulumi/engine.ts";
-import { IDLE, runCountOf } from "../lib/pulumi/onDemand.ts";
 import { isOnOtherEngine } from "../lib/pulumi/otherEngine.ts";
 import { recordedChild } from "../lib/pulumi/recorded.ts";
-import { asRefusal, connection, possibleUrns, unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { asRefusal, connection, possibleUrns } from "../lib/pulumi/sdk.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";
 import { run } from "../lib/util/run.ts";
 import type { BuiltImage } from "./builtImage.ts";
+import { clientStep } from "./clientStep.ts";
 import { dockerfilePathOf, stageContext } from "./stagedContext.ts";
 
 // The Docker provider discards a build's output, and Pulumi ends the program as soon as the build
@@ -32,41 +30,29 @@ export async function declareTrialBuild(
   if (!connection()) return;
   const urns = await possibleUrns(component);
   const image = await recordedChild<{ name: string }>(urns, "docker:index/remoteImage:RemoteImage");
-  const last = await recordedChild<{ create: string }>(urns, "command:local:Command", "-trial");
-  const isBuilt = image?.name === imageName;
-  if (isBuilt && !last) return;
-
-  ensureCommandProvider(component, name);
-  const declare = (args: local.CommandArgs, more?: pulumi.CustomResourceOptions) =>
-    new local.Command(`${name}-trial`, args, {
-      ...commandOptions(component),
-      ...more,
-      parent: component,
-      dependsOn,
-      additionalSecretOutputs: ["stdout"],
-    });
-  if (isBuilt) return void declare({}, IDLE);
-  const command = {
-    interpreter: [process.execPath, CLIENT],
-    create: `trial ${runCountOf(last) + 1}`,
-    logging: "none" as const,
-  };
-  if (pulumi.runtime.isDryRun())
-    return void declare({ ...command, stdin: pulumi.output(unknown as string) });
+  const step = await clientStep(component, name, { suffix: "trial", client: CLIENT }, dependsOn);
+  if (image?.name === imageName || !canBeTried(source)) return step.skip();
+  if (pulumi.runtime.isDryRun()) return void step.run();
 
   const engine = await engineOf(component);
-  const usesApi = isOnOtherEngine(component) || !(await hasBuildKitCommand());
+  const usesApi =
+    isOnOtherEngine(component) ||
+    source.dockerfileText !== undefined ||
+    !(await hasBuildKitCommand());
   const { remove, ...paths } = usesApi
     ? await stageContext(source).catch((error) => Promise.reject(asRefusal(error, component)))
     : { context: source.context, dockerfile: dockerfilePathOf(source), remove: undefined };
   const { target, buildArgs } = source;
-  const request = JSON.stringify({ shell: engine?.shell, usesApi, ...paths, target, buildArgs });
-  const step = declare({ ...command, stdin: pulumi.secret(request) });
-  const [output, obstacle] = (await valueIfKnown([step.stdout, step.stderr]).finally(remove)) ?? [];
+  const trial = { shell: engine?.shell, usesApi, ...paths, target, buildArgs };
+  const { stdout: output, stderr: obstacle } = await step.run(trial).finally(remove);
   if (output) await pulumi.log.warn(`the build has failed:\n${forTerminal(output)}`, component);
   else if (obstacle)
     await pulumi.log.info(`cannot follow the build: ${forTerminal(obstacle)}`, component);
 }
+
+/** Without these options, a trial could fail where the build works, or fill no useful cache. */
+const canBeTried = ({ providerInputs = {} }: BuiltImage): boolean =>
+  Object.keys(providerInputs).every((key) => ["label", "tags"].includes(key));
 
 /** From version 23 on, the docker command needs the plugin buildx to build with BuildKit. */
 const hasBuildKitCommand = (): Promise<boolean> =>

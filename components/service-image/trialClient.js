@@ -3,21 +3,19 @@ import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { writeSync } from "node:fs";
-import { request } from "node:http";
 import { createServer } from "node:http2";
 import { createInterface } from "node:readline";
-import { Duplex } from "node:stream";
 import { json, text } from "node:stream/consumers";
 import { stripVTControlCharacters } from "node:util";
+import { engineRequest } from "./engineApi.js";
 
 // The program of the step `NAME-trial` (trialBuild.ts). Reads a Trial from standard input, runs the
-// build, and prints the last lines if the build fails. The file is JavaScript, so that Node.js 20
-// can run it.
+// build, and prints the last lines if the build fails.
 
 /**
- * @typedef {{ interpreter: string[], environment: Record<string, string> }} Shell
+ * @typedef {import("./engineApi.js").Shell} Shell
  * @typedef {object} Trial
- * @property {Shell} shell The shell in which the docker command reaches the engine.
+ * @property {Shell} shell
  * @property {boolean} usesApi True to send the context as an archive, false for `docker build`.
  * @property {string} context
  * @property {string} dockerfile
@@ -28,25 +26,6 @@ import { stripVTControlCharacters } from "node:util";
 const SHOWN_LINES = 20;
 const KEPT_BYTES = 32_000;
 
-/** @type {import("node:child_process").ChildProcess[]} */
-const children = [];
-
-/**
- * Starts a POST request to the engine.
- * @param {Shell} shell
- * @param {string} path
- * @param {Record<string, string>} headers
- */
-function post({ interpreter: [program = "", ...words], environment }, path, headers) {
-  const child = spawn(program, [...words, "exec docker system dial-stdio"], {
-    env: { ...process.env, ...environment },
-    stdio: ["pipe", "pipe", "ignore"],
-  });
-  children.push(child);
-  const createConnection = () => Duplex.from({ readable: child.stdout, writable: child.stdin });
-  return request({ method: "POST", path, headers, createConnection });
-}
-
 /**
  * Opens a BuildKit session, without which the engine pulls no base image, and returns its id. The
  * engine calls gRPC services through the session. Like the provider's session for a remote engine,
@@ -56,7 +35,7 @@ function post({ interpreter: [program = "", ...words], environment }, path, head
 async function openSession(shell) {
   const id = randomUUID();
   const headers = { Connection: "Upgrade", Upgrade: "h2c", "X-Docker-Expose-Session-Uuid": id };
-  const upgrade = post(shell, "/session", headers);
+  const upgrade = engineRequest(shell, "POST", "/session", headers);
   upgrade.on("response", () => upgrade.emit("error", new Error("the engine has no BuildKit")));
   const [, socket, head] = await once(upgrade.end(), "upgrade");
   const OK = "0";
@@ -87,14 +66,16 @@ async function startBuild({ shell, context, dockerfile, target = "", buildArgs =
     target,
     buildargs: JSON.stringify(buildArgs),
   });
-  const build = post(shell, `/build?${query}`, { "Content-Type": "application/x-tar" });
+  const build = engineRequest(shell, "POST", `/build?${query}`, {
+    "Content-Type": "application/x-tar",
+  });
   // The provider sends all files as root's, and the owner is part of the build cache's key.
   const tar = spawn("tar", ["-czf", "-", "--owner=0", "--group=0", "--numeric-owner", "."], {
     cwd: context,
     env: { ...process.env, COPYFILE_DISABLE: "1" },
     stdio: ["ignore", "pipe", "ignore"],
   });
-  children.push(tar);
+  process.on("exit", () => tar.kill());
   tar.stdout.pipe(build);
   const [response] = await once(build, "response");
   if (response.statusCode !== 200) throw new Error(await text(response));
@@ -199,10 +180,7 @@ const lastLines = (output) =>
     .slice(-SHOWN_LINES)
     .join("\n");
 
-function exit() {
-  for (const child of children) child.kill();
-  process.exit(0);
-}
+const exit = () => process.exit(0);
 
 // The provider's build follows, and reports every error that matters to the image. So a trial that
 // cannot run must not fail the update.

@@ -5,6 +5,7 @@ import { hostAddress } from "../cidr.ts";
 import { GWBRIDGE } from "../util/dockerNames.ts";
 import type {
   Config,
+  ImageIdentity,
   InspectedContainer,
   InspectedNetwork,
   InspectedVolume,
@@ -29,7 +30,7 @@ const TIMEOUT_MS = 60_000;
  */
 export class Engine {
   readonly shell: EngineShell;
-  private readonly environment: NodeJS.ProcessEnv;
+  readonly environment: NodeJS.ProcessEnv;
   private readonly images = new Map<string, Promise<Config | undefined>>();
   private batch?: {
     readonly names: Set<string>;
@@ -79,6 +80,12 @@ export class Engine {
     return found;
   }
 
+  /** Returns an image's id and its digests in registries, or undefined if the engine lacks it. */
+  async imageIdentity(name: string): Promise<ImageIdentity | undefined> {
+    const [found] = await this.existing<ImageIdentity>("image", [name]);
+    return found;
+  }
+
   async networks(): Promise<
     readonly { readonly Name: string; readonly ID: string; readonly Scope: string }[]
   > {
@@ -122,6 +129,10 @@ export class Engine {
       .flatMap(({ IPAM }) => IPAM.Config ?? [])
       .filter(({ Subnet }) => !Subnet.includes(":"))
       .map(({ Subnet, Gateway }) => Gateway ?? hostAddress(Subnet, 1));
+  }
+
+  version(): Promise<string> {
+    return this.read(["docker", "version", "--format", "{{.Server.Version}}"]);
   }
 
   /** Returns the engine's operating system and architecture, such as `linux/amd64`. */

@@ -43,6 +43,7 @@ type Settings = Readonly<Partial<Record<keyof typeof SETTINGS, string>>>;
 const VARIABLES = [
   ...Object.values(SETTINGS),
   "DOCKER_CONFIG",
+  "DOCKERNET_PULL",
   "HOME",
   "PATH",
   "PWD",

@@ -55,9 +55,22 @@ export interface InspectedContainer {
   readonly NetworkSettings: {
     readonly Ports: Ports;
     readonly Networks: Readonly<
-      Record<string, { readonly NetworkID: string; readonly IPAddress: string }>
+      Record<
+        string,
+        {
+          readonly NetworkID: string;
+          readonly IPAddress: string;
+          readonly GlobalIPv6Address?: string;
+        }
+      >
     > | null;
   };
+}
+
+export interface ImageIdentity {
+  readonly Id: string;
+  /** Each entry is `REPOSITORY@DIGEST`. */
+  readonly RepoDigests?: readonly string[] | null;
 }
 
 export interface InspectedVolume {
