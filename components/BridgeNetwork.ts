@@ -1,3 +1,4 @@
+import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { type After, withAfter } from "./compat/firstRelease.ts";
 import { checked } from "./lib/pulumi/checked.ts";
@@ -49,6 +50,11 @@ export interface BridgeNetworkArgs {
    * @default - none
    */
   readonly labels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+  /**
+   * Inputs of the Docker network, for the keys of a Compose file that no argument expresses.
+   * @internal
+   */
+  readonly providerInputs?: docker.NetworkArgs;
   /** @internal */
   readonly after?: After;
 }
@@ -88,7 +94,9 @@ export class BridgeNetwork extends pulumi.ComponentResource {
   constructor(name: string, args: BridgeNetworkArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:BridgeNetwork", name, {}, componentOptions(opts, [], NETWORK_TYPE));
     opts = withAfter(opts, args.after);
-    const { subnet, gateway, ipRange, ipv6, options } = args;
+    const { subnet, gateway, ipRange, ipv6, options, providerInputs } = args;
+    const hasIpv6 = ipv6 !== undefined || providerInputs?.ipv6 === true;
+    const misread = providerInputs ? [options, providerInputs] : [options];
     const pools = checked(this, { subnet, gateway, ipRange, ipv6 }, poolProblem).apply(poolsOf);
 
     const network = declareNetwork(
@@ -100,15 +108,16 @@ export class BridgeNetwork extends pulumi.ComponentResource {
         // Always send true or false, because the Docker provider does not notice when the
         // `internal` input is removed.
         internal: pulumi.output(args.internal).apply(Boolean),
-        ...(ipv6 !== undefined && { ipv6: true }),
+        ...(hasIpv6 && { ipv6: true }),
         ipamConfigs: pools,
         options: pulumi
           .output(options)
-          .apply((given) => ({ ...(ipv6 === undefined && IPV4_ONLY), ...given })),
-        labels: labelInputs(withFingerprint(args.labels, [options])),
+          .apply((given) => ({ ...(!hasIpv6 && IPV4_ONLY), ...given })),
+        labels: labelInputs(withFingerprint(args.labels, misread)),
+        ...providerInputs,
       },
       opts,
-      ["options"],
+      providerInputs ? ["options", "ipamConfigs"] : ["options"],
     );
 
     const outputs = networkOutputs(

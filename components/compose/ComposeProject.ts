@@ -8,6 +8,7 @@ import { recordedState } from "../lib/pulumi/recorded.ts";
 import { asRefusal, declareChildrenAsync, possibleUrns, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { ComposeError, findCompose, HOW_TO_GET_COMPOSE } from "./command.ts";
 import { ProjectResources } from "./declare.ts";
+import { chooseImages } from "./images/choose.ts";
 import { type History, historyOf } from "./plan/history.ts";
 import { planProject } from "./plan/plan.ts";
 import type { ComposeHostPaths, Place } from "./plan/types.ts";
@@ -37,8 +38,8 @@ export interface ComposeContainer {
   /** The container's name on the engine, such as `shop-web-1`. */
   readonly containerName: string;
   /**
-   * The container's IPv4 address on its alphabetically first network. Empty if the container has no
-   * network of its own.
+   * The container's IPv4 address on its first network, by `priority` and then by name. Empty if the
+   * container has no network of its own.
    */
   readonly address: string;
   /**
@@ -50,8 +51,8 @@ export interface ComposeContainer {
 /**
  * The application of a Compose file: a {@link Container} for each replica of a service, a
  * {@link BridgeNetwork} for each network, and a {@link ServiceImage} for each image. Docker Compose
- * 2 or newer must be installed, because Compose parses the file. A file with an unsupported key is
- * refused before any change (docs/guides/from-compose.md).
+ * 2.18.1 or newer must be installed, because Compose parses the file. A file with an unsupported
+ * key is refused before any change (docs/guides/from-compose.md).
  *
  * The project mounts the named volumes that `docker compose` has created, and a destroy keeps those
  * volumes. On a {@link RemoteEngine}, images are built on the remote engine, and files that
@@ -92,7 +93,8 @@ export class ComposeProject extends pulumi.ComponentResource {
       const history = historyOf(await possibleUrns(this), await recordedState());
       const placement = args.placement ?? (await onOwnEngine(this, project, history, args, opts));
       await preflight(this, placement, history);
-      const { containers } = new ProjectResources(this, name, placement, opts?.dependsOn);
+      const images = await chooseImages(this, placement, history);
+      const { containers } = new ProjectResources(this, name, placement, images, opts?.dependsOn);
       return containerOutputs(containers);
     });
     this.projectName = pulumi.output(project.model.name);

@@ -1,9 +1,10 @@
 import { homedir } from "node:os";
 import { dirname, isAbsolute, join, relative } from "node:path";
-import { type ComposeCall, composeConfig, composeModelOrUndefined } from "./command.ts";
+import { type ComposeCall, composeConfig, composeConfigOrUndefined } from "./command.ts";
 import type { ComposeModel, Service, ServiceMount } from "./model.ts";
+import { parseModel } from "./parseModel.ts";
 import { isWithin, pathIn } from "./paths.ts";
-import { runningServices } from "./services.ts";
+import { propagationOf, runningServices } from "./services.ts";
 
 // Reads the bind mounts of a Compose project, with two facts that the usual output of
 // `compose config` hides.
@@ -18,8 +19,10 @@ export interface Bind {
    * its absolute path differs between workstations.
    */
   readonly outsidePath?: string | undefined;
-  /** True for `create_host_path: false`. */
+  /** True for `create_host_path: false`, and for a mount with a propagation. */
   readonly mustExist?: boolean;
+  readonly propagation?: string | undefined;
+  readonly selinux?: string | undefined;
 }
 
 const bindMountsOf = ({ volumes = [] }: Service): ServiceMount[] =>
@@ -37,6 +40,8 @@ export function readBinds(call: ComposeCall, model: ComposeModel): Map<string, B
   const bindOf = (service: string, mount: ServiceMount): Bind => {
     const { source = "", target, read_only = false, bind } = mount;
     const written = unresolved?.services[service]?.volumes?.find((each) => each.target === target);
+    const propagation = propagationOf(mount);
+    const createsPath = bind === undefined || (bind.create_host_path ?? omittedValue);
     return {
       source,
       target,
@@ -44,7 +49,9 @@ export function readBinds(call: ComposeCall, model: ComposeModel): Map<string, B
       outsidePath: isOutside(mount)
         ? outsidePathOf(call.folder, source, written?.source)
         : undefined,
-      mustExist: bind !== undefined && !(bind.create_host_path ?? omittedValue),
+      mustExist: !createsPath || propagation !== undefined,
+      propagation,
+      selinux: bind?.selinux,
     };
   };
   return new Map(
@@ -70,15 +77,18 @@ function omittedCreateHostPath(call: ComposeCall): boolean {
 const HOME_MARK = "/dockernet-home";
 
 const unresolvedModel = (call: ComposeCall): ComposeModel | undefined =>
-  composeModelOrUndefined({
-    ...call,
-    configOptions: ["--no-path-resolution"],
-    // The docker command finds a user's Compose plugin through DOCKER_CONFIG.
-    variables: {
-      HOME: HOME_MARK,
-      DOCKER_CONFIG: process.env.DOCKER_CONFIG || join(homedir(), ".docker"),
+  composeConfigOrUndefined(
+    {
+      ...call,
+      configOptions: ["--no-path-resolution"],
+      // The docker command finds a user's Compose plugin through DOCKER_CONFIG.
+      variables: {
+        HOME: HOME_MARK,
+        DOCKER_CONFIG: process.env.DOCKER_CONFIG || join(homedir(), ".docker"),
+      },
     },
-  });
+    parseModel,
+  );
 
 /** `written` is the source as the Compose file has it, or undefined if Compose could not tell. */
 function outsidePathOf(

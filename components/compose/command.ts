@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { UserError } from "../lib/util/userError.ts";
-import type { ComposeModel } from "./model.ts";
+import { isOlder } from "../lib/util/versions.ts";
 
 /** The command that starts Compose: a program and its first arguments, such as `docker compose`. */
 export type ComposeCommand = readonly string[];
@@ -11,14 +11,17 @@ export class ComposeError extends UserError {}
 const TIMEOUT_SEC = 60;
 const MAX_OUTPUT_MIB = 64;
 
+/** Older versions cannot print a path as the file has it, and some take only one `--env-file`. */
+export const OLDEST_COMPOSE = "2.18.1";
+
 export const HOW_TO_GET_COMPOSE =
-  "Docker Compose 2 or newer is needed to read the Compose file, and was not found. " +
+  `Docker Compose ${OLDEST_COMPOSE} or newer is needed to read the Compose file, and was not found. ` +
   "Install the package docker-compose-plugin " +
   "of Docker, or put the program docker-compose of " +
   "https://github.com/docker/compose/releases on PATH";
 
 /**
- * Returns the first installed Compose of version 2 or newer, or undefined if none is found. Tries
+ * Returns the first installed Compose that is recent enough, or undefined if none is found. Tries
  * Docker's plugin, then `docker-compose` on PATH, then the programs in `others`.
  */
 export function findCompose(others: readonly string[] = []): ComposeCommand | undefined {
@@ -31,14 +34,15 @@ export function findCompose(others: readonly string[] = []): ComposeCommand | un
 }
 
 /**
- * Returns true if the command runs a Compose that is not version 0 or 1, which lack
- * `config --format json`. A version that is not a number passes, because some recent builds, such
- * as conda-forge's, print no version number.
+ * A version that is not a number passes, because some recent builds, such as conda-forge's, print no
+ * version number.
  */
 function isRecentCompose([program = "", ...words]: ComposeCommand): boolean {
   const options = { encoding: "utf8", timeout: 1000 * TIMEOUT_SEC } as const;
   const { status, stdout } = spawnSync(program, [...words, "version", "--short"], options);
-  return status === 0 && /^\S+$/.test(stdout.trim()) && !/^v?[01]\./.test(stdout);
+  if (status !== 0 || !/^\S+$/.test(stdout.trim())) return false;
+  const version = /^v?(\d+\.[\d.]+)/.exec(stdout)?.[1];
+  return version === undefined || !isOlder(version, OLDEST_COMPOSE);
 }
 
 export interface ComposeCall {
@@ -105,9 +109,12 @@ export function composeConfig({
  * Runs `compose config` with options that not every Compose version or project allows. Returns the
  * parsed output, or undefined if Compose fails.
  */
-export function composeModelOrUndefined(call: ComposeCall): ComposeModel | undefined {
+export function composeConfigOrUndefined<T>(
+  call: ComposeCall,
+  parse: (json: string) => T,
+): T | undefined {
   try {
-    return { services: {}, ...JSON.parse(composeConfig(call).json) };
+    return parse(composeConfig(call).json);
   } catch (error) {
     if (error instanceof ComposeError || error instanceof SyntaxError) return undefined;
     throw error;

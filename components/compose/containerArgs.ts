@@ -1,19 +1,31 @@
+import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import type { ContainerArgs } from "../container/args.ts";
 import { secondsOf } from "../container/healthProbes.ts";
 import type { Mount, Publish, Ulimit } from "../container/parts.ts";
+import { FINGERPRINT } from "../lib/pulumi/labels.ts";
+import { isEmpty } from "../lib/util/covers.ts";
+import { digest } from "../lib/util/digest.ts";
 import { COMPOSE_PROJECT, COMPOSE_SERVICE } from "../lib/util/dockerNames.ts";
 import { nonEmptyOrUndefined } from "../lib/util/lists.ts";
-import type { Service } from "./model.ts";
+import { withoutUndefined } from "../lib/util/objects.ts";
+import { endpointInputs } from "./endpoints.ts";
+import type { Service, ServiceMount } from "./model.ts";
 import type { PlannedBind, PlannedService } from "./plan/types.ts";
+import {
+  comparedInputs,
+  healthcheckOf,
+  securityOptionsOf,
+  uncomparedInputs,
+} from "./providerInputs.ts";
 import type { Project } from "./readProject.ts";
 import {
-  extraHostsOf,
+  cpusOf,
   isAwaitedAs,
   isHealthcheckOff,
   isJob,
+  isOptional,
   joinedService,
-  MIB,
   mayComplete,
   networkKeysOf,
   restartPolicyOf,
@@ -56,7 +68,16 @@ export function containerArgs(
 ): Omit<ContainerArgs, "containerName"> {
   const { name, declared: service } = planned;
   const sizes = sizesOf(service);
-  const extraHosts = extraHostsOf(service);
+  const lifecycle = lifecycleArgs(project, name, service);
+  const networks = networkKeysOf(service).map((key) => ({
+    name: resources.networkName(key),
+    ...endpointInputs(project.model, name, key),
+  }));
+  const uncompared = withoutUndefined({
+    ...uncomparedInputs(service),
+    mounts: nonEmptyOrUndefined(mountsWithOptions(planned, resources)),
+    mustRun: lifecycle.likeCompose?.isRetriedJob ? false : undefined,
+  });
   return {
     image: resources.image,
     ...processArgs(service, resources),
@@ -72,36 +93,35 @@ export function containerArgs(
       service.stop_grace_period === undefined
         ? undefined
         : Math.floor(secondsOf(service.stop_grace_period)),
-    ...lifecycleArgs(project, name, service),
+    ...lifecycle,
 
-    ...networkArgs(name, service, resources),
+    network: networks[0]?.name ?? namespaceMode(service.network_mode, resources) ?? "none",
     hostname: service.hostname,
     domainname: service.domainname,
     ports: publishedPorts(planned, resources.publishAddress),
     dns: service.dns,
     dnsSearch: service.dns_search,
     dnsOptions: service.dns_opt,
-    extraHosts: extraHosts.length > 0 ? Object.fromEntries(extraHosts) : undefined,
 
     mounts: mountsOf(planned, resources),
     tmpfs: tmpfsOf(service),
     files: nonEmptyOrUndefined(project.files.get(name)?.written),
     readOnly: service.read_only,
     devices: service.devices,
-    shmSize: inMib(sizes.shm_size),
+    shmSize: sizes.shmSize,
 
     capabilities: service.cap_add?.map(upperCase),
     dropCapabilities: service.cap_drop?.map(upperCase) ?? [],
-    securityOpts: service.security_opt ?? [],
+    securityOpts: securityOptionsOf(service, project.folder),
     privileged: service.privileged,
     pidMode: namespaceMode(service.pid, resources),
     ipcMode: namespaceMode(service.ipc, resources),
     runtime: service.runtime,
     sysctls: service.sysctls,
 
-    memory: inMib(sizes.mem_limit),
-    memoryReservation: inMib(sizes.mem_reservation),
-    cpus: Number(service.deploy?.resources?.limits?.cpus ?? service.cpus) || undefined,
+    memory: sizes.memory,
+    memoryReservation: sizes.memoryReservation,
+    cpus: cpusOf(service),
     cpuShares: service.cpu_shares,
     cpuSet: service.cpuset,
     ulimits: ulimitsOf(service),
@@ -111,12 +131,17 @@ export function containerArgs(
       ...resources.labels,
       [COMPOSE_PROJECT]: project.model.name,
       [COMPOSE_SERVICE]: name,
+      ...(!isEmpty(uncompared) && { [FINGERPRINT]: pulumi.output(uncompared).apply(digest) }),
+    },
+    providerInputs: {
+      networksAdvanced: nonEmptyOrUndefined(networks),
+      ...comparedInputs(service),
+      ...uncompared,
     },
   };
 }
 
 const upperCase = (text: string): string => text.toUpperCase();
-const inMib = (bytes: number): number | undefined => (bytes === 0 ? undefined : bytes / MIB);
 
 /**
  * Returns the `entrypoint` and `command` arguments for a service. The Docker provider accepts
@@ -147,13 +172,16 @@ function lifecycleArgs(
   name: string,
   service: Service,
 ): Partial<ContainerArgs> {
+  const { policy, retries } = restartPolicyOf(service);
+  const isRetriedJob = isJob(model, name) && policy === "on-failure";
   const likeCompose = {
+    isRetriedJob,
+    isOptional: isOptional(model, name),
     requiresCheck: isAwaitedAs(model, name, "service_healthy"),
     mayComplete: mayComplete(model, name, service),
     mountedSecrets: files.get(name)?.mounted.flatMap(({ content }) => content ?? []) ?? [],
   };
-  if (isJob(model, name)) return { job: true, likeCompose };
-  const { policy, retries } = restartPolicyOf(service);
+  if (isJob(model, name) && !isRetriedJob) return { job: true, likeCompose };
   const common = {
     restart: policy as ContainerArgs["restart"],
     restartRetries: retries,
@@ -161,18 +189,9 @@ function lifecycleArgs(
     likeCompose,
   };
   if (isHealthcheckOff(service)) return common;
-  if (!service.healthcheck) return { ...common, imageHealthcheck: true };
-  const { test: tests = [], interval, timeout, start_period: startPeriod } = service.healthcheck;
-  return {
-    ...common,
-    healthcheck: {
-      tests,
-      interval,
-      timeout,
-      startPeriod,
-      retries: service.healthcheck.retries || undefined,
-    },
-  };
+  const { tests, ...timings } = healthcheckOf(service) ?? {};
+  if (!tests) return { ...common, imageHealthcheck: true };
+  return { ...common, healthcheck: { tests, ...timings } };
 }
 
 function namespaceMode(
@@ -183,23 +202,6 @@ function namespaceMode(
   return joined === undefined
     ? mode
     : pulumi.interpolate`container:${resources.containerId(joined)}`;
-}
-
-type NetworkArgs = Pick<ContainerArgs, "network" | "address" | "aliases" | "networks">;
-
-function networkArgs(name: string, service: Service, resources: ServiceResources): NetworkArgs {
-  const [first, ...others] = networkKeysOf(service).map((key) => ({
-    name: resources.networkName(key),
-    address: service.networks?.[key]?.ipv4_address,
-    aliases: [...new Set([name, ...(service.networks?.[key]?.aliases ?? [])])],
-  }));
-  if (!first) return { network: namespaceMode(service.network_mode, resources) ?? "none" };
-  return {
-    network: first.name,
-    address: first.address,
-    aliases: first.aliases,
-    networks: nonEmptyOrUndefined(others),
-  };
 }
 
 function publishedPorts(
@@ -214,22 +216,58 @@ function publishedPorts(
   }));
 }
 
+const hasVolumeOptions = ({ volume }: ServiceMount): boolean =>
+  Boolean(volume?.nocopy || volume?.subpath);
+
+const volumeMountsOf = ({ volumes = [] }: Service): ServiceMount[] =>
+  volumes.filter(({ type }) => type === "volume");
+
 function mountsOf({ declared, binds }: PlannedService, resources: ServiceResources): Mount[] {
-  const ofVolumes = (declared.volumes ?? [])
-    .filter(({ type }) => type === "volume")
-    .map(({ source, target, read_only }) => ({
+  const ofVolumes = volumeMountsOf(declared)
+    .filter((mount) => !hasVolumeOptions(mount))
+    .map(({ source, target, read_only, bind }) => ({
       source: source && resources.volumeName(source),
       target,
       readOnly: read_only,
+      selinux: bind?.selinux,
     }));
-  const ofPaths = binds.map(
-    (bind): Mount => ({
+  const ofPaths = binds
+    .filter(({ propagation }) => !propagation)
+    .map(
+      (bind): Mount => ({
+        type: "bind",
+        source: resources.bindSource(bind),
+        target: bind.target,
+        readOnly: bind.readOnly,
+        selinux: bind.selinux,
+      }),
+    );
+  return [...ofVolumes, ...ofPaths];
+}
+
+/** Returns the mounts that only the provider's input `mounts` can express. */
+function mountsWithOptions(
+  { declared, binds }: PlannedService,
+  resources: ServiceResources,
+): docker.types.input.ContainerMount[] {
+  const ofVolumes = volumeMountsOf(declared)
+    .filter(hasVolumeOptions)
+    .map(({ source = "", target, read_only = false, volume }) => ({
+      type: "volume",
+      source: resources.volumeName(source),
+      target,
+      readOnly: read_only,
+      volumeOptions: { noCopy: volume?.nocopy, subpath: volume?.subpath },
+    }));
+  const ofPaths = binds
+    .filter(({ propagation }) => propagation)
+    .map((bind) => ({
       type: "bind",
       source: resources.bindSource(bind),
       target: bind.target,
       readOnly: bind.readOnly,
-    }),
-  );
+      bindOptions: { propagation: bind.propagation },
+    }));
   return [...ofVolumes, ...ofPaths];
 }
 

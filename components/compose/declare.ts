@@ -4,18 +4,23 @@ import * as pulumi from "@pulumi/pulumi";
 import { BridgeNetwork } from "../BridgeNetwork.ts";
 import { Container } from "../Container.ts";
 import { commandOptions } from "../lib/pulumi/commandProvider.ts";
-import { type Engine, engineOf } from "../lib/pulumi/engine.ts";
+import { engineOf } from "../lib/pulumi/engine.ts";
+import { gated } from "../lib/pulumi/gated.ts";
+import { asImageId } from "../lib/pulumi/imageIds.ts";
 import { labelList } from "../lib/pulumi/labels.ts";
-import { refusal, unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { containerArgs, type ServiceResources } from "./containerArgs.ts";
 import { declareCopies, type HostFileCopies } from "./copies.ts";
-import { projectImages } from "./images.ts";
+import type { ChosenImage } from "./images/choose.ts";
+import { projectImages } from "./images/declare.ts";
+import { entrypointOf, refuseUnsharedVolumes } from "./images/settings.ts";
 import type { Dependency } from "./model.ts";
+import { networkArgs } from "./networkArgs.ts";
 import { recordOf } from "./plan/record.ts";
 import { hostSuffix } from "./plan/resourceNames.ts";
 import type { ComposePlan, PlannedNetwork, PlannedService } from "./plan/types.ts";
+import { volumeLendersOf } from "./services.ts";
 import type { ComposeSite, Placement } from "./sites.ts";
-import { composeSubnetsOf } from "./subnets.ts";
 
 /**
  * A container label with a digest of the copied files that the container mounts. When a file
@@ -54,6 +59,7 @@ export class ProjectResources {
     component: pulumi.Resource,
     name: string,
     placement: Placement,
+    images: ReadonlyMap<string, ChosenImage>,
     dependsOn: pulumi.ResourceOptions["dependsOn"],
   ) {
     this.component = component;
@@ -61,7 +67,7 @@ export class ProjectResources {
     this.placement = placement;
     this.plan = placement.plan;
     this.record = this.declareRecord(dependsOn);
-    this.imageOf = projectImages(component, name, placement, this.record);
+    this.imageOf = projectImages(component, name, placement, images, this.record);
     this.networks = new Map(
       this.plan.networks.map((each) => [each.key, this.declareNetwork(each)]),
     );
@@ -89,7 +95,7 @@ export class ProjectResources {
   }
 
   private declareNetwork(network: PlannedNetwork): pulumi.Input<string> {
-    const { key, name, driver, declared, hosts } = network;
+    const { key, name, driver, hosts } = network;
     const resource = `${this.name}-${network.resource}`;
     if (driver === "external") return name;
     if (driver === "overlay") {
@@ -98,13 +104,7 @@ export class ProjectResources {
       return this.placement.overlay(resource, network, this.optionsOn());
     }
     const site = this.placement.siteOn(hosts[0]);
-    const args = {
-      networkName: name,
-      ...composeSubnetsOf(declared),
-      internal: declared.internal,
-      options: declared.driver_opts,
-      labels: { ...declared.labels, ...site.labels },
-    };
+    const args = networkArgs(network, site.labels);
     return new BridgeNetwork(resource, args, this.optionsOn(site)).networkName;
   }
 
@@ -177,9 +177,20 @@ export class ProjectResources {
     );
   }
 
+  /** Returns a service's image, once the images in its `volumes_from` have passed their check. */
+  private checkedImageOf(service: PlannedService, site: ComposeSite): pulumi.Output<string> {
+    const names = volumeLendersOf(service.declared).map(({ lender }) => lender);
+    if (names.length === 0) return this.imageOf(service);
+    const engine = engineOf(this.component, site.options.provider);
+    const checks = this.plan.services
+      .filter(({ name }) => names.includes(name))
+      .map((lender) => refuseUnsharedVolumes(service, lender.name, this.imageOf(lender), engine));
+    return asImageId(gated(this.imageOf(service), pulumi.output(Promise.all(checks))));
+  }
+
   private resourcesFor(service: PlannedService, site: ComposeSite): ServiceResources {
     const { name, declared, place, secretsDigest } = service;
-    const image = this.imageOf(service);
+    const image = this.checkedImageOf(service, site);
     const copies = this.copies.get(place.host);
     const filesVersion = copies?.versionFor(name);
     const restartsWith = Object.entries(declared.depends_on ?? {})
@@ -219,23 +230,4 @@ async function whenMet(
   // `dependsOn` alone would miss the failure.
   await valueIfKnown(container.containerId);
   return container;
-}
-
-function entrypointOf(
-  image: pulumi.Output<string>,
-  pendingEngine: Promise<Engine | undefined>,
-): pulumi.Output<string[]> {
-  return image.apply(async (id) => {
-    const engine = await pendingEngine;
-    const config = await engine?.image(id).catch((error: Error) => {
-      throw refusal(`cannot read the entrypoint of the image ${id}: ${error.message}`);
-    });
-    if (config) return [...(config.Entrypoint ?? [])];
-    // Under Pulumi's test mocks there is no engine to inspect the image on.
-    if (!engine) return [];
-    if (pulumi.runtime.isDryRun()) return unknown as string[];
-    throw refusal(
-      `the engine does not have the image ${id}; run pulumi up --refresh to restore the image`,
-    );
-  });
 }

@@ -15,85 +15,57 @@ export interface SupportedKeys {
   readonly [key: string]: SupportedKeys | typeof ANY;
 }
 
-const plain = (...keys: readonly string[]): SupportedKeys =>
-  Object.fromEntries(keys.map((key) => [key, ANY]));
+/** Takes keys that are separated by white space. */
+const plain = (keys: string): SupportedKeys =>
+  Object.fromEntries(keys.split(/\s+/).map((key) => [key, ANY]));
+
+/** Marks keys that have no effect, because `docker compose up --detach` ignores these keys too. */
+const ignored = plain;
+
+const FILE_USE = plain("source target uid gid mode");
+const DEVICE_REQUEST = plain("capabilities count device_ids driver options");
 
 const SERVICE: SupportedKeys = {
-  ...plain(
-    "cap_add",
-    "cap_drop",
-    "command",
-    "container_name",
-    "cpu_shares",
-    "cpus",
-    "cpuset",
-    "dns",
-    "dns_opt",
-  ),
-  ...plain(
-    "dns_search",
-    "domainname",
-    "entrypoint",
-    "environment",
-    "expose",
-    "extra_hosts",
-    "group_add",
-    "hostname",
-  ),
-  ...plain(
-    "image",
-    "init",
-    "ipc",
-    "labels",
-    "links",
-    "mem_limit",
-    "mem_reservation",
-    "network_mode",
-    "pid",
-  ),
-  ...plain(
-    "platform",
-    "privileged",
-    "profiles",
-    "pull_policy",
-    "read_only",
-    "restart",
-    "runtime",
-    "scale",
-  ),
-  ...plain(
-    "security_opt",
-    "shm_size",
-    "stdin_open",
-    "stop_grace_period",
-    "stop_signal",
-    "sysctls",
-    "tmpfs",
-    "tty",
-  ),
-  ...plain("ulimits", "user", "working_dir"),
-  // `attach` and `develop` are accepted and ignored, because `docker compose up --detach` ignores
-  // these keys too.
-  ...plain("attach", "develop"),
-  build: plain("context", "dockerfile", "target", "args"),
-  configs: plain("source", "target"),
-  depends_on: { [EACH]: plain("condition", "restart", "required") },
-  deploy: {
-    ...plain("mode", "replicas"),
-    resources: { limits: plain("cpus", "memory"), reservations: plain("memory") },
-    restart_policy: plain("condition", "max_attempts"),
+  ...plain(`cap_add cap_drop cgroup cgroup_parent command container_name cpu_period cpu_quota
+    cpu_shares cpus cpuset device_cgroup_rules dns dns_opt dns_search domainname entrypoint
+    environment expose external_links extra_hosts group_add hostname image init ipc label_file
+    labels links mac_address mem_limit mem_reservation memswap_limit network_mode pid platform
+    privileged profiles pull_policy read_only restart runtime scale security_opt shm_size
+    stdin_open stop_grace_period stop_signal storage_opt sysctls tmpfs tty ulimits user
+    userns_mode volumes_from working_dir`),
+  ...ignored("attach credential_spec develop"),
+  blkio_config: plain("device_read_bps device_read_iops device_write_bps device_write_iops"),
+  build: {
+    ...plain(`args cache_from context dockerfile dockerfile_inline extra_hosts labels network
+      no_cache platforms pull shm_size tags target`),
+    secrets: { ...plain("source target"), ...ignored("uid gid mode") },
   },
-  devices: plain("source", "target", "permissions"),
-  healthcheck: plain("test", "interval", "timeout", "retries", "start_period", "disable"),
-  logging: plain("driver", "options"),
-  networks: { [EACH]: plain("aliases", "ipv4_address") },
-  ports: plain("target", "published", "host_ip", "protocol", "mode", "name", "app_protocol"),
-  secrets: plain("source", "target"),
+  configs: FILE_USE,
+  depends_on: { [EACH]: plain("condition restart required") },
+  deploy: {
+    ...plain("replicas"),
+    ...ignored("endpoint_mode labels mode placement rollback_config update_config"),
+    resources: {
+      limits: plain("cpus memory"),
+      reservations: { memory: ANY, devices: DEVICE_REQUEST, ...ignored("cpus generic_resources") },
+    },
+    restart_policy: { ...plain("condition max_attempts"), ...ignored("delay window") },
+  },
+  devices: plain("source target permissions"),
+  gpus: DEVICE_REQUEST,
+  healthcheck: plain("test interval timeout retries start_period start_interval disable"),
+  logging: plain("driver options"),
+  networks: {
+    [EACH]: plain(`aliases driver_opts gw_priority interface_name ipv4_address ipv6_address
+      link_local_ips mac_address priority`),
+  },
+  ports: { ...plain("target published host_ip protocol"), ...ignored("mode name app_protocol") },
+  secrets: FILE_USE,
   volumes: {
-    ...plain("type", "source", "target", "read_only", "consistency"),
-    bind: plain("create_host_path"),
-    tmpfs: plain("size", "mode"),
-    volume: {},
+    ...plain("type source target read_only consistency"),
+    bind: plain("create_host_path propagation selinux"),
+    tmpfs: plain("size mode"),
+    volume: plain("labels nocopy subpath"),
   },
 };
 
@@ -103,21 +75,14 @@ export const SUPPORTED_COMPOSE_KEYS: SupportedKeys = {
   networks: {
     [EACH]: {
       ...plain(
-        "name",
-        "attachable",
-        "driver",
-        "driver_opts",
-        "enable_ipv6",
-        "external",
-        "internal",
-        "labels",
+        "name attachable driver driver_opts enable_ipv4 enable_ipv6 external internal labels",
       ),
-      ipam: { driver: ANY, config: plain("subnet", "gateway", "ip_range") },
+      ipam: { ...plain("driver options"), config: plain("subnet gateway ip_range aux_addresses") },
     },
   },
-  volumes: { [EACH]: plain("name", "driver", "driver_opts", "external", "labels") },
-  secrets: { [EACH]: plain("name", "file", "environment") },
-  configs: { [EACH]: plain("name", "file", "environment", "content") },
+  volumes: { [EACH]: plain("name driver driver_opts external labels") },
+  secrets: { [EACH]: { ...plain("name file environment"), ...ignored("driver_opts labels") } },
+  configs: { [EACH]: { ...plain("name file environment content"), ...ignored("labels") } },
 };
 
 /**
@@ -125,35 +90,9 @@ export const SUPPORTED_COMPOSE_KEYS: SupportedKeys = {
  * first matching pattern wins.
  */
 const ADVICE: readonly (readonly [RegExp, string])[] = [
-  [/\.volumes_from$/, "Mount the same named volume in both services"],
-  [/\.external_links$/, "Join the other container's network, as an external network"],
-  [/\.build\.dockerfile_inline$/, "Put the text into a Dockerfile"],
   [/\.build\.\w+$/, "Remove the key, or build the image yourself and set the key image"],
-  [
-    /\.healthcheck\.start_interval$/,
-    "Remove the key; interval then also applies during start_period",
-  ],
-  [
-    /\.bind\.selinux$/,
-    "Remove z or Z, and label the path on the host: chcon -Rt container_file_t PATH",
-  ],
-  [
-    /\.(secrets|configs)\.(uid|gid|mode)$/,
-    "Remove the key; every user of the container can read the file",
-  ],
   [/^(secrets|configs)\..*\.external$/, "Provide the content with the key file or environment"],
-  [
-    /\.(gpus|reservations\.devices)$/,
-    "List the device files under the key devices, or use the key runtime",
-  ],
-  [
-    /\.deploy\.placement$/,
-    "Remove the key; the lab app places services with its setting placement",
-  ],
-  [
-    /\.deploy\.(update_config|rollback_config|endpoint_mode|labels)$/,
-    "Remove the key, which only a swarm reads",
-  ],
+  [/\.use_api_socket$/, "Mount /var/run/docker.sock"],
   [
     /\.(post_start|pre_start|pre_stop)$/,
     "Run the command in the service's entrypoint, or as a separate service",
@@ -182,8 +121,10 @@ function unknownPaths(value: unknown, keys: SupportedKeys, path: readonly string
 }
 
 /**
- * Returns true for null and for an empty map or list. `compose config` prints such empty values for
+ * Returns true for null, false, and an empty map or list. `compose config` prints such values for
  * some keys that are not in the file.
  */
 const isBlank = (value: unknown): boolean =>
-  value === null || (typeof value === "object" && Object.keys(value).length === 0);
+  value === null ||
+  value === false ||
+  (typeof value === "object" && Object.keys(value).length === 0);

@@ -1,9 +1,4 @@
-import {
-  envFileSizeProblem,
-  environmentSizeProblem,
-  portCountProblem,
-} from "../container/limits.ts";
-import { type ComposeCall, composeModelOrUndefined } from "./command.ts";
+import { environmentSizeProblem, portCountProblem } from "../container/limits.ts";
 import type { ComposeModel } from "./model.ts";
 import { publishedPortsOf, replicasOf, runningServices } from "./services.ts";
 
@@ -11,21 +6,6 @@ import { publishedPortsOf, replicasOf, runningServices } from "./services.ts";
 
 const MAX_COMPOSE_CONTAINERS = 500;
 const MAX_PROJECT_PORTS = 4096;
-
-/**
- * Returns a problem for each oversized `env_file`, before Compose spends seconds on loading the
- * file. A file that this function cannot find is caught later, by {@link sizeProblems}.
- */
-export function envFileProblems(call: ComposeCall): string[] {
-  const { services = {} } =
-    composeModelOrUndefined({ ...call, configOptions: ["--no-interpolate"] }) ?? {};
-  return Object.entries(services).flatMap(([name, service]) =>
-    [service?.env_file ?? []].flat().flatMap(({ path = "" }) => {
-      const problem = envFileSizeProblem(path);
-      return problem === undefined ? [] : `services.${name}.env_file: ${problem}`;
-    }),
-  );
-}
 
 export function sizeProblems(model: ComposeModel): string[] {
   const problems: string[] = [];

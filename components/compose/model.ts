@@ -15,17 +15,23 @@ export interface ComposeModel {
 }
 
 export interface Service {
+  readonly blkio_config?: Readonly<Record<string, readonly Throttle[]>>;
   readonly build?: Build;
   readonly cap_add?: string[];
   readonly cap_drop?: string[];
+  readonly cgroup?: string;
+  readonly cgroup_parent?: string;
   readonly command?: string[] | null;
   readonly configs?: readonly FileUse[];
   readonly container_name?: string;
+  readonly cpu_period?: number;
+  readonly cpu_quota?: number;
   readonly cpu_shares?: number;
   readonly cpus?: Numeric;
   readonly cpuset?: string;
   readonly depends_on?: Readonly<Record<string, Dependency>>;
   readonly deploy?: Deploy;
+  readonly device_cgroup_rules?: string[];
   readonly devices?: readonly {
     readonly source: string;
     readonly target?: string;
@@ -37,30 +43,34 @@ export interface Service {
   readonly domainname?: string;
   readonly entrypoint?: string[] | null;
   /** Printed only with `--no-interpolate`; otherwise the files are merged into `environment`. */
-  readonly env_file?: readonly { readonly path?: string }[];
+  readonly env_file?: readonly (string | { readonly path?: string })[];
   /**
    * The service's environment variables. A value is null if the file only passes the variable
    * through from the shell, and the shell does not set it.
    */
   readonly environment?: Readonly<Record<string, string | null>>;
+  readonly external_links?: readonly string[];
   readonly expose?: readonly string[];
   /** The service's extra /etc/hosts entries, each as `NAME=ADDRESS`. */
   readonly extra_hosts?: readonly string[];
+  readonly gpus?: readonly DeviceRequest[];
   readonly group_add?: string[];
   readonly healthcheck?: Healthcheck;
   readonly hostname?: string;
   readonly image?: string;
   readonly init?: boolean;
   readonly ipc?: string;
+  /** Compose has merged these files into `labels`. */
+  readonly label_file?: readonly string[];
   readonly labels?: Strings;
   readonly links?: readonly string[];
   readonly logging?: { readonly driver?: string; readonly options?: Strings };
+  readonly mac_address?: string;
   readonly mem_limit?: Numeric;
   readonly mem_reservation?: Numeric;
+  readonly memswap_limit?: Numeric;
   readonly network_mode?: string;
-  readonly networks?: Readonly<
-    Record<string, { readonly aliases?: string[]; readonly ipv4_address?: string } | null>
-  >;
+  readonly networks?: Readonly<Record<string, Endpoint | null>>;
   readonly pid?: string;
   readonly platform?: string;
   readonly ports?: readonly Port[];
@@ -76,6 +86,7 @@ export interface Service {
   readonly stdin_open?: boolean;
   readonly stop_grace_period?: string;
   readonly stop_signal?: string;
+  readonly storage_opt?: Strings;
   readonly sysctls?: Strings;
   /** The service's tmpfs mounts, each as `PATH` or `PATH:OPTIONS`. */
   readonly tmpfs?: readonly string[];
@@ -84,7 +95,10 @@ export interface Service {
     Record<string, number | { readonly soft?: number; readonly hard?: number }>
   >;
   readonly user?: string;
+  readonly userns_mode?: string;
   readonly volumes?: readonly ServiceMount[];
+  /** Each entry is `SERVICE` or `SERVICE:ro`. `volumes` includes the mounts of these services. */
+  readonly volumes_from?: readonly string[];
   readonly working_dir?: string;
 }
 
@@ -93,6 +107,45 @@ export interface Build {
   readonly dockerfile?: string;
   readonly target?: string;
   readonly args?: Strings;
+  readonly cache_from?: string[];
+  readonly dockerfile_inline?: string;
+  readonly extra_hosts?: readonly string[];
+  readonly labels?: Strings;
+  readonly network?: string;
+  readonly no_cache?: boolean;
+  readonly platforms?: readonly string[];
+  readonly pull?: boolean;
+  readonly secrets?: readonly FileUse[];
+  readonly shm_size?: Numeric;
+  readonly tags?: string[];
+}
+
+/** A service's settings on one network. */
+export interface Endpoint {
+  readonly aliases?: string[];
+  readonly driver_opts?: Strings;
+  readonly gw_priority?: number;
+  readonly interface_name?: string;
+  readonly ipv4_address?: string;
+  readonly ipv6_address?: string;
+  readonly link_local_ips?: string[];
+  readonly mac_address?: string;
+  readonly priority?: number;
+}
+
+/** Compose prints the keys of this map in upper case. */
+interface Throttle {
+  readonly Path: string;
+  readonly Rate: Numeric;
+}
+
+export interface DeviceRequest {
+  readonly capabilities?: string[];
+  /** -1 for all devices. */
+  readonly count?: number;
+  readonly device_ids?: string[];
+  readonly driver?: string;
+  readonly options?: Strings;
 }
 
 export interface Dependency {
@@ -102,11 +155,13 @@ export interface Dependency {
 }
 
 interface Deploy {
-  readonly mode?: string;
   readonly replicas?: number;
   readonly resources?: {
     readonly limits?: { readonly cpus?: Numeric; readonly memory?: Numeric };
-    readonly reservations?: { readonly memory?: Numeric };
+    readonly reservations?: {
+      readonly memory?: Numeric;
+      readonly devices?: readonly DeviceRequest[];
+    };
   };
   readonly restart_policy?: { readonly condition?: string; readonly max_attempts?: number };
 }
@@ -117,6 +172,7 @@ interface Healthcheck {
   readonly timeout?: string;
   readonly retries?: number;
   readonly start_period?: string;
+  readonly start_interval?: string;
   readonly disable?: boolean;
 }
 
@@ -134,7 +190,17 @@ export interface ServiceMount {
   readonly source?: string;
   readonly target: string;
   readonly read_only?: boolean;
-  readonly bind?: { readonly create_host_path?: boolean };
+  readonly bind?: {
+    readonly create_host_path?: boolean;
+    readonly propagation?: string;
+    /** `z` or `Z`. Compose prints this key for a named volume too. */
+    readonly selinux?: string;
+  };
+  readonly volume?: {
+    readonly labels?: Strings;
+    readonly nocopy?: boolean;
+    readonly subpath?: string;
+  };
   readonly tmpfs?: { readonly size?: Numeric; readonly mode?: number };
 }
 
@@ -142,10 +208,15 @@ export interface ServiceMount {
 export interface FileUse {
   readonly source: string;
   readonly target?: string;
+  readonly uid?: string;
+  readonly gid?: string;
+  /** A number, or octal digits. */
+  readonly mode?: Numeric;
 }
 
 /** The top-level definition of a secret or a config in a Compose file. */
 export interface FileSource {
+  readonly external?: boolean;
   readonly file?: string;
   readonly environment?: string;
   readonly content?: string;
@@ -155,16 +226,22 @@ export interface Network {
   readonly name: string;
   readonly driver?: string;
   readonly driver_opts?: Strings;
+  readonly enable_ipv4?: boolean;
   readonly enable_ipv6?: boolean;
   readonly external?: boolean;
   readonly internal?: boolean;
-  readonly ipam?: { readonly driver?: string; readonly config?: readonly Pool[] };
+  readonly ipam?: {
+    readonly driver?: string;
+    readonly options?: Strings;
+    readonly config?: readonly Pool[];
+  };
   readonly labels?: Strings;
 }
 
 export interface Pool {
   readonly subnet?: string;
   readonly gateway?: string;
+  readonly aux_addresses?: Strings;
   readonly ip_range?: string;
 }
 

@@ -1,18 +1,39 @@
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { envFileSizeProblem } from "../container/limits.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";
 import { type Bind, readBinds } from "./binds.ts";
-import { type ComposeCall, type ComposeCommand, ComposeError, composeConfig } from "./command.ts";
+import {
+  type ComposeCall,
+  type ComposeCommand,
+  ComposeError,
+  type ComposeOutput,
+  composeConfig,
+} from "./command.ts";
+import { exposeWarnings } from "./endpoints.ts";
+import {
+  type EnvFile,
+  encodingProblems,
+  envFileSizeProblems,
+  hasLostCharacters,
+  labelFiles,
+  serviceEnvFiles,
+} from "./envFiles.ts";
 import { unsupportedKeys } from "./keys.ts";
-import { envFileProblems, sizeProblems } from "./limits.ts";
+import { sizeProblems } from "./limits.ts";
 import type { ComposeModel } from "./model.ts";
+import { parseModel } from "./parseModel.ts";
 import { type ServiceFiles, serviceFiles } from "./serviceFiles.ts";
 import { runningServices } from "./services.ts";
 import { unsupportedValues } from "./values.ts";
-import { isAboutUnsetVariable, secretAndConfigVariables, unsetVariables } from "./variables.ts";
+import {
+  isAboutUnsetVariable,
+  secretAndConfigVariables,
+  unsetVariableProblems,
+  unsetVariablesIn,
+  unsetVariableWarnings,
+} from "./variables.ts";
 
-const MAX_SHOWN_PROBLEMS = 20;
+const MAX_SHOWN_PROBLEMS = 1000;
 
 /**
  * Selects the Compose project to read. The fields correspond to the options of `docker compose`.
@@ -41,6 +62,11 @@ export interface ComposeSource {
    * @default - `.env` beside the first Compose file
    */
   readonly envFiles?: readonly string[];
+  /**
+   * True if a variable that is not set counts as empty and gets a warning, as in Compose.
+   * @default false
+   */
+  readonly allowUnsetVariables?: boolean;
 }
 
 /** A parsed Compose project that uses only supported keys and values. */
@@ -77,16 +103,17 @@ export function readProject(source: ComposeSource, command: ComposeCommand, base
   ];
   if (source.projectName !== undefined) options.push(`--project-name=${source.projectName}`);
   const call: ComposeCall = { command, options, folder };
-  const variableFiles = envFiles.length > 0 ? envFiles : [join(folder, ".env")];
-  throwIfComposeProblems(variableFiles.flatMap((file) => envFileSizeProblem(file) ?? []));
-  // Measuring the env files of services takes a run of Compose, which most projects can skip.
+  const variablePaths = envFiles.length > 0 ? envFiles : [join(folder, ".env")];
+  const variableFiles = variablePaths.map((path): EnvFile => ({ key: "envFiles", path }));
+  throwIfComposeProblems(envFileSizeProblems(variableFiles));
+  // Listing the env files of services takes a run of Compose, which most projects can skip.
   if (files.some((file) => readFileSync(file).includes("env_file")))
-    throwIfComposeProblems(envFileProblems(call));
-  const { json, warnings } = composeConfig(call);
-  const model: ComposeModel = { services: {}, ...JSON.parse(json) };
-  throwIfComposeProblems(sizeProblems(model));
-  throwIfComposeProblems([...unsetVariables(call, warnings), ...unsupportedKeys(model)]);
+    variableFiles.push(...serviceEnvFiles(call));
+  throwIfComposeProblems(envFileSizeProblems(variableFiles));
 
+  const { json, warnings } = configOrExplain(call, variableFiles);
+  const model = parseModel(json);
+  const unset = unsetVariablesIn(warnings);
   const variables = secretAndConfigVariables(call, model);
   const ofServices = runningServices(model).map(
     ([name, service]) => [name, serviceFiles(model, service, variables)] as const,
@@ -94,7 +121,15 @@ export function readProject(source: ComposeSource, command: ComposeCommand, base
   const fileProblems = ofServices.flatMap(([name, { problems }]) =>
     problems.map((problem) => `services.${name}.${problem}`),
   );
-  throwIfComposeProblems([...unsupportedValues(model), ...fileProblems]);
+  const isGarbled = hasLostCharacters([model, variables]);
+  throwIfComposeProblems([
+    ...sizeProblems(model),
+    ...unsupportedKeys(model),
+    ...unsupportedValues(model, folder),
+    ...fileProblems,
+    ...(isGarbled ? encodingProblems([...variableFiles, ...labelFiles(model)]) : []),
+    ...(source.allowUnsetVariables ? [] : unsetVariableProblems(call, unset)),
+  ]);
   return {
     model,
     folder,
@@ -103,9 +138,22 @@ export function readProject(source: ComposeSource, command: ComposeCommand, base
     binds: readBinds(call, model),
     warnings: [
       ...warnings.filter((warning) => !isAboutUnsetVariable(warning)),
+      ...(source.allowUnsetVariables ? unsetVariableWarnings(unset) : []),
       ...unlistedOverrides(files),
+      ...exposeWarnings(model),
     ],
   };
+}
+
+/** Compose's error about a file in another encoding names only an unexpected character. */
+function configOrExplain(call: ComposeCall, files: readonly EnvFile[]): ComposeOutput {
+  try {
+    return composeConfig(call);
+  } catch (error) {
+    const blamed = files.filter(({ path }) => (error as Error).message.includes(path));
+    throwIfComposeProblems(encodingProblems(blamed));
+    throw error;
+  }
 }
 
 /** Throws a ComposeError that lists the given problems. Does nothing if the list is empty. */

@@ -3,7 +3,7 @@ import { readFileSync, statSync } from "node:fs";
 import { posix } from "node:path";
 import type { ContainerFile } from "../container/parts.ts";
 import type { Bind } from "./binds.ts";
-import type { ComposeModel, FileSource, Service } from "./model.ts";
+import type { ComposeModel, FileSource, FileUse, Service } from "./model.ts";
 import { MIB } from "./services.ts";
 
 // Delivers the secrets and configs of a Compose service. Their text is normally written into the
@@ -44,12 +44,15 @@ export function serviceFiles(
   for (const kind of ["secrets", "configs"] as const) {
     for (const use of service[kind] ?? []) {
       const source: FileSource = model[kind]?.[use.source] ?? {};
+      if (source.external) continue;
+      // Compose ignores the owner and the mode of a secret or config that comes from a file.
+      const access = source.file === undefined ? accessOf(use) : undefined;
       const target = posix.resolve(FOLDERS[kind], use.target ?? use.source);
       const isWritable = !service.read_only && !isUnderMount(service, target);
       try {
         const content =
           source.file === undefined ? inlineText(source, variables) : textOf(source.file);
-        if (content !== undefined && isWritable) written.push({ target, content });
+        if (content !== undefined && isWritable) written.push({ target, content, access });
         else if (source.file !== undefined)
           mounted.push({ source: source.file, target, readOnly: true, content });
         else
@@ -75,6 +78,15 @@ function isUnderMount({ volumes = [], tmpfs = [] }: Service, path: string): bool
     ...tmpfs.map((entry) => entry.replace(/:.*/, "")),
   ];
   return targets.some((target) => `${path}/`.startsWith(posix.join(target, "/")));
+}
+
+function accessOf({ uid, gid, mode }: FileUse): ContainerFile["access"] {
+  const octal = typeof mode === "number" ? mode.toString(8) : mode;
+  return {
+    ...(Number(uid ?? 0) !== 0 && { owner: uid }),
+    ...(Number(gid ?? 0) !== 0 && { group: gid }),
+    ...(octal !== undefined && { permissions: octal.padStart(4, "0") }),
+  };
 }
 
 function inlineText(

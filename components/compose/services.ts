@@ -1,4 +1,4 @@
-import type { ComposeModel, Dependency, Port, Service } from "./model.ts";
+import type { ComposeModel, Dependency, Numeric, Port, Service, ServiceMount } from "./model.ts";
 
 // Derives facts about Compose services, such as replica counts, container names and restart
 // policies, by the same rules as Docker Compose.
@@ -58,12 +58,32 @@ export function networkOwnerOf(model: ComposeModel, name: string): string {
   return joined === undefined ? name : networkOwnerOf(model, joined);
 }
 
-/**
- * Returns the keys of a service's networks in alphabetical order, which is the order in which
- * Compose connects the networks.
- */
-export const networkKeysOf = ({ networks }: Service): string[] =>
-  Object.keys(networks ?? {}).sort();
+/** Returns the keys of a service's networks in Compose's order: by priority, then by name. */
+export function networkKeysOf({ networks = {} }: Service): string[] {
+  const priorityOf = (key: string) => networks[key]?.priority ?? 0;
+  return Object.keys(networks)
+    .sort()
+    .sort((a, b) => priorityOf(b) - priorityOf(a));
+}
+
+/** True if other services depend on a service, and all of them with `required: false`. */
+export function isOptional(model: ComposeModel, name: string): boolean {
+  const uses = runningServices(model).flatMap(([, { depends_on }]) => depends_on?.[name] ?? []);
+  return uses.length > 0 && uses.every(({ required }) => required === false);
+}
+
+/** Returns the services in `volumes_from`. */
+export const volumeLendersOf = ({
+  volumes_from = [],
+}: Service): { lender: string; readOnly: boolean }[] =>
+  volumes_from.map((entry) => ({
+    lender: entry.replace(/:r[ow]$/, ""),
+    readOnly: entry.endsWith(":ro"),
+  }));
+
+/** Returns a mount's propagation, or undefined for the engine's default. */
+export const propagationOf = ({ bind }: ServiceMount): string | undefined =>
+  bind?.propagation === "rprivate" ? undefined : bind?.propagation;
 
 export const isHealthcheckOff = ({ healthcheck }: Service): boolean =>
   healthcheck?.disable === true || healthcheck?.test?.[0] === "NONE";
@@ -89,23 +109,32 @@ export function restartPolicyOf({ restart = "no", deploy }: Service): {
  * Returns the name and the address of each `extra_hosts` entry. Compose separates name and address
  * with `=`, and older Compose versions use a colon.
  */
-export const extraHostsOf = ({ extra_hosts = [] }: Service): [name: string, address: string][] =>
+export const extraHostsOf = ({
+  extra_hosts = [],
+}: Pick<Service, "extra_hosts">): [name: string, address: string][] =>
   extra_hosts.map((entry) => {
     const [, name = "", address = ""] = /^([^=:]*)[=:](.*)$/.exec(entry) ?? [];
     return [name, address];
   });
 
-/**
- * Returns a service's memory limit, memory reservation and /dev/shm size in bytes, keyed by Compose
- * key. An unset size is 0.
- */
-export const sizesOf = ({ mem_limit, mem_reservation, shm_size, deploy }: Service) => ({
-  mem_limit: Number(deploy?.resources?.limits?.memory ?? mem_limit ?? 0),
-  mem_reservation: Number(deploy?.resources?.reservations?.memory ?? mem_reservation ?? 0),
-  shm_size: Number(shm_size ?? 0),
+export const MIB = 2 ** 20;
+
+/** The provider takes whole MiB. -1 means unlimited. */
+function inMib(bytes: Numeric = 0): number | undefined {
+  if (Number(bytes) < 0) return -1;
+  return Math.ceil(Number(bytes) / MIB) || undefined;
+}
+
+/** Returns a service's sizes in MiB, rounded up. */
+export const sizesOf = ({ deploy, ...service }: Service) => ({
+  memory: inMib(deploy?.resources?.limits?.memory ?? service.mem_limit),
+  memoryReservation: inMib(deploy?.resources?.reservations?.memory ?? service.mem_reservation),
+  memorySwap: inMib(service.memswap_limit),
+  shmSize: inMib(service.shm_size),
 });
 
-export const MIB = 2 ** 20;
+export const cpusOf = ({ deploy, cpus }: Service): number | undefined =>
+  Number(deploy?.resources?.limits?.cpus ?? cpus) || undefined;
 
 /**
  * Returns a map from Compose key to name on the engine, for each named volume that a service

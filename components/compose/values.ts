@@ -2,29 +2,29 @@ import { existsSync, statSync } from "node:fs";
 import { isAbsolute, resolve } from "node:path";
 import { deviceProblem } from "../container/devices.ts";
 import { healthcheckProblem } from "../container/healthProbes.ts";
-import { firstDuplicate } from "../lib/util/lists.ts";
-import { poolProblem } from "../network/pools.ts";
-import type { ComposeModel, Network, Service } from "./model.ts";
+import type { ComposeModel, Service, ServiceMount } from "./model.ts";
+import { endpointProblems, linkProblems, networkProblems } from "./networkValues.ts";
+import { securityOptionsOf } from "./providerInputs.ts";
 import {
-  extraHostsOf,
+  cpusOf,
   isHealthcheckOff,
   isJob,
   joinedService,
-  MIB,
   NAMESPACE_KEYS,
+  propagationOf,
   replicasOf,
   restartPolicyOf,
   runningServices,
   sizesOf,
+  volumeLendersOf,
 } from "./services.ts";
-import { composeSubnetsOf } from "./subnets.ts";
 
 // Finds values of supported Compose keys that dockernet cannot apply the way Compose does. Each
 // problem message begins with the path of the key.
 
-export function unsupportedValues(model: ComposeModel): string[] {
+export function unsupportedValues(model: ComposeModel, folder: string): string[] {
   const ofServices = runningServices(model).flatMap(([name, service]) =>
-    RULES.flatMap((rule) => rule(service, name, model)).map(
+    RULES.flatMap((rule) => rule(service, name, model, folder)).map(
       (problem) => `services.${name}.${problem}`,
     ),
   );
@@ -34,9 +34,9 @@ export function unsupportedValues(model: ComposeModel): string[] {
   return [...ofServices, ...ofNetworks];
 }
 
-type Rule = (service: Service, name: string, model: ComposeModel) => string[];
+type Rule = (service: Service, name: string, model: ComposeModel, folder: string) => string[];
 
-const imageProblems: Rule = ({ build, platform, pull_policy = "missing" }) => {
+const imageProblems: Rule = ({ build, platform }, _, model) => {
   const problems: string[] = [];
   if (platform !== undefined && !/^linux(\/|$)/.test(platform)) {
     problems.push(
@@ -44,13 +44,14 @@ const imageProblems: Rule = ({ build, platform, pull_policy = "missing" }) => {
         "Run this service with Compose, or use an image for Linux",
     );
   }
-  const pullPolicies = ["missing", "if_not_present"];
-  if (build) pullPolicies.push("build");
-  if (!pullPolicies.includes(pull_policy)) {
-    problems.push(
-      `pull_policy: ${pull_policy} is not supported. ` +
-        "Remove the key, and change the tag or digest to update",
-    );
+  for (const { source } of build?.secrets ?? []) {
+    const { file, environment } = model.secrets?.[source] ?? {};
+    if (file !== undefined && !existsSync(file))
+      problems.push(`build.secrets.${source}: there is no file ${file}`);
+    if (environment !== undefined && process.env[environment] === undefined)
+      problems.push(
+        `build.secrets.${source}: the builder does not read .env. Export ${environment} in your shell`,
+      );
   }
   if (build && !isAbsolute(build.context)) {
     problems.push(
@@ -59,7 +60,11 @@ const imageProblems: Rule = ({ build, platform, pull_policy = "missing" }) => {
     );
   } else if (build && !statSync(build.context, { throwIfNoEntry: false })?.isDirectory()) {
     problems.push(`build.context: there is no folder ${build.context}`);
-  } else if (build && !existsSync(resolve(build.context, build.dockerfile ?? "Dockerfile"))) {
+  } else if (
+    build &&
+    !build.dockerfile_inline &&
+    !existsSync(resolve(build.context, build.dockerfile ?? "Dockerfile"))
+  ) {
     problems.push(
       `build.dockerfile: there is no ${build.dockerfile ?? "Dockerfile"} in ${build.context}`,
     );
@@ -67,7 +72,8 @@ const imageProblems: Rule = ({ build, platform, pull_policy = "missing" }) => {
   return problems;
 };
 
-const processProblems: Rule = ({ entrypoint, command, security_opt = [] }) => {
+const processProblems: Rule = (service, _name, _model, folder) => {
+  const { entrypoint, command } = service;
   const problems: string[] = [];
   if (entrypoint?.length === 0 && !command?.length) {
     problems.push(
@@ -75,17 +81,16 @@ const processProblems: Rule = ({ entrypoint, command, security_opt = [] }) => {
         "Repeat the image's command with the key command",
     );
   }
-  if (security_opt.some((option) => /^seccomp[=:](?!unconfined$|builtin$)/.test(option))) {
-    problems.push(
-      "security_opt: a file with a seccomp profile is not supported. " +
-        "Set seccomp-profile in daemon.json",
-    );
+  try {
+    securityOptionsOf(service, folder);
+  } catch (error) {
+    problems.push(`security_opt: ${(error as Error).message}`);
   }
   return problems;
 };
 
 const lifecycleProblems: Rule = (service, name, model) => {
-  const { healthcheck, deploy } = service;
+  const { healthcheck } = service;
   const { policy, retries } = restartPolicyOf(service);
   const problems: string[] = [];
   if (!["no", "always", "on-failure", "unless-stopped"].includes(policy)) {
@@ -94,27 +99,14 @@ const lifecycleProblems: Rule = (service, name, model) => {
   if (retries !== undefined && policy !== "on-failure") {
     problems.push("restart: only on-failure takes a number of attempts. Remove the number");
   }
-  if (deploy?.mode !== undefined && deploy.mode !== "replicated") {
+  if (isJob(model, name) && ["always", "unless-stopped"].includes(policy)) {
     problems.push(
-      `deploy.mode: ${deploy.mode} is not supported. Remove the key, which only a swarm reads`,
+      `restart: another service waits for this service to complete, which ${policy} prevents. ` +
+        'Set restart: "no" or on-failure',
     );
   }
-  const hasCheck = healthcheck !== undefined && !isHealthcheckOff(service);
-  if (isJob(model, name) && policy !== "no") {
-    problems.push(
-      "restart: another service waits for this service to complete, so it runs once. " +
-        'Set restart: "no"',
-    );
-  }
-  if (isJob(model, name) && hasCheck) {
-    problems.push(
-      "healthcheck: another service waits for this service to complete. Remove the health check",
-    );
-  }
-  if (hasCheck && !healthcheck.test?.length) {
-    problems.push("healthcheck.test: missing. To change the timings, also repeat the image's test");
-  } else if (hasCheck) {
-    const { test: tests = [], interval, timeout, start_period: startPeriod } = healthcheck;
+  if (healthcheck?.test?.length && !isHealthcheckOff(service)) {
+    const { test: tests, interval, timeout, start_period: startPeriod } = healthcheck;
     const problem = healthcheckProblem({ tests, interval, timeout, startPeriod });
     if (problem !== undefined) problems.push(problem);
   }
@@ -139,23 +131,6 @@ const portProblems: Rule = (service) =>
     return [];
   });
 
-const nameProblems: Rule = (service) => {
-  const problems: string[] = [];
-  for (const link of service.links ?? []) {
-    const [target, alias = target] = link.split(":");
-    if (alias !== target)
-      problems.push(
-        `links: an alias is not supported. Add ${alias} to the aliases of ${target}'s network`,
-      );
-  }
-  const twice = firstDuplicate(extraHostsOf(service).map(([name]) => name));
-  if (twice !== undefined)
-    problems.push(
-      `extra_hosts: several addresses for ${twice} are not supported. Keep one address`,
-    );
-  return problems;
-};
-
 const namespaceProblems: Rule = (service, _, model) =>
   NAMESPACE_KEYS.flatMap((key) => {
     const joined = joinedService(service[key]);
@@ -165,13 +140,52 @@ const namespaceProblems: Rule = (service, _, model) =>
     return `${key}: the service ${joined} has no container. Give that service a replica`;
   });
 
-const sizeProblems: Rule = (service) =>
-  Object.entries(sizesOf(service))
-    .filter(([, bytes]) => bytes % MIB !== 0)
-    .map(
-      ([key, bytes]) =>
-        `${key}: expected whole MiB, got ${bytes} bytes. Write ${Math.ceil(bytes / MIB)}m`,
+/** The engine would refuse these limits only after the old container is gone. */
+const limitProblems: Rule = (service) => {
+  const { memory, memorySwap = -1 } = sizesOf(service);
+  const { cpu_period, cpu_quota } = service;
+  const problems: string[] = [];
+  if (memorySwap > 0 && (memory === undefined || memory > memorySwap))
+    problems.push(
+      "memswap_limit: this limit includes the memory. Set a mem_limit that is not larger",
     );
+  if (cpusOf(service) && (cpu_period || cpu_quota))
+    problems.push("cpus: cannot be combined with cpu_period or cpu_quota. Remove either");
+  if (cpu_period && (cpu_period < 1000 || cpu_period > 1_000_000))
+    problems.push(`cpu_period: expected 1000 to 1000000 microseconds, got ${cpu_period}`);
+  if (cpu_quota && cpu_quota < 1000)
+    problems.push(`cpu_quota: expected at least 1000 microseconds, got ${cpu_quota}`);
+  return problems;
+};
+
+const isAnonymous = ({ type, source }: ServiceMount): boolean => type === "volume" && !source;
+
+const mountOptionProblems: Rule = ({ volumes = [] }) =>
+  volumes.flatMap((mount) => {
+    const { target, bind, volume = {} } = mount;
+    if (isAnonymous(mount) && (volume.nocopy || volume.subpath || volume.labels))
+      return `volumes: the anonymous volume at ${target} takes no options. Name the volume`;
+    if (bind?.selinux && (propagationOf(mount) || volume.nocopy || volume.subpath)) {
+      return (
+        `volumes: ${bind.selinux} cannot be combined with the other options of ${target}. ` +
+        `Remove ${bind.selinux}, and label the source on the host: chcon -Rt container_file_t PATH`
+      );
+    }
+    return [];
+  });
+
+export const unsharedVolumeProblem = (lender: string, target: string): string =>
+  `volumes_from: ${lender} has an anonymous volume at ${target}, which cannot be shared. ` +
+  `Mount a named volume there in services.${lender}.volumes`;
+
+const lenderProblems: Rule = (service, _, model) =>
+  volumeLendersOf(service).flatMap(({ lender }) => {
+    const other = model.services[lender];
+    if (!other)
+      return `volumes_from: ${lender} is no service of this project. Mount its volumes as external volumes`;
+    const anonymous = (other.volumes ?? []).filter(isAnonymous);
+    return anonymous.map(({ target }) => unsharedVolumeProblem(lender, target));
+  });
 
 const mountProblems: Rule = ({ volumes = [] }) =>
   volumes.flatMap(({ type, source = "", target }) => {
@@ -194,46 +208,12 @@ const RULES: readonly Rule[] = [
   processProblems,
   lifecycleProblems,
   portProblems,
-  nameProblems,
+  linkProblems,
+  endpointProblems,
   namespaceProblems,
-  sizeProblems,
+  limitProblems,
   mountProblems,
+  mountOptionProblems,
+  lenderProblems,
   deviceProblems,
 ];
-
-function networkProblems(network: Network): string[] {
-  const { driver = "bridge", external, enable_ipv6, ipam } = network;
-  if (external) return [];
-  if (driver !== "bridge") {
-    return [
-      `driver: ${driver} is not supported. ` +
-        "Remove the key, or create the network first and mark it external: true",
-    ];
-  }
-  if ((ipam?.driver ?? "default") !== "default")
-    return ["ipam.driver: only default is supported. Remove the key"];
-  const blocks = composeSubnetsOf(network);
-  const pools = ipam?.config ?? [];
-  const usedPools = [blocks.subnet, blocks.ipv6].filter((subnet) => subnet !== undefined).length;
-  const hasIpv6Options = pools.some(
-    ({ subnet, gateway, ip_range }) => subnet?.includes(":") && (gateway || ip_range),
-  );
-  if (pools.length > usedPools || hasIpv6Options) {
-    return [
-      "ipam.config: expected one IPv4 subnet, " +
-        "and at most one IPv6 subnet without gateway and ip_range",
-    ];
-  }
-  if (Boolean(enable_ipv6) !== (blocks.ipv6 !== undefined)) {
-    return [
-      "enable_ipv6: IPv6 needs enable_ipv6: true, " +
-        "and both an IPv4 and an IPv6 subnet in ipam.config",
-    ];
-  }
-  try {
-    const problem = poolProblem(blocks);
-    return problem === undefined ? [] : [`ipam.config: ${problem}`];
-  } catch (error) {
-    return [`ipam.config: ${(error as Error).message}`];
-  }
-}

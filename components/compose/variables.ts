@@ -1,53 +1,51 @@
-import { type ComposeCall, ComposeError, composeConfig } from "./command.ts";
+import { abridged } from "../lib/util/lists.ts";
+import { type ComposeCall, composeConfig, composeConfigOrUndefined } from "./command.ts";
 import type { ComposeModel } from "./model.ts";
 
-// Compose replaces an unset variable with an empty string, and only warns. dockernet refuses unset
-// variables, so that an empty password or path cannot reach a container.
+// Compose replaces an unset variable with an empty string, and only warns. By default dockernet
+// refuses unset variables, so that an empty password or path cannot reach a container.
 
 const UNSET = /^The "(\w+)" variable is not set/;
-const MARK = "dockernet-unset-";
+const markOf = (name: string): string => `dockernet-unset-${name}-`;
 
 export const isAboutUnsetVariable = (warning: string): boolean => UNSET.test(warning);
 
-/**
- * Returns a problem for each Compose key that uses a variable which Compose has reported as not
- * set.
- */
-export function unsetVariables(call: ComposeCall, warnings: readonly string[]): string[] {
-  const names = warnings.flatMap((warning) => UNSET.exec(warning)?.[1] ?? []);
-  return names.flatMap((name) =>
-    placesOf(name, call).map(
-      (place) =>
-        `${place}: the variable ${name} is not set. ` +
-        `Set ${name} in .env or in your shell, or give it a default: \${${name}:-VALUE}`,
-    ),
-  );
-}
+export const unsetVariablesIn = (warnings: readonly string[]): string[] =>
+  warnings.flatMap((warning) => UNSET.exec(warning)?.[1] ?? []).sort();
+
+export const unsetVariableWarnings = (names: readonly string[]): string[] =>
+  names.length === 0
+    ? []
+    : [`these variables are not set, and count as empty: ${names.join(", ")}`];
 
 /**
- * Returns the paths of the Compose keys that use the variable `name`. Finds the keys by reading the
- * project again with a marker as the variable's value. Services of inactive profiles are not in
- * Compose's output, so their keys are not reported.
+ * Returns a problem for each unset variable, with the keys that use the variable. Finds the keys by
+ * reading the project again with markers as values. Services of inactive profiles are not in
+ * Compose's output, so their variables are not reported.
  */
-function placesOf(name: string, call: ComposeCall): string[] {
-  try {
-    const { json } = composeConfig({ ...call, variables: { [name]: MARK } });
-    return [...new Set(markedPaths(JSON.parse(json), []))];
-  } catch (error) {
-    // Compose rejects the text that stands in for the unset variable if the variable is used in a
-    // typed key, such as a port. The key cannot be identified then, so name the whole Compose file.
-    if (error instanceof ComposeError) return ["the Compose file"];
-    throw error;
-  }
+export function unsetVariableProblems(call: ComposeCall, names: readonly string[]): string[] {
+  if (names.length === 0) return [];
+  const variables = Object.fromEntries(names.map((name) => [name, markOf(name)]));
+  // Compose rejects a marker in a typed key, such as a port. The keys cannot be identified then.
+  const marked = composeConfigOrUndefined({ ...call, variables }, JSON.parse);
+  const problems = names.flatMap((name) => {
+    const places = marked ? markedPaths(marked, markOf(name), []) : ["the Compose file"];
+    return places.length === 0 ? [] : `${abridged(places, 3)}: the variable ${name} is not set`;
+  });
+  if (problems.length === 0) return [];
+  const advice =
+    `Set each variable in .env or in your shell, or give it a default: \${NAME:-VALUE}. ` +
+    "To use empty values, as Compose does, set allowUnsetVariables to true";
+  return [...problems, advice];
 }
 
-function markedPaths(value: unknown, path: readonly string[]): string[] {
-  if (typeof value === "string") return value.includes(MARK) ? [path.join(".")] : [];
-  if (Array.isArray(value)) return value.flatMap((item) => markedPaths(item, path));
+function markedPaths(value: unknown, mark: string, path: readonly string[]): string[] {
+  if (typeof value === "string") return value.includes(mark) ? [path.join(".")] : [];
+  if (Array.isArray(value)) return value.flatMap((item) => markedPaths(item, mark, path));
   if (typeof value !== "object" || value === null) return [];
   return Object.entries(value).flatMap(([key, inner]) => {
     if (path.length === 0 && key.startsWith("x-")) return [];
-    return key.includes(MARK) ? [path.join(".")] : markedPaths(inner, [...path, key]);
+    return key.includes(mark) ? [path.join(".")] : markedPaths(inner, mark, [...path, key]);
   });
 }
 

@@ -1,3 +1,4 @@
+import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
 import type {
   ContainerFile,
@@ -118,7 +119,19 @@ export interface ContainerArgs extends Limits {
     readonly mayComplete: boolean;
     /** The texts of the secrets and configs that the container mounts, to mask in its output. */
     readonly mountedSecrets: readonly string[];
+    /**
+     * True for a job that the engine restarts after a failure. The provider would take the first
+     * exit for the job's end, so such a job is a service that is ready once it has completed.
+     */
+    readonly isRetriedJob?: boolean;
+    /** True if a failure of the container is only a warning. */
+    readonly isOptional?: boolean;
   };
+  /**
+   * Inputs of the Docker container, for the keys of a Compose file that no argument expresses.
+   * @internal
+   */
+  readonly providerInputs?: Partial<docker.ContainerArgs>;
   /**
    * True if the container is a one-off job, such as a migration. A job is ready when it has exited
    * with code 0. Any other exit code fails the current `up` and every later `up` until the

@@ -13,9 +13,12 @@ export const deviceProblem = (source: string): string | undefined =>
       `got ${JSON.stringify(source)}`;
 
 /** Returns the provider's inputs for devices. The engine takes a CDI name as a device request. */
-export function deviceInputs(
-  devices: readonly Device[] = [],
-): Pick<docker.ContainerArgs, "devices" | "deviceRequests"> {
+export function deviceInputs(devices: readonly Device[] = []): Pick<
+  docker.ContainerArgs,
+  "devices"
+> & {
+  deviceRequests?: docker.types.input.ContainerDeviceRequest[];
+} {
   const isRequest = ({ source }: Device) => typeof source === "string" && isCdiName(source);
   const deviceIds = devices.filter(isRequest).map(({ source }) => source);
   // Set every field, because the provider would report the engine's defaults as changes.

@@ -111,6 +111,7 @@ export function containerInputs(
       ? { attach: true, logs: true, mustRun: false, restart: "no" }
       : { healthcheck: healthcheckOf(component, args) }),
     labels: labelInputs(args.labels),
+    ...args.providerInputs,
   };
 }
 
@@ -172,6 +173,8 @@ const isNetworkMode = (network: string): boolean =>
 /**
  * Returns the provider inputs `networkMode` and `networksAdvanced`. For a user-defined network the
  * mode is set to `bridge`, because with no mode every preview shows a change (pulumi-docker#1272).
+ * The network itself cannot be the mode: the provider sends aliases and addresses only after it has
+ * created the container, and the engine drops them for a network that the container already has.
  */
 const networking = ({
   network,
@@ -267,10 +270,11 @@ const volumeList = (mounts: readonly pulumi.Unwrap<Mount>[]) =>
   nonEmptyOrUndefined(
     mounts
       .filter(({ type }) => type !== "tmpfs")
-      .map(({ type, source, target, readOnly }) => ({
+      .map(({ type, source, target, readOnly, selinux }) => ({
         ...(source !== undefined && { [type === "bind" ? "hostPath" : "volumeName"]: source }),
         containerPath: target,
         ...(readOnly && { readOnly }),
+        ...(selinux && { selinuxRelabel: selinux }),
       })),
   );
 
@@ -298,7 +302,10 @@ function uploadList(component: pulumi.Resource, { secrets, files }: ContainerArg
     ...(secrets ?? []).map(({ name, content }) =>
       upload(`secret ${name}`, `/run/secrets/${name}`, content),
     ),
-    ...(files ?? []).map(({ target, content }) => upload(`file ${target}`, target, content)),
+    ...(files ?? []).map(({ target, content, access }) => ({
+      ...upload(`file ${target}`, target, content),
+      ...access,
+    })),
   ];
 }
 

@@ -4,6 +4,7 @@ import { refusal } from "../lib/pulumi/sdk.ts";
 import { quote } from "../lib/util/quote.ts";
 import type { ContainerArgs } from "./args.ts";
 import type { ContainerContext } from "./context.ts";
+import { warnOfOptionalFailure } from "./ready.ts";
 import { lastLines } from "./report.ts";
 import { secretsOf } from "./secrets.ts";
 
@@ -25,12 +26,13 @@ export function succeeded(
   const checkedId = result.apply(async ([id, urn, code = 0, logs = ""]) => {
     if (code === 0) return id;
     const output = lastLines(logs, await secretsOf(inputs, args));
+    const problem = `the job ended with exit code ${code}; its last output:\n${output}`;
+    if (args.likeCompose?.isOptional) {
+      await warnOfOptionalFailure(problem, component);
+      return id;
+    }
     const rerun = args.likeCompose ? "pulumi up" : `pulumi up --replace ${quote(urn)}`;
-    throw refusal(
-      `the job ended with exit code ${code}; its last output:\n${output}\n` +
-        `Fix the cause, then run the job again: ${rerun}`,
-      component,
-    );
+    throw refusal(`${problem}\nFix the cause, then run the job again: ${rerun}`, component);
   });
   return pulumi.unsecret(checkedId);
 }

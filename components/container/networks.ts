@@ -113,15 +113,30 @@ function membershipsOf({
   return networkMode === "bridge" || networkMode === "default" ? [{ name: "bridge" }] : [];
 }
 
+function connectOptions(membership: Membership): string[] {
+  const values = {
+    alias: membership.aliases,
+    ip: membership.ipv4Address,
+    ip6: membership.ipv6Address,
+    "link-local-ip": membership.linkLocalIps,
+    // The docker command reads this option as CSV.
+    "driver-opt": membership.driverOpts?.map((option) => `"${option.replaceAll('"', '""')}"`),
+    "gw-priority": membership.gwPriority,
+  };
+  return Object.entries(values).flatMap(([option, given]) =>
+    [given || []].flat().map((value) => `--${option}=${value}`),
+  );
+}
+
 function reconnectCommands(
   found: InspectedContainer,
   lost: readonly Membership[],
   restarts: boolean,
 ): string[] {
   const id = quoteIfNeeded(found.Id);
-  const commands = lost.flatMap(({ name, aliases = [], ipv4Address }) => {
-    const options = aliases.map((alias) => `--alias=${alias}`);
-    if (ipv4Address) options.push(`--ip=${ipv4Address}`);
+  const commands = lost.flatMap((membership) => {
+    const { name } = membership;
+    const options = connectOptions(membership);
     const connect = `attach network connect ${[...options, "--", name].map(quoteIfNeeded).join(" ")} ${id}`;
     return networksOf(found)[name]
       ? [`docker network disconnect --force -- ${quoteIfNeeded(name)} ${id}`, connect]

@@ -51,6 +51,11 @@ export interface Mount {
    * @default false
    */
   readonly readOnly?: pulumi.Input<boolean>;
+  /**
+   * `z` or `Z`, to give the source an SELinux label.
+   * @internal
+   */
+  readonly selinux?: string;
 }
 
 /** A network that a container joins. */
@@ -83,6 +88,11 @@ export interface ContainerFile {
   readonly target: string;
   /** The file's content, in UTF-8. Must not be empty. Encrypted in Pulumi's state. */
   readonly content: pulumi.Input<string>;
+  /**
+   * The file's numeric owner and group, and its permissions in octal.
+   * @internal
+   */
+  readonly access?: Readonly<Partial<Record<"owner" | "group" | "permissions", string>>>;
 }
 
 /** A device of the host in a container, like `docker run --device SOURCE:TARGET:PERMISSIONS`. */

@@ -24,15 +24,18 @@ export async function becomeReady(
   const last = await recordedStep(context, "ready");
   const waits = !wasReady || (wasDisconnected && args.restartOnReconnect);
   const problem = id && waits ? await startProblem(context, args, id) : undefined;
-  if (problem && wasReady) await pulumi.log.warn(problem, context.component);
+  const isTolerated = problem !== undefined && args.likeCompose?.isOptional === true;
+  if (isTolerated) await warnOfOptionalFailure(problem, context.component);
+  else if (problem && wasReady) await pulumi.log.warn(problem, context.component);
+  // With the count, a restarted service counts as ready only once it has become ready again.
+  const readyRun = restartCount === 0 ? [container.id] : [container.id, restartCount];
 
   // dockernet 1.0.0 recorded `docker stop` as the delete command of the container's helper resource
   // `-ready`. Updating that resource to inputs without any command removes the delete command and
   // runs nothing.
   const inputs = {
     environment: isOld && unlabelled ? { DIGESTS: unlabelled } : undefined,
-    // With the count, a restarted service counts as ready only once it has become ready again.
-    triggers: restartCount === 0 ? [container.id] : [container.id, restartCount],
+    triggers: isTolerated ? ["not ready"] : readyRun,
   };
   const ready = declareContainerStep(context, "ready", local.Command, inputs, {
     // Never set Pulumi's `protect` on the helper resource `-ready`: the resource is replaced with
@@ -42,10 +45,13 @@ export async function becomeReady(
     // because an alias was missing, Pulumi no longer passes the component's aliases on to its
     // children, and would delete the resource.
     ...(last && context.opts?.aliases && { aliases: [last.urn] }),
-    ...veto(`${context.name} is ready`, problem),
+    ...veto(`${context.name} is ready`, isTolerated ? undefined : problem),
   });
   // If the container is ready, return the URN of the helper resource `-ready` and not its id. The
   // preview of an upgrade from an earlier dockernet release knows only the URN, and an unknown id
   // would show false changes to the container's dependents.
   return problem ? ready.id : ready.urn;
 }
+
+export const warnOfOptionalFailure = (problem: string, component: pulumi.Resource): Promise<void> =>
+  pulumi.log.warn(`the update goes on, because of required: false, although ${problem}`, component);

@@ -41,6 +41,7 @@ export function looksFinished(
   found: InspectedContainer,
   { likeCompose, restart }: Partial<ContainerArgs>,
 ): boolean {
+  if (likeCompose?.isRetriedJob) return hasCompleted(found);
   if (!likeCompose || likeCompose.requiresCheck || !hasCompleted(found)) return false;
   if (restart !== "no" && restart !== "on-failure") return false;
   const runMs = Date.parse(found.State.FinishedAt) - Date.parse(found.State.StartedAt);

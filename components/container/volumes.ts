@@ -74,7 +74,7 @@ export async function keepVolumes(context: ContainerContext): Promise<KeptVolume
   const last = (await recordedStep(context, "volumes"))?.environment?.VOLUMES;
   const [image, wanted] = await Promise.all([
     valueIfKnown(inputs.image),
-    valueIfKnown({ volumes: inputs.volumes, tmpfs: inputs.tmpfs }),
+    valueIfKnown({ volumes: inputs.volumes, tmpfs: inputs.tmpfs, mounts: inputs.mounts }),
   ]);
   // While taking over a container that no `Container` component created, do not trust the anonymous
   // volumes recorded in the Pulumi state. If a transformation imported or aliased that container,
@@ -158,7 +158,8 @@ async function warnOfUnmounted(
     ...anonymousVolumesToMount(all, { volumes, tmpfs }).map(({ source }) => source),
   ];
   if (!old) return;
-  const unmounted = sources(old).filter((each) => !sources(wanted).includes(each));
+  const mounted = [...sources(wanted), ...(wanted.mounts ?? []).map(({ source }) => source)];
+  const unmounted = sources(old).filter((each) => !mounted.includes(each));
   for (const source of unmounted) {
     const advice =
       "The volume stays on the engine: mount it again, " +

@@ -76,24 +76,16 @@ export async function startProblem(
       return `cannot tell whether the container is ready: ${found.message}`;
     }
     if (!found) return "the container is gone; pulumi up --refresh creates it again";
-    const { Status, Health } = found.State;
-    if (Status !== "running" || found.RestartCount !== restartCount) runningSince = Date.now();
-    const needsHealth = args.likeCompose
-      ? args.likeCompose.requiresCheck || Health !== undefined
-      : hasCheck(args);
-    if (Status === "running" && needsHealth && !Health)
-      return args.likeCompose ? NO_COMPOSE_CHECK : NO_IMAGE_CHECK;
-    const passes = needsHealth
-      ? Health?.Status === "healthy"
-      : now - runningSince >= 1000 * (args.stayUpSec ?? STAY_UP_SEC);
-    if (Status === "running" && passes) return undefined;
-    if (args.likeCompose && !args.likeCompose.requiresCheck && hasCompleted(found))
-      return undefined;
-    // Like Compose, apply no time limit while a Compose service's health is `starting`. The engine
-    // ends that state after the health check's retries, and the number of retries may come from the
-    // image.
-    const isPending = args.likeCompose && Health?.Status === "starting" && found.RestartCount === 0;
-    if ((now >= end && !isPending) || ["exited", "dead"].includes(Status)) return report(found);
+    const { Status } = found.State;
+    const hasCrashed = Status !== "running" || found.RestartCount !== restartCount;
+    if (hasCrashed) runningSince = Date.now();
+    const progress = args.likeCompose?.isRetriedJob
+      ? jobProgress(found, hasCrashed)
+      : serviceProgress(found, args, now - runningSince);
+    if (progress === "ready") return undefined;
+    if (progress === "lacks check") return args.likeCompose ? NO_COMPOSE_CHECK : NO_IMAGE_CHECK;
+    const isLate = now >= end && progress !== "working";
+    if (isLate || ["exited", "dead"].includes(Status)) return report(found);
     // Warn at the container's first restart. Join the report into one line, because Pulumi shows
     // only the first line of a message until the update ends.
     if (restartCount === 0 && found.RestartCount > 0)
@@ -104,4 +96,32 @@ export async function startProblem(
     restartCount = found.RestartCount;
   }
   return "the update ended before the container was ready";
+}
+
+/** No time limit applies to a container that is `working`. */
+type Progress = "ready" | "working" | "not ready" | "lacks check";
+
+function jobProgress(found: InspectedContainer, hasCrashed: boolean): Progress {
+  if (hasCompleted(found)) return "ready";
+  return hasCrashed ? "not ready" : "working";
+}
+
+function serviceProgress(
+  found: InspectedContainer,
+  args: ContainerArgs,
+  runningMs: number,
+): Progress {
+  const { Status, Health } = found.State;
+  const { likeCompose, stayUpSec = STAY_UP_SEC } = args;
+  const needsHealth = likeCompose
+    ? likeCompose.requiresCheck || Health !== undefined
+    : hasCheck(args);
+  if (Status === "running" && needsHealth && !Health) return "lacks check";
+  const passes = needsHealth ? Health?.Status === "healthy" : runningMs >= 1000 * stayUpSec;
+  if (Status === "running" && passes) return "ready";
+  if (!likeCompose) return "not ready";
+  if (!likeCompose.requiresCheck && hasCompleted(found)) return "ready";
+  // The engine ends the state `starting` after the health check's retries, whose number may come
+  // from the image.
+  return Health?.Status === "starting" && found.RestartCount === 0 ? "working" : "not ready";
 }

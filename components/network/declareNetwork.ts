@@ -37,17 +37,17 @@ export function declareNetwork(
           parent: opts?.parent,
         });
     const problem = own && (await replacementProblem(component));
+    // If the subnets are ignored, only the label with their fingerprint can show a change.
+    const defaults = ignoreChanges.includes("ipamConfigs")
+      ? []
+      : await ignoredForImport(own ?? plain, args);
     const options = childOptions<pulumi.CustomResourceOptions>(opts, {
       parent: component,
       // A "plain" network is an existing docker.Network that the component adopts through an alias.
       // Never delete a plain network before creating its replacement: if the preview is skipped,
       // the replacement then fails on the duplicate name before anything is deleted.
       deleteBeforeReplace: !plain,
-      ignoreChanges: [
-        ...ignoreChanges,
-        ...NEVER_COMPARED,
-        ...(await ignoredForImport(own ?? plain, args)),
-      ],
+      ignoreChanges: [...ignoreChanges, ...NEVER_COMPARED, ...defaults],
       aliases: plain && [plain.urn],
     });
     const declared = new docker.Network(name, args, {

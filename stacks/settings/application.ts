@@ -1,5 +1,5 @@
 import { RunError } from "@pulumi/pulumi/errors.js";
-import { ComposeError, findCompose } from "../../components/compose/command.ts";
+import { ComposeError, findCompose, OLDEST_COMPOSE } from "../../components/compose/command.ts";
 import { type History, historyOf } from "../../components/compose/plan/history.ts";
 import { planProject } from "../../components/compose/plan/plan.ts";
 import { PROJECT_TYPE } from "../../components/compose/plan/resourceNames.ts";
@@ -33,7 +33,7 @@ function checkedPlan(config: Config, state: readonly ExistingResource[]): Compos
   const command = findCompose([CHECKOUT_COMPOSE]);
   if (!command) {
     throw new ComposeError(
-      `Docker Compose 2 or newer was not found. Install it: npm run setup -- ${config.identity.stack}`,
+      `Docker Compose ${OLDEST_COMPOSE} or newer was not found. Install it: npm run setup -- ${config.identity.stack}`,
     );
   }
   const project = readProject(settings, command, PROJECT);

@@ -5,6 +5,7 @@ import { containerResource, PROJECT_TYPE } from "./resourceNames.ts";
 
 const COMMAND_TYPE = "command:local:Command";
 const CONTAINER_TYPE = "docker:index/container:Container";
+const IMAGE_TYPE = "docker:index/remoteImage:RemoteImage";
 const NETWORK_TYPE = "docker:index/network:Network";
 
 /** A resource as recorded in the Pulumi state. */
@@ -19,6 +20,8 @@ export interface History {
   readonly record: ProjectRecord | undefined;
   /** The project's containers, keyed by resource name without the component's name. */
   readonly containers: ReadonlyMap<string, RecordedContainer>;
+  /** The ids of the project's images, keyed like `containers`. */
+  readonly images: ReadonlyMap<string, string>;
   /** All containers and bridge networks of the stack, keyed by their id on the engine. */
   readonly objects: ReadonlyMap<string, RecordedObject>;
 }
@@ -63,6 +66,7 @@ export function historyOf(urns: readonly string[], state: readonly Stored[]): Hi
 
   const objects = new Map<string, RecordedObject>();
   const containers = new Map<string, RecordedContainer>();
+  const images = new Map<string, string>();
   for (const stored of state) {
     const { urn, outputs } = stored;
     const resource = ownResource(stored);
@@ -71,6 +75,8 @@ export function historyOf(urns: readonly string[], state: readonly Stored[]): Hi
         resource: resource ?? nameIn(urn),
         isOwn: Boolean(resource),
       });
+    if (resource !== undefined && typeIn(urn) === IMAGE_TYPE && outputs?.imageId)
+      images.set(resource, `${outputs.imageId}`);
     if (resource === undefined || typeIn(urn) !== "dockernet:index:Container") continue;
     // A refresh drops a container that was removed by hand from the state, but keeps its steps.
     const child = (type: string, suffix = "") =>
@@ -82,7 +88,7 @@ export function historyOf(urns: readonly string[], state: readonly Stored[]): Hi
       binds: Array.isArray(binds) ? binds : [],
     });
   }
-  return { record, containers, objects };
+  return { record, containers, images, objects };
 }
 
 const variableOf = (step: Stored | undefined, name: string): string | undefined =>

@@ -1,10 +1,11 @@
 import { posix } from "node:path";
 import { Address6 } from "ip-address";
 import { networkOf, overlap } from "../../lib/cidr.ts";
+import { ipv6AddressOf } from "../endpoints.ts";
 import type { ComposeModel } from "../model.ts";
 import { pathsOverlap } from "../paths.ts";
 import { isJob } from "../services.ts";
-import { composeSubnetsOf } from "../subnets.ts";
+import { activePoolsOf, canonicalAddress } from "../subnets.ts";
 import type { Asset, Holding, PlannedNetwork, PlannedService } from "./types.ts";
 
 /** Lists what the services and networks of one engine hold there. */
@@ -44,8 +45,10 @@ function serviceHoldings(
     if (hostPort > 0) hold({ kind: "host port", value: `${hostPort}/${protocol}`, scope: address });
   }
   for (const { key, name } of networks) {
-    const address = declared.networks?.[key]?.ipv4_address;
-    if (address !== undefined) hold({ kind: "address", value: address, scope: name });
+    const addresses = [declared.networks?.[key]?.ipv4_address, ipv6AddressOf(model, declared, key)];
+    for (const address of addresses) {
+      if (address) hold({ kind: "address", value: canonicalAddress(address), scope: name });
+    }
   }
   return holdings;
 }
@@ -54,8 +57,7 @@ function networkHoldings({ key, name, resource, driver, declared }: PlannedNetwo
   if (driver === "external") return [];
   const common = { holder: key, resource, isOverlay: driver === "overlay" };
   const holdings: Holding[] = [{ kind: "network name", value: name, ...common }];
-  const { subnet, ipv6 } = composeSubnetsOf(declared);
-  for (const value of [subnet, ipv6]) {
+  for (const { subnet: value } of activePoolsOf(declared)) {
     if (value !== undefined) holdings.push({ kind: "subnet", value, ...common });
   }
   return holdings;

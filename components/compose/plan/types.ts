@@ -109,6 +109,7 @@ export interface PlannedNetwork {
   readonly name: string;
   /** The name of the network's Pulumi resource, without the component's name. */
   readonly resource: string;
+  /** `bridge` stands for every driver of a network on one host. */
   readonly driver: "bridge" | "overlay" | "external";
   readonly hosts: readonly (string | undefined)[];
 }

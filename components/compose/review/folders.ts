@@ -125,16 +125,19 @@ function missingProblem(
     id: "folder-missing",
     message: `services.${service}.volumes: ${text}`,
   });
+  const reason = bind.propagation
+    ? `the mount is ${bind.propagation}`
+    : "create_host_path is false";
   if (mustExist && site.access === "api" && !mountedSources(context).includes(path)) {
     return problem(
-      `create_host_path is false, and only a RemoteEngine can tell whether ${path} exists. ` +
+      `${reason}, and only a RemoteEngine can tell whether ${path} exists. ` +
         "Use a RemoteEngine, or remove the key",
     );
   }
   if (!isMissing(context, path)) return undefined;
   const copies = copiesFor(context, bind);
   if (mustExist && copies.length === 0)
-    return problem(`${path} does not exist, and create_host_path is false. Create that path`);
+    return problem(`${path} does not exist, and ${reason}. Create that path`);
 
   const wasInUse = formerPaths.includes(path) && firstContainerOf(history, service)?.hasBeenReady;
   const isCopiedFile = copies.some((copy) => copy === projectPath);

@@ -37,21 +37,26 @@ export function handoverProblems(context: SiteContext): Problem[] {
   return blocked.length > 0 ? blocked.map(addressProblem) : [twoUpdatesProblem(context, handovers)];
 }
 
+const addressKeyOf = (address: string) => (address.includes(":") ? "ipv6_address" : "ipv4_address");
+
 /** True if the engine has assigned an address to a container, and may assign the address again. */
-function keepsAssignedAddress({ site }: SiteContext, { kind, resource, scope }: Holding): boolean {
+function keepsAssignedAddress(
+  { site }: SiteContext,
+  { kind, resource, scope, value }: Holding,
+): boolean {
   if (kind !== "address") return false;
   const { key = "" } = site.networks.find(({ name }) => name === scope) ?? {};
   const { declared = {} } =
     site.services.find(({ containers }) => containers.some((each) => each.resource === resource)) ??
     {};
-  return networkKeysOf(declared).includes(key) && !declared.networks?.[key]?.ipv4_address;
+  return networkKeysOf(declared).includes(key) && !declared.networks?.[key]?.[addressKeyOf(value)];
 }
 
 const addressProblem = ({ from, to }: Handover): Problem => ({
   id: "taken",
   message:
     `${keyOf(to)}: ${keyOf(from)} has ${describeAsset(to)}, and could get that address again. ` +
-    `Choose another address, or give ${keyOf(from)} another ipv4_address`,
+    `Choose another address, or give ${keyOf(from)} another ${addressKeyOf(to.value)}`,
 });
 
 /** An edit of the Compose file that makes a service or network give up what it holds. */

@@ -25,8 +25,11 @@ export function assetsOfContainer(container: InspectedContainer): Asset[] {
     for (const { HostIp, HostPort } of bindings ?? [])
       assets.push({ kind: "host port", value: `${HostPort}/${protocol}`, scope: HostIp });
   }
-  for (const [network, { IPAddress }] of Object.entries(NetworkSettings.Networks ?? {}))
-    assets.push({ kind: "address", value: IPAddress, scope: network });
+  for (const [network, endpoint] of Object.entries(NetworkSettings.Networks ?? {})) {
+    for (const value of [endpoint.IPAddress, endpoint.GlobalIPv6Address]) {
+      if (value) assets.push({ kind: "address", value, scope: network });
+    }
+  }
   return assets;
 }
 

@@ -4,12 +4,20 @@ import { quoteIfNeeded } from "../../lib/util/quote.ts";
 import { firstContainerOf } from "../plan/history.ts";
 import { namedVolumesOf } from "../services.ts";
 import type { Problem, SiteContext, SiteFacts } from "./types.ts";
+import { engineVersionProblems, providerVersionProblems } from "./versions.ts";
 
-/** Returns a problem for each volume, network, platform or device that the engine lacks. */
+/** Returns a problem for each volume, network, platform, device or version that the engine lacks. */
 export function requirementProblems(context: SiteContext): Problem[] {
   const { facts } = context;
   if (!facts) return [];
-  return [volumeProblems, networkProblems, platformProblems, deviceProblems]
+  return [
+    volumeProblems,
+    networkProblems,
+    platformProblems,
+    deviceProblems,
+    engineVersionProblems,
+    providerVersionProblems,
+  ]
     .flatMap((rule) => rule(context, facts))
     .map((message) => ({ id: "requirement", message }));
 }
@@ -86,13 +94,17 @@ const ARCHITECTURES: Readonly<Record<string, string>> = {
  * are always pulled and built for the engine's platform.
  */
 function platformProblems({ site }: SiteContext, { platform: own }: SiteFacts): string[] {
-  return site.services.flatMap(({ name, declared: { platform } }) => {
-    if (!platform?.includes("/")) return [];
-    const [system, architecture = ""] = platform.split("/");
-    if (`${system}/${ARCHITECTURES[architecture] ?? architecture}` === own) return [];
+  const isOwn = (platform: string): boolean => {
+    const [system, architecture] = platform.split("/");
+    return !architecture || `${system}/${ARCHITECTURES[architecture] ?? architecture}` === own;
+  };
+  return site.services.flatMap(({ name, declared: { platform, build } }) => {
+    const key = platform ? "platform" : "build.platforms";
+    const wanted = platform ? [platform] : build?.platforms;
+    if (!wanted || wanted.some(isOwn)) return [];
     return (
-      `services.${name}.platform: the engine is ${own}, ` +
-      `and emulation of ${platform} is not supported. Remove the key`
+      `services.${name}.${key}: the engine is ${own}, ` +
+      `and emulation of ${wanted.join(" or ")} is not supported. Remove the key`
     );
   });
 }

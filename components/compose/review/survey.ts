@@ -9,6 +9,7 @@ import { copyVariables } from "../copyVariables.ts";
 import { namedVolumesOf } from "../services.ts";
 import { currentHoldings, recordedSiteHoldings } from "./held.ts";
 import type { FileFacts, SiteContext, SiteFacts } from "./types.ts";
+import { engineNeedsOf } from "./versions.ts";
 
 const SCRIPT = new URL("survey.sh", import.meta.url);
 const TIMEOUT_MS = 120_000;
@@ -31,15 +32,16 @@ export async function surveySite(
 
   const listed = await engine.networks();
   const localIds = listed.filter(({ Scope }) => Scope === "local").map(({ ID }) => ID);
-  const [containers, networks, volumes, platform, cdi] = await Promise.all([
+  const [containers, networks, volumes, platform, cdi, version] = await Promise.all([
     engine.containers(),
     engine.inspectNetworks(localIds),
     engine.volumes([...new Set(volumeNames)]),
-    declared.some((each) => each.platform) ? engine.platform() : undefined,
+    declared.some((each) => each.platform || each.build?.platforms) ? engine.platform() : undefined,
     devices.some(isCdiName) ? engine.cdi() : undefined,
+    engineNeedsOf(site).length > 0 ? engine.version() : undefined,
   ]);
   const overlays = listed.filter(({ Scope }) => Scope !== "local");
-  const facts = { containers, networks, overlays, volumes, platform, cdi };
+  const facts = { containers, networks, overlays, volumes, platform, cdi, version };
   if (site.access === "api") return facts;
   const shell = site.access === "ssh" ? { ...engine.shell, sudo } : LOCAL_SHELL;
   return { ...facts, files: await surveyFiles({ ...context, facts }, shell) };

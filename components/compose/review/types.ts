@@ -17,6 +17,8 @@ export interface SiteFacts {
   readonly volumes: readonly InspectedVolume[];
   /** Such as `linux/amd64`. Read only if a service asks for a platform. */
   readonly platform?: string | undefined;
+  /** The version of the engine. Read only if a key needs a recent engine. */
+  readonly version?: string | undefined;
   /** Read only if a service asks for a CDI device. Older engines do not list their devices. */
   readonly cdi?: { readonly isOn: boolean; readonly devices?: readonly string[] } | undefined;
   /** Undefined if no service needs a path of the host, or if the host's files cannot be reached. */

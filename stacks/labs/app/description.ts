@@ -26,6 +26,12 @@ export const app = describeSingleHostLab({
         "Files that define variables for the Compose files; " +
           "by default `.env` next to the first Compose file",
       ),
+    allowUnsetVariables: z
+      .boolean(expected("true or false"))
+      .default(false)
+      .describe(
+        "True if a variable that is not set counts as empty and gets a warning, as in Compose",
+      ),
     hostFolder: text("an absolute path such as /srv/shop")
       .optional()
       .describe(

@@ -10,7 +10,7 @@ import {
   NAMESPACE_KEYS,
   namedVolumesOf,
 } from "../../../components/compose/services.ts";
-import { composeSubnetsOf } from "../../../components/compose/subnets.ts";
+import { activePoolsOf, composeSubnetsOf } from "../../../components/compose/subnets.ts";
 import { labelLinesProblem } from "../../../components/lib/util/labelLines.ts";
 
 /**
@@ -42,15 +42,22 @@ function overlayProblems({ key, declared, hosts }: PlannedNetwork, hasSwarm: boo
   const subject = `networks.${key}: its services are on ${hosts.join(" and ")}, so it is an overlay`;
   if (!hasSwarm)
     return [`${subject}. Add swarm to dockernet:labs, or place these services on one host`];
-  const { gateway, ipRange, ipv6 } = composeSubnetsOf(declared);
+  const { gateway, ipRange } = composeSubnetsOf(declared);
+  const { driver, ipam } = declared;
+  const [pool, secondPool] = activePoolsOf(declared);
   const given = {
     driver_opts: declared.driver_opts,
     gateway,
     ip_range: ipRange,
-    enable_ipv6: ipv6,
+    enable_ipv6: declared.enable_ipv6,
+    driver: driver !== "bridge" && driver,
+    "ipam.driver": ipam?.driver !== "default" && ipam?.driver,
+    "ipam.options": ipam?.options,
+    aux_addresses: pool?.aux_addresses,
+    "a second subnet": !declared.enable_ipv6 && secondPool,
   };
   const problems = Object.entries(given)
-    .filter(([, value]) => value !== undefined)
+    .filter(([, value]) => value)
     .map(([name]) => `${subject}, which does not support ${name}. Remove the key`);
   const labelProblem = labelLinesProblem(declared.labels ?? {});
   if (labelProblem !== undefined) problems.push(`${subject}: ${labelProblem}`);

@@ -9,7 +9,7 @@ import {
   networkKeysOf,
   networkOwnerOf,
 } from "../../../components/compose/services.ts";
-import { composeSubnetsOf } from "../../../components/compose/subnets.ts";
+import { composeSubnetsOf, isPlainBridge } from "../../../components/compose/subnets.ts";
 import { GWBRIDGE, isEngineNetwork } from "../../../components/lib/util/dockerNames.ts";
 import type { LabHost } from "../../environment/labDependencies.ts";
 import { overlayNetworkParts } from "../../topology/ofComponents.ts";
@@ -89,11 +89,11 @@ function networkParts(
     return overlayNetworkParts(name, subnet, hosts.flatMap(hostNamed), isolation);
   if (driver === "external")
     return [{ shared: hosts.map((on) => node("network", name, on, { driver })) }];
-  // Omit `subnet` from the expected topology of a network with IPv6. The value is compared with the
-  // full list of the live network's subnets, so the IPv4 subnet alone would not match.
+  // Omit `subnet` if the network may have several subnets, because the value is compared with the
+  // full list of the live network's subnets.
   const facts = {
-    driver,
-    ...(subnet !== undefined && ipv6 === undefined && { subnet }),
+    driver: declared.driver ?? driver,
+    ...(subnet !== undefined && ipv6 === undefined && isPlainBridge(declared) && { subnet }),
     ...isolation,
   };
   return hosts.map((on) => networkPart(name, facts, on));
@@ -112,6 +112,7 @@ function servicePart(
   const anyPorts = ports
     .filter(({ hostPort }) => hostPort === 0)
     .map((port) => `${port.containerPort}/${port.protocol}`);
+  const endpoints = Object.values(service.networks ?? {});
   return containerPart({
     name,
     on,
@@ -126,7 +127,7 @@ function servicePart(
     },
     // The Docker provider connects several networks in no fixed order, so interface names are
     // predictable only with a single network.
-    hasKnownInterfaces: networkKeysOf(service).length <= 1,
+    hasKnownInterfaces: endpoints.length <= 1 && !endpoints[0]?.interface_name,
   });
 }
 

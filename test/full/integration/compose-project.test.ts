@@ -56,7 +56,7 @@ describe("ComposeProject on a real Docker engine", function () {
   describe("with a Compose file that uses every supported key and that `docker compose up` has already started", () => {
     const { name, subnet, work } = workshop();
     const port = randomInt(12_000, 19_000);
-    const networks = [`${name}_back`, `${name}_default`];
+    const networks = ["back", "default", "dual", "lan"].map((key) => `${name}_${key}`);
     const inStorage = (script: string) => docker("exec", `${name}-storage-1`, "sh", "-c", script);
     const FILES =
       "cat /run/secrets/token /run/secrets/other /etc/page /inline /variable; grep -E ' /(small|scratch) ' /proc/mounts | sort";
@@ -73,7 +73,8 @@ describe("ComposeProject on a real Docker engine", function () {
       });
       program = programOf({ files: [file] });
       stack = await inlineStack("compose", name, work);
-      await docker("network", "create", `${name}-outer`);
+      const bridge = `--opt=com.docker.network.bridge.name=outer-${port}`;
+      await docker("network", "create", bridge, `${name}-outer`);
       await docker("volume", "create", `${name}-given`);
       await compose(file, "up", "--wait");
       await inStorage("echo row >/data/rows");
@@ -109,6 +110,15 @@ describe("ComposeProject on a real Docker engine", function () {
       assert.deepEqual(await comparableNetworks(networks), ofCompose.networks);
       assert.equal(await inStorage(FILES), ofCompose.files);
       assert.equal(await inStorage("cat /data/rows"), "row");
+    });
+
+    it("resolves the alias of a link", () =>
+      docker("exec", `${name}-dual-1`, "ping", "-c", "1", "linked"));
+
+    it("reconnects a service with its IPv6 address", async () => {
+      await docker("network", "disconnect", `${name}_dual`, `${name}-dual-1`);
+      await stack.up({ program });
+      assert.match(await docker("exec", `${name}-dual-1`, "ip", "address"), /::200\/64/);
     });
 
     it("outputs each service's container, address and host ports", async () => {

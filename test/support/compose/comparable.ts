@@ -1,3 +1,4 @@
+import { canonicalAddress } from "../../../components/compose/subnets.ts";
 import { run } from "../../../components/lib/util/run.ts";
 
 // Normalizes the output of `docker inspect`, so that tests can compare a project that Compose
@@ -62,7 +63,7 @@ function comparable({
   // the values that the engine resolved instead: Mounts, Path and Args.
   const { Image, Cmd, Entrypoint, Volumes, AttachStdout, AttachStderr, ExposedPorts, ...config } =
     Config;
-  const { Binds, Mounts: requested, Links, ...host } = HostConfig;
+  const { Binds, Mounts: requested, Links, VolumesFrom, ...host } = HostConfig;
   const isOnOwnNetworks = !/^(none|host|container:.*)$/.test(host.NetworkMode);
   const tmpfsPaths = (requested ?? [])
     .filter(({ Type }: Inspected) => Type === "tmpfs")
@@ -81,6 +82,8 @@ function comparable({
     host: {
       ...host,
       NetworkMode: isOnOwnNetworks ? "" : host.NetworkMode,
+      ExtraHosts: sorted(host.ExtraHosts),
+      SecurityOpt: sorted(host.SecurityOpt),
       CapAdd: sorted(host.CapAdd?.map(capability)),
       CapDrop: sorted(host.CapDrop?.map(capability)),
       GroupAdd: sorted(host.GroupAdd),
@@ -90,19 +93,25 @@ function comparable({
       RestartPolicy: { ...host.RestartPolicy, Name: host.RestartPolicy.Name || "no" },
     },
     mounts: sorted(
-      resolved.map(({ Type, Source, Destination, RW }: Inspected) => [
+      resolved.map(({ Type, Source, Destination, RW, Mode, Propagation }: Inspected) => [
         Type,
         Source.replace(/[0-9a-f]{64}/, "anonymous"),
         Destination,
         RW,
+        Propagation,
+        /,([zZ])/.exec(Mode)?.[1],
       ]),
     ),
     networks: Object.entries<Inspected>(NetworkSettings.Networks)
       .map(([network, { Aliases, IPAMConfig }]) => ({
         network,
         address: IPAMConfig?.IPv4Address,
+        ipv6Address: IPAMConfig?.IPv6Address && canonicalAddress(IPAMConfig.IPv6Address),
         // Ignore an alias that equals the container's name, which the engine resolves anyway.
-        aliases: sorted((Aliases ?? []).filter((alias: string) => `/${alias}` !== Name)),
+        // The alias `linked` takes the place of a link.
+        aliases: sorted(
+          (Aliases ?? []).filter((alias: string) => ![Name.slice(1), "linked"].includes(alias)),
+        ),
       }))
       .sort((a, b) => a.network.localeCompare(b.network)),
   });
@@ -124,7 +133,7 @@ export async function comparableNetworks(names: readonly string[]): Promise<unkn
       Driver,
       Internal,
       EnableIPv6,
-      pools: IPAM.Config.filter(({ IPRange }: Inspected) => IPRange),
+      pools: IPAM.Config.filter((pool: Inspected) => pool.IPRange || pool.AuxiliaryAddresses),
       options: without(Options, /enable_ipv[46]$/),
       labels: without(Labels, /^(dockernet|com\.docker\.compose)\./),
     }),

@@ -62,6 +62,7 @@ export function copyAllKeysProject(
   cpSync(join(import.meta.dirname, "everything"), folder, { recursive: true });
   const all = {
     ...variables,
+    PORT_HEX: variables.PORT.toString(16),
     FROM_DOTENV: "a-value-of-dotenv",
     PASSWORD: "'the-$password-of-dotenv'",
   };

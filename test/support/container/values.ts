@@ -24,7 +24,13 @@ type Fixed = "containerName" | "network" | "address" | "removeVolumes" | "job" |
  * Arguments that the model test skips, because they depend on another argument or because some
  * engines and providers cannot apply them. The tests of `ComposeProject` cover these arguments.
  */
-type OfCompose = "likeCompose" | "restartRetries" | "privileged" | "runtime" | "memoryReservation";
+type OfCompose =
+  | "likeCompose"
+  | "providerInputs"
+  | "restartRetries"
+  | "privileged"
+  | "runtime"
+  | "memoryReservation";
 type Values = {
   readonly [Key in Exclude<keyof ContainerArgs, Fixed | OfCompose>]: readonly ContainerArgs[Key][];
 };

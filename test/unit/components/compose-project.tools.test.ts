@@ -3,10 +3,16 @@ import { execFileSync } from "node:child_process";
 import { readFileSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { ComposeError, composeConfig, findCompose } from "../../../components/compose/command.ts";
-import { SUPPORTED_COMPOSE_KEYS, type SupportedKeys } from "../../../components/compose/keys.ts";
+import {
+  SUPPORTED_COMPOSE_KEYS,
+  type SupportedKeys,
+  unsupportedKeys,
+} from "../../../components/compose/keys.ts";
+import type { ComposeModel } from "../../../components/compose/model.ts";
 import { MAX_COPIED_FILES, MAX_COPIED_MIB } from "../../../components/compose/plan/mountedFiles.ts";
 import { readProject } from "../../../components/compose/readProject.ts";
 import { ComposeProject, RemoteEngine } from "../../../components/index.ts";
+import { PROJECT } from "../../../toolchain/environment.ts";
 import { naming } from "../../support/assertions.ts";
 import {
   composeCommand,
@@ -48,13 +54,18 @@ describe("ComposeProject", function () {
         "services.web.pids_limit",
       ],
       "an unsupported key inside a list item": [
-        withWeb({ volumes: ["./a:/a:z"] }),
-        "services.web.volumes.bind.selinux",
-        "chcon",
+        withWeb({
+          volumes: [{ type: "bind", source: "/a", target: "/a", bind: { recursive: "readonly" } }],
+        }),
+        "services.web.volumes.bind.recursive",
       ],
-      "an unsupported key of a service's network": [
-        withWeb({ networks: { default: { priority: 2 } } }),
-        "services.web.networks.default.priority",
+      "a key, a value, a limit and a variable, all in one error": [
+        withWeb({ uts: "host", devices: ["gpu"], scale: 501, hostname: "$DOCKERNET_UNSET" }),
+        "501",
+        "services.web.uts",
+        "services.web.devices",
+        "services.web.hostname",
+        "allowUnsetVariables",
       ],
       "an unsupported key of a service whose name begins with x-": [
         { services: { "x-web": { image, uts: "host" } } },
@@ -109,7 +120,6 @@ describe("ComposeProject", function () {
         "services.web.platform",
         "wasi/wasm",
       ],
-      "pull_policy: always": [withWeb({ pull_policy: "always" }), "services.web.pull_policy"],
       "a build from a URL": [
         withWeb({ build: "https://example.test/a.git" }),
         "services.web.build.context",
@@ -124,19 +134,11 @@ describe("ComposeProject", function () {
         withWeb({ entrypoint: [] }),
         "services.web.entrypoint",
       ],
-      "a seccomp profile": [
+      "a missing seccomp profile": [
         withWeb({ security_opt: ["seccomp=profile.json"] }),
         "services.web.security_opt",
       ],
       "a job with restart: always": [withJob({ restart: "always" }), "services.job.restart"],
-      "a job with a health check": [
-        withJob({ healthcheck: { test: "true" } }),
-        "services.job.healthcheck",
-      ],
-      "a health check without a test": [
-        withWeb({ healthcheck: { interval: "1s" } }),
-        "services.web.healthcheck.test",
-      ],
       "a range of host ports for a single container port": [
         withWeb({ ports: ["9000-9005:80"] }),
         "services.web.ports",
@@ -147,27 +149,56 @@ describe("ComposeProject", function () {
         "services.web.ports",
         "8080",
       ],
-      "a link with an alias": [
-        { services: { web: { image, links: ["db:store"] }, db: { image } } },
+      "two links that give one alias to different services": [
+        {
+          services: {
+            web: { image, links: ["a:store"] },
+            api: { image, links: ["b:store"] },
+            a: { image },
+            b: { image },
+          },
+        },
         "services.web.links",
         "store",
       ],
-      "two addresses for one extra host": [
-        withWeb({ extra_hosts: ["a=127.0.0.2", "a=127.0.0.3"] }),
-        "services.web.extra_hosts",
+      "an external link with an alias": [
+        withWeb({ external_links: ["a:b"] }),
+        "services.web.external_links",
       ],
-      "a memory limit that is not a whole number of MiB": [
-        withWeb({ mem_limit: 100_000_000 }),
-        "services.web.mem_limit",
-        "96m",
+      "volumes_from with an anonymous volume": [
+        { services: { web: { image, volumes_from: ["db"] }, db: { image, volumes: ["/data"] } } },
+        "services.web.volumes_from",
+        "/data",
       ],
-      "a network with the macvlan driver": [
-        withWeb({}, { networks: { default: { driver: "macvlan" } } }),
+      "volumes_from with a container": [
+        withWeb({ volumes_from: ["container:a"] }),
+        "services.web.volumes_from",
+      ],
+      "z with a propagation": [
+        withWeb({ volumes: ["/a:/a:z,rslave"] }),
+        "services.web.volumes",
+        "chcon",
+      ],
+      "less swap than memory": [
+        withWeb({ mem_limit: "2g", memswap_limit: "1g" }),
+        "services.web.memswap_limit",
+      ],
+      "cpus with a quota": [withWeb({ cpus: 1, cpu_quota: 5000 }), "services.web.cpus"],
+      "a malformed MAC address": [withWeb({ mac_address: "a" }), "mac_address"],
+      "an IPv6 address outside of the subnet": [
+        withWeb(
+          { networks: { default: { ipv6_address: "fd01::2" } } },
+          {
+            networks: {
+              default: { enable_ipv6: true, ipam: { config: [{ subnet: "fd00::/64" }] } },
+            },
+          },
+        ),
+        "services.web.networks.default.ipv6_address",
+      ],
+      "a network with the overlay driver": [
+        withWeb({}, { networks: { default: { driver: "overlay" } } }),
         "networks.default.driver",
-      ],
-      "IPv6 without subnets": [
-        withWeb({}, { networks: { default: { enable_ipv6: true } } }),
-        "networks.default.enable_ipv6",
       ],
       "a malformed subnet": [
         withWeb({}, { networks: { default: { ipam: { config: [{ subnet: "a" }] } } } }),
@@ -191,6 +222,52 @@ describe("ComposeProject", function () {
         naming("services.web", "web.env"),
       );
       assert.throws(() => readFile(writeProject(withWeb({}), { ".env": large })), naming(".env"));
+    });
+
+    it("135 unset variables with two runs of Compose, unless allowUnsetVariables is set", () => {
+      const names = Array.from({ length: 135 }, (_, index) => `DOCKERNET_UNSET${100 + index}`);
+      const file = writeProject(withWeb({ environment: names.map((name) => `${name}=$${name}`) }));
+      const counting = ["sh", "-c", 'printf . >>runs; exec "$@"', "sh", ...composeCommand()];
+      assert.throws(
+        () => readProject({ files: [file] }, counting, "/"),
+        naming(...names.map((name) => `services.web.environment.${name}:`)),
+      );
+      assert.equal(readFileSync(join(dirname(file), "runs"), "utf8"), "..");
+      const { model, warnings } = readFile(file, { allowUnsetVariables: true });
+      assert.equal(model.services.web?.environment?.DOCKERNET_UNSET107, "");
+      naming(...names)({ message: warnings.join() });
+    });
+
+    it("a value that is not UTF-8, naming the file and the encoding", () => {
+      const TEXTS = {
+        "Windows-1252": Buffer.from("WORD=café\n", "latin1"),
+        "UTF-16": Buffer.from("\ufeffWORD=a\n", "utf16le"),
+      };
+      const USERS = { ".env": { command: ["$WORD"] }, "web.env": { env_file: "web.env" } };
+      for (const [encoding, text] of Object.entries(TEXTS)) {
+        for (const [path, keys] of Object.entries(USERS))
+          assert.throws(
+            () => readFile(writeProject(withWeb(keys), { [path]: text })),
+            naming(path, encoding),
+          );
+      }
+      const inComment = { ".env": Buffer.from("# café\nWORD=a\n", "latin1") };
+      const { model } = readFile(writeProject(withWeb(USERS[".env"]), inComment));
+      assert.deepEqual(model.services.web?.command, ["a"]);
+    });
+
+    it("each key that the guide lists as refused", () => {
+      const guide = readFileSync(join(PROJECT, "docs/guides/from-compose.md"), "utf8");
+      const [table] = /^\| in \| refused keys.*?\n\n/ms.exec(guide) ?? assert.fail();
+      const paths = table.split("\n").flatMap((row) => {
+        const [parent, ...keys] = row.split("`").filter((_, index) => index % 2 === 1);
+        return keys.map((key) => `${parent}.${key}`);
+      });
+      assert.ok(paths.includes("services.*.pids_limit"));
+      for (const path of paths) {
+        const model = path.split(".").reduceRight<unknown>((inner, key) => ({ [key]: inner }), 1);
+        assert.equal(unsupportedKeys(model as ComposeModel)[0]?.split(":")[0], path);
+      }
     });
 
     it("an empty list of files, a missing file, and a named pipe", () => {
@@ -252,6 +329,30 @@ describe("ComposeProject", function () {
       });
     }
 
+    it("reads the devices and secrets of Compose before 2.24", () => {
+      const secrets = { key: { name: "shop_key", file: "/dev/null", external: false } };
+      const printed = withWeb(
+        { devices: ["/dev/a", "/dev/b:/dev/c:r"] },
+        { name: "shop", secrets },
+      );
+      const command = ["sh", "-c", `echo '${JSON.stringify(printed)}'`];
+      assert.deepEqual(
+        readProject({ files: [writeProject({})] }, command, "/").model.services.web?.devices,
+        [
+          { source: "/dev/a", target: "/dev/a", permissions: "rwm" },
+          { source: "/dev/b", target: "/dev/c", permissions: "r" },
+        ],
+      );
+    });
+
+    it("warns that Traefik misses `expose`, until the advised label is set", () => {
+      const warningsWith = (...labels: string[]) =>
+        readFile(writeProject(withWeb({ expose: ["8000"], labels }))).warnings;
+      const [label = ""] =
+        /\S+=8000/.exec(warningsWith("traefik.enable=true").join()) ?? assert.fail();
+      assert.deepEqual([warningsWith("traefik.enable=true", label), warningsWith()], [[], []]);
+    });
+
     it("expands $PWD to the project's folder", () => {
       const file = writeProject(withWeb({ volumes: ["$PWD/data:/data"] }));
       assert.equal(
@@ -288,7 +389,8 @@ describe("ComposeProject", function () {
     const { program } = fakeProgramsOnPath();
     const VERSIONS = {
       "1.29.2": false,
-      "2.0.0": true,
+      "2.3.3": false,
+      "2.18.1": true,
       "v2.24.6-desktop.1": true,
       dev: true,
       "": false,
@@ -348,13 +450,84 @@ describe("ComposeProject", function () {
       return { seen, container: (name: string) => inputsOf(seen, CONTAINER, `shop-${name}-1`) };
     }
 
-    it("passes on privileged, runtime and memory reservations, which the test engine cannot apply", async () => {
-      const { container } = await declared(join(dirname(fixture()), "mocked.yaml"));
-      const { privileged, runtime, memoryReservation } = container("special");
-      assert.deepEqual(
-        [privileged, runtime, memoryReservation, container("reserved").memoryReservation],
-        [true, "runsc", 16, 8],
+    it("passes on the keys that the test engine or the stand-in provider cannot apply", async () => {
+      const folder = dirname(fixture());
+      const { container, seen } = await declared(join(folder, "mocked.yaml"));
+      const disk = (rate: number) => [{ path: "/dev/sda", rate }];
+      const EXPECTED = {
+        special: { privileged: true, runtime: "runsc", memoryReservation: 16 },
+        reserved: { memoryReservation: 8 },
+        throttled: {
+          deviceReadBps: disk(2 ** 20),
+          deviceReadIops: disk(2),
+          deviceWriteBps: disk(3072),
+          deviceWriteIops: disk(4),
+          cgroupnsMode: "private",
+          cgroupParent: "shop",
+          cpuPeriod: 50_000,
+          cpuQuota: 25_000,
+          deviceCgroupRules: ["c 1:3 mr"],
+          memory: 96,
+          storageOpts: { size: "1G" },
+        },
+        accelerated: {
+          deviceRequests: [
+            { driver: "nvidia", count: -1, capabilities: ["gpu"], options: { c: "d" } },
+            { deviceIds: ["0"], capabilities: ["tpu"] },
+            { driver: "nvidia", count: 2, capabilities: ["video", "gpu"], options: { a: "b" } },
+            { deviceIds: ["1"], capabilities: ["gpu"] },
+          ],
+        },
+        recent: {
+          healthcheck: { startPeriod: "1m0s", startInterval: "1s" },
+          networksAdvanced: [
+            {
+              macAddress: "02:00:00:00:00:01",
+              driverOpts: ["a=b", "com.docker.network.endpoint.ifname=wan"],
+              gwPriority: 5,
+              linkLocalIps: ["169.254.7.7"],
+            },
+            { name: "shop_managed", macAddress: "02:00:00:00:00:02" },
+          ],
+          mounts: [
+            {
+              source: "shop_parts",
+              target: "/part",
+              volumeOptions: { noCopy: true, subpath: "one" },
+            },
+            { source: "/mnt", readOnly: true, bindOptions: { propagation: "rslave" } },
+          ],
+          uploads: { value: [{ owner: "70", group: "71", permissions: "0440" }] },
+        },
+      };
+      for (const [service, inputs] of Object.entries(EXPECTED))
+        assert.partialDeepStrictEqual(container(service), inputs);
+      assert.partialDeepStrictEqual(
+        inputsOf(seen, "docker:index/network:Network", "shop-managed"),
+        { ipamDriver: "plugin", ipamOptions: { a: "b" } },
       );
+      assert.partialDeepStrictEqual(
+        inputsOf(seen, "docker:index/remoteImage:RemoteImage", "shop-build-tuned").build,
+        {
+          cacheFroms: ["example/cache"],
+          extraHosts: ["mirror:127.0.0.5"],
+          networkMode: "host",
+          pullParent: true,
+          secrets: [{ id: "key", src: join(folder, "token.txt") }],
+          shmSize: 2 ** 20,
+          tags: ["example/tuned:1"],
+        },
+      );
+    });
+
+    it("mounts the volumes of volumes_from, read-only with :ro, unless the service has its own", async () => {
+      const db = { image, volumes: ["/a:/a", "/b:/b"] };
+      const web = { image, volumes_from: ["db:ro"], volumes: ["/own:/b"] };
+      const { container } = await declared(writeProject({ services: { db, web } }));
+      assert.deepEqual(container("web").volumes, [
+        { hostPath: "/a", containerPath: "/a", readOnly: true },
+        { hostPath: "/own", containerPath: "/b" },
+      ]);
     });
 
     it("passes a CDI name as a device request, and a path as a device", async () => {

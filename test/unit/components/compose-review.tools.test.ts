@@ -481,3 +481,35 @@ describe("the review of a Compose plan", function () {
     assert.ok(refusalCount > 300, `${refusalCount}`);
   });
 });
+
+describe("the review of keys that depend on the engine", function () {
+  this.timeout(30_000);
+  const on = (version: string) => ({
+    facts: { containers: [], networks: [], overlays: [], volumes: [], version },
+  });
+  const NEEDS = {
+    start_interval: [{ healthcheck: { start_interval: "1s" } }, "24.0.9", "25.0.0"],
+    nocopy: [mounting("data:/data:nocopy"), "20.10.24+dfsg1", "26.1.5+dfsg1"],
+    interface_name: [{ networks: { default: { interface_name: "wan" } } }, "28.0.4", "28.1.0"],
+  } as const;
+  for (const [key, [web, older, newer]] of Object.entries(NEEDS)) {
+    it(`refuses ${key} on ${older}, and accepts the key on ${newer}`, () => {
+      const project = shop({ web });
+      assertRefused(reviewOf(project, on(older)), "requirement", "services.web", key, older);
+      assertAccepted(reviewOf(project, on(newer)));
+    });
+  }
+
+  it("refuses to hand an IPv6 address over, however the address is written", () => {
+    const dual = {
+      networks: { default: { enable_ipv6: true, ipam: { config: [{ subnet: "fd00::/64" }] } } },
+    };
+    const having = (ipv6_address: string) => ({ networks: { default: { ipv6_address } } });
+    const { state } = deployed(shop({ old: having("fd00::a") }, dual));
+    const review = reviewOf(shop({ renamed: having("FD00:0::A") }, dual), {
+      state,
+      facts: undefined,
+    });
+    assertRefused(review, "handover", "fd00::a");
+  });
+});

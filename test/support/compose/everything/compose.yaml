@@ -21,8 +21,10 @@ services:
     hostname: worker
     domainname: example.test
     labels: {role: "a worker"}
+    label_file: service.labels
     logging: {driver: json-file, options: {max-size: 1m}}
-    pull_policy: missing
+    pull_policy: never
+    credential_spec: {file: ignored.json}
     attach: false
     develop: {watch: [{path: ./site, action: restart}]}
   limits:
@@ -30,11 +32,13 @@ services:
     container_name: ${COMPOSE_PROJECT_NAME}-named
     cap_add: [net_admin]
     cap_drop: [MKNOD]
-    security_opt: [no-new-privileges:true]
+    security_opt: [no-new-privileges:true, seccomp=seccomp.json]
+    userns_mode: host
     devices: [/dev/null:/dev/nothing:r]
     sysctls: {net.ipv4.ip_forward: 0}
     ulimits: {nofile: {soft: 100, hard: 200}, nproc: 300}
     mem_limit: 64m
+    memswap_limit: 96m
     cpus: 0.5
     cpu_shares: 512
     cpuset: "0"
@@ -52,12 +56,24 @@ services:
     dns: [127.0.0.2]
     dns_search: [example.test]
     dns_opt: ["ndots:2"]
-    extra_hosts: ["registry=127.0.0.3"]
+    extra_hosts: ["registry=127.0.0.3", "registry=127.0.0.4"]
     expose: ["9000"]
     ports:
       - "80"
       - 127.0.0.2::81/udp
       - {target: 82, published: "${PORT}", host_ip: 127.0.0.1, mode: host, name: api, app_protocol: http}
+  dual:
+    <<: *sleeper
+    networks:
+      default:
+      dual: {priority: 1, ipv6_address: "fd00:${PORT_HEX}::0200"}
+      lan:
+    links: ["checked:linked"]
+    external_links: [elsewhere]
+  borrower:
+    <<: *sleeper
+    volumes_from: [migration]
+    volumes: ["labelled:/labelled:Z", "./site:/site:ro,z", "./site/index.html:/page:ro,private"]
   storage:
     <<: *sleeper
     volumes:
@@ -70,7 +86,7 @@ services:
       - {type: tmpfs, target: /small, tmpfs: {size: 1m, mode: 0o700}}
     tmpfs: ["/scratch:size=2m"]
     secrets: [token, {source: password, target: other}]
-    configs: [{source: page, target: /etc/page}, inline, variable]
+    configs: [{source: page, target: /etc/page, uid: "7", gid: "7", mode: 0o400}, inline, variable]
   sidecar:
     <<: *sleeper
     network_mode: service:names
@@ -82,9 +98,16 @@ services:
     healthcheck: {disable: true}
     deploy:
       mode: replicated
+      endpoint_mode: vip
+      labels: {ignored: "true"}
+      placement: {constraints: [node.role==manager]}
+      rollback_config: {parallelism: 1}
+      update_config: {parallelism: 1}
       replicas: 2
-      resources: {limits: {cpus: "0.25", memory: 32m}}
-      restart_policy: {condition: on-failure, max_attempts: 2}
+      resources:
+        limits: {cpus: "0.25", memory: 32m}
+        reservations: {cpus: "0.1", generic_resources: [{discrete_resource_spec: {kind: ssd, value: 1}}]}
+      restart_policy: {condition: on-failure, max_attempts: 2, delay: 5s, window: 1m}
   checked:
     <<: *sleeper
     scale: 1
@@ -96,8 +119,9 @@ services:
     volumes: [data:/data]
     depends_on: {checked: {condition: service_healthy}}
   built:
-    build: {context: built, dockerfile: Other.dockerfile, target: first, args: {BASE: "${IMAGE}"}}
+    build: {context: built, dockerfile: Other.dockerfile, target: first, args: {BASE: "${IMAGE}"}, labels: {origin: built}, no_cache: true}
     init: true
+    healthcheck: {disable: false}
     # The image's entrypoint is env.
     command: [sh, -c, "test -s /data/migrated && exec sleep 9999", ""]
     volumes: [data:/data]
@@ -119,19 +143,26 @@ networks:
     driver_opts: {com.docker.network.driver.mtu: "1400"}
     ipam:
       driver: default
-      config: [{subnet: "${SUBNET}.0/24", gateway: "${SUBNET}.254", ip_range: "${SUBNET}.0/25"}]
+      config: [{subnet: "${SUBNET}.0/24", gateway: "${SUBNET}.254", ip_range: "${SUBNET}.0/25"}, {subnet: "fd01:${PORT_HEX}::/64"}]
+  dual:
+    enable_ipv4: true
+    enable_ipv6: true
+    ipam:
+      config: [{subnet: "fd00:${PORT_HEX}::/64", gateway: "fd00:${PORT_HEX}::fe", aux_addresses: {printer: "fd00:${PORT_HEX}::9"}}]
+  lan: {driver: macvlan, driver_opts: {parent: "outer-${PORT}"}}
   outer: {external: true, name: "${COMPOSE_PROJECT_NAME}-outer"}
 
 volumes:
   data:
+  labelled:
   memory: {driver: local, driver_opts: {type: tmpfs, device: tmpfs}, labels: {kind: memory}}
   given: {external: true, name: "${COMPOSE_PROJECT_NAME}-given"}
 
 secrets:
-  token: {file: token.txt}
+  token: {file: token.txt, labels: {ignored: "true"}, driver_opts: {ignored: "true"}}
   password: {environment: PASSWORD}
 
 configs:
-  page: {file: site/index.html}
+  page: {file: site/index.html, labels: {ignored: "true"}}
   inline: {content: "costs $$5"}
   variable: {environment: FROM_DOTENV}

@@ -1,0 +1,42 @@
+import * as pulumi from "@pulumi/pulumi";
+import { ServiceImage } from "../../ServiceImage.ts";
+import { hostSuffix } from "../plan/resourceNames.ts";
+import type { PlannedService } from "../plan/types.ts";
+import type { Placement } from "../sites.ts";
+import type { ChosenImage } from "./choose.ts";
+
+/**
+ * Returns a function that gives the id of a service's image on an engine. The function declares
+ * each image once, at the image's first use.
+ */
+export function projectImages(
+  component: pulumi.Resource,
+  name: string,
+  placement: Placement,
+  images: ReadonlyMap<string, ChosenImage>,
+  dependsOn: pulumi.Resource,
+) {
+  const ids = new Map<string, pulumi.Output<string>>();
+  const once = (resource: string, declare: (resource: string) => pulumi.Output<string>) => {
+    const id = ids.get(resource) ?? declare(resource);
+    ids.set(resource, id);
+    return id;
+  };
+  return (service: PlannedService): pulumi.Output<string> => {
+    const site = placement.siteOn(service.place.host);
+    const image = images.get(service.name);
+    if (!image) throw new Error(`no image has been chosen for ${service.name}`);
+    const own = { parent: component, dependsOn };
+    const resourceOnSite = `${name}-${image.name}${hostSuffix(service.place.host)}`;
+    const { copyImage } = site;
+    if (!copyImage) {
+      const options = pulumi.mergeOptions(site.options, own);
+      return once(resourceOnSite, (resource) => new ServiceImage(resource, image, options).imageId);
+    }
+    const local = once(
+      `${name}-${image.name}`,
+      (resource) => new ServiceImage(resource, image, own).imageId,
+    );
+    return once(resourceOnSite, (resource) => copyImage(resource, local, own));
+  };
+}
