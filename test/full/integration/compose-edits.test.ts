@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { randomInt } from "node:crypto";
-import { rmSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { run } from "../../../components/lib/util/run.ts";
 import { runDoctor } from "../../../lab/operate/doctor/doctor.ts";
+import { PROJECT } from "../../../toolchain/environment.ts";
 import { messageOf, naming } from "../../support/assertions.ts";
 import { itBuildsTheRightImages } from "../../support/compose/builds.ts";
 import { type Deployment, makeDeployment } from "../../support/compose/deployment.ts";
@@ -16,6 +17,7 @@ import {
   playEdits,
   runningIn,
 } from "../../support/compose/edits.ts";
+import { itPullsPrivateImages } from "../../support/compose/pulls.ts";
 import { makeEnvironment } from "../../support/environment/environment.ts";
 import { bringImages } from "../../support/images/bring.ts";
 import { uniqueName, workshop } from "../../support/workshop.ts";
@@ -229,5 +231,95 @@ describe("later deploys of a Compose project on the local engine", function () {
     await shop.unchanged(true);
   });
 
+  it("waits while the engine retries a job, and fails once the job has used up its attempts", async () => {
+    const migration = {
+      ...running("echo run >>/data/runs; test $$(wc -l </data/runs) = 4"),
+      restart: "on-failure:1",
+      volumes: ["data:/data"],
+    };
+    const web = { ...sleeper, volumes: ["data:/data"], depends_on: afterMigration };
+    shop.write({ services: { migration, web }, volumes: { data: null } });
+    await shop.failure();
+    assert.equal(await shop.runs("web"), "");
+    await shop.up();
+    await shop.unchanged();
+    await shop.unchanged(true);
+    assert.equal(await shop.exec("web", "wc -l </data/runs"), "4");
+  });
+
+  it("warns about failed dependencies that are not required, and tries them again at the next up", async () => {
+    const healthcheck = { test: "true", interval: "1s" };
+    const depends_on = {
+      cache: { condition: "service_healthy", required: false },
+      seed: { condition: "service_completed_successfully", required: false },
+    };
+    const services = {
+      cache: { ...failingUntilFixed("exec sleep 9999"), healthcheck },
+      seed: failingUntilFixed("true"),
+      web: { ...sleeper, depends_on },
+    };
+    shop.write({ services });
+    naming("required: false", "login [secret] refused")(await shop.up());
+    const web = await shop.runs("web");
+    assert.match(web, / running /);
+    shop.write({ services }, { "flags/fixed": "" });
+    assert.doesNotMatch((await shop.up()).message, /required: false/);
+    assert.match(await shop.runs("cache"), / running /);
+    assert.equal(await shop.runs("web"), web);
+    await shop.unchanged();
+  });
+
+  it("applies each change of a key that the provider does not compare, and the key's removal", async () => {
+    const format = "{{.HostConfig.MemorySwap}} {{range .Mounts}}{{.Propagation}}{{end}}";
+    const STEPS = [
+      [{ memswap_limit: "40m", volumes: ["./site:/site:private"] }, 40, "private"],
+      [{ memswap_limit: "48m", volumes: ["./site:/site:private"] }, 48, "private"],
+      [{ volumes: ["./site:/site"] }, 64, "rprivate"],
+    ] as const;
+    for (const [keys, swapMib, propagation] of STEPS) {
+      shop.write(
+        { services: { web: { ...sleeper, mem_limit: "32m", ...keys } } },
+        { "site/a": "" },
+      );
+      await shop.up();
+      const found = await sh(`docker inspect --format '${format}' ${shop.name}-web-1`);
+      assert.equal(found, `${swapMib * 2 ** 20} ${propagation}`);
+    }
+  });
+
+  it("refuses volumes_from until the volume of the lender's image has a name", async () => {
+    const app = { build: { context: "app" }, init: true };
+    const web = { ...sleeper, volumes_from: ["app"] };
+    shop.write({ services: { app, web } }, { "app/Dockerfile": `FROM ${image}\nVOLUME /html\n` });
+    naming("services.web.volumes_from", "/html")(await shop.failure());
+    assert.equal(await shop.runs("web"), "");
+    shop.write({
+      services: { app: { ...app, volumes: ["html:/html"] }, web },
+      volumes: { html: null },
+    });
+    await shop.up();
+    await shop.exec("app", "echo page >/html/index");
+    assert.equal(await shop.exec("web", "cat /html/index"), "page");
+  });
+
+  it("keeps the current and the previous image with the guide's clean-up", async () => {
+    const images = [];
+    for (const version of [1, 2, 3]) {
+      const files = { "web/Dockerfile": `FROM ${image}\nRUN echo ${shop.name} ${version}\n` };
+      shop.write({ services: { web: { build: "web", init: true } } }, files);
+      await shop.up();
+      images.unshift(await sh(`docker inspect --format '{{.Image}}' ${shop.name}-web-1`));
+    }
+    const guide = readFileSync(join(PROJECT, "docs/guides/from-compose.md"), "utf8");
+    const [cleanUp] = /^docker images .*/m.exec(guide) ?? assert.fail();
+    await sh(cleanUp.replace("shop-web", `${shop.name}-web`));
+    assert.equal(
+      await sh(`docker images --quiet --no-trunc ${shop.name}-web`),
+      images.slice(0, 2).join("\n"),
+    );
+    await shop.unchanged(true);
+  });
+
   itBuildsTheRightImages(() => shop, image);
+  itPullsPrivateImages(() => shop, image, { sh, receive: async () => {} });
 });

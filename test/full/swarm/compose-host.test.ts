@@ -6,6 +6,7 @@ import { naming } from "../../support/assertions.ts";
 import { itBuildsTheRightImages } from "../../support/compose/builds.ts";
 import { type Deployment, makeDeployment } from "../../support/compose/deployment.ts";
 import { composeProgram, writeFiles } from "../../support/compose/projects.ts";
+import { itPullsPrivateImages } from "../../support/compose/pulls.ts";
 import { released } from "../../support/container/rig.ts";
 import type { Environment } from "../../support/environment/environment.ts";
 import { containerOf, on } from "../../support/environment/onNode.ts";
@@ -20,6 +21,8 @@ describe("a Compose project on a RemoteEngine", function () {
   let lab: Environment;
   let shop: Deployment;
   const sh = (script: string) => on(lab, 2, script);
+  const receive = (name: string) =>
+    run("sh", ["-c", `docker save ${name} | docker exec -i ${containerOf(lab, 2)} docker load`]);
 
   beforeEach(async () => {
     lab = await sharedEnvironment();
@@ -39,7 +42,7 @@ describe("a Compose project on a RemoteEngine", function () {
   it("moves a PostgreSQL database in from /srv/shop with its rows, by following the previews", async () => {
     const postgres = await buildTestImage("postgres");
     const node = containerOf(lab, 2);
-    await run("sh", ["-c", `docker save ${postgres} | docker exec -i ${node} docker load`]);
+    await receive(postgres);
     const model = {
       name: shop.name,
       services: { db: { image: postgres, volumes: ["./data:/var/lib/postgresql/data"] } },
@@ -175,4 +178,5 @@ describe("a Compose project on a RemoteEngine", function () {
   });
 
   itBuildsTheRightImages(() => shop, image);
+  itPullsPrivateImages(() => shop, image, { sh, receive });
 });

@@ -12,6 +12,10 @@ export function itBuildsTheRightImages(current: () => Deployment, base: string):
     const services = {
       plain: { build: "plain", init: true },
       outside: { build: { context: "plain", dockerfile: "../outside" }, init: true },
+      inline: {
+        build: { context: "ignored", dockerfile_inline: dockerfile("inline") },
+        init: true,
+      },
       ignored: { build: "ignored", init: true },
       own: { build: "own", init: true },
     };
