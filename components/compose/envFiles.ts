@@ -4,6 +4,7 @@ import { envFileSizeProblem } from "../container/limits.ts";
 import { quoteIfNeeded } from "../lib/util/quote.ts";
 import { type ComposeCall, composeConfigOrUndefined } from "./command.ts";
 import type { ComposeModel } from "./model.ts";
+import { pathsContaining } from "./searchModel.ts";
 
 // Checks the files with variables and labels, which Compose would read slowly or wrongly.
 
@@ -37,8 +38,12 @@ export const envFileSizeProblems = (files: readonly EnvFile[]): string[] =>
   });
 
 /** Compose prints a replacement character for each byte that is not UTF-8. */
-export const hasLostCharacters = (values: unknown): boolean =>
-  JSON.stringify(values).includes("\ufffd");
+export const garbledPaths = (values: object): string[] => pathsContaining(values, "\ufffd");
+
+/** For a value from a file that Compose does not list, such as an `env_file` with a variable. */
+export const garbledValueWarning = (path: string): string =>
+  `${path} has the replacement character U+FFFD. ` +
+  "If the value comes from a file in another encoding, such as Windows-1252, save the file as UTF-8";
 
 export const encodingProblems = (files: readonly EnvFile[]): string[] =>
   files.flatMap(({ key, path }) => {

@@ -14,7 +14,8 @@ import {
   type EnvFile,
   encodingProblems,
   envFileSizeProblems,
-  hasLostCharacters,
+  garbledPaths,
+  garbledValueWarning,
   labelFiles,
   serviceEnvFiles,
 } from "./envFiles.ts";
@@ -121,13 +122,13 @@ export function readProject(source: ComposeSource, command: ComposeCommand, base
   const fileProblems = ofServices.flatMap(([name, { problems }]) =>
     problems.map((problem) => `services.${name}.${problem}`),
   );
-  const isGarbled = hasLostCharacters([model, variables]);
+  const garbled = [model, variables].flatMap(garbledPaths);
   throwIfComposeProblems([
     ...sizeProblems(model),
     ...unsupportedKeys(model),
     ...unsupportedValues(model, folder),
     ...fileProblems,
-    ...(isGarbled ? encodingProblems([...variableFiles, ...labelFiles(model)]) : []),
+    ...(garbled.length > 0 ? encodingProblems([...variableFiles, ...labelFiles(model)]) : []),
     ...(source.allowUnsetVariables ? [] : unsetVariableProblems(call, unset)),
   ]);
   return {
@@ -141,7 +142,8 @@ export function readProject(source: ComposeSource, command: ComposeCommand, base
       ...(source.allowUnsetVariables ? unsetVariableWarnings(unset) : []),
       ...unlistedOverrides(files),
       ...exposeWarnings(model),
-    ],
+      ...garbled.map(garbledValueWarning),
+    ].map(forTerminal),
   };
 }
 

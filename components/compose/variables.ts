@@ -1,6 +1,7 @@
 import { abridged } from "../lib/util/lists.ts";
 import { type ComposeCall, composeConfig, composeConfigOrUndefined } from "./command.ts";
 import type { ComposeModel } from "./model.ts";
+import { pathsContaining } from "./searchModel.ts";
 
 // Compose replaces an unset variable with an empty string, and only warns. By default dockernet
 // refuses unset variables, so that an empty password or path cannot reach a container.
@@ -29,7 +30,7 @@ export function unsetVariableProblems(call: ComposeCall, names: readonly string[
   // Compose rejects a marker in a typed key, such as a port. The keys cannot be identified then.
   const marked = composeConfigOrUndefined({ ...call, variables }, JSON.parse);
   const problems = names.flatMap((name) => {
-    const places = marked ? markedPaths(marked, markOf(name), []) : ["the Compose file"];
+    const places = marked ? pathsContaining(marked, markOf(name)) : ["the Compose file"];
     return places.length === 0 ? [] : `${abridged(places, 3)}: the variable ${name} is not set`;
   });
   if (problems.length === 0) return [];
@@ -37,16 +38,6 @@ export function unsetVariableProblems(call: ComposeCall, names: readonly string[
     `Set each variable in .env or in your shell, or give it a default: \${NAME:-VALUE}. ` +
     "To use empty values, as Compose does, set allowUnsetVariables to true";
   return [...problems, advice];
-}
-
-function markedPaths(value: unknown, mark: string, path: readonly string[]): string[] {
-  if (typeof value === "string") return value.includes(mark) ? [path.join(".")] : [];
-  if (Array.isArray(value)) return value.flatMap((item) => markedPaths(item, mark, path));
-  if (typeof value !== "object" || value === null) return [];
-  return Object.entries(value).flatMap(([key, inner]) => {
-    if (path.length === 0 && key.startsWith("x-")) return [];
-    return key.includes(mark) ? [path.join(".")] : markedPaths(inner, mark, [...path, key]);
-  });
 }
 
 const LOOKUP_KEY = "x-dockernet-variables";
