@@ -3,7 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { nonEmptyOrUndefined } from "../lib/util/lists.ts";
 import { withoutUndefined } from "../lib/util/objects.ts";
 import type { ComposeModel, Service } from "./model.ts";
-import { networkKeysOf, runningServices } from "./services.ts";
+import { runningServices } from "./services.ts";
 
 // The names and addresses that a Compose service has on its networks.
 
@@ -13,7 +13,6 @@ type EndpointInputs = Omit<pulumi.Unwrap<docker.types.input.ContainerNetworksAdv
 export function endpointInputs(model: ComposeModel, name: string, key: string): EndpointInputs {
   const service = model.services[name] ?? {};
   const endpoint = service.networks?.[key] ?? {};
-  const isFirst = networkKeysOf(service)[0] === key;
   const options = { ...endpoint.driver_opts };
   if (endpoint.interface_name)
     options["com.docker.network.endpoint.ifname"] = endpoint.interface_name;
@@ -22,7 +21,6 @@ export function endpointInputs(model: ComposeModel, name: string, key: string): 
     ipv4Address: endpoint.ipv4_address,
     ipv6Address: ipv6AddressOf(model, service, key),
     linkLocalIps: endpoint.link_local_ips,
-    macAddress: endpoint.mac_address ?? (isFirst ? service.mac_address : undefined),
     driverOpts: nonEmptyOrUndefined(Object.entries(options).map((option) => option.join("="))),
     gwPriority: endpoint.gw_priority,
   });

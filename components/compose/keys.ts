@@ -29,7 +29,7 @@ const SERVICE: SupportedKeys = {
   ...plain(`cap_add cap_drop cgroup cgroup_parent command container_name cpu_period cpu_quota
     cpu_shares cpus cpuset device_cgroup_rules dns dns_opt dns_search domainname entrypoint
     environment expose external_links extra_hosts group_add hostname image init ipc label_file
-    labels links mac_address mem_limit mem_reservation memswap_limit network_mode pid platform
+    labels links mem_limit mem_reservation memswap_limit network_mode pid platform
     privileged profiles pull_policy read_only restart runtime scale security_opt shm_size
     stdin_open stop_grace_period stop_signal storage_opt sysctls tmpfs tty ulimits user
     userns_mode volumes_from working_dir`),
@@ -57,7 +57,7 @@ const SERVICE: SupportedKeys = {
   logging: plain("driver options"),
   networks: {
     [EACH]: plain(`aliases driver_opts gw_priority interface_name ipv4_address ipv6_address
-      link_local_ips mac_address priority`),
+      link_local_ips priority`),
   },
   ports: { ...plain("target published host_ip protocol"), ...ignored("mode name app_protocol") },
   secrets: FILE_USE,
@@ -92,6 +92,8 @@ export const SUPPORTED_COMPOSE_KEYS: SupportedKeys = {
 const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/\.build\.\w+$/, "Remove the key, or build the image yourself and set the key image"],
   [/^(secrets|configs)\..*\.external$/, "Provide the content with the key file or environment"],
+  // The provider connects a container after its creation, and the engine ignores a MAC address then.
+  [/\.mac_address$/, "Remove the key, and use ipv4_address if the service needs a fixed address"],
   [/\.use_api_socket$/, "Mount /var/run/docker.sock"],
   [
     /\.(post_start|pre_start|pre_stop)$/,

@@ -65,7 +65,6 @@ export interface Service {
   readonly labels?: Strings;
   readonly links?: readonly string[];
   readonly logging?: { readonly driver?: string; readonly options?: Strings };
-  readonly mac_address?: string;
   readonly mem_limit?: Numeric;
   readonly mem_reservation?: Numeric;
   readonly memswap_limit?: Numeric;
@@ -129,7 +128,6 @@ export interface Endpoint {
   readonly ipv4_address?: string;
   readonly ipv6_address?: string;
   readonly link_local_ips?: string[];
-  readonly mac_address?: string;
   readonly priority?: number;
 }
 

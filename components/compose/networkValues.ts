@@ -60,10 +60,8 @@ function ipv6PoolProblem({
 
 /** The engine would refuse these addresses only after the old container is gone. */
 export function endpointProblems(service: Service, name: string, model: ComposeModel): string[] {
-  if (service.mac_address && service.network_mode)
-    return ["mac_address: not supported with network_mode. Put the service on a network"];
   return networkKeysOf(service).flatMap((key) => {
-    const { ipv6Address, macAddress, linkLocalIps = [] } = endpointInputs(model, name, key);
+    const { ipv6Address, linkLocalIps = [] } = endpointInputs(model, name, key);
     const network = model.networks?.[key] ?? { name: key };
     const subnets = network.external
       ? ["::/0"]
@@ -75,10 +73,6 @@ export function endpointProblems(service: Service, name: string, model: ComposeM
       );
     if (ipv6Address && replicasOf(service) > 1)
       problems.push("ipv6_address: several replicas cannot share an address. Remove the key");
-    if (macAddress && !/^[0-9a-f]{2}([:-][0-9a-f]{2}){5}$/i.test(macAddress))
-      problems.push(
-        `mac_address: expected an address such as 02:42:ac:11:00:02, got ${macAddress}`,
-      );
     for (const address of linkLocalIps) {
       if (!isIP(address) || !/^(169\.254\.|fe[89ab])/i.test(address))
         problems.push(

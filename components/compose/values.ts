@@ -36,7 +36,7 @@ export function unsupportedValues(model: ComposeModel, folder: string): string[]
 
 type Rule = (service: Service, name: string, model: ComposeModel, folder: string) => string[];
 
-const imageProblems: Rule = ({ build, platform }, _, model) => {
+const imageProblems: Rule = ({ build, platform }, _, model, folder) => {
   const problems: string[] = [];
   if (platform !== undefined && !/^linux(\/|$)/.test(platform)) {
     problems.push(
@@ -53,12 +53,15 @@ const imageProblems: Rule = ({ build, platform }, _, model) => {
         `build.secrets.${source}: the builder does not read .env. Export ${environment} in your shell`,
       );
   }
-  if (build && !isAbsolute(build.context)) {
+  if (build && !isAbsolute(build.context) && /[:@]|^github\.com\//.test(build.context)) {
     problems.push(
       "build.context: a URL is not supported. " +
         "Clone the repository, and use its folder as the context",
     );
-  } else if (build && !statSync(build.context, { throwIfNoEntry: false })?.isDirectory()) {
+  } else if (
+    build &&
+    !statSync(resolve(folder, build.context), { throwIfNoEntry: false })?.isDirectory()
+  ) {
     problems.push(`build.context: there is no folder ${build.context}`);
   } else if (
     build &&

@@ -21,9 +21,7 @@ function serviceNeeds(service: Service): EngineNeed[] {
     if (value) needs.push({ key, version });
   };
   need(healthcheckOf(service)?.startInterval, "healthcheck.start_interval", "25");
-  need(service.mac_address, "mac_address", "25");
   for (const [key, endpoint] of Object.entries(service.networks ?? {})) {
-    need(endpoint?.mac_address, `networks.${key}.mac_address`, "25");
     need(endpoint?.gw_priority, `networks.${key}.gw_priority`, "28");
     need(endpoint?.interface_name, `networks.${key}.interface_name`, "28.1");
   }

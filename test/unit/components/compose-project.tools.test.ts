@@ -9,6 +9,7 @@ import {
   unsupportedKeys,
 } from "../../../components/compose/keys.ts";
 import type { ComposeModel } from "../../../components/compose/model.ts";
+import { networkArgs } from "../../../components/compose/networkArgs.ts";
 import { MAX_COPIED_FILES, MAX_COPIED_MIB } from "../../../components/compose/plan/mountedFiles.ts";
 import { readProject } from "../../../components/compose/readProject.ts";
 import { ComposeProject, RemoteEngine } from "../../../components/index.ts";
@@ -184,7 +185,6 @@ describe("ComposeProject", function () {
         "services.web.memswap_limit",
       ],
       "cpus with a quota": [withWeb({ cpus: 1, cpu_quota: 5000 }), "services.web.cpus"],
-      "a malformed MAC address": [withWeb({ mac_address: "a" }), "mac_address"],
       "an IPv6 address outside of the subnet": [
         withWeb(
           { networks: { default: { ipv6_address: "fd01::2" } } },
@@ -251,6 +251,9 @@ describe("ComposeProject", function () {
             naming(path, encoding),
           );
       }
+      const unlisted = { ".env": "FILE=web.env", "web.env": TEXTS["Windows-1252"] };
+      const { warnings } = readFile(writeProject(withWeb({ env_file: "$FILE" }), unlisted));
+      naming("services.web.environment.WORD", "UTF-8")({ message: warnings.join() });
       const inComment = { ".env": Buffer.from("# café\nWORD=a\n", "latin1") };
       const { model } = readFile(writeProject(withWeb(USERS[".env"]), inComment));
       assert.deepEqual(model.services.web?.command, ["a"]);
@@ -406,14 +409,8 @@ describe("ComposeProject", function () {
 
   it("supports no Compose key that the test fixtures leave unused", () => {
     const file = fixture();
-    const options = [
-      "--file",
-      file,
-      "--file",
-      join(dirname(file), "mocked.yaml"),
-      "--profile",
-      "debug",
-    ];
+    const mocked = join(dirname(file), "mocked.yaml");
+    const options = ["--file", file, "--file", mocked, "--profile", "debug"];
     const model = JSON.parse(
       composeConfig({ command: composeCommand(), options, folder: dirname(file) }).json,
     );
@@ -432,12 +429,16 @@ describe("ComposeProject", function () {
         if (found.length === 0) return `${path}${key}`;
         return inner === true ? [] : unused(inner, found, `${path}${key}.`);
       });
-    // `compose config` prints create_host_path only if it is false, so search the fixture's text.
-    assert.match(readFileSync(file, "utf8"), /create_host_path: true/);
+    // Not every Compose prints these keys, so search the text of the fixtures.
+    const UNPRINTED = {
+      "services.*.volumes.bind.create_host_path": /create_host_path: true/,
+      "services.*.label_file": /label_file:/,
+      "networks.*.ipam.options": /ipam: .*options:/,
+    };
+    const text = [file, mocked].map((path) => readFileSync(path, "utf8")).join("");
+    for (const pattern of Object.values(UNPRINTED)) assert.match(text, pattern);
     assert.deepEqual(
-      unused(SUPPORTED_COMPOSE_KEYS, [model], "").filter(
-        (path) => !path.endsWith(".create_host_path"),
-      ),
+      unused(SUPPORTED_COMPOSE_KEYS, [model], "").filter((path) => !(path in UNPRINTED)),
       [],
     );
   });
@@ -482,12 +483,11 @@ describe("ComposeProject", function () {
           healthcheck: { startPeriod: "1m0s", startInterval: "1s" },
           networksAdvanced: [
             {
-              macAddress: "02:00:00:00:00:01",
               driverOpts: ["a=b", "com.docker.network.endpoint.ifname=wan"],
               gwPriority: 5,
               linkLocalIps: ["169.254.7.7"],
             },
-            { name: "shop_managed", macAddress: "02:00:00:00:00:02" },
+            { name: "shop_managed" },
           ],
           mounts: [
             {
@@ -504,8 +504,12 @@ describe("ComposeProject", function () {
         assert.partialDeepStrictEqual(container(service), inputs);
       assert.partialDeepStrictEqual(
         inputsOf(seen, "docker:index/network:Network", "shop-managed"),
-        { ipamDriver: "plugin", ipamOptions: { a: "b" } },
+        { ipamDriver: "plugin" },
       );
+      // Compose 2 drops the options of `ipam`, so they cannot come from the fixture.
+      const network = { name: "managed", declared: { ipam: { options: { a: "b" } } } };
+      const { providerInputs } = networkArgs(network as never, {});
+      assert.deepEqual(providerInputs?.ipamOptions, { a: "b" });
       assert.partialDeepStrictEqual(
         inputsOf(seen, "docker:index/remoteImage:RemoteImage", "shop-build-tuned").build,
         {

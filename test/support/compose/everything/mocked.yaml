@@ -33,10 +33,9 @@ services:
   recent:
     image: example/special
     healthcheck: {start_period: 1m, start_interval: 1s}
-    mac_address: "02:00:00:00:00:01"
     networks:
       default: {driver_opts: {a: b}, interface_name: wan, gw_priority: 5, link_local_ips: [169.254.7.7]}
-      managed: {mac_address: "02:00:00:00:00:02"}
+      managed:
     secrets: [{source: owned, uid: "70", gid: "71", mode: 0o440}]
     volumes:
       - {type: volume, source: parts, target: /part, volume: {nocopy: true, subpath: one, labels: {a: b}}}
