@@ -3,6 +3,7 @@ import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { defaultPort } from "../../../components/lib/util/identity.ts";
 import { naming } from "../../support/assertions.ts";
+import { describeRepairs } from "../../support/container/repairs.ts";
 import { IMAGES, makeRig, type Program, type Rig } from "../../support/container/rig.ts";
 import { version } from "../../support/container/steps.ts";
 import { workshop } from "../../support/workshop.ts";
@@ -119,3 +120,5 @@ describe("a container whose program or resource options change", function () {
     });
   });
 });
+
+describeRepairs("local");
