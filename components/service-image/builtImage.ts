@@ -56,16 +56,9 @@ export interface BuiltImage {
 }
 
 /** Returns the tag of a built image, which is a hash of the build context and the build options. */
-export function builtImageTag({
-  context,
-  dockerfile,
-  target,
-  buildArgs,
-  base = "",
-  release = "",
-  dockerfileText = "",
-  providerInputs = {},
-}: BuiltImage): string {
+export function builtImageTag(source: BuiltImage): string {
+  const { context, dockerfile, target, buildArgs } = source;
+  const { base = "", release = "", dockerfileText = "", providerInputs = {} } = source;
   const sorted = buildArgs && Object.entries(buildArgs).sort(([a], [b]) => (a < b ? -1 : 1));
   // Hash the build options (Dockerfile, target, build arguments) only if at least one is set, so
   // that an image without options keeps the tag that earlier releases of dockernet gave it.
