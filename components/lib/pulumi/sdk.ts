@@ -262,10 +262,18 @@ export function withFinalTransformation<T>(
   declare: () => T,
 ): T {
   const inherited = internal<pulumi.ResourceTransformation[]>(parent, "__transformations");
-  inherited.push(last);
+  const { stackTraceLimit } = Error;
+  inherited.push((args) => {
+    const result = last(args);
+    // The SDK now captures stack traces for each property, which takes about 0.1 s per container.
+    // The user's transformations have already run, so their errors keep their stack traces.
+    Error.stackTraceLimit = 0;
+    return result;
+  });
   try {
     return declare();
   } finally {
+    Error.stackTraceLimit = stackTraceLimit;
     inherited.pop();
   }
 }
