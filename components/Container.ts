@@ -10,6 +10,7 @@ import { reconnect } from "./container/networks.ts";
 import { addressOf, hostPortsOf } from "./container/outputs.ts";
 import type { Publish } from "./container/parts.ts";
 import { becomeReady } from "./container/ready.ts";
+import type { Outcome } from "./container/release.ts";
 import { declareContainer } from "./container/resource.ts";
 import { restartIfNeeded } from "./container/restart.ts";
 import { formerRunOf } from "./container/stopped.ts";
@@ -17,7 +18,7 @@ import { keepVolumes, pullImage } from "./container/volumes.ts";
 import { componentOptions } from "./lib/pulumi/childOptions.ts";
 import { ensureCommandProvider } from "./lib/pulumi/commandProvider.ts";
 import { gated } from "./lib/pulumi/gated.ts";
-import { declareChildrenAsync } from "./lib/pulumi/sdk.ts";
+import { declareChildrenAsync, valueIfKnown } from "./lib/pulumi/sdk.ts";
 
 export type { ContainerArgs, Publish };
 
@@ -72,6 +73,11 @@ export class Container extends pulumi.ComponentResource {
    */
   readonly started: Promise<docker.Container>;
   /**
+   * Waits until the container is ready, and rejects if the container has failed.
+   * @internal
+   */
+  readonly outcome: () => Promise<Outcome>;
+  /**
    * The container's id, known once the container has started.
    * @internal
    */
@@ -111,6 +117,8 @@ export class Container extends pulumi.ComponentResource {
       return {
         context,
         container,
+        start,
+        former,
         id: gated(args.job ? succeeded(context, args, container) : container.id, ready),
       };
     });
@@ -120,6 +128,13 @@ export class Container extends pulumi.ComponentResource {
     // promise `started`, which would be an unhandled rejection if no resource waits for the
     // container's start.
     this.started.catch(() => undefined);
+
+    this.outcome = async () => {
+      const { context, start, former, id } = await children;
+      await valueIfKnown(id);
+      const { engine, old } = context;
+      return { engine, old, id: start.id, isStarted: !start.wasReady, former: former?.found };
+    };
 
     const onceReady = <T>(value: (made: Awaited<typeof children>) => pulumi.Output<T>) =>
       pulumi.output(children.then((made) => gated(value(made), made.id))) as pulumi.Output<T>;

@@ -89,14 +89,15 @@ export class ComposeProject extends pulumi.ComponentResource {
     const project = args.placement?.plan.project ?? readOrRefuse(this, args);
     for (const warning of project.warnings) void pulumi.log.warn(warning, this);
 
-    const outputs = declareChildrenAsync(this, async () => {
+    const declared = declareChildrenAsync(this, async () => {
       const history = historyOf(await possibleUrns(this), await recordedState());
       const placement = args.placement ?? (await onOwnEngine(this, project, history, args, opts));
       await preflight(this, placement, history);
       const images = await chooseImages(this, placement, history);
-      const { containers } = new ProjectResources(this, name, placement, images, opts?.dependsOn);
-      return containerOutputs(containers);
+      return new ProjectResources(this, name, placement, images, opts?.dependsOn);
     });
+    const outputs = declared.then(({ containers }) => containerOutputs(containers));
+    const released = declared.then(({ release }) => release.warnOfChangedAddresses(this));
     this.projectName = pulumi.output(project.model.name);
     this.services = pulumi.output(outputs.then(({ services }) => services));
     this.containers = pulumi.output(outputs.then(({ containers }) => containers));
@@ -105,7 +106,7 @@ export class ComposeProject extends pulumi.ComponentResource {
     // declared yet. Only `projectName` is registered, because the state already records the other
     // outputs with each container.
     this.registerOutputs(
-      Promise.allSettled([outputs]).then(() => ({ projectName: this.projectName })),
+      Promise.allSettled([outputs, released]).then(() => ({ projectName: this.projectName })),
     );
   }
 }

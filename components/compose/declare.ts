@@ -8,7 +8,7 @@ import { engineOf } from "../lib/pulumi/engine.ts";
 import { gated } from "../lib/pulumi/gated.ts";
 import { asImageId } from "../lib/pulumi/imageIds.ts";
 import { labelList } from "../lib/pulumi/labels.ts";
-import { valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { containerArgs, type ServiceResources } from "./containerArgs.ts";
 import { declareCopies, type HostFileCopies } from "./copies.ts";
 import type { ChosenImage } from "./images/choose.ts";
@@ -19,6 +19,7 @@ import { networkArgs } from "./networkArgs.ts";
 import { recordOf } from "./plan/record.ts";
 import { hostSuffix } from "./plan/resourceNames.ts";
 import type { ComposePlan, PlannedNetwork, PlannedService } from "./plan/types.ts";
+import { Release } from "./release/Release.ts";
 import { volumeLendersOf } from "./services.ts";
 import type { ComposeSite, Placement } from "./sites.ts";
 
@@ -40,6 +41,7 @@ const RESTARTS_WITH_LABEL = "dockernet.restarts-with";
 export class ProjectResources {
   /** The project's containers, keyed by service name and then by container name. */
   readonly containers = new Map<string, ReadonlyMap<string, Container>>();
+  readonly release: Release;
 
   private readonly component: pulumi.Resource;
   private readonly name: string;
@@ -66,6 +68,7 @@ export class ProjectResources {
     this.name = name;
     this.placement = placement;
     this.plan = placement.plan;
+    this.release = new Release(this.plan, this.containers);
     this.record = this.declareRecord(dependsOn);
     this.imageOf = projectImages(component, name, placement, images, this.record);
     this.networks = new Map(
@@ -169,10 +172,17 @@ export class ProjectResources {
     );
     const args = containerArgs(this.plan.project, service, this.resourcesFor(service, site));
     const options = pulumi.mergeOptions(this.optionsOn(site), { dependsOn });
+    const prepared = () =>
+      Promise.all([valueIfKnown([args.image, args.labels, args.network]), ...dependsOn]);
+    const roleOf = this.release.rolesIn(service, prepared);
     return new Map(
       service.containers.map(({ name, resource }) => [
         name,
-        new Container(`${this.name}-${resource}`, { ...args, containerName: name }, options),
+        new Container(
+          `${this.name}-${resource}`,
+          { ...args, containerName: name, release: roleOf(name) },
+          options,
+        ),
       ]),
     );
   }
@@ -210,7 +220,7 @@ export class ProjectResources {
         ...(filesVersion && { [FILES_LABEL]: filesVersion }),
         ...(secretsDigest && { [SECRETS_LABEL]: pulumi.secret(secretsDigest) }),
         ...(restartsWith.length > 0 && {
-          [RESTARTS_WITH_LABEL]: pulumi.all(restartsWith).apply((ids) => ids.join(",")),
+          [RESTARTS_WITH_LABEL]: joinedIds(restartsWith),
         }),
       },
     };
@@ -231,3 +241,10 @@ async function whenMet(
   await valueIfKnown(container.containerId);
   return container;
 }
+
+/**
+ * Joins container ids into an output without dependencies. Before Pulumi replaces a container,
+ * Pulumi may delete all containers at once whose inputs depend on that container.
+ */
+const joinedIds = (ids: readonly pulumi.Output<string>[]): pulumi.Output<string> =>
+  pulumi.output(valueIfKnown(ids).then((known) => known?.join(",") ?? (unknown as string)));

@@ -44,7 +44,11 @@ const SERVICE: SupportedKeys = {
   depends_on: { [EACH]: plain("condition restart required") },
   deploy: {
     ...plain("replicas"),
-    ...ignored("endpoint_mode labels mode placement rollback_config update_config"),
+    ...ignored("endpoint_mode labels mode placement rollback_config"),
+    update_config: {
+      ...plain("parallelism delay monitor order"),
+      ...ignored("failure_action max_failure_ratio"),
+    },
     resources: {
       limits: plain("cpus memory"),
       reservations: { memory: ANY, devices: DEVICE_REQUEST, ...ignored("cpus generic_resources") },

@@ -161,6 +161,12 @@ interface Deploy {
       readonly devices?: readonly DeviceRequest[];
     };
   };
+  readonly update_config?: {
+    readonly parallelism?: number;
+    readonly delay?: string;
+    readonly monitor?: string;
+    readonly order?: string;
+  };
   readonly restart_policy?: { readonly condition?: string; readonly max_attempts?: number };
 }
 

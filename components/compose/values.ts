@@ -116,6 +116,14 @@ const lifecycleProblems: Rule = (service, name, model) => {
   return problems;
 };
 
+const releaseProblems: Rule = ({ deploy }) =>
+  deploy?.update_config?.order === "start-first"
+    ? [
+        "deploy.update_config.order: start-first is not supported. Remove the key, and give the " +
+          "service two replicas, which are replaced in turn. Or declare a SwarmService",
+      ]
+    : [];
+
 const portProblems: Rule = (service) =>
   (service.ports ?? []).flatMap(({ published = 0, target, protocol = "tcp" }) => {
     if (!["tcp", "udp"].includes(protocol)) return `ports: expected tcp or udp, got ${protocol}`;
@@ -210,6 +218,7 @@ const RULES: readonly Rule[] = [
   imageProblems,
   processProblems,
   lifecycleProblems,
+  releaseProblems,
   portProblems,
   linkProblems,
   endpointProblems,

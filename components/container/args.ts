@@ -12,6 +12,7 @@ import type {
   SecretFile,
   Ulimit,
 } from "./parts.ts";
+import type { ReleaseRole } from "./release.ts";
 
 export interface ContainerArgs extends Limits {
   /** The container's name on the engine. */
@@ -127,6 +128,11 @@ export interface ContainerArgs extends Limits {
     /** True if a failure of the container is only a warning. */
     readonly isOptional?: boolean;
   };
+  /**
+   * Coordinates the container with the other containers of its Compose project.
+   * @internal
+   */
+  readonly release?: ReleaseRole;
   /**
    * Inputs of the Docker container, for the keys of a Compose file that no argument expresses.
    * @internal

@@ -45,12 +45,20 @@ export async function becomeReady(
     // because an alias was missing, Pulumi no longer passes the component's aliases on to its
     // children, and would delete the resource.
     ...(last && context.opts?.aliases && { aliases: [last.urn] }),
-    ...veto(`${context.name} is ready`, isTolerated ? undefined : problem),
+    ...veto(`${context.name} is ready`, isTolerated ? undefined : await withNote(problem, args)),
   });
   // If the container is ready, return the URN of the helper resource `-ready` and not its id. The
   // preview of an upgrade from an earlier dockernet release knows only the URN, and an unknown id
   // would show false changes to the container's dependents.
   return problem ? ready.id : ready.urn;
+}
+
+async function withNote(
+  problem: string | undefined,
+  { release }: ContainerArgs,
+): Promise<string | undefined> {
+  const note = problem && (await release?.failureNote());
+  return note ? `${problem}\n${note}` : problem;
 }
 
 export const warnOfOptionalFailure = (problem: string, component: pulumi.Resource): Promise<void> =>

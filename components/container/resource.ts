@@ -66,6 +66,7 @@ export async function declareContainer(
   former: FormerRun | undefined,
 ): Promise<DeclaredContainer> {
   const { component, name, inputs, opts, old } = context;
+  const outOfTurn = await args.release?.awaitTurn(context);
   const takeOver = await takeOverPhaseOf(context);
   const isUpgrade =
     old !== undefined &&
@@ -74,7 +75,7 @@ export async function declareContainer(
   if (!takeOver) await warnIfLacksKill(context);
   const refusal = veto(
     `${name} can be created`,
-    volumes.problem ?? (await creationProblem(context, takeOver)),
+    volumes.problem ?? outOfTurn ?? (await creationProblem(context, takeOver)),
   );
   // The engine cannot remove a memory reservation in place, so a change to the reservation replaces
   // the container. Apply that rule only if a reservation is or was set: Pulumi states of older

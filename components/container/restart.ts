@@ -87,7 +87,7 @@ async function serviceDrift(
  * A crash-looping container is briefly "running", so count a recent restart as a failure. Otherwise
  * a preview and the following update could disagree.
  */
-const hasJustCrashed = ({ RestartCount, State }: InspectedContainer): boolean =>
+export const hasJustCrashed = ({ RestartCount, State }: InspectedContainer): boolean =>
   RestartCount > 0 && Date.now() - Date.parse(State.StartedAt) < 1000 * READY_SEC;
 
 /**

@@ -4,6 +4,7 @@ import { connection, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import type { InspectedContainer } from "../lib/util/inspected.ts";
 import type { ContainerArgs } from "./args.ts";
 import type { ContainerContext } from "./context.ts";
+import { crashLoopDetector } from "./crashLoop.ts";
 import { retryTimeSec } from "./healthProbes.ts";
 import { SHOWN_OUTPUT_LINES, startReport } from "./report.ts";
 import { secretsOf } from "./secrets.ts";
@@ -46,7 +47,7 @@ export async function timeLimitSec({
  * crashed container, because a later start may succeed.
  */
 export async function startProblem(
-  { engine, component, inputs }: ContainerContext,
+  { engine, component, inputs, old }: ContainerContext,
   args: ContainerArgs,
   id: string,
 ): Promise<string | undefined> {
@@ -65,6 +66,10 @@ export async function startProblem(
   };
   let runningSince = Date.now();
   let restartCount = 0;
+  // At a first deploy, a service may be waiting for something outside of its project.
+  const isCrashLoop = crashLoopDetector(
+    old && !args.likeCompose?.isRetriedJob ? args.release : undefined,
+  );
   // Stop polling when the update ends. With Pulumi's Automation API, this process keeps running
   // after a failed update.
   while (connection()?.isOpen()) {
@@ -85,7 +90,8 @@ export async function startProblem(
     if (progress === "ready") return undefined;
     if (progress === "lacks check") return args.likeCompose ? NO_COMPOSE_CHECK : NO_IMAGE_CHECK;
     const isLate = now >= end && progress !== "working";
-    if (isLate || ["exited", "dead"].includes(Status)) return report(found);
+    if (isLate || isCrashLoop(found.RestartCount) || ["exited", "dead"].includes(Status))
+      return report(found);
     // Warn at the container's first restart. Join the report into one line, because Pulumi shows
     // only the first line of a message until the update ends.
     if (restartCount === 0 && found.RestartCount > 0)

@@ -3,6 +3,7 @@ import { randomInt } from "node:crypto";
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
+import { hostAddress } from "../../../components/lib/cidr.ts";
 import { run } from "../../../components/lib/util/run.ts";
 import { runDoctor } from "../../../lab/operate/doctor/doctor.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
@@ -18,6 +19,7 @@ import {
   runningIn,
 } from "../../support/compose/edits.ts";
 import { itPullsPrivateImages } from "../../support/compose/pulls.ts";
+import { itReleasesInTurn } from "../../support/compose/releases.ts";
 import { makeEnvironment } from "../../support/environment/environment.ts";
 import { bringImages } from "../../support/images/bring.ts";
 import { uniqueName, workshop } from "../../support/workshop.ts";
@@ -321,5 +323,26 @@ describe("later deploys of a Compose project on the local engine", function () {
   });
 
   itBuildsTheRightImages(() => shop, image);
+  it("warns when a service has left its address under a running dependent, unless the dependent restarts with it", async () => {
+    const { subnet } = workshop();
+    const deploy = (version: string, host: number, restart = false) => {
+      const networks = { default: { ipv4_address: hostAddress(subnet, host) } };
+      shop.write({
+        services: {
+          web: { ...sleeper, environment: { version }, networks },
+          proxy: { ...sleeper, depends_on: { web: { condition: "service_started", restart } } },
+        },
+        networks: { default: { ipam: { config: [{ subnet }] } } },
+      });
+      return shop.up();
+    };
+    await deploy("one", 10);
+    assert.doesNotMatch((await deploy("two", 10)).message, /warning/);
+    const remedy = `docker restart ${shop.name}-proxy-1`;
+    naming("warning", "services.web", hostAddress(subnet, 10), remedy)(await deploy("two", 11));
+    assert.doesNotMatch((await deploy("two", 12, true)).message, /warning/);
+  });
+
+  itReleasesInTurn(() => shop, image, sh);
   itPullsPrivateImages(() => shop, image, { sh, receive: async () => {} });
 });

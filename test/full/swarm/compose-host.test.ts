@@ -7,6 +7,7 @@ import { itBuildsTheRightImages } from "../../support/compose/builds.ts";
 import { type Deployment, makeDeployment } from "../../support/compose/deployment.ts";
 import { composeProgram, writeFiles } from "../../support/compose/projects.ts";
 import { itPullsPrivateImages } from "../../support/compose/pulls.ts";
+import { itReleasesInTurn } from "../../support/compose/releases.ts";
 import { released } from "../../support/container/rig.ts";
 import type { Environment } from "../../support/environment/environment.ts";
 import { containerOf, on } from "../../support/environment/onNode.ts";
@@ -178,5 +179,6 @@ describe("a Compose project on a RemoteEngine", function () {
   });
 
   itBuildsTheRightImages(() => shop, image);
+  itReleasesInTurn(() => shop, image, sh);
   itPullsPrivateImages(() => shop, image, { sh, receive });
 });

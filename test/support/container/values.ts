@@ -27,6 +27,7 @@ type Fixed = "containerName" | "network" | "address" | "removeVolumes" | "job" |
 type OfCompose =
   | "likeCompose"
   | "providerInputs"
+  | "release"
   | "restartRetries"
   | "privileged"
   | "runtime"

@@ -121,6 +121,11 @@ describe("ComposeProject", function () {
         "services.web.platform",
         "wasi/wasm",
       ],
+      "the order start-first": [
+        withWeb({ deploy: { update_config: { order: "start-first" } } }),
+        "services.web.deploy.update_config.order",
+        "SwarmService",
+      ],
       "a build from a URL": [
         withWeb({ build: "https://example.test/a.git" }),
         "services.web.build.context",

@@ -102,7 +102,7 @@ services:
       labels: {ignored: "true"}
       placement: {constraints: [node.role==manager]}
       rollback_config: {parallelism: 1}
-      update_config: {parallelism: 1}
+      update_config: {parallelism: 1, delay: 1s, monitor: 1s, order: stop-first, failure_action: pause, max_failure_ratio: 0.5}
       replicas: 2
       resources:
         limits: {cpus: "0.25", memory: 32m}

@@ -1,0 +1,23 @@
+import type { InspectedContainer } from "../lib/util/inspected.ts";
+import type { ContainerContext } from "./context.ts";
+
+// What a `Container` and its Compose project tell each other during an update.
+
+/** What an update has done with a container. */
+export interface Outcome extends Pick<ContainerContext, "engine" | "old"> {
+  /** The container's id; undefined in a preview that creates the container. */
+  readonly id: string | undefined;
+  /** True if this update has created or restarted the container, or has finished its start. */
+  readonly isStarted: boolean;
+  /** The existing container, as the update has found it. */
+  readonly former: InspectedContainer | undefined;
+}
+
+export interface ReleaseRole {
+  /** Resolves once the container may be declared, with the reason if it must not be replaced. */
+  awaitTurn(context: ContainerContext): Promise<string | undefined>;
+  /** Returns the text that follows the error of a failed start. */
+  failureNote(): Promise<string | undefined>;
+  /** Resolves to true once no other service can be the reason why the container crashes. */
+  hasHealthyDependencies(): Promise<boolean>;
+}
