@@ -104,7 +104,13 @@ export const Check = z.discriminatedUnion("kind", [
     from: Source,
     to: Target,
     port: z.int(),
-    /** `GET /` must return status 200 and a body that matches this regular expression. */
+    /** True if the request goes to the host's port that publishes `port` of the container `to`. */
+    isPublished: z.literal(true).optional(),
+    /** @default "/" */
+    path: z.string().optional(),
+    /** @default 200 */
+    status: z.int().optional(),
+    /** A regular expression that the body must match. */
     expect: z.string(),
   }),
   kind("interface", {

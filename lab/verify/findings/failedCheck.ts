@@ -86,6 +86,7 @@ async function kindSpecificFaults(context: EnvironmentContext, check: Check): Pr
     case "http":
     case "counts":
     case "tcp": {
+      if (check.kind === "http" && check.isPublished) return [];
       const { from = "host", to, port } = check;
       const host = environmentHost(context, hostOfSource(from));
       const holder = "address" in to ? to.of : undefined;

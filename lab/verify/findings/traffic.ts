@@ -54,8 +54,12 @@ function trafficOf(check: Check): Traffic | undefined {
       };
     case "vxlan":
       return { from: check.from, to: check.to, wants: "packets" };
-    case "tcp":
     case "http":
+      // The traffic to a published port of an application belongs to the port's `answers` check.
+      return check.isPublished
+        ? undefined
+        : { from: check.from, to: check.to, port: check.port, wants: "packets" };
+    case "tcp":
       return check.expect === "closed"
         ? undefined
         : { from: check.from, to: check.to, port: check.port, wants: "packets" };

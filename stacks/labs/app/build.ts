@@ -13,8 +13,8 @@ import type { SharedResources } from "../../environment/shared.ts";
 import { LOCAL } from "../../settings/fields.ts";
 import type { HostName } from "../../topology/parts.ts";
 import type { LabSettings } from "../index.ts";
-import { checksOfContainer, checksOfExpectation } from "./checks.ts";
-import { type Expectation, expectationsIn } from "./expectations.ts";
+import { checksOfContainer, checksOfExpectation, checksOfPages } from "./checks.ts";
+import { type Expectation, expectationsIn, expectedPagesIn } from "./expectations.ts";
 import { type AppContainer, appContainers, appParts } from "./topology.ts";
 
 /**
@@ -65,6 +65,7 @@ export function buildApp(
     ...expectations.flatMap((each) =>
       checksOfExpectation(each, plan.project.model, containers, addressOfHost),
     ),
+    ...checksOfPages(expectedPagesIn(settings.expect), containers),
   ];
   return { ...directionsToAll(containers, shared), checks };
 }

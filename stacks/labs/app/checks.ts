@@ -1,9 +1,9 @@
 import type { ComposeModel } from "../../../components/compose/model.ts";
-import type { ProbedContainer } from "../../checks/fields.ts";
+import { fromHost, type ProbedContainer } from "../../checks/fields.ts";
 import type { LabCheck } from "../../checks/schema.ts";
 import { reachableAddress } from "../../settings/config.ts";
 import type { HostName } from "../../topology/parts.ts";
-import { type Expectation, isService } from "./expectations.ts";
+import { type Expectation, type ExpectedPage, isService } from "./expectations.ts";
 import type { AppContainer } from "./topology.ts";
 
 /**
@@ -66,6 +66,30 @@ export function checksOfExpectation(
     }),
   );
 }
+
+/** Returns a check for each replica of each page's service. The service's host sends the request. */
+export const checksOfPages = (
+  pages: readonly ExpectedPage[],
+  containers: readonly AppContainer[],
+): LabCheck[] =>
+  containers.flatMap(({ name, serviceName, on }) =>
+    pages
+      .filter(({ service }) => service === serviceName)
+      .map(
+        ({ port, path, status, text }, index): LabCheck => ({
+          id: `12.5-http-${name}-page${index + 1}`,
+          title: `${name}:${port}${path} answers with ${status}`,
+          kind: "http",
+          from: fromHost(on),
+          to: { container: name, ...(on !== undefined && { on }) },
+          port,
+          isPublished: true,
+          path,
+          status,
+          expect: text.replaceAll(/[$()*+.?[\\\]^{|}]/g, "\\$&"),
+        }),
+      ),
+  );
 
 const probed = ({ name, on, joins }: AppContainer): ProbedContainer => ({
   container: name,

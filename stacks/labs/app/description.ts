@@ -2,7 +2,7 @@ import * as z from "zod";
 import { LOCAL, text } from "../../settings/fields.ts";
 import { expected } from "../../settings/words.ts";
 import { BRIDGE_LAB_NEEDS, describeSingleHostLab } from "../describe.ts";
-import { expectSetting } from "./expectations.ts";
+import { expectSetting } from "./expectSetting.ts";
 
 const list = (what: string) => z.array(text(what), expected(`a list such as [${what}]`));
 

@@ -1,18 +1,17 @@
 import { distance } from "fastest-levenshtein";
-import * as z from "zod";
 import type { ComposeModel } from "../../../components/compose/model.ts";
 import {
   isJob,
   networkOwnerOf,
+  publishedPortsOf,
   replicasOf,
   runningServices,
 } from "../../../components/compose/services.ts";
 import { isAddress } from "../../../components/lib/cidr.ts";
-import { text } from "../../settings/fields.ts";
-import { expected } from "../../settings/words.ts";
+import { type ExpectSetting, portOf } from "./expectSetting.ts";
 
 // Parses and validates the setting `app.expect`, which lists the ports that each service must be
-// able to reach, or must be blocked from.
+// able to reach, or must be blocked from, and the pages that must answer.
 
 /**
  * The maximum number of checks that `app.expect` may produce. The number is limited because each
@@ -20,42 +19,9 @@ import { expected } from "../../settings/words.ts";
  */
 const MOST_CHECKS = 200;
 
-const A_TARGET = expected("a service or an address with its port, such as db:5432");
-const target = z
-  .string(A_TARGET)
-  .regex(/^\w[\w.-]*:\d{1,5}$/, { ...A_TARGET, abort: true })
-  .refine(
-    (value) => portOf(value) >= 1 && portOf(value) <= 65_535,
-    expected("a port from 1 to 65535"),
-  )
-  .optional();
-
-const portOf = (value: string): number => Number(value.split(":")[1]);
-
-export const expectSetting = z
-  .array(
-    z
-      .strictObject({
-        from: text("the name of a service").describe("The service that connects"),
-        reaches: target.describe(
-          "Target that the service must reach: `SERVICE:PORT`, " +
-            "or an address or DNS name with a port",
-        ),
-        blocked: target.describe(
-          "Target that the service must not reach: `SERVICE:PORT`, or an address with a port",
-        ),
-      })
-      .refine(({ reaches, blocked }) => (reaches === undefined) !== (blocked === undefined), {
-        error: "expected either reaches or blocked",
-      }),
-    expected('a list such as [{from: web, reaches: "db:5432"}]'),
-  )
-  .default([])
-  .describe("Which service must reach which TCP port, and which must not");
-
-type ExpectSetting = z.output<typeof expectSetting>;
-
 export interface Expectation {
+  /** The entry's place in the settings, such as `expect[0]`. */
+  readonly key: string;
   readonly from: string;
   /**
    * The key that the `app.expect` entry uses: `reaches` if the connection must succeed, or
@@ -68,10 +34,28 @@ export interface Expectation {
 }
 
 export const expectationsIn = (setting: ExpectSetting): Expectation[] =>
-  setting.map(({ from, reaches, blocked = "" }) => {
+  setting.flatMap(({ from, reaches, blocked = "" }, index) => {
+    if (from === undefined) return [];
     const value = reaches ?? blocked;
     const [to = ""] = value.split(":");
-    return { from, verb: reaches === undefined ? "blocked" : "reaches", to, port: portOf(value) };
+    const verb = reaches === undefined ? "blocked" : "reaches";
+    return { key: `expect[${index}]`, from, verb, to, port: portOf(value) };
+  });
+
+export interface ExpectedPage {
+  readonly key: string;
+  readonly service: string;
+  readonly port: number;
+  readonly path: string;
+  readonly status: number;
+  readonly text: string;
+}
+
+export const expectedPagesIn = (setting: ExpectSetting): ExpectedPage[] =>
+  setting.flatMap(({ http, path = "/", status = 200, text = "" }, index) => {
+    if (http === undefined) return [];
+    const [service = ""] = http.split(":");
+    return { key: `expect[${index}]`, service, port: portOf(http), path, status, text };
   });
 
 export const isService = ({ services }: ComposeModel, name: string): boolean =>
@@ -84,20 +68,24 @@ export const isService = ({ services }: ComposeModel, name: string): boolean =>
 export function expectationProblems(model: ComposeModel, setting: ExpectSetting): string[] {
   const expectations = expectationsIn(setting);
   const problems: string[] = [];
-  for (const [index, expectation] of expectations.entries()) {
-    const key = `expect[${index}]`;
+  for (const expectation of expectations) {
+    const { key } = expectation;
     const fromProblem = serviceProblem(model, expectation.from);
     if (fromProblem) problems.push(`${key}.from: ${fromProblem}`);
     const toProblem = targetProblem(model, expectation);
     if (toProblem) problems.push(`${key}.${expectation.verb}: ${toProblem}`);
-    const first = expectations.findIndex(
+    const first = expectations.find(
       ({ from, to, port }) =>
         from === expectation.from && to === expectation.to && port === expectation.port,
     );
-    if (first < index)
+    if (first !== expectation)
       problems.push(
-        `${key}: has the same sender and target as expect[${first}]. Remove one of the two`,
+        `${key}: has the same sender and target as ${first?.key}. Remove one of the two`,
       );
+  }
+  for (const page of expectedPagesIn(setting)) {
+    const problem = serviceProblem(model, page.service) ?? unpublishedProblem(model, page);
+    if (problem) problems.push(`${page.key}.http: ${problem}`);
   }
 
   const replicaCount = (name: string) => replicasOf(model.services[name] ?? {});
@@ -111,6 +99,19 @@ export function expectationProblems(model: ComposeModel, setting: ExpectSetting)
     );
   }
   return problems;
+}
+
+function unpublishedProblem(
+  model: ComposeModel,
+  { service, port }: ExpectedPage,
+): string | undefined {
+  const ports = publishedPortsOf(model.services[service] ?? {})
+    .filter(({ protocol }) => protocol !== "udp")
+    .map(({ target }) => target);
+  if (ports.includes(port)) return undefined;
+  if (ports.length === 0)
+    return `${service} publishes no TCP port. Name the service in front of it`;
+  return `${service} does not publish its port ${port}. Give the container's port, such as ${service}:${ports[0]}`;
 }
 
 function serviceProblem(model: ComposeModel, name: string): string | undefined {

@@ -202,6 +202,17 @@ describe("the app lab, which runs a Compose project", function () {
         "expect[0].from",
         "web",
       ],
+      "a page on a port that is not published": [
+        expecting({ http: "proxy:81" }),
+        "expect[0].http",
+        "proxy:80",
+      ],
+      "a page with a sender": [expecting({ from: "web", http: "proxy:80" }), "http", "from"],
+      "a page whose path could name another host": [
+        expecting({ http: "proxy:80", path: "@a" }),
+        "path",
+      ],
+      "a connection without a sender": [expecting({ reaches: "db:1" }), "reaches", "from"],
       "two expectations for the same connection": [
         () => raw({ expect: twice }),
         "expect[1]",

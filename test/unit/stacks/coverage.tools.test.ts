@@ -16,6 +16,7 @@ describe("the Pulumi program", () => {
         expect: [
           { from: "web", reaches: "db:6379" },
           { from: "proxy", blocked: "db:6379" },
+          { http: "proxy:80" },
         ],
       }),
     });

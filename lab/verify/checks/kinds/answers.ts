@@ -1,15 +1,10 @@
 import { setTimeout } from "node:timers/promises";
 import { fromHost } from "../../../../stacks/checks/fields.ts";
 import { ProbeError } from "../../../hosts/probeError.ts";
-import { requireRunningContainer } from "../../../hosts/required.ts";
 import { COMMAND_NOT_RUN_CODES, runFrom } from "../from.ts";
 import { checkKind } from "../kind.ts";
+import { publishedPortOf, STARTING_MS } from "../publishedPort.ts";
 
-/**
- * How long to retry the connection. A service without a health check may still be starting after
- * `pulumi up` has finished.
- */
-const STARTING_MS = 10_000;
 const CONNECT_SEC = 3;
 
 /**
@@ -25,7 +20,6 @@ const OUTCOMES: Readonly<Record<string, string>> = {
   1: "closes the connection",
   2: "refuses",
 };
-const LOOPBACKS: Readonly<Record<string, string>> = { "0.0.0.0": "127.0.0.1", "::": "::1" };
 
 export default checkKind("answers", {
   how:
@@ -34,11 +28,9 @@ export default checkKind("answers", {
   mayBe: "a service that is stopped, listens on another port, or listens only on its own loopback",
   isSlow: () => true,
   async probe({ container, on, port }, sessions, signal) {
-    const { published } = await requireRunningContainer(sessions(on), container);
-    const mapping = new RegExp(`^(.*):(\\d+)->${port}/tcp$`);
-    const [, bound, hostPort = ""] = published.flatMap((text) => mapping.exec(text) ?? []);
-    if (bound === undefined) return { passed: false, actual: `${port}/tcp is not published` };
-    const address = LOOPBACKS[bound] ?? bound;
+    const outside = await publishedPortOf(sessions(on), container, port);
+    if (!outside) return { passed: false, actual: `${port}/tcp is not published` };
+    const { address, hostPort } = outside;
     const script = `timeout ${CONNECT_SEC} bash --norc -c "$0" "$1" "$2" 2>/dev/null; echo $?`;
     const end = Date.now() + STARTING_MS;
     for (;;) {

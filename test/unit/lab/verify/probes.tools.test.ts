@@ -13,9 +13,12 @@ const ids = { id: "8.4-x", title: "it does" };
 const common = { ...ids, row: "8.4", lab: "counter" };
 
 describe("the probes of lab verify, with this machine's ip, ping and docker", () => {
-  const server = createServer((request, response) =>
-    response.end(`first\n<h1>Welcome to ${request.headers.host}!</h1>`),
-  );
+  const server = createServer((request, response) => {
+    response.writeEarlyHints({ link: "</a>; rel=preload" });
+    if (request.url === "/moved?[a]") return response.writeHead(302, { location: "/" }).end();
+    if (request.url === "/endless") return response.write("x".repeat(2 ** 21));
+    return response.end(`first\n<h1>Welcome to ${request.headers.host}!</h1>`);
+  });
   before(() => once(server.listen(0, HERE.address), "listening"));
   after(() => server.close());
 
@@ -53,6 +56,33 @@ describe("the probes of lab verify, with this machine's ip, ping and docker", ()
       const found = await probe({ ...common, ...check });
       assert.equal(found.passed, passed, JSON.stringify(check));
       assert.ok(found.actual.includes(actual), found.actual);
+    }
+  });
+
+  it("http: compares the status and only the body, with Node.js and with a host's curl", async () => {
+    const { port } = server.address() as AddressInfo;
+    const here = hostSessions()(undefined);
+    const CASES = [
+      [{ expect: "^first$" }, true],
+      [{ expect: "HTTP" }, false],
+      [{ path: "/moved?[a]" }, false],
+      [{ path: "/moved?[a]", status: 302 }, true],
+      [{ path: "/endless", expect: "x" }, true],
+      [{ port: 1 }, false],
+    ] as const;
+    for (const from of ["host", { host: "node1" }] as const) {
+      for (const [fields, passed] of CASES) {
+        const check: Check = {
+          ...common,
+          kind: "http",
+          from,
+          to: HERE,
+          port,
+          expect: "",
+          ...fields,
+        };
+        assert.equal((await probeOn(check, () => here)).passed, passed, JSON.stringify(check));
+      }
     }
   });
 
