@@ -11,6 +11,7 @@ import {
 import { containerTable } from "./commands/terminal/inspectTables.ts";
 import { verifyWithProgress } from "./commands/terminal/progress.ts";
 import { conclusion, labSummary, resultTable } from "./commands/terminal/results.ts";
+import { printWarnings } from "./commands/terminal/warnings.ts";
 import { LabError } from "./hosts/errors.ts";
 import { runDoctor } from "./operate/doctor/doctor.ts";
 import { useBackendOf } from "./operate/state/chooseBackend.ts";
@@ -25,6 +26,7 @@ import { refuseBrokenSettings } from "./operate/state/settingsFile.ts";
 import { up } from "./operate/state/up.ts";
 import type { CheckResult } from "./verify/checks/verify.ts";
 import type { Outputs } from "./verify/declared/outputs.ts";
+import { possibleBypasses } from "./verify/findings/bypasses.ts";
 import { inspect } from "./verify/inspect/inspect.ts";
 import { setUpFor } from "./workstation.ts";
 
@@ -71,7 +73,9 @@ await main(async () => {
     return code;
   }
   const outputs = await readOutputs(environment);
-  return show(environment, outputs, await verifyWithProgress(outputs), words.includes(VERBOSE));
+  const results = await verifyWithProgress(outputs);
+  printWarnings(await possibleBypasses(environment, outputs, results));
+  return show(environment, outputs, results, words.includes(VERBOSE));
 });
 
 async function confirmDataLoss(environment: string): Promise<void> {

@@ -5,10 +5,12 @@ import { readOutputs } from "../../operate/state/outputs.ts";
 import { TIMEOUT_SEC } from "../../verify/checks/probe.ts";
 import { selectChecks } from "../../verify/checks/select.ts";
 import type { CheckResult } from "../../verify/checks/verify.ts";
+import { possibleBypasses } from "../../verify/findings/bypasses.ts";
 import { resultJunit } from "../terminal/junit.ts";
 import { verifyWithProgress } from "../terminal/progress.ts";
 import { conclusion, resultJson, resultTable } from "../terminal/results.ts";
 import { resultTap } from "../terminal/tap.ts";
+import { printWarnings } from "../terminal/warnings.ts";
 import { isAsExpected, matrixTable, reachMatrix } from "./matrix.ts";
 import { watch } from "./watch.ts";
 
@@ -76,9 +78,10 @@ export const verifyCommand = (): Command =>
     });
 
 async function verifyOnce(environment: string, { format, only, timeout }: Options): Promise<void> {
-  const { checks, hosts } = await readOutputs(environment);
-  const selected = selectChecks(checks, only);
-  const results = await verifyWithProgress({ checks: selected, hosts }, timeout);
+  const outputs = await readOutputs(environment);
+  const checks = selectChecks(outputs.checks, only);
+  const results = await verifyWithProgress({ checks, hosts: outputs.hosts }, timeout);
+  printWarnings(await possibleBypasses(environment, outputs, results));
   console.log(formats[format](environment, results));
   process.exitCode = codeOf(results.every(({ passed }) => passed));
 }

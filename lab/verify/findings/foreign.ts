@@ -1,4 +1,4 @@
-import { isEngineNetwork } from "../../../components/lib/util/dockerNames.ts";
+import { GWBRIDGE, isEngineNetwork } from "../../../components/lib/util/dockerNames.ts";
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
 import { hostOfSource } from "../../../stacks/checks/fields.ts";
 import type { Container } from "../../hosts/containers.ts";
@@ -16,6 +16,7 @@ import type { CheckResult } from "../checks/verify.ts";
 import { environmentOf } from "../declared/ours.ts";
 import type { Outputs } from "../declared/outputs.ts";
 import { contextOf } from "./context.ts";
+import { INGRESS, undeclaredAttachmentsOn, undeclaredFinding } from "./undeclared.ts";
 
 type Named = Pick<Container | Network, "name" | "labels">;
 
@@ -48,11 +49,12 @@ export async function foreignObjectFindings(
 }
 
 async function foreignersOn(
-  { name, on, session }: ObservedHost,
+  host: ObservedHost,
   environment: string,
   outputs: Outputs,
   results: readonly CheckResult[],
 ): Promise<Finding[]> {
+  const { name, on, session } = host;
   const containers = await session.containers();
   const networks = await session.networks();
   const ours = [...containers.values()].filter((each) => environmentOf(each) === environment);
@@ -75,7 +77,9 @@ async function foreignersOn(
     }
   }
   const firewall = await firewallOf(session);
+  const undeclared = await undeclaredAttachmentsOn(environment, outputs.topology, host);
   return [
+    ...undeclared.map(undeclaredFinding),
     ...nameConflictFindings(environment, outputs, containers, networks, on),
     ...foreignInterfaces(name, unwanted, await interfacesOf(session)),
     ...(firewall ? foreignRules(firewall, packetsBetween(blocks, bridges)) : []),
@@ -95,9 +99,12 @@ export function nameConflictFindings(
   const named = (kind: "container" | "network") =>
     topology.nodes
       .filter((node) => node.kind === kind && hostOf(node.id) === on)
+      .filter(({ facts }) => facts.driver !== "external")
       .map(({ name }) => name);
-  // Skip Docker's default networks, which the environment uses but the engine owns.
-  const ownNetworks = named("network").filter((name) => !isEngineNetwork(name));
+  // The environment only uses the networks of the engine and of the swarm.
+  const ownNetworks = named("network").filter(
+    (name) => !isEngineNetwork(name) && ![GWBRIDGE, INGRESS].includes(name),
+  );
   return [
     ...named("container").flatMap((name) =>
       foreignObject(environment, "container", containers.get(name)),

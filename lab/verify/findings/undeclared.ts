@@ -1,9 +1,11 @@
 import { stackLabels } from "../../../components/lib/util/identity.ts";
 import type { Topology } from "../../../stacks/topology/topology.ts";
 import { containersWithLabels } from "../../hosts/containers.ts";
+import { type Finding, warning } from "../../hosts/finding.ts";
 import { filterByLabels } from "../../hosts/labels.ts";
 import { observe } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
+import { operands, sh } from "../../hosts/shell.ts";
 import { identityOf } from "../declared/ours.ts";
 import { expectedContainerOf } from "./expected.ts";
 
@@ -24,7 +26,7 @@ export interface UndeclaredAttachment {
  * Docker Swarm automatically connects a service's tasks to the `ingress` network if the service
  * publishes a port.
  */
-const INGRESS = "ingress";
+export const INGRESS = "ingress";
 
 /**
  * Returns the undeclared network connections on a host: foreign containers on the environment's
@@ -53,4 +55,16 @@ export async function undeclaredAttachmentsOn(
     }
   }
   return found;
+}
+
+export function undeclaredFinding({
+  container,
+  network,
+  isForeign,
+}: UndeclaredAttachment): Finding {
+  const what = isForeign
+    ? `the undeclared container ${container} is on the network ${network}, and may pass traffic on`
+    : `the container ${container} has an undeclared link to the network ${network}`;
+  const fix = sh`docker network disconnect ${operands(network, container)}`;
+  return warning(isForeign ? "container-undeclared" : "container-network", what, fix);
 }

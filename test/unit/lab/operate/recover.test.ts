@@ -252,6 +252,31 @@ describe("foreign objects that use a name which the environment needs", () => {
     assert.deepEqual(fixes({}), ["docker rm --force web"]);
     assert.deepEqual(fixes({ "dockernet.project": "dockernet", "dockernet.stack": "mine" }), []);
   });
+  it("never suggests removing a network of the swarm, or an external network", () => {
+    const drivers = {
+      docker_gwbridge: "bridge",
+      ingress: "overlay",
+      shared: "external",
+      own: "bridge",
+    };
+    const nodes = Object.entries(drivers).map(([name, driver]) => ({
+      id: `network:${name}`,
+      kind: "network" as const,
+      name,
+      facts: { driver },
+    }));
+    const networks = new Map(nodes.map(({ name }) => [name, { name, labels: {} }]));
+    const found = nameConflictFindings(
+      "mine",
+      { topology: { nodes, links: [] } },
+      new Map(),
+      networks,
+    );
+    assert.deepEqual(
+      found.map(({ fix }) => fix),
+      ["docker network rm own"],
+    );
+  });
   it("suggests deleting each interface, but only one end of a veth pair on the host", () => {
     const interfaces = [
       { ifindex: 3, ifname: "veth-test1", link: "veth-test2" },
