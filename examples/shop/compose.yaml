@@ -10,6 +10,7 @@ services:
     build:
       context: ../../images/web
       args: {BASE: "${DEBIAN_IMAGE:-debian:bookworm-slim}"}
+    deploy: {replicas: 2}
     environment: {REDIS_HOST: db}
     healthcheck: {test: [CMD, curl, -fsS, "127.0.0.1:5000/healthz"], interval: 2s, retries: 30}
     networks: [front, back]

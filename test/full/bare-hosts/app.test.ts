@@ -23,6 +23,7 @@ const COPIES = "/var/lib/dockernet/compose/shop/files";
 const EXPECT = [
   { from: "web", reaches: "db:6379" },
   { from: "proxy", blocked: "db:6379" },
+  { http: "proxy:80", text: "Hello" },
 ];
 
 describe("the app lab on two bare hosts, run by two users who have no local Docker", function () {
@@ -166,9 +167,9 @@ describe("the app lab on two bare hosts, run by two users who have no local Dock
     await first.runs(`npx lab verify ${name} --only app`);
   });
 
-  it("replaces only the web container when its env file changes, and keeps the visit count", async () => {
+  it("replaces only the web containers when their env file changes, and keeps the visit count", async () => {
     writeFiles(shopOf(first), { "web.env": "GREETING=two\n" });
-    assert.deepEqual(await replacedBy(first), ["shop-web-1"]);
+    assert.deepEqual((await replacedBy(first)).sort(), ["shop-web-1", "shop-web-2"]);
     assert.equal(await visit(url), 3);
   });
 
@@ -190,7 +191,11 @@ describe("the app lab on two bare hosts, run by two users who have no local Dock
       "listen 80; add_header Shop changed;",
     );
     writeFiles(shopOf(second), { "nginx.conf": config, "web/version": "2\n" });
-    assert.deepEqual((await replacedBy(second)).sort(), ["shop-proxy-1", "shop-web-1"]);
+    assert.deepEqual((await replacedBy(second)).sort(), [
+      "shop-proxy-1",
+      "shop-web-1",
+      "shop-web-2",
+    ]);
     assert.equal((await fetch(`${url}healthz`)).headers.get("shop"), "changed");
     assert.equal(
       await hosts.on(

@@ -27,6 +27,7 @@ import { scratchFolder } from "../../support/workshop.ts";
 describe("the app lab on practice nodes", function () {
   this.timeout(1_800_000);
   expectNoStrayOverlayPackets();
+  const PAGE = "12.5-http-shop-proxy-1-page1";
   let lab: Environment;
   const onSecondNode = (...command: string[]) =>
     run("docker", ["exec", `dockernet-${lab.name}-docker-node2`, ...command]);
@@ -84,6 +85,26 @@ describe("the app lab on practice nodes", function () {
         ["shop-proxy-1", "shop-db-1"],
       ]);
       await overlay("disconnect", "shop-proxy-1");
+    });
+
+    it("advises only the disconnect when `lab recover` finds a link that was made by hand", async () => {
+      await overlay("connect", "shop-proxy-1");
+      const { foreign } = JSON.parse((await labCommand(lab, "recover", "--json")).stdout);
+      await overlay("disconnect", "shop-proxy-1");
+      assert.equal(foreign.length, 1, JSON.stringify(foreign));
+      assert.match(foreign[0].fix, /docker network disconnect shop_back-overlay shop-proxy-1/);
+    });
+
+    it("warns in `lab verify` about an undeclared container on the database's network", async () => {
+      const verified = () => labCommand(lab, "verify", "--json", "--only", "12.4");
+      assert.equal((await verified()).stderr, "");
+      const image = await onSecondNode("docker", "inspect", "--format={{.Image}}", "test13");
+      await onSecondNode("docker", "run", "-d", "--name=relay", "--net=shop_back-overlay", image);
+      const { code, stdout, stderr } = await verified();
+      await onSecondNode("docker", "rm", "--force", "relay");
+      assert.equal(code, 0);
+      assert.ok(JSON.parse(stdout));
+      assert.match(stderr, /docker network disconnect shop_back-overlay relay/);
     });
 
     it("fails the `reaches` check when the sender is disconnected from the network", async () => {
@@ -162,23 +183,33 @@ describe("the app lab on practice nodes", function () {
     });
   });
 
-  it("fails all three checks of the proxy when its container is stopped", async () => {
+  it("fails all four checks of the proxy when its container is stopped", async () => {
     await onSecondNode("docker", "stop", "shop-proxy-1");
     assert.deepEqual(failures(await lab.verify()), [
       "12.1-ready-shop-proxy-1",
       "12.2-port-shop-proxy-1-80",
       "12.4-blocked-shop-proxy-1-shop-db-1-6379",
+      PAGE,
     ]);
     await explains(lab, "12.1-ready-shop-proxy-1", "container-stopped shop-proxy-1");
     await onSecondNode("docker", "start", "shop-proxy-1");
     await recovers(lab, 60_000);
   });
 
+  it("fails only the `http` check when the proxy answers with 502", async () => {
+    const config = "/var/lib/dockernet/compose/shop/files/nginx.conf";
+    await onSecondNode("sed", "-i", "s/web:5000/web:5001/", config);
+    await onSecondNode("docker", "restart", "shop-proxy-1");
+    const results = await lab.verify();
+    assert.deepEqual(failures(results), [PAGE]);
+    assert.match(`${results.find(({ passed }) => !passed)?.actual}`, /502/);
+  });
+
   it("fails the port check when the service listens only on loopback, although Docker's proxy accepts the connection", async () => {
     const config = "/var/lib/dockernet/compose/shop/files/nginx.conf";
     await onSecondNode("sed", "-i", "s/listen 80/listen 127.0.0.1:80/", config);
     await onSecondNode("docker", "restart", "shop-proxy-1");
-    assert.deepEqual(failures(await lab.verify()), ["12.2-port-shop-proxy-1-80"]);
+    assert.deepEqual(failures(await lab.verify()), ["12.2-port-shop-proxy-1-80", PAGE]);
     await explains(lab, "12.2-port-shop-proxy-1-80", "listener-address 127.0.0.1");
   });
 
