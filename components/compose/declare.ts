@@ -19,7 +19,7 @@ import { networkArgs } from "./networkArgs.ts";
 import { recordOf } from "./plan/record.ts";
 import { hostSuffix } from "./plan/resourceNames.ts";
 import type { ComposePlan, PlannedNetwork, PlannedService } from "./plan/types.ts";
-import { Release } from "./release/Release.ts";
+import { Release } from "./release/release.ts";
 import { volumeLendersOf } from "./services.ts";
 import type { ComposeSite, Placement } from "./sites.ts";
 

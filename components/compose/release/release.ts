@@ -6,7 +6,7 @@ import type { ComposePlan, PlannedService } from "../plan/types.ts";
 import { isJob, mayComplete } from "../services.ts";
 import { changedAddressWarnings } from "./addresses.ts";
 import { isSurelyHealthy, possibleDependenciesOf } from "./dependencies.ts";
-import { Rollout } from "./Rollout.ts";
+import { Rollout } from "./rollout.ts";
 import { parallelismOf } from "./turns.ts";
 
 /** The project's containers, keyed by service name and then by container name. */
