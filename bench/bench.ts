@@ -8,11 +8,13 @@ import { main } from "../toolchain/main.ts";
 import { SetupError } from "../toolchain/step.ts";
 import { type BenchmarkRun, report } from "./compare.ts";
 import { containers } from "./containers.ts";
+import { deploy } from "./deploy/deploy.ts";
 import { benchmarkBackup, benchmarkMemberAdd } from "./etcd.ts";
 import { explain, explainAmongMany } from "./explain.ts";
 import { outages } from "./outages.ts";
 import { overlay } from "./overlay.ts";
 import { probes } from "./probes.ts";
+import { releases } from "./releases.ts";
 import { start } from "./start.ts";
 import { swarm } from "./swarm.ts";
 import { traces } from "./traces.ts";
@@ -27,6 +29,8 @@ const BENCHMARKS: Readonly<Record<string, (run: BenchmarkRun) => Promise<string>
   start: async (run) => report("The environment practice", await start(run)),
   containers: (run) => containerTables(run, [10, 40, 160]),
   compose: (run) => containerTables(run, [40]),
+  deploy,
+  releases,
   overlay: async (run) => report("The overlay lab", await overlay(run)),
   traces: async (run) => report("Stack traces in the program", await traces(run)),
   probes: async (run) => report("Probes for drift", await probes(run)),
