@@ -42,14 +42,19 @@ export const tally = (results: readonly CheckResult[]): string => {
   return `${results.length - failed} passed, ${failed} failed`;
 };
 
+/**
+ * True for a connection that should be blocked, and for a page of the user's application. If only
+ * such checks fail, all declared objects are in place, and `lab recover` has nothing to repair.
+ */
+const isBeyondRecover = ({ check }: CheckResult): boolean =>
+  (check.kind === "reach" && check.expect === "blocked") ||
+  (check.kind === "http" && check.isPublished === true);
+
 /** Formats the numbers of passed and failed checks and, if any failed, the commands to run next. */
 export function conclusion(environment: string, results: readonly CheckResult[]): string {
   const failed = results.filter(({ passed }) => !passed);
   if (failed.length === 0) return tally(results);
   const hints = failed.map(({ check }) => `hint: npx lab explain ${environment} ${check.id}`);
-  // A leak is a connection that works but should be blocked. Don't suggest `lab recover` for leaks:
-  // the user must change the application, or disconnect a container that someone attached by hand.
-  const isLeak = ({ check }: CheckResult) => check.kind === "reach" && check.expect === "blocked";
-  const repair = failed.every(isLeak) ? "" : `; to repair: npx lab recover ${environment}`;
+  const repair = failed.every(isBeyondRecover) ? "" : `; to repair: npx lab recover ${environment}`;
   return [...hints, "", `${tally(results)}${repair}`].join("\n");
 }

@@ -4,6 +4,7 @@ import { join, resolve } from "node:path";
 import { ComposeProject, Reachability, RemoteEngine } from "../../../components/index.ts";
 import { parseNodeId } from "../../../components/lib/util/nodeId.ts";
 import { run } from "../../../components/lib/util/run.ts";
+import { conclusion } from "../../../lab/commands/terminal/results.ts";
 import { isAsExpected, reachMatrix } from "../../../lab/commands/verify/matrix.ts";
 import { verify } from "../../../lab/verify/checks/verify.ts";
 import { Check, type CheckOf } from "../../../stacks/checks/kinds.ts";
@@ -203,6 +204,7 @@ describe("the app lab on practice nodes", function () {
     const results = await lab.verify();
     assert.deepEqual(failures(results), [PAGE]);
     assert.match(`${results.find(({ passed }) => !passed)?.actual}`, /502/);
+    assert.doesNotMatch(conclusion(lab.name, results), /lab recover/);
   });
 
   it("fails the port check when the service listens only on loopback, although Docker's proxy accepts the connection", async () => {
