@@ -24,13 +24,14 @@ const LIBRARIES = Object.keys(manifest.dependencies).map(
  */
 const TESTS = {
   "test/unit/components/sdk.test.ts": [""],
-  "test/gate/container-data.test.ts": [
-    "saved plan",
-    "cannot be made",
+  "test/gate/container-data.test.ts": ["saved plan", "cannot be made"],
+  "test/full/integration/container-steps.test.ts": [
+    "as an output",
+    "an alias",
+    "ignores it",
     "five times",
     "after a restart",
   ],
-  "test/full/integration/container-steps.test.ts": ["as an output", "an alias", "ignores it"],
   "test/full/integration/container-running.test.ts": ["continue-on-error"],
   "test/full/integration/container-providers.test.ts": ["registryAuth", "not known"],
 };
