@@ -3,7 +3,7 @@ import type { ObservedHost } from "../../hosts/session.ts";
 import type { CheckResult } from "../checks/verify.ts";
 import type { Outputs } from "../declared/outputs.ts";
 import { contextOf } from "./context.ts";
-import { undeclaredAttachmentsOn, undeclaredFinding } from "./undeclared.ts";
+import { undeclaredFindingsOn } from "./undeclared.ts";
 import { findingsOrSkipped } from "./unseen.ts";
 
 /**
@@ -18,8 +18,8 @@ export async function possibleBypasses(
   const passing = results.filter(({ passed }) => passed);
   if (!passing.some(({ check }) => check.kind === "reach" && check.expect === "blocked")) return [];
   const findOn = async (host: ObservedHost): Promise<Finding[]> => {
-    const attachments = await undeclaredAttachmentsOn(environment, outputs.topology, host);
-    return withHostInFixes(host.on, attachments.map(undeclaredFinding));
+    const findings = await undeclaredFindingsOn(environment, outputs.topology, host);
+    return withHostInFixes(host.on, findings);
   };
   const { hosts } = contextOf(environment, outputs);
   return (await Promise.all(hosts.map((host) => findingsOrSkipped(host, findOn(host))))).flat();

@@ -1,4 +1,3 @@
-import { GWBRIDGE } from "../../../components/lib/util/dockerNames.ts";
 import { type Container, hasCompleted } from "../../hosts/containers.ts";
 import { type Finding, problem, warning, withHostInFixes } from "../../hosts/finding.ts";
 import { observe } from "../../hosts/observe.ts";
@@ -6,7 +5,12 @@ import { operands, sh } from "../../hosts/shell.ts";
 import { cableFaults } from "../../network/faults/cable.ts";
 import { pausedFaults, stoppedFault } from "../../network/faults/containerState.ts";
 import { type EnvironmentContext, type EnvironmentHost, upWithRefreshCommand } from "./context.ts";
-import { type ExpectedContainer, expectedContainerOf } from "./expected.ts";
+import {
+  type ExpectedContainer,
+  expectedContainerOf,
+  missingNetworks,
+  wantedNetworks,
+} from "./expected.ts";
 import { foreignObject } from "./foreign.ts";
 import { hostsFileFaults } from "./hostsFile.ts";
 import { isTask } from "./swarm.ts";
@@ -61,19 +65,6 @@ const ownerFaults = (context: EnvironmentContext, container: Container): Finding
     fix: [each.fix, upWithRefreshCommand(context)].join(" && "),
     isPlaced: true,
   }));
-
-/**
- * Returns the networks that the engine should list for a container. The engine never lists
- * docker_gwbridge for a container on an overlay network, so that bridge is left out.
- */
-const wantedNetworks = ({ networks }: Pick<ExpectedContainer, "networks">): string[] =>
-  networks.filter((network) => network !== GWBRIDGE);
-
-/** Returns the networks that a container should be connected to but is not. */
-const missingNetworks = (
-  { addresses }: Pick<Container, "addresses">,
-  expected: Pick<ExpectedContainer, "networks">,
-): string[] => wantedNetworks(expected).filter((network) => !(network in addresses));
 
 /**
  * Looks up a container by name, and returns the networks that the container should be connected to

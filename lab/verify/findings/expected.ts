@@ -1,6 +1,8 @@
+import { GWBRIDGE } from "../../../components/lib/util/dockerNames.ts";
 import { nodeId } from "../../../components/lib/util/nodeId.ts";
 import { INTERFACE_LINKS } from "../../../stacks/topology/parts.ts";
 import type { Topology, TopologyLink } from "../../../stacks/topology/topology.ts";
+import type { Container } from "../../hosts/containers.ts";
 import type { ExpectedInterfaces } from "../../network/faults/cable.ts";
 
 /** The expected properties of a container, as recorded in the Pulumi state. */
@@ -101,3 +103,16 @@ export function expectedVethEnds(
   }
   return ends;
 }
+
+/**
+ * Returns the networks that the engine should list for a container. The engine never lists
+ * docker_gwbridge for a container on an overlay network, so that bridge is left out.
+ */
+export const wantedNetworks = ({ networks }: Pick<ExpectedContainer, "networks">): string[] =>
+  networks.filter((network) => network !== GWBRIDGE);
+
+/** Returns the networks that a container should be connected to but is not. */
+export const missingNetworks = (
+  { addresses }: Pick<Container, "addresses">,
+  expected: Pick<ExpectedContainer, "networks">,
+): string[] => wantedNetworks(expected).filter((network) => !(network in addresses));

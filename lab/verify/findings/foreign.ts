@@ -16,7 +16,7 @@ import type { CheckResult } from "../checks/verify.ts";
 import { environmentOf } from "../declared/ours.ts";
 import type { Outputs } from "../declared/outputs.ts";
 import { contextOf } from "./context.ts";
-import { INGRESS, undeclaredAttachmentsOn, undeclaredFinding } from "./undeclared.ts";
+import { INGRESS, undeclaredFindingsOn } from "./undeclared.ts";
 
 type Named = Pick<Container | Network, "name" | "labels">;
 
@@ -77,9 +77,8 @@ async function foreignersOn(
     }
   }
   const firewall = await firewallOf(session);
-  const undeclared = await undeclaredAttachmentsOn(environment, outputs.topology, host);
   return [
-    ...undeclared.map(undeclaredFinding),
+    ...(await undeclaredFindingsOn(environment, outputs.topology, host)),
     ...nameConflictFindings(environment, outputs, containers, networks, on),
     ...foreignInterfaces(name, unwanted, await interfacesOf(session)),
     ...(firewall ? foreignRules(firewall, packetsBetween(blocks, bridges)) : []),

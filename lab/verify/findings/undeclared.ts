@@ -6,8 +6,8 @@ import { filterByLabels } from "../../hosts/labels.ts";
 import { observe } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { operands, sh } from "../../hosts/shell.ts";
-import { identityOf } from "../declared/ours.ts";
-import { expectedContainerOf } from "./expected.ts";
+import { environmentOf, identityOf } from "../declared/ours.ts";
+import { expectedContainerOf, missingNetworks } from "./expected.ts";
 
 /** A connection between a container and a network that the environment does not declare. */
 export interface UndeclaredAttachment {
@@ -57,11 +57,29 @@ export async function undeclaredAttachmentsOn(
   return found;
 }
 
-export function undeclaredFinding({
-  container,
-  network,
-  isForeign,
-}: UndeclaredAttachment): Finding {
+/**
+ * Reports the undeclared connections on a host that a disconnect corrects. A container that lacks a
+ * declared network, or that only has a declared container's name, needs another fix.
+ */
+export async function undeclaredFindingsOn(
+  environment: string,
+  topology: Topology,
+  host: ObservedHost,
+): Promise<Finding[]> {
+  const attachments = await undeclaredAttachmentsOn(environment, topology, host);
+  const containers = await observe(host.session).containers();
+  const isOtherwiseAsDeclared = (name: string): boolean => {
+    const found = containers.get(name);
+    const expected = expectedContainerOf(topology, name, host.on);
+    if (!found || !expected) return false;
+    return environmentOf(found) === environment && missingNetworks(found, expected).length === 0;
+  };
+  return attachments
+    .filter(({ container, isForeign }) => isForeign || isOtherwiseAsDeclared(container))
+    .map(undeclaredFinding);
+}
+
+function undeclaredFinding({ container, network, isForeign }: UndeclaredAttachment): Finding {
   const what = isForeign
     ? `the undeclared container ${container} is on the network ${network}, and may pass traffic on`
     : `the container ${container} has an undeclared link to the network ${network}`;
