@@ -54,6 +54,9 @@ const INSTALL_SEC = 1800;
  * iptables, the AppArmor parser, a systemd unit and the group `docker`. An existing engine of any
  * version is left unchanged, and an engine that this resource installed is never upgraded.
  *
+ * A new engine keeps at most 100 MB of logs for each container, unless the host already has a
+ * daemon.json, or the engine is for a cluster store on a host without python3.
+ *
  * Deleting this resource removes the engine, with its images and packages, if this resource
  * installed the engine. An engine that still has containers or volumes stays installed, and a
  * message says so.

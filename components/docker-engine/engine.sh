@@ -19,8 +19,8 @@
 . ../host-script/packages.sh
 # shellcheck source=components/docker-engine/source.sh
 . ./source.sh
-# shellcheck source=components/docker-engine/pools.sh
-. ./pools.sh
+# shellcheck source=components/docker-engine/settings.sh
+. ./settings.sh
 # shellcheck source=components/docker-engine/removal.sh
 . ./removal.sh
 
@@ -29,7 +29,7 @@ SUBJECT="Docker engine of this host"
 #   owner        the owner mark
 #   source       "package" or "archive"
 #   before       paths that existed before the installation (removal.sh)
-#   daemon.json  a copy of the daemon.json that pools.sh wrote
+#   daemon.json  a copy of the daemon.json that settings.sh wrote
 #   group        exists if this script created the group docker
 #   member       the user whom this script added to the group docker
 #   complete     exists once the installation has finished
@@ -76,7 +76,7 @@ install_engine() {
   fi
   # shellcheck disable=SC2046 # one word a program
   need_programs engine $(engine_programs)
-  write_pools
+  write_settings
   "install_$(cat "$STATE/source")"
   getent group docker >/dev/null || groupadd --system docker
   # Pulumi's Docker provider connects to the engine as the SSH user, without sudo, so that user must

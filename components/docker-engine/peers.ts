@@ -8,7 +8,7 @@ const DEFAULT_POOLS = ["172.16.0.0/12", "192.168.0.0/16"];
  * Addresses outside Docker's default pools are left out: no default bridge subnet can cover them,
  * and listing them would needlessly rerun the engines' setup scripts whenever a host is added.
  */
-export const peerVariables = (addresses: readonly string[]): Record<string, string> => ({
+export const peerVariables = (addresses: readonly string[]): { PEERS: string } => ({
   PEERS: addresses
     .filter(
       (address) => isAddress(address) && DEFAULT_POOLS.some((pool) => isInside(pool, address)),

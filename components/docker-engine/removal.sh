@@ -58,7 +58,7 @@ remove_engine() {
     remove_new $ENGINE_FOLDERS
     has_program containerd || remove_new $CONTAINERD_FOLDERS
   }
-  remove_pools
+  remove_settings
   for folder in $SHARED_FOLDERS; do was_there "$folder" || rmdir "$folder" 2>/dev/null || :; done
   if getent group docker >/dev/null; then
     if [ -e "$STATE/group" ]; then groupdel docker; elif [ -e "$STATE/member" ]; then gpasswd --delete "$(cat "$STATE/member")" docker >/dev/null || :; fi

@@ -44,10 +44,10 @@ describe("choosing the default subnets of a Docker engine", () => {
 
   it("writes address pools that avoid the SSH client, the peers and the host's routes", () => {
     const { run, config } = host("172.17.5.5", route("172.19.4.0", "255.255.255.0", "10.0.0.1"));
-    run("PEERS='172.18.0.7 172.21.0.7'; write_pools");
+    run("PEERS='172.18.0.7 172.21.0.7'; write_settings");
     const [first, second] = JSON.parse(readFileSync(config, "utf8"))["default-address-pools"];
     assert.deepEqual([first.base, second.base], ["172.20.0.0/16", "172.22.0.0/16"]);
-    run("remove_pools");
+    run("remove_settings");
     assert.equal(existsSync(config), false);
   });
 
@@ -59,7 +59,7 @@ describe("choosing the default subnets of a Docker engine", () => {
       const { run, config } = host("172.17.5.5");
       writeFileSync(config, text);
       assert.deepEqual(
-        [run("remove_pools; write_pools").status, readFileSync(config, "utf8")],
+        [run("remove_settings; write_settings").status, readFileSync(config, "utf8")],
         [status, text],
       );
     }
