@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Runs after each start of an engine in a swarm (reattachUnit.sh). The engine tries only once, for 20 s, to attach a container with a
 # restart policy to the swarm's networks. This starts those for which that has failed (docs/internals/design.md).
+# The arguments are filters for docker ps.
 # shellcheck source=components/host-script/path.sh
 . ../host-script/path.sh
 
@@ -18,10 +19,14 @@ failure_of() {
 
 reattach() {
   stale=
-  for _ in $(seq "$ATTEMPTS"); do
+  attempts=0
+  while [ "$attempts" -lt "$ATTEMPTS" ]; do
     case $(failure_of "$1") in
     "") return ;;
+    # The managers may be away for any time, so these two failures are not counted.
+    *"$NOT_TAKEN"*deadline*) ;;
     *"$NOT_READY"*) stale=yes ;;
+    *) attempts=$((attempts + 1)) ;;
     esac
     # The engine keeps a request that has timed out until the container has run and stopped. Until then it does not ask the managers
     # again, and picks an address that another host may use.
@@ -31,7 +36,7 @@ reattach() {
   echo "container $1 did not start in $ATTEMPTS attempts" >&2
 }
 
-stopped=$(docker ps --all --quiet --filter status=exited) || exit
+stopped=$(docker ps --all --quiet --filter status=exited "$@") || exit
 for container in $stopped; do
   case $(failure_of "$container") in
   *"$NOT_TAKEN"* | *"$NOT_READY"*) reattach "$container" & ;;

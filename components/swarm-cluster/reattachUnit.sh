@@ -5,9 +5,12 @@
 # Variables:
 #   REATTACH  the text of reattach.sh, which starts the containers that the engine failed to attach
 #             to a swarm network
+#   COMPOSE_PROJECT  if set, the unit starts only this project's containers, and only on a host that
+#             lacks the unit for all containers
 
-REATTACH_UNIT=dockernet-swarm-reattach.service
-REATTACH_SCRIPT=/var/lib/dockernet-swarm-reattach.sh
+REATTACH_NAME=dockernet-swarm-reattach
+REATTACH_UNIT=$REATTACH_NAME${COMPOSE_PROJECT:+-$COMPOSE_PROJECT}.service
+REATTACH_SCRIPT=/var/lib/${REATTACH_UNIT%.service}.sh
 
 add_reattach_unit() {
   # Skip the unit if systemd does not run this host's Docker engine.
@@ -20,8 +23,9 @@ add_reattach_unit() {
 Description=Start containers that Docker could not attach to a swarm network
 After=docker.service
 PartOf=docker.service
+${COMPOSE_PROJECT:+ConditionPathExists=!/var/lib/$REATTACH_NAME.sh}
 [Service]
-ExecStart=/bin/sh $REATTACH_SCRIPT
+ExecStart=/bin/sh $REATTACH_SCRIPT ${COMPOSE_PROJECT:+--filter label=com.docker.compose.project=$COMPOSE_PROJECT}
 [Install]
 WantedBy=docker.service
 EOT
