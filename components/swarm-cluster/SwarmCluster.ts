@@ -6,6 +6,8 @@ import { readScript } from "../host-script/scriptText.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { gated, gatedExceptInPreview } from "../lib/pulumi/gated.ts";
+import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
+import { ownerOf } from "../lib/util/identity.ts";
 import { PORTS } from "../lib/util/ports.ts";
 import {
   dataPortProblem,
@@ -69,7 +71,7 @@ const SWARM_ID = "[a-z0-9]{25}";
  * The script that each host runs after its engine starts, to start containers that failed to attach
  * to a swarm network.
  */
-const REATTACH = readScript(new URL("reattach.sh", import.meta.url));
+export const REATTACH = readScript(new URL("reattach.sh", import.meta.url));
 
 /**
  * A cluster of Docker engines in Swarm mode. Managers keep the swarm's services and networks in a
@@ -78,7 +80,11 @@ const REATTACH = readScript(new URL("reattach.sh", import.meta.url));
  *
  * A node is refused and left unchanged if its engine uses a cluster store or live-restore, if its
  * engine is in a swarm that this component did not create, or if its host does not have the node's
- * address. Deleting the component makes every engine leave the swarm.
+ * address.
+ *
+ * Several stacks may declare the same swarm, with the same nodes and no `owner`. Deleting the
+ * component makes each engine leave the swarm, unless the engine still has a container on a network
+ * of the swarm, or such a network of another stack.
  *
  * @example
  * ```ts
@@ -108,7 +114,10 @@ export class SwarmCluster extends pulumi.ComponentResource {
   constructor(name: string, args: SwarmClusterArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:SwarmCluster", name, {}, componentOptions(opts));
     const { nodes, readyTimeoutSec = 60 } = args;
-    checked(this, nodes.map(placeOf), swarmProblem);
+    const places = checked(this, nodes.map(placeOf), swarmProblem);
+    const addresses = places.apply((known) =>
+      known.flatMap(({ address, dataAddress }) => [address, dataAddress ?? []].flat()),
+    );
     const managers = nodes.filter(({ role }) => role === "manager");
     const warning = managersWarning(managers.filter(isAlive).length || 1);
     if (warning) pulumi.log.warn(`swarm ${name}: ${warning}`, this);
@@ -140,10 +149,9 @@ export class SwarmCluster extends pulumi.ComponentResource {
             ADDRESS: member.address,
             DATA_ADDRESS: member.dataAddress ?? member.address,
             OWNER: args.owner ?? "",
+            STACK: ownerOf(ownIdentity()),
             REATTACH,
-            ...peerVariables(
-              nodes.flatMap(({ address, dataAddress }) => [address, dataAddress ?? []].flat()),
-            ),
+            PEERS: addresses.apply((known) => peerVariables(known).PEERS),
             ...shape,
             ...variables,
           },
@@ -159,11 +167,8 @@ export class SwarmCluster extends pulumi.ComponentResource {
       // The script variable NODES lists all swarm nodes, so that adding a node reruns the first
       // manager's script, which prints the current join token.
       {
-        OTHERS: otherManagers
-          .filter(isAlive)
-          .map(({ address }) => address)
-          .join(" "),
-        NODES: nodes.map(({ address }) => address).join(" "),
+        OTHERS: addressList(otherManagers.filter(isAlive)),
+        NODES: addressList(nodes),
       },
       `cluster ${SWARM_ID}|token SWMTKN-1-[a-z0-9]+-[a-z0-9]+|node ${SWARM_ID}`,
     );
@@ -229,6 +234,9 @@ export class SwarmCluster extends pulumi.ComponentResource {
 }
 
 const isAlive = ({ host }: SwarmNode): boolean => !isGone(host);
+
+const addressList = (nodes: readonly SwarmNode[]): pulumi.Output<string> =>
+  pulumi.all(nodes.map(({ address }) => address)).apply((known) => known.join(" "));
 
 const placeOf = ({ host: _, ...place }: SwarmNode): SwarmPlace => place;
 

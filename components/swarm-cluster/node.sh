@@ -18,6 +18,7 @@
 #   ADDRESS       the address that the node advertises to the other nodes
 #   DATA_ADDRESS  the address to which the other nodes send VXLAN packets
 #   OWNER         the owner mark, as project/stack; may be empty
+#   STACK         the project/stack of the program (see users.sh); by default OWNER
 #   REATTACH      the text of reattach.sh (see reattachUnit.sh)
 #   PEERS         the addresses of other hosts that must stay reachable (see subnets.sh)
 #
@@ -45,6 +46,8 @@
 . ./manager.sh
 # shellcheck source=components/swarm-cluster/reattachUnit.sh
 . ./reattachUnit.sh
+# shellcheck source=components/swarm-cluster/users.sh
+. ./users.sh
 
 SUBJECT="Swarm mode of this host's Docker engine"
 MANAGER_PORT=2377
@@ -118,6 +121,7 @@ check() {
   as_root
   check_engine
   check_address
+  check_kept_settings
 }
 
 # is_member: succeeds if the engine is an active member of the intended swarm.
@@ -350,7 +354,14 @@ down() {
   as_root
   if [ -z "$ENGINE_DATA" ] || ! state=$(node_state); then refuse "it does not answer, so it cannot leave its swarm; start it first"; fi
   if [ ! -d "$STATE" ] || ! is_own; then return; fi
-  if [ "$state" != inactive ]; then leave; fi
+  if [ "$state" != inactive ]; then
+    users=$(other_users)
+    if [ -n "$users" ]; then
+      keep_for "$users"
+      return
+    fi
+    leave
+  fi
   remove_reattach_unit
   remove_gwbridge
   rm -rf "$STATE"

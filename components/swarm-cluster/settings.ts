@@ -1,3 +1,4 @@
+import type * as pulumi from "@pulumi/pulumi";
 import { failureTolerance } from "../etcd-cluster/settings.ts";
 import { isAddress } from "../lib/cidr.ts";
 import { counted, firstDuplicate } from "../lib/util/lists.ts";
@@ -14,12 +15,12 @@ export interface SwarmPlace {
    * IPv4 address that the node advertises to the other nodes. The node listens there on TCP and UDP
    * port 7946, and a manager also listens on TCP port 2377.
    */
-  readonly address: string;
+  readonly address: pulumi.Input<string>;
   /**
    * IPv4 address to which the other nodes send container traffic (VXLAN).
    * @default - `address`
    */
-  readonly dataAddress?: string;
+  readonly dataAddress?: pulumi.Input<string>;
   /**
    * Whether the node takes part in the decisions of the swarm (`manager`) or only runs tasks
    * (`worker`). A manager runs tasks, too.
@@ -47,7 +48,7 @@ export interface SwarmPlace {
 const MOST_MANAGERS = 7;
 
 /** Returns an error message if the given nodes cannot form a swarm, otherwise undefined. */
-export function swarmProblem(nodes: readonly SwarmPlace[]): string | undefined {
+export function swarmProblem(nodes: readonly pulumi.Unwrap<SwarmPlace>[]): string | undefined {
   const managers = nodes.filter(({ role }) => role === "manager");
   if (managers.length < 1 || managers.length > MOST_MANAGERS) {
     return `expected 1 to ${MOST_MANAGERS} managers of a swarm, got ${managers.length}`;
@@ -64,7 +65,7 @@ function placeProblem({
   address,
   dataAddress = address,
   labels = {},
-}: SwarmPlace): string | undefined {
+}: pulumi.Unwrap<SwarmPlace>): string | undefined {
   if (!/^[A-Za-z0-9][A-Za-z0-9-]{0,62}$/.test(nodeName)) {
     return `expected a swarm node name of 1 to 63 letters, digits and hyphens, got ${JSON.stringify(nodeName)}`;
   }

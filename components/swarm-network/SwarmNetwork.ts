@@ -16,8 +16,9 @@ export interface SwarmNetworkUser {
   /**
    * Id of an image on the node's engine that contains the command `true`. A short-lived container
    * of this image joins the network, to test that the network is usable.
+   * @default - none: only the node's kernel and MTU are checked
    */
-  readonly image: pulumi.Input<string>;
+  readonly image?: pulumi.Input<string>;
 }
 
 export interface SwarmNetworkArgs {
@@ -133,7 +134,7 @@ export class SwarmNetwork extends pulumi.ComponentResource {
       childOptions(opts, { parent: this }),
     );
     const used = (args.users ?? []).map(
-      ({ host, image }, index) =>
+      ({ host, image = "" }, index) =>
         new HostScript(
           `${name}-user-${index + 1}`,
           {

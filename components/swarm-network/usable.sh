@@ -6,7 +6,7 @@
 #   NAME       the network's name
 #   ID         the network's id, which the script prints on success
 #   ENCRYPTED  true or false
-#   IMAGE      an image on this host that contains the command `true`
+#   IMAGE      an image on this host that contains the command `true`; if empty, no container runs
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/swarm-network/encryption.sh
@@ -19,7 +19,7 @@ down() { :; }
 
 up() {
   for _ in $(seq 20); do
-    if said=$(timeout 30 docker run --rm --network "$NAME" --entrypoint true "${IMAGE:?}" </dev/null 2>&1); then
+    if [ -z "${IMAGE-}" ] || said=$(timeout 30 docker run --rm --network "$NAME" --entrypoint true "$IMAGE" </dev/null 2>&1); then
       echo "${ID:?}"
       return
     fi
