@@ -20,6 +20,7 @@ export const schemaToken = (name: string): string => `dockernet:index:${name}`;
  * the Node.js program, which a program in another language cannot pass.
  */
 const OMITTED_FIELDS: Readonly<Record<string, readonly string[]>> = {
+  ComposeProjectArgs: ["engines"],
   Host: ["resource", "storage"],
 };
 /**

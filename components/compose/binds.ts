@@ -83,6 +83,7 @@ const unresolvedModel = (call: ComposeCall): ComposeModel | undefined =>
       configOptions: ["--no-path-resolution"],
       // The docker command finds a user's Compose plugin through DOCKER_CONFIG.
       variables: {
+        ...call.variables,
         HOME: HOME_MARK,
         DOCKER_CONFIG: process.env.DOCKER_CONFIG || join(homedir(), ".docker"),
       },

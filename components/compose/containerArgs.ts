@@ -31,6 +31,7 @@ import {
   restartPolicyOf,
   sizesOf,
 } from "./services.ts";
+import type { Fill } from "./variables/inputs.ts";
 
 // Converts a service of a Compose file into the arguments of a `Container`. Where the defaults of
 // Compose and `Container` differ, Compose's defaults apply.
@@ -52,6 +53,7 @@ export interface ServiceResources {
   /** Returns the container id of the first replica of the given Compose service. */
   containerId(service: string): pulumi.Input<string>;
   readonly publishAddress: pulumi.Input<string>;
+  readonly fill: Fill;
   readonly labels: Readonly<Record<string, pulumi.Input<string>>>;
 }
 
@@ -67,8 +69,9 @@ export function containerArgs(
   resources: ServiceResources,
 ): Omit<ContainerArgs, "containerName"> {
   const { name, declared: service } = planned;
+  const { fill } = resources;
   const sizes = sizesOf(service);
-  const lifecycle = lifecycleArgs(project, name, service);
+  const lifecycle = lifecycleArgs(project, name, service, fill);
   const networks = networkKeysOf(service).map((key) => ({
     name: resources.networkName(key),
     ...endpointInputs(project.model, name, key),
@@ -81,7 +84,7 @@ export function containerArgs(
   return {
     image: resources.image,
     ...processArgs(service, resources),
-    environment: environmentOf(service),
+    environment: environmentOf(service, fill),
     user: service.user,
     groupAdd: service.group_add,
     workingDir: service.working_dir,
@@ -105,7 +108,9 @@ export function containerArgs(
 
     mounts: mountsOf(planned, resources),
     tmpfs: tmpfsOf(service),
-    files: nonEmptyOrUndefined(project.files.get(name)?.written),
+    files: nonEmptyOrUndefined(
+      project.files.get(name)?.written.map((file) => ({ ...file, content: fill(file.content) })),
+    ),
     readOnly: service.read_only,
     devices: service.devices,
     shmSize: sizes.shmSize,
@@ -127,7 +132,9 @@ export function containerArgs(
     ulimits: ulimitsOf(service),
     logging: service.logging,
     labels: {
-      ...service.labels,
+      ...Object.fromEntries(
+        Object.entries(service.labels ?? {}).map(([key, value]) => [key, fill(value)]),
+      ),
       ...resources.labels,
       [COMPOSE_PROJECT]: project.model.name,
       [COMPOSE_SERVICE]: name,
@@ -135,7 +142,7 @@ export function containerArgs(
     },
     providerInputs: {
       networksAdvanced: nonEmptyOrUndefined(networks),
-      ...comparedInputs(service),
+      ...comparedInputs(service, fill),
       ...uncompared,
     },
   };
@@ -148,29 +155,28 @@ const upperCase = (text: string): string => text.toUpperCase();
  * neither an empty entrypoint nor an empty string in a command. In those cases the whole command
  * line is passed as the entrypoint, which runs the same process.
  */
-function processArgs(
-  { entrypoint, command }: Service,
-  resources: ServiceResources,
-): Partial<ContainerArgs> {
-  const isRefused = entrypoint?.length === 0 || command?.includes("");
-  if (!isRefused)
-    return { entrypoint: entrypoint ?? undefined, command: nonEmptyOrUndefined(command ?? []) };
-  const start = pulumi.output(entrypoint ?? resources.imageEntrypoint());
-  return { entrypoint: start.apply((words) => [...words, ...(command ?? [])]) };
+function processArgs(service: Service, resources: ServiceResources): Partial<ContainerArgs> {
+  const entrypoint = service.entrypoint?.map(resources.fill);
+  const command = service.command?.map(resources.fill) ?? [];
+  const isRefused = entrypoint?.length === 0 || command.includes("");
+  if (!isRefused) return { entrypoint, command: nonEmptyOrUndefined(command) };
+  const parts = pulumi.output([entrypoint ?? resources.imageEntrypoint(), command]);
+  return { entrypoint: parts.apply((words) => words.flat()) };
 }
 
-function environmentOf({ environment = {} }: Service): ContainerArgs["environment"] {
+function environmentOf({ environment = {} }: Service, fill: Fill): ContainerArgs["environment"] {
   const variables = Object.entries(environment).filter(
     (entry): entry is [string, string] => entry[1] !== null,
   );
   if (variables.length === 0) return undefined;
-  return Object.fromEntries(variables.map(([key, value]) => [key, pulumi.secret(value)]));
+  return Object.fromEntries(variables.map(([key, value]) => [key, pulumi.secret(fill(value))]));
 }
 
 function lifecycleArgs(
   { model, files }: Project,
   name: string,
   service: Service,
+  fill: Fill,
 ): Partial<ContainerArgs> {
   const { policy, retries } = restartPolicyOf(service);
   const isRetriedJob = isJob(model, name) && policy === "on-failure";
@@ -191,7 +197,7 @@ function lifecycleArgs(
   if (isHealthcheckOff(service)) return common;
   const { tests, ...timings } = healthcheckOf(service) ?? {};
   if (!tests) return { ...common, imageHealthcheck: true };
-  return { ...common, healthcheck: { tests, ...timings } };
+  return { ...common, healthcheck: { tests: tests.map(fill), ...timings } };
 }
 
 function namespaceMode(

@@ -11,9 +11,11 @@ import { labelList } from "../lib/pulumi/labels.ts";
 import { unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { containerArgs, type ServiceResources } from "./containerArgs.ts";
 import { declareCopies, type HostFileCopies } from "./copies.ts";
+import { declareOverlay, declareReattachUnits } from "./hosts/swarm.ts";
 import type { ChosenImage } from "./images/choose.ts";
 import { projectImages } from "./images/declare.ts";
 import { entrypointOf, refuseUnsharedVolumes } from "./images/settings.ts";
+import { keptDataNotice } from "./keptData.ts";
 import type { Dependency } from "./model.ts";
 import { networkArgs } from "./networkArgs.ts";
 import { recordOf } from "./plan/record.ts";
@@ -21,7 +23,8 @@ import { hostSuffix } from "./plan/resourceNames.ts";
 import type { ComposePlan, PlannedNetwork, PlannedService } from "./plan/types.ts";
 import { Release } from "./release/release.ts";
 import { volumeLendersOf } from "./services.ts";
-import type { ComposeSite, Placement } from "./sites.ts";
+import type { ComposeSite, Placement, ProjectContext } from "./sites.ts";
+import { fillMarks } from "./variables/inputs.ts";
 
 /**
  * A container label with a digest of the copied files that the container mounts. When a file
@@ -42,10 +45,11 @@ export class ProjectResources {
   /** The project's containers, keyed by service name and then by container name. */
   readonly containers = new Map<string, ReadonlyMap<string, Container>>();
   readonly release: Release;
+  readonly placement: Placement;
 
   private readonly component: pulumi.Resource;
   private readonly name: string;
-  private readonly placement: Placement;
+  private readonly context: ProjectContext;
   private readonly plan: ComposePlan;
   private readonly record: pulumi.Resource;
   private readonly imageOf: ReturnType<typeof projectImages>;
@@ -54,26 +58,24 @@ export class ProjectResources {
   private readonly copies: ReadonlyMap<string | undefined, HostFileCopies>;
   private readonly volumes = new Map<string, pulumi.Input<string>>();
 
-  /**
-   * `dependsOn` lists the resources that must exist before any resource of the project is created.
-   */
   constructor(
-    component: pulumi.Resource,
-    name: string,
+    context: ProjectContext,
     placement: Placement,
     images: ReadonlyMap<string, ChosenImage>,
-    dependsOn: pulumi.ResourceOptions["dependsOn"],
   ) {
+    const { component, name, opts } = context;
+    this.context = context;
     this.component = component;
     this.name = name;
     this.placement = placement;
     this.plan = placement.plan;
     this.release = new Release(this.plan, this.containers);
-    this.record = this.declareRecord(dependsOn);
+    this.record = this.declareRecord(opts?.dependsOn);
     this.imageOf = projectImages(component, name, placement, images, this.record);
     this.networks = new Map(
       this.plan.networks.map((each) => [each.key, this.declareNetwork(each)]),
     );
+    declareReattachUnits(context, this.plan, { ...this.optionsOn(), ...commandOptions(component) });
     this.copies = this.declareFileCopies();
     for (const service of this.plan.services) this.containersOf(service.name);
   }
@@ -88,13 +90,17 @@ export class ProjectResources {
   }
 
   /**
-   * Declares the resource that stores the project's record in the Pulumi state. The resource runs
-   * no command.
+   * Declares the resource that stores the project's record in the Pulumi state. A destroy
+   * deletes this resource last, which then names the data that has stayed.
    */
   private declareRecord(dependsOn: pulumi.ResourceOptions["dependsOn"]): pulumi.Resource {
-    const environment = { RECORD: JSON.stringify(recordOf(this.plan)) };
+    const environment = {
+      RECORD: JSON.stringify({ ...recordOf(this.plan), swarm: this.placement.swarm }),
+      KEPT: keptDataNotice(this.placement),
+    };
+    const inputs = { environment, delete: 'printf %s "$KEPT"' };
     const options = { ...commandOptions(this.component), parent: this.component, dependsOn };
-    return new local.Command(`${this.name}-record`, { environment }, options);
+    return new local.Command(`${this.name}-record`, inputs, options);
   }
 
   private declareNetwork(network: PlannedNetwork): pulumi.Input<string> {
@@ -102,9 +108,9 @@ export class ProjectResources {
     const resource = `${this.name}-${network.resource}`;
     if (driver === "external") return name;
     if (driver === "overlay") {
-      if (!this.placement.overlay)
-        throw new Error(`the network ${key} is on several hosts, which have no overlay`);
-      return this.placement.overlay(resource, network, this.optionsOn());
+      const { swarm } = this.placement;
+      if (!swarm) throw new Error(`the network ${key} is on several hosts, which have no swarm`);
+      return declareOverlay(this.context, network, swarm, this.optionsOn());
     }
     const site = this.placement.siteOn(hosts[0]);
     const args = networkArgs(network, site.labels);
@@ -215,6 +221,7 @@ export class ProjectResources {
         copies && projectPath !== undefined ? copies.pathOf(projectPath) : hostPath,
       containerId: (other) => this.containersOf(other)[0]?.startedId ?? other,
       publishAddress: site.publishAddress,
+      fill: (text) => fillMarks(text, this.context.args.variables),
       labels: {
         ...site.labels,
         ...(filesVersion && { [FILES_LABEL]: filesVersion }),

@@ -114,3 +114,6 @@ const servicesCalled = (model: ComposeModel, alias: string, key: string): string
       [container_name, ...aliasesOf(model, name, key)].includes(alias),
     )
     .map(([name]) => name);
+
+/** As in Docker, the option's value does not matter. A network on one host ignores the option. */
+export const isEncrypted = ({ driver_opts = {} }: Network): boolean => "encrypted" in driver_opts;

@@ -7,6 +7,7 @@ import { nonEmptyOrUndefined } from "../lib/util/lists.ts";
 import { withoutUndefined } from "../lib/util/objects.ts";
 import type { DeviceRequest, Service } from "./model.ts";
 import { extraHostsOf, isHealthcheckOff, sizesOf } from "./services.ts";
+import type { Fill } from "./variables/inputs.ts";
 
 // Converts the keys of a Compose service that no argument of `Container` expresses into inputs of
 // the Docker provider.
@@ -14,13 +15,14 @@ import { extraHostsOf, isHealthcheckOff, sizesOf } from "./services.ts";
 type Inputs = Partial<docker.ContainerArgs>;
 
 /** Returns the inputs whose change replaces the container by itself. */
-export function comparedInputs(service: Service): Inputs {
-  const hosts = extraHostsOf(service).map(([host, ip]) => ({ host, ip }));
+export function comparedInputs(service: Service, fill: Fill): Inputs {
+  const hosts = extraHostsOf(service).map(([host, ip]) => ({ host: fill(host), ip: fill(ip) }));
+  const check = healthcheckOf(service);
   return withoutUndefined({
     cgroupnsMode: service.cgroup,
     cgroupParent: service.cgroup_parent,
     deviceRequests: deviceRequestsOf(service),
-    healthcheck: healthcheckOf(service),
+    healthcheck: check?.tests ? { ...check, tests: check.tests.map(fill) } : check,
     hosts: nonEmptyOrUndefined(hosts),
     storageOpts: service.storage_opt,
     usernsMode: service.userns_mode,

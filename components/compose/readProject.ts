@@ -32,7 +32,12 @@ import {
   unsetVariableProblems,
   unsetVariablesIn,
   unsetVariableWarnings,
-} from "./variables.ts";
+} from "./variables/lookUp.ts";
+import {
+  misplacedMarkProblems,
+  rejectedMarkProblems,
+  variableProblems,
+} from "./variables/marks.ts";
 
 const MAX_SHOWN_PROBLEMS = 1000;
 
@@ -90,7 +95,12 @@ export interface Project {
  * Reads a project by running `compose config`. Throws a ComposeError that lists the unsupported
  * keys or values. Relative paths in `source` are resolved against `base`.
  */
-export function readProject(source: ComposeSource, command: ComposeCommand, base: string): Project {
+export function readProject(
+  source: ComposeSource,
+  command: ComposeCommand,
+  base: string,
+  givenVariables: ComposeCall["variables"] = {},
+): Project {
   const files = source.files.map((file) => regularFile("files", resolve(base, file)));
   const envFiles = (source.envFiles ?? []).map((file) =>
     regularFile("envFiles", resolve(base, file)),
@@ -103,7 +113,8 @@ export function readProject(source: ComposeSource, command: ComposeCommand, base
     ...(source.profiles ?? []).map((profile) => `--profile=${profile}`),
   ];
   if (source.projectName !== undefined) options.push(`--project-name=${source.projectName}`);
-  const call: ComposeCall = { command, options, folder };
+  const call: ComposeCall = { command, options, folder, variables: givenVariables };
+  throwIfComposeProblems(variableProblems(call));
   const variablePaths = envFiles.length > 0 ? envFiles : [join(folder, ".env")];
   const variableFiles = variablePaths.map((path): EnvFile => ({ key: "envFiles", path }));
   throwIfComposeProblems(envFileSizeProblems(variableFiles));
@@ -114,6 +125,7 @@ export function readProject(source: ComposeSource, command: ComposeCommand, base
 
   const { json, warnings } = configOrExplain(call, variableFiles);
   const model = parseModel(json);
+  throwIfComposeProblems(misplacedMarkProblems(call, model));
   const unset = unsetVariablesIn(warnings);
   const variables = secretAndConfigVariables(call, model);
   const ofServices = runningServices(model).map(
@@ -154,6 +166,7 @@ function configOrExplain(call: ComposeCall, files: readonly EnvFile[]): ComposeO
   } catch (error) {
     const blamed = files.filter(({ path }) => (error as Error).message.includes(path));
     throwIfComposeProblems(encodingProblems(blamed));
+    throwIfComposeProblems(rejectedMarkProblems(call, (error as Error).message));
     throw error;
   }
 }

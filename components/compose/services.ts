@@ -165,3 +165,9 @@ export function mayComplete(model: ComposeModel, name: string, service: Service)
   const isServer = hasCheck || isNeeded || Boolean(service.ports?.length || service.expose?.length);
   return !isServer && ["no", "on-failure"].includes(restartPolicyOf(service).policy);
 }
+
+/** Well-known ports of SSH, mail, DNS, MQTT, databases and message queues. */
+const NOT_HTTP = [22, 25, 53, 1433, 1883, 3306, 5432, 5672, 6379, 9092, 11_211, 27_017];
+
+export const mayBeHttp = (port: { protocol: string; containerPort: number }): boolean =>
+  port.protocol === "tcp" && !NOT_HTTP.includes(port.containerPort);

@@ -1,6 +1,17 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { SshHost } from "../host-script/host.ts";
-import type { ComposePlan, PlannedNetwork } from "./plan/types.ts";
+import type { ComposeProjectArgs } from "./args.ts";
+import type { History } from "./plan/history.ts";
+import type { ComposePlan } from "./plan/types.ts";
+
+/** A `ComposeProject` that is declaring its children. */
+export interface ProjectContext {
+  readonly component: pulumi.Resource;
+  readonly name: string;
+  readonly args: ComposeProjectArgs;
+  readonly opts: pulumi.ComponentResourceOptions | undefined;
+  readonly history: History;
+}
 
 /**
  * A site is a Docker engine on which services of a Compose project run, with the settings for that
@@ -17,31 +28,26 @@ export interface ComposeSite {
    */
   readonly options: pulumi.ComponentResourceOptions;
   readonly publishAddress: pulumi.Input<string>;
+  /** The address at which the workstation reaches the engine's host. */
+  readonly address: pulumi.Input<string>;
   /** Labels for the containers and networks that the Compose project creates on this engine. */
   readonly labels: Readonly<Record<string, string>>;
-  /**
-   * Declares a resource that copies an image from the workstation's engine to the engine that runs
-   * the Compose services, and returns the id of the copied image. If this function is set, images
-   * are pulled and built on the workstation's engine.
-   */
-  readonly copyImage?: (
-    name: string,
-    image: pulumi.Output<string>,
-    opts: pulumi.ComponentResourceOptions,
-  ) => pulumi.Output<string>;
+  /** True if images are pulled and built on the workstation's engine, and then copied. */
+  readonly copiesImages?: boolean | undefined;
 }
 
 /** A plan, with the Pulumi side of each of its sites. */
 export interface Placement {
   readonly plan: ComposePlan;
   siteOn(host: string | undefined): ComposeSite;
-  /**
-   * Declares an overlay network for services on several hosts, and returns the network's name.
-   * Needed only if the Compose project runs on several engines.
-   */
-  overlay?(
-    name: string,
-    network: PlannedNetwork,
-    opts: pulumi.ComponentResourceOptions,
-  ): pulumi.Input<string>;
+  /** Undefined if the plan has no overlay. */
+  readonly swarm?: SwarmAccess | undefined;
+}
+
+/** The swarm that stores a project's overlays. */
+export interface SwarmAccess {
+  /** The name of the host through which the overlays are created and removed. */
+  readonly manager: string;
+  /** Undefined if an argument gives the id, or if a preview finds no swarm yet. */
+  readonly clusterId?: string | undefined;
 }

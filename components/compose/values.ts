@@ -50,7 +50,7 @@ const imageProblems: Rule = ({ build, platform }, _, model, folder) => {
       problems.push(`build.secrets.${source}: there is no file ${file}`);
     if (environment !== undefined && process.env[environment] === undefined)
       problems.push(
-        `build.secrets.${source}: the builder does not read .env. Export ${environment} in your shell`,
+        `build.secrets.${source}: the builder reads neither variables nor .env. Export ${environment} in your shell`,
       );
   }
   if (build && !isAbsolute(build.context) && /[:@]|^github\.com\//.test(build.context)) {

@@ -1,12 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import { BridgeNetwork, type BridgeNetworkArgs } from "../../components/BridgeNetwork.ts";
 import { Container, type ContainerArgs } from "../../components/Container.ts";
+import type { ComposeProjectArgs } from "../../components/compose/args.ts";
 import { LAB_CONTAINER_DEFAULTS } from "../../components/container/labDefaults.ts";
 import type { NetworkPlace } from "../../components/container/parts.ts";
 import { isEngineNetwork } from "../../components/lib/util/dockerNames.ts";
 import { objectName, ownerLabels } from "../../components/lib/util/identity.ts";
 import type { RemoteEngine } from "../../components/RemoteEngine.ts";
-import type { SwarmNetworkArgs } from "../../components/swarm-network/SwarmNetwork.ts";
 import { withAliasesOutsideLab } from "../compat/firstRelease.ts";
 import { LAB_TYPE, type LabName } from "../labs/index.ts";
 import {
@@ -55,15 +55,8 @@ export interface Overlay extends Network {
    * which can make Docker miscount the network's endpoints.
    */
   readonly lastJoinedOn: (host: string) => Container | undefined;
-  /**
-   * Declares an additional overlay network across the same hosts, and returns the network's name.
-   * @default - the lab that created this network cannot add more networks
-   */
-  readonly addNetwork?: (
-    name: string,
-    args: Pick<SwarmNetworkArgs, "networkName" | "subnet" | "internal" | "labels">,
-    opts: pulumi.ComponentResourceOptions,
-  ) => pulumi.Output<string>;
+  /** Undefined unless the network belongs to a swarm. */
+  readonly swarm?: Pick<ComposeProjectArgs, "clusterId" | "overlayMtu">;
 }
 
 /**

@@ -57,6 +57,8 @@ export interface Site {
   readonly labels: Readonly<Record<string, string>>;
   /** Returns the id that the image with the given short name has on this host's Docker engine. */
   readonly image: (service: ServiceName) => pulumi.Output<string>;
+  /** Undefined on the workstation. */
+  readonly remoteEngine?: () => RemoteEngine;
   /**
    * Returns the Pulumi options for resources on this host's Docker engine. The Docker provider is
    * declared on the first call, so a lab that never calls this function works on a host without

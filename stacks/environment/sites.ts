@@ -1,7 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { engineChainKey, lastInChain } from "../../components/lib/pulumi/dependencyChain.ts";
+import { MACHINE_LABEL } from "../../components/lib/util/identity.ts";
 import type { RemoteEngine } from "../../components/RemoteEngine.ts";
-import { MACHINE_LABEL, machineOf, publishAddressOn } from "../settings/placement.ts";
+import { machineOf, publishAddressOn } from "../settings/placement.ts";
 import type { Config } from "../settings/resolved.ts";
 import type { LabDependencies, LabHost, Site } from "./labDependencies.ts";
 import { remoteEngine } from "./labHosts.ts";
@@ -33,17 +34,17 @@ export function remoteSite(
   installed: pulumi.Input<unknown>,
 ): Site {
   let engine: RemoteEngine | undefined;
+  const connect = (): RemoteEngine => {
+    engine ??= remoteEngine(host, installed, { dependsOn: lastInChain(engineChainKey(host.ssh)) });
+    return engine;
+  };
   return {
     on: host.name,
     host: host.ssh,
     publishAddress: publishAddressOn(config, host.name),
     labels: { [MACHINE_LABEL]: machineOf(config, host.name) },
     image: (service) => dependencies.imageOn(service, host),
-    engine: () => {
-      engine ??= remoteEngine(host, installed, {
-        dependsOn: lastInChain(engineChainKey(host.ssh)),
-      });
-      return { ...engine.options, dependsOn: dependencies.reservation };
-    },
+    remoteEngine: connect,
+    engine: () => ({ ...connect().options, dependsOn: dependencies.reservation }),
   };
 }

@@ -1,18 +1,22 @@
+import { resolve } from "node:path";
 import { RunError } from "@pulumi/pulumi/errors.js";
 import { ComposeError, findCompose, OLDEST_COMPOSE } from "../../components/compose/command.ts";
+import { unknownServiceProblems } from "../../components/compose/hosts/names.ts";
+import { whyOverlay } from "../../components/compose/plan/acrossHosts.ts";
 import { type History, historyOf } from "../../components/compose/plan/history.ts";
 import { planProject } from "../../components/compose/plan/plan.ts";
 import { PROJECT_TYPE } from "../../components/compose/plan/resourceNames.ts";
 import type { ComposePlan, Place } from "../../components/compose/plan/types.ts";
 import { readProject, throwIfComposeProblems } from "../../components/compose/readProject.ts";
 import { renameAndMoveProblems } from "../../components/compose/review/moves.ts";
+import { markOf } from "../../components/compose/variables/marks.ts";
 import { CHECKOUT_COMPOSE, PROJECT } from "../../toolchain/environment.ts";
 import { expectationProblems } from "../labs/app/expectations.ts";
-import { servicePlacementProblems } from "../labs/app/problems.ts";
 import { LOCAL } from "./fields.ts";
 import type { ExistingResource } from "./lastOutputs.ts";
 import { machineOf, publishAddressOn } from "./placement.ts";
-import type { Config } from "./resolved.ts";
+import type { Application, Config } from "./resolved.ts";
+import { secretVariablesOf } from "./secretVariables.ts";
 
 /**
  * Reads the Compose project of the lab `app` and adds its plan to the config. Throws a RunError
@@ -28,7 +32,7 @@ export function withApplication(config: Config, state: readonly ExistingResource
   }
 }
 
-function checkedPlan(config: Config, state: readonly ExistingResource[]): ComposePlan {
+function checkedPlan(config: Config, state: readonly ExistingResource[]): Application {
   const settings = config.settings.app;
   const command = findCompose([CHECKOUT_COMPOSE]);
   if (!command) {
@@ -36,16 +40,31 @@ function checkedPlan(config: Config, state: readonly ExistingResource[]): Compos
       `Docker Compose ${OLDEST_COMPOSE} or newer was not found. Install it: npm run setup -- ${config.identity.stack}`,
     );
   }
-  const project = readProject(settings, command, PROJECT);
+  const secretVariables = secretVariablesOf(config);
+  const marks = Object.fromEntries(secretVariables.map((name) => [name, markOf("secret", name)]));
+  const project = readProject(settings, command, PROJECT, { ...settings.variables, ...marks });
+  throwIfComposeProblems(unknownServiceProblems(project.model, settings.placement));
   const history = applicationHistory(state);
   const plan = planProject(project, (service) => placeOf(config, service), settings, history);
-  const hasSwarm = config.labs.includes("swarm");
-  throwIfComposeProblems(servicePlacementProblems(plan, settings.placement, hasSwarm));
+  if (!config.labs.includes("swarm")) throwIfComposeProblems(missingSwarmProblems(plan));
   throwIfComposeProblems(expectationProblems(project.model, settings.expect));
   // Refuse a move before the update starts to prepare the new host.
   throwIfComposeProblems(renameAndMoveProblems(plan, history));
-  return plan;
+  const source = {
+    files: settings.files.map((file) => resolve(PROJECT, file)),
+    envFiles: settings.envFiles.map((file) => resolve(PROJECT, file)),
+    composeCommand: command,
+  };
+  return { ...plan, source, secretVariables };
 }
+
+const missingSwarmProblems = ({ networks }: ComposePlan): string[] =>
+  networks
+    .filter(({ driver }) => driver === "overlay")
+    .map(
+      (network) =>
+        `${whyOverlay(network)}. Add swarm to dockernet:labs, or place these services on one host`,
+    );
 
 export function applicationHistory(state: readonly ExistingResource[]): History {
   const urns = state.filter(({ type }) => type === PROJECT_TYPE).map(({ urn }) => urn);

@@ -1,3 +1,4 @@
+import { machineId } from "../../components/lib/util/identity.ts";
 import { describedLab, type LabName } from "../labs/index.ts";
 import type { HostName } from "../topology/parts.ts";
 import { EVERY_ADDRESS, LOCAL } from "./fields.ts";
@@ -59,21 +60,9 @@ export const usesWorkstation = (config: Config): boolean =>
 export const publishAddressOn = ({ hosts, publishAddress }: Config, on: HostName): string =>
   on !== undefined && hosts.length === 0 ? EVERY_ADDRESS : publishAddress;
 
-/**
- * The Docker label that records which machine (see {@link machineOf}) has an object of a
- * single-host lab. Objects on the workstation do not get the label. When a lab moves to another
- * host, the changed label makes Pulumi replace the object. A changed provider alone would not:
- * Pulumi would keep the resource although the object does not exist on the new engine.
- */
-export const MACHINE_LABEL = "dockernet.host";
-
-/**
- * Returns an id for the machine behind a host name. The id includes the machine's original SSH
- * address, because a different machine may later take over the host name.
- */
 export function machineOf({ hosts }: Config, host: string): string {
   const own = hosts.find(({ name }) => name === host);
-  return own ? `${host}@${own.identity ?? own.ssh.address}` : host;
+  return machineId(host, own?.identity ?? own?.ssh.address);
 }
 
 /**

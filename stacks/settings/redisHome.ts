@@ -1,8 +1,9 @@
 import * as z from "zod";
+import { MACHINE_LABEL } from "../../components/lib/util/identity.ts";
 import { nameIn } from "../../components/lib/util/urn.ts";
 import { LOCAL } from "./fields.ts";
 import type { ExistingResource } from "./lastOutputs.ts";
-import { MACHINE_LABEL, machineOf } from "./placement.ts";
+import { machineOf } from "./placement.ts";
 import type { Config } from "./resolved.ts";
 
 const Labels = z.array(z.object({ label: z.string(), value: z.string() })).nullish();

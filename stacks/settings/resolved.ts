@@ -1,3 +1,4 @@
+import type { ComposeProjectArgs } from "../../components/compose/args.ts";
 import type { ComposePlan } from "../../components/compose/plan/types.ts";
 import type { Identity } from "../../components/lib/util/identity.ts";
 import type { ImageOrigin } from "../environment/images.ts";
@@ -39,5 +40,11 @@ export interface Config {
   /** The practice nodes' settings, which apply only if the environment uses practice nodes. */
   readonly nodes: PracticeNodes;
   /** The plan of the lab `app`. Undefined until `fitToState` has read the Compose project. */
-  readonly application?: ComposePlan;
+  readonly application?: Application;
+}
+
+/** The plan of the lab `app`, from which the lab derives its checks and its topology. */
+export interface Application extends ComposePlan {
+  readonly source: Pick<ComposeProjectArgs, "files" | "envFiles" | "composeCommand">;
+  readonly secretVariables: readonly string[];
 }

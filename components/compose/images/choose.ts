@@ -12,6 +12,7 @@ import type { History } from "../plan/history.ts";
 import { hostSuffix } from "../plan/resourceNames.ts";
 import { throwIfComposeProblems } from "../readProject.ts";
 import type { Placement } from "../sites.ts";
+import { hasMark } from "../variables/marks.ts";
 import { decideImage, type ImageDecision, type ImageFacts, presumeImage } from "./decide.ts";
 import { type ImageSources, imageSourcesOf } from "./sources.ts";
 
@@ -73,10 +74,12 @@ function isPullSwitchOn({ DOCKERNET_PULL: value }: NodeJS.ProcessEnv): boolean {
 function wantedImages({ plan, siteOn }: Placement): WantedImage[] {
   const images = new Map<string, WantedImage>();
   for (const { name, declared, place } of plan.services) {
+    // A preview does not know this image yet.
+    if (hasMark(declared.image)) continue;
     const sources = imageSourcesOf(plan.project.model, name, declared);
-    const { copyImage, options } = siteOn(place.host);
-    const host = copyImage ? undefined : place.host;
-    const provider = copyImage ? undefined : options.provider;
+    const { copiesImages, options } = siteOn(place.host);
+    const host = copiesImages ? undefined : place.host;
+    const provider = copiesImages ? undefined : options.provider;
     const key = JSON.stringify([sources.pulled?.name, sources.built?.name, host]);
     const image = images.get(key) ?? { ...sources, host, provider, services: [] };
     image.services.push(name);

@@ -1,8 +1,14 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { SshHost } from "../../host-script/host.ts";
+import { ImageCopy } from "../../image-copy/ImageCopy.ts";
+import { asImageId } from "../../lib/pulumi/imageIds.ts";
+import { unknown } from "../../lib/pulumi/sdk.ts";
+import { digest } from "../../lib/util/digest.ts";
 import { ServiceImage } from "../../ServiceImage.ts";
 import { hostSuffix } from "../plan/resourceNames.ts";
 import type { PlannedService } from "../plan/types.ts";
 import type { Placement } from "../sites.ts";
+import { hasMark } from "../variables/marks.ts";
 import type { ChosenImage } from "./choose.ts";
 
 /**
@@ -23,13 +29,14 @@ export function projectImages(
     return id;
   };
   return (service: PlannedService): pulumi.Output<string> => {
+    if (hasMark(service.declared.image)) return asImageId(pulumi.output(unknown as string));
     const site = placement.siteOn(service.place.host);
     const image = images.get(service.name);
     if (!image) throw new Error(`no image has been chosen for ${service.name}`);
     const own = { parent: component, dependsOn };
     const resourceOnSite = `${name}-${image.name}${hostSuffix(service.place.host)}`;
-    const { copyImage } = site;
-    if (!copyImage) {
+    const { copiesImages, ssh } = site;
+    if (!copiesImages || !ssh) {
       const options = pulumi.mergeOptions(site.options, own);
       return once(resourceOnSite, (resource) => new ServiceImage(resource, image, options).imageId);
     }
@@ -37,6 +44,17 @@ export function projectImages(
       `${name}-${image.name}`,
       (resource) => new ServiceImage(resource, image, own).imageId,
     );
-    return once(resourceOnSite, (resource) => copyImage(resource, local, own));
+    return once(resourceOnSite, (resource) => copyImage(resource, local, ssh, own));
   };
+}
+
+function copyImage(
+  name: string,
+  image: pulumi.Output<string>,
+  host: SshHost,
+  opts: pulumi.ComponentResourceOptions,
+): pulumi.Output<string> {
+  // All practice nodes use the same type of image store, so the id is enough to find their copies.
+  const repository = host.resource ? undefined : `app-${digest(name)}`;
+  return new ImageCopy(name, { image, host, repository }, opts).imageId;
 }

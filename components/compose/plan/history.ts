@@ -18,6 +18,8 @@ export interface Stored {
 export interface History {
   /** Undefined before the first `up`. */
   readonly record: ProjectRecord | undefined;
+  /** The lines that name the data that a destroy keeps. */
+  readonly keptData?: string | undefined;
   /** The project's containers, keyed by resource name without the component's name. */
   readonly containers: ReadonlyMap<string, RecordedContainer>;
   /** The ids of the project's images, keyed like `containers`. */
@@ -45,8 +47,10 @@ interface RecordedObject {
  */
 export function historyOf(urns: readonly string[], state: readonly Stored[]): History {
   const byUrn = new Map(state.map((stored) => [stored.urn, stored]));
+  const recordStepOf = (project: string) =>
+    byUrn.get(childUrn(project, COMMAND_TYPE, `${nameIn(project)}-record`));
   const recordAt = (project: string): ProjectRecord | undefined => {
-    const step = byUrn.get(childUrn(project, COMMAND_TYPE, `${nameIn(project)}-record`));
+    const step = recordStepOf(project);
     return step?.outputs?.environment ? parseRecord(variableOf(step, "RECORD")) : undefined;
   };
   const record = urns.map(recordAt).find(Boolean);
@@ -88,7 +92,8 @@ export function historyOf(urns: readonly string[], state: readonly Stored[]): Hi
       binds: Array.isArray(binds) ? binds : [],
     });
   }
-  return { record, containers, images, objects };
+  const keptData = variableOf(urns.map(recordStepOf).find(Boolean), "KEPT");
+  return { record, keptData, containers, images, objects };
 }
 
 const variableOf = (step: Stored | undefined, name: string): string | undefined =>

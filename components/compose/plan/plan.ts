@@ -2,6 +2,7 @@ import { oldCleanUpProblems } from "../../compat/composeCleanUp.ts";
 import type { ComposeModel, Service } from "../model.ts";
 import { type Project, throwIfComposeProblems } from "../readProject.ts";
 import { containerNames, networkKeysOf, publishedPortsOf, runningServices } from "../services.ts";
+import { acrossHostsProblems } from "./acrossHosts.ts";
 import type { History } from "./history.ts";
 import { duplicateProblems, holdingsOf } from "./holdings.ts";
 import { bindProblems, normalizeHostPaths, pinnedPathsOf, planBinds } from "./hostPaths.ts";
@@ -59,6 +60,7 @@ export function planProject(
   });
   throwIfComposeProblems(sites.flatMap(({ holdings }) => duplicateProblems(holdings)));
   const plan = { project, hostFolder, pinnedPaths, services, networks, sites };
+  throwIfComposeProblems(acrossHostsProblems(plan));
   throwIfComposeProblems(oldCleanUpProblems(plan, placeOf, history));
   return plan;
 }

@@ -1,5 +1,6 @@
 import { ComposeError } from "../command.ts";
 import { namedVolumesOf } from "../services.ts";
+import type { SwarmAccess } from "../sites.ts";
 import { mayHoldData } from "./holdings.ts";
 import type { ComposePlan, Holding, Place } from "./types.ts";
 
@@ -14,6 +15,7 @@ export interface ProjectRecord {
   readonly sites?: readonly RecordedSite[];
   /** Undefined in a record of 1.1.0. */
   readonly pinnedPaths?: ComposePlan["pinnedPaths"];
+  readonly swarm?: SwarmAccess | undefined;
 }
 
 export interface RecordedService extends Pick<Place, "host" | "machine"> {

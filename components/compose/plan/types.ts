@@ -35,7 +35,7 @@ export interface ComposeHostPaths {
 
 /** The engine on which a service runs. */
 export interface Place {
-  /** The name of the engine's host. Set only if the lab `app` has assigned services to hosts. */
+  /** The name of the engine's host. Set only for a project with `hosts`. */
   readonly host?: string | undefined;
   /**
    * An id of the engine's machine. Another machine may take over a host name, so this id is used to

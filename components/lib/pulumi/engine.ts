@@ -2,6 +2,7 @@ import { setImmediate } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { runCommand } from "../../host-script/hostShell.ts";
 import { hostAddress } from "../cidr.ts";
+import { forTerminal } from "../util/controlCharacters.ts";
 import { GWBRIDGE } from "../util/dockerNames.ts";
 import type {
   Config,
@@ -9,6 +10,7 @@ import type {
   InspectedContainer,
   InspectedNetwork,
   InspectedVolume,
+  SwarmMembership,
 } from "../util/inspected.ts";
 import { inspectObjects, type ObjectKind } from "../util/inspectObjects.ts";
 import { quote } from "../util/quote.ts";
@@ -129,6 +131,16 @@ export class Engine {
       .flatMap(({ IPAM }) => IPAM.Config ?? [])
       .filter(({ Subnet }) => !Subnet.includes(":"))
       .map(({ Subnet, Gateway }) => Gateway ?? hostAddress(Subnet, 1));
+  }
+
+  async swarm(): Promise<SwarmMembership> {
+    const info: { Swarm?: SwarmMembership; ServerErrors?: string[] } = JSON.parse(
+      await this.read(["docker", "info", "--format", "{{json .}}"]),
+    );
+    // `docker info` may exit with code 0 although the engine has not answered.
+    if (!info.Swarm?.LocalNodeState)
+      throw new Error(forTerminal(info.ServerErrors?.[0] ?? "no answer"));
+    return info.Swarm;
   }
 
   version(): Promise<string> {

@@ -85,3 +85,17 @@ export function ownerInLabels(labels: Readonly<Record<string, string>>): string 
   const { "dockernet.project": project, "dockernet.stack": stack } = labels;
   return project && stack ? ownerOf({ project, stack }) : labels[CREATOR_LABEL];
 }
+
+/**
+ * The label with the {@link machineId} of an object on a named host. When the object moves to
+ * another host, the changed label makes Pulumi replace the object. A changed provider alone would
+ * not: Pulumi would keep the resource although the object does not exist on the new engine.
+ */
+export const MACHINE_LABEL = "dockernet.host";
+
+/**
+ * Returns an id for the machine behind a host name. The id includes the machine's original SSH
+ * address, because a different machine may later take over the host name.
+ */
+export const machineId = (host: string, firstAddress?: string): string =>
+  firstAddress === undefined ? host : `${host}@${firstAddress}`;

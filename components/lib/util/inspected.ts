@@ -96,3 +96,13 @@ export const joinedContainerIds = ({ HostConfig }: InspectedContainer): string[]
   [HostConfig.NetworkMode, HostConfig.PidMode, HostConfig.IpcMode].flatMap(
     (mode) => /^container:(.+)/.exec(mode ?? "")?.[1] ?? [],
   );
+
+/** The part `Swarm` of `docker info`. */
+export interface SwarmMembership {
+  readonly LocalNodeState: string;
+  /** True on a manager. */
+  readonly ControlAvailable?: boolean;
+  readonly RemoteManagers?: readonly { readonly NodeID: string }[] | null;
+  /** Only a manager with a quorum knows the swarm's id. */
+  readonly Cluster?: { readonly ID: string };
+}

@@ -192,12 +192,13 @@ const isSecret = (value: unknown): boolean =>
  */
 const mayBeSecret = ([, key = "", ...rest]: readonly string[]): boolean => {
   const name = settingName(key);
-  const isVariable = name === "swarm" && rest[0] === "environment" && rest.length === 2;
+  const isVariable =
+    ["swarm.environment", "app.variables"].includes(`${name}.${rest[0]}`) && rest.length === 2;
   return name === undefined || isVariable || ["archive.url", "engine.url"].includes(rest.join("."));
 };
 const NO_SECRET =
   "cannot be a secret, only the url of an archive or a variable in " +
-  "swarm.environment can; set it without --secret";
+  "swarm.environment or app.variables can; set it without --secret";
 
 const isNameless = ({ key }: Pair): boolean => !isScalar(key) || isEmpty(key);
 const nameOf = (key: unknown): string => String(isScalar(key) ? key.value : key);

@@ -1,9 +1,9 @@
-import type * as pulumi from "@pulumi/pulumi";
-import { ComposeProject } from "../../../components/compose/ComposeProject.ts";
-import type { ComposeSite, Placement } from "../../../components/compose/sites.ts";
-import { composeSubnetsOf } from "../../../components/compose/subnets.ts";
-import { ImageCopy } from "../../../components/image-copy/ImageCopy.ts";
-import { digest } from "../../../components/lib/util/digest.ts";
+import * as pulumi from "@pulumi/pulumi";
+import {
+  ComposeProject,
+  type ComposeProjectArgs,
+} from "../../../components/compose/ComposeProject.ts";
+import { mayBeHttp } from "../../../components/compose/services.ts";
 import { ownerLabels } from "../../../components/lib/util/identity.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
 import type { Directions } from "../../environment/directions.ts";
@@ -28,30 +28,19 @@ export function buildApp(
 ): LabOutputs {
   const plan = shared.application;
   if (!plan) throw new Error("the Compose project has not been planned");
-  const sites = new Map(plan.sites.map(({ host }) => [host, composeSite(lab, shared, host)]));
-  const placement: Placement = {
-    plan,
-    siteOn(host) {
-      const site = sites.get(host);
-      if (!site) throw new Error(`the plan has no service on ${host}`);
-      return site;
-    },
-    overlay(name, { name: networkName, declared: network }, opts) {
-      if (!shared.overlay?.addNetwork)
-        throw new Error("only the lab swarm supplies further overlays");
-      const args = {
-        subnet: composeSubnetsOf(network).subnet,
-        internal: network.internal,
-        labels: { ...network.labels, ...ownerLabels(shared.identity, "app") },
-      };
-      return shared.overlay.addNetwork(name, { ...args, networkName }, opts);
-    },
+  const args = {
+    ...settings,
+    ...plan.source,
+    ...hostArgs(settings, shared),
+    variables: Object.fromEntries(
+      Object.entries(settings.variables).map(([name, value]) => [
+        name,
+        plan.secretVariables.includes(name) ? pulumi.secret(value) : value,
+      ]),
+    ),
+    labels: ownerLabels(shared.identity, "app"),
   };
-  new ComposeProject(
-    "app",
-    { files: settings.files, placement },
-    { parent: lab, dependsOn: shared.reservation },
-  );
+  new ComposeProject("app", args, { parent: lab, dependsOn: shared.reservation });
 
   const containers = appContainers(plan);
   const hostNamed = (on: HostName) => shared.hosts().filter(({ name }) => name === on);
@@ -91,40 +80,25 @@ function declareProbeImages(
   new ProbeImageRecord("probe-images", images, { parent: lab });
 }
 
-function composeSite(lab: Lab, shared: SharedResources, on: HostName): ComposeSite {
-  const site = shared.siteOf(on);
-  const ssh = site.host.kind === "ssh" ? site.host : undefined;
-  const copyImage = (
-    name: string,
-    image: pulumi.Output<string>,
-    opts: pulumi.ComponentResourceOptions,
-  ) => {
-    if (!ssh) return image;
-    // An image that is copied to a practice node needs no repository name: all practice nodes use
-    // the same type of Docker image store, so the image id is enough to find the copy.
-    const repository = ssh.resource ? undefined : `app-${digest(name)}`;
-    return new ImageCopy(name, { image, host: ssh, repository }, opts).imageId;
-  };
+function hostArgs(
+  { host }: LabSettings["app"],
+  shared: SharedResources,
+): Partial<ComposeProjectArgs> {
+  if (host === LOCAL)
+    return { host: undefined, placement: {}, publishAddress: shared.publishAddress };
+  const used = shared.application?.sites.map((site) => shared.siteOf(site.host)) ?? [];
   return {
-    ssh,
-    options: site.engine(),
-    publishAddress: site.publishAddress,
-    labels: { ...lab.labels, ...site.labels },
-    ...(ssh && shared.copiesImages && { copyImage }),
+    hosts: Object.fromEntries(shared.hosts().map(({ name, ssh }) => [name, ssh])),
+    engines: Object.fromEntries(used.map(({ on, remoteEngine }) => [on, remoteEngine?.()])),
+    publishAddress: shared.siteOf(host).publishAddress,
+    copyImages: shared.copiesImages,
+    ...shared.overlay?.swarm,
   };
 }
 
-/**
- * Well-known ports of SSH, mail, DNS, MQTT, databases and message queues. A browser cannot open
- * these ports, so they get no URL in the outputs.
- */
-const NOT_HTTP = [22, 25, 53, 1433, 1883, 3306, 5432, 5672, 6379, 9092, 11_211, 27_017];
-
 function directionsToAll(containers: readonly AppContainer[], shared: SharedResources): Directions {
   const all = containers.flatMap(({ name, serviceName, on, ports }) => {
-    const pages = ports.filter(
-      ({ protocol, containerPort }) => protocol === "tcp" && !NOT_HTTP.includes(containerPort),
-    );
+    const pages = ports.filter(mayBeHttp);
     return pages.map(({ address, hostPort, containerPort }): Directions => {
       const label =
         pages.length === 1 ? `app-${serviceName}` : `app-${serviceName}-${containerPort}`;

@@ -26,6 +26,14 @@ export const app = describeSingleHostLab({
         "Files that define variables for the Compose files; " +
           "by default `.env` next to the first Compose file",
       ),
+    variables: z
+      .record(
+        z.string(),
+        z.union([z.string(), z.int(), z.boolean()], expected("a string")).transform(String),
+        expected("a map such as {TAG: v2}"),
+      )
+      .default({})
+      .describe("Variables for the Compose files, which override `envFiles`, and may be secrets"),
     allowUnsetVariables: z
       .boolean(expected("true or false"))
       .default(false)

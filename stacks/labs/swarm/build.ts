@@ -14,7 +14,6 @@ import {
   type ContainerHost,
   type Lab,
   type Network,
-  type Overlay,
   TINY,
 } from "../../environment/lab.ts";
 import type { LabHost } from "../../environment/labDependencies.ts";
@@ -49,10 +48,19 @@ export function buildSwarm(lab: Lab, settings: Settings, shared: SharedResources
   const isPublished = isSwarmPublished(shared.publishAddress, first.ssh.resource !== undefined);
 
   const { clusterId } = createSwarm(lab, settings, shared, hosts);
-  const addNetwork = networkFactory(settings, hosts, clusterId);
-  const networkName = addNetwork(
+  const { mtu } = settings;
+  const users = hosts.slice(1).map(({ ssh: host, tiny }) => ({ host, image: tiny }));
+  const { networkName } = new SwarmNetwork(
     DEMO,
-    { networkName: DEMO, subnet: settings.network, labels: lab.labels },
+    {
+      networkName: DEMO,
+      subnet: settings.network,
+      labels: lab.labels,
+      manager: first.ssh,
+      clusterId,
+      mtu,
+      users,
+    },
     { parent: lab },
   );
   const network: Network = { name: DEMO, networkName, beside: GWBRIDGE };
@@ -61,22 +69,25 @@ export function buildSwarm(lab: Lab, settings: Settings, shared: SharedResources
     ...containerHost(lab, host, host.tiny, network.networkName),
     number: host.number,
   }));
-  const containers = engines.map((engine) => {
+  const containers = (settings.containers ? engines : []).map((engine) => {
     const name = overlayContainer(engine.number);
     lab.container(name, { ...TINY, hostname: name, network }, engine);
     return { container: name, on: engine.on };
   });
   const [engine] = engines;
-  if (engine) lab.container(OUTSIDER, { ...TINY, network: BUILT_IN_NETWORKS.bridge }, engine);
+  if (engine && settings.containers)
+    lab.container(OUTSIDER, { ...TINY, network: BUILT_IN_NETWORKS.bridge }, engine);
   if (settings.services)
     hitCounter(lab, settings, shared, { hosts, first, engine, clusterId, network, isPublished });
 
-  lab.record(...overlayNetworkParts(DEMO, settings.network, alive));
+  // A worker has the network only while a container is attached.
+  const holders = settings.containers || settings.services ? alive : alive.slice(0, 1);
+  lab.record(...overlayNetworkParts(DEMO, settings.network, holders));
   return {
     ...(settings.services && isPublished
       ? shared.directionsTo("counter", first.name, settings.port)
       : { urls: {} }),
-    overlay: { ...lab.offer(network), addNetwork },
+    overlay: { ...lab.offer(network), swarm: { clusterId, overlayMtu: mtu } },
     checks: alive.length > 0 ? swarmChecks(settings, alive, containers, OUTSIDER, isPublished) : [],
   };
 }
@@ -104,23 +115,6 @@ const createSwarm = (
     },
     { parent: lab },
   );
-
-/**
- * Returns a function that declares a swarm overlay network, which containers on every host can
- * join.
- */
-function networkFactory(
-  { mtu }: Settings,
-  hosts: readonly SuppliedHost[],
-  clusterId: SwarmCluster["clusterId"],
-): Required<Overlay>["addNetwork"] {
-  const [first, ...others] = hosts;
-  if (!first) throw new Error("expected at least one member");
-  const users = others.map(({ ssh: host, tiny }) => ({ host, image: tiny }));
-  return (name, args, opts) =>
-    new SwarmNetwork(name, { ...args, manager: first.ssh, clusterId, mtu, users }, opts)
-      .networkName;
-}
 
 /**
  * The swarm resources that the hit counter's services depend on. `engine` is the Docker engine of

@@ -26,7 +26,7 @@ export function swarmChecks(
   const [first, second] = containers;
   const [on = ""] = names;
   const checks: LabCheck[] = [
-    ...overlayNetworkChecks(hosts, containers, outsider),
+    ...(settings.containers ? overlayNetworkChecks(hosts, containers, outsider) : []),
     {
       id: "11.1-nodes",
       title: `the swarm has ${names.length} nodes, ${Math.min(settings.managers, names.length)} with the manager role, and all are ready`,

@@ -31,6 +31,10 @@ const settings = z.strictObject({
   pool: subnetSchema(8, 24)
     .default("10.20.0.0/16")
     .describe("Address pool for networks that set no subnet"),
+  containers: z
+    .boolean(expected("true or false"))
+    .default(true)
+    .describe("Whether the hosts run the tutorial's containers `test12`, `test13` and `outsider`"),
   services: z
     .boolean()
     .optional()
@@ -85,8 +89,9 @@ export const swarm = describeLab({
   },
   hosts: () => "all",
   hostEngine: ({ engine: archive }) => ({ archive }),
-  hostObjects: ({ services }, host, isFirst) => ({
+  hostObjects: ({ containers, services }, host, isFirst) => ({
     ...overlayObjects(host, isFirst),
+    ...(!containers && { container: [] }),
     ...(services && isFirst && { volume: [HITS_VOLUME], service: ["redis", "web"] }),
   }),
   needs: {

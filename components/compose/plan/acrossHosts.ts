@@ -1,52 +1,34 @@
-import type { ComposeModel } from "../../../components/compose/model.ts";
-import { pathsOverlap } from "../../../components/compose/paths.ts";
-import type {
-  ComposePlan,
-  PlannedNetwork,
-  PlannedService,
-} from "../../../components/compose/plan/types.ts";
-import {
-  joinedService,
-  NAMESPACE_KEYS,
-  namedVolumesOf,
-} from "../../../components/compose/services.ts";
-import { activePoolsOf, composeSubnetsOf } from "../../../components/compose/subnets.ts";
-import { labelLinesProblem } from "../../../components/lib/util/labelLines.ts";
+import { labelLinesProblem } from "../../lib/util/labelLines.ts";
+import type { ComposeModel } from "../model.ts";
+import { pathsOverlap } from "../paths.ts";
+import { joinedService, NAMESPACE_KEYS, namedVolumesOf } from "../services.ts";
+import { activePoolsOf, composeSubnetsOf } from "../subnets.ts";
+import type { ComposePlan, PlannedNetwork, PlannedService } from "./types.ts";
 
-/**
- * Returns an error message for each reason why the Compose services cannot run on the hosts that
- * the settings assign to them. Each message starts with the key of the offending setting.
- */
-export function servicePlacementProblems(
-  { project, services, networks }: ComposePlan,
-  placement: Readonly<Record<string, string>>,
-  hasSwarm: boolean,
-): string[] {
-  const known = Object.keys(project.model.services);
-  const unknown = Object.keys(placement).filter((service) => !known.includes(service));
-  if (unknown.length > 0) {
-    return unknown.map(
-      (service) => `placement.${service}: no such service; expected one of ${known.join(", ")}`,
-    );
-  }
+/** Returns a problem for each network, volume or namespace that cannot span the services' hosts. */
+export function acrossHostsProblems({ project, services, networks }: ComposePlan): string[] {
   const overlays = networks.filter(({ driver }) => driver === "overlay");
   return [
-    ...overlays.flatMap((network) => overlayProblems(network, hasSwarm)),
+    ...overlays.flatMap(overlayProblems),
     ...pairsAcrossHosts(services).flatMap(([one, other]) =>
       sharingProblems(project.model, one, other),
     ),
   ];
 }
 
-function overlayProblems({ key, declared, hosts }: PlannedNetwork, hasSwarm: boolean): string[] {
-  const subject = `networks.${key}: its services are on ${hosts.join(" and ")}, so it is an overlay`;
-  if (!hasSwarm)
-    return [`${subject}. Add swarm to dockernet:labs, or place these services on one host`];
+export const whyOverlay = ({ key, hosts }: PlannedNetwork): string =>
+  `networks.${key}: its services are on ${hosts.join(" and ")}, so it is an overlay`;
+
+function overlayProblems(network: PlannedNetwork): string[] {
+  const { declared } = network;
+  const subject = whyOverlay(network);
   const { gateway, ipRange } = composeSubnetsOf(declared);
   const { driver, ipam } = declared;
   const [pool, secondPool] = activePoolsOf(declared);
   const given = {
-    driver_opts: declared.driver_opts,
+    "driver_opts other than encrypted": Object.keys(declared.driver_opts ?? {}).some(
+      (option) => option !== "encrypted",
+    ),
     gateway,
     ip_range: ipRange,
     enable_ipv6: declared.enable_ipv6,

@@ -1,7 +1,7 @@
-import { abridged } from "../lib/util/lists.ts";
-import { type ComposeCall, composeConfig, composeConfigOrUndefined } from "./command.ts";
-import type { ComposeModel } from "./model.ts";
-import { pathsContaining } from "./searchModel.ts";
+import { abridged } from "../../lib/util/lists.ts";
+import { type ComposeCall, composeConfig, composeConfigOrUndefined } from "../command.ts";
+import type { ComposeModel } from "../model.ts";
+import { pathsContaining } from "../searchModel.ts";
 
 // Compose replaces an unset variable with an empty string, and only warns. By default dockernet
 // refuses unset variables, so that an empty password or path cannot reach a container.
@@ -26,7 +26,8 @@ export const unsetVariableWarnings = (names: readonly string[]): string[] =>
  */
 export function unsetVariableProblems(call: ComposeCall, names: readonly string[]): string[] {
   if (names.length === 0) return [];
-  const variables = Object.fromEntries(names.map((name) => [name, markOf(name)]));
+  const marks = Object.fromEntries(names.map((name) => [name, markOf(name)]));
+  const variables = { ...call.variables, ...marks };
   // Compose rejects a marker in a typed key, such as a port. The keys cannot be identified then.
   const marked = composeConfigOrUndefined({ ...call, variables }, JSON.parse);
   const problems = names.flatMap((name) => {
@@ -35,7 +36,7 @@ export function unsetVariableProblems(call: ComposeCall, names: readonly string[
   });
   if (problems.length === 0) return [];
   const advice =
-    `Set each variable in .env or in your shell, or give it a default: \${NAME:-VALUE}. ` +
+    `Set each variable in variables, in .env or in your shell, or give it a default: \${NAME:-VALUE}. ` +
     "To use empty values, as Compose does, set allowUnsetVariables to true";
   return [...problems, advice];
 }

@@ -1,0 +1,67 @@
+import type { SwarmMembership } from "../../lib/util/inspected.ts";
+import type { SwarmAccess } from "../sites.ts";
+
+/** What an engine says about its swarm; undefined if the host cannot be asked yet. */
+export type Answer = SwarmMembership | Error | undefined;
+
+const membershipIn = (answer: Answer): SwarmMembership | undefined =>
+  answer instanceof Error ? undefined : answer;
+
+/**
+ * Chooses the manager for a project's overlays, and checks that the hosts `members` are in its
+ * swarm. Another manager would replace the overlays, so the recorded manager stays until that host
+ * says that it is no manager.
+ */
+export function chooseManager(
+  answers: ReadonlyMap<string, Answer>,
+  members: readonly (string | undefined)[],
+  recorded: SwarmAccess | undefined,
+): { readonly swarm: SwarmAccess; readonly problems: readonly string[] } {
+  const names = [...answers.keys()];
+  const candidates = [...names.filter((name) => name === recorded?.manager), ...names];
+  const found = candidates.find((name) => mayBeManager(answers.get(name)));
+  const manager = found ?? candidates[0] ?? "";
+  const ofManager = membershipIn(answers.get(manager));
+
+  const problems = names
+    .filter((name) => name === manager || members.includes(name))
+    .flatMap((name) => {
+      const problem = memberProblem(answers.get(name), manager, found ? ofManager : undefined);
+      return problem === undefined ? [] : `hosts.${name}: ${problem}`;
+    });
+  if (found === undefined && problems.length === 0)
+    problems.push(
+      "hosts: no host is a manager of the swarm. Add a manager, which need not run a service",
+    );
+  return { swarm: { manager, clusterId: ofManager?.Cluster?.ID || recorded?.clusterId }, problems };
+}
+
+function mayBeManager(answer: Answer): boolean {
+  const { LocalNodeState, ControlAvailable } = membershipIn(answer) ?? {};
+  if (LocalNodeState === "active") return ControlAvailable === true;
+  return LocalNodeState !== "inactive";
+}
+
+function memberProblem(
+  answer: Answer,
+  manager: string,
+  ofManager: SwarmMembership | undefined,
+): string | undefined {
+  if (answer === undefined) return undefined;
+  if (answer instanceof Error) return `cannot ask the engine about its swarm: ${answer.message}`;
+  const { LocalNodeState, RemoteManagers, Cluster } = answer;
+  if (LocalNodeState === "inactive") {
+    return (
+      "the engine is in no swarm, and a network has services on several hosts. " +
+      "Declare a SwarmCluster and list it in dependsOn, or place the services on one host"
+    );
+  }
+  if (LocalNodeState !== "active")
+    return `the engine's state in its swarm is ${LocalNodeState}; docker info says why`;
+  if (answer === ofManager)
+    return Cluster?.ID ? undefined : "the swarm's managers have no quorum; docker info says why";
+  const managerIds = ofManager?.RemoteManagers?.map(({ NodeID }) => NodeID);
+  if (!managerIds || RemoteManagers?.some(({ NodeID }) => managerIds.includes(NodeID)))
+    return undefined;
+  return `the engine is in another swarm than ${manager}`;
+}
