@@ -37,4 +37,7 @@ case " $* " in
 *" -C"* | *" --cwd"*) ;;
 *) [ "$(pwd -P)" != "$root" ] || export PULUMI_OPTION_SUPPRESS_OUTPUTS="${PULUMI_OPTION_SUPPRESS_OUTPUTS:-true}" ;;
 esac
+case " $* " in
+*" destroy "* | *" down "* | *" dn "*) exec node "$root/lab/destroy.js" "$DOCKERNET_PULUMI" "$@" ;;
+esac
 exec "$DOCKERNET_PULUMI" "$@"

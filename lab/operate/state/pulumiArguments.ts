@@ -61,3 +61,11 @@ export function parsePulumiArguments(args: readonly string[]): PulumiArguments {
     ),
   };
 }
+
+export const DESTROY: ReadonlySet<string> = new Set(["destroy", "down", "dn"]);
+
+export function destroysEverything(args: readonly string[]): boolean {
+  const { positionals, isPartial } = parsePulumiArguments(args);
+  const changesNothing = args.some((each) => /^(-h|--help|--preview-only(=true)?)$/.test(each));
+  return DESTROY.has(positionals[0] ?? "") && !isPartial && !changesNothing;
+}

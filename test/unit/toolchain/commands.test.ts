@@ -237,7 +237,7 @@ describe("an outdated Node.js", () => {
   it("makes each entry point exit with code 2 and name the required version", () => {
     // Run the current Node.js binary, but make the binary report an older version.
     const old = 'Object.defineProperty(process.versions, "node", { value: "22.17.1" });';
-    for (const file of ["lab/main.js", "lab/guard.js", "lab/backend.js"]) {
+    for (const file of ["lab/main.js", "lab/guard.js", "lab/backend.js", "lab/destroy.js"]) {
       const args = [
         "--input-type=module",
         "-e",

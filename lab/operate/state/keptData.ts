@@ -1,0 +1,24 @@
+import { historyOf, type Stored } from "../../../components/compose/plan/history.ts";
+import { PROJECT_TYPE } from "../../../components/compose/plan/resourceNames.ts";
+import { typeIn } from "../../../components/lib/util/urn.ts";
+
+/** Returns the lines that name the data of Compose projects that a destroy keeps. */
+export function keptDataOf(state: readonly Stored[]): string[] {
+  const urnsOf = (type: string): string[] =>
+    state.map(({ urn }) => urn).filter((urn) => typeIn(urn) === type);
+  const hasPracticeNodes = urnsOf("dockernet:index:PracticeNode").length > 0;
+  return urnsOf(PROJECT_TYPE).flatMap((project) => {
+    const { keptData, record, containers } = historyOf([project], state);
+    const services = Object.values(record?.services ?? {});
+    // A destroy deletes practice nodes with their data.
+    if (hasPracticeNodes && services.some(({ host }) => host !== undefined)) return [];
+    // A state of 1.1.0 has no such lines, and records only the volumes.
+    const named =
+      keptData?.split("\n").filter(Boolean) ??
+      services.flatMap(({ volumes }) => volumes.map((name) => `kept: the volume ${name}`));
+    const anonymous = [...containers].flatMap(([container, { anonymousVolumes }]) =>
+      anonymousVolumes.map(({ source }) => `kept: the anonymous volume ${source} of ${container}`),
+    );
+    return [...new Set([...named, ...anonymous])];
+  });
+}
