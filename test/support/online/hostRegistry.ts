@@ -50,6 +50,11 @@ export async function serveImages(address: string) {
      * If `tiny`, `box` or `web` is left out, the hosts build that image themselves.
      */
     hostImages: Object.fromEntries([...images.keys()].map((name) => [name, referenceOf(name)])),
+    /** Serves a further image of this machine, and returns its reference on a host. */
+    add(name: string, image: string) {
+      images.set(name, image);
+      return referenceOf(name);
+    },
     /** Returns an image reference with both a tag and a digest, as the official images have. */
     pinned: async (name: string) => `${referenceOf(name)}:latest@${await digestOf(name)}`,
     /**

@@ -10,7 +10,9 @@ import { PACK } from "../clone.ts";
  * The Pulumi packages to install, pinned to this project's versions so that the providers on this
  * machine match.
  */
-const PEERS = Object.entries(VERSIONS).map(([name, version]) => `@pulumi/${name}@${version}`);
+export const PEERS = Object.entries(VERSIONS).map(
+  ([name, version]) => `@pulumi/${name}@${version}`,
+);
 
 /**
  * Runs `npm install` with install scripts enabled, because npm would not compile the package if the

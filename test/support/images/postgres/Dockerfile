@@ -3,7 +3,9 @@ ARG BASE
 FROM $BASE
 RUN apt-get update && apt-get install -y --no-install-recommends postgresql && ln -s /usr/lib/postgresql/*/bin /pg
 ENV PATH=/pg:$PATH PGDATA=/var/lib/postgresql/data
+RUN install -d -o postgres -m 700 $PGDATA
+COPY start.sh /
 USER postgres
 STOPSIGNAL SIGINT
 HEALTHCHECK --interval=1s --retries=60 CMD pg_isready
-CMD ["sh", "-c", "test -e $PGDATA/PG_VERSION || initdb --no-sync; exec postgres"]
+CMD ["sh", "/start.sh"]

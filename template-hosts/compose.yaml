@@ -1,0 +1,29 @@
+services:
+  proxy:
+    image: ${NGINX_IMAGE:-nginx:1.27-alpine}
+    ports: ["${PORT}:80"]
+    volumes: ["./nginx.conf:/etc/nginx/nginx.conf:ro"]
+    networks: [front]
+    restart: always
+  web:
+    build:
+      context: web
+      args: {BASE: "${DEBIAN_IMAGE:-debian:bookworm-slim}"}
+    deploy: {replicas: 2}
+    environment: {PGHOST: db, PGUSER: postgres, PGPASSWORD: "${DB_PASSWORD}"}
+    healthcheck: {test: [CMD, curl, -fsS, "127.0.0.1:8000/healthz"], interval: 5s, retries: 12}
+    depends_on: {db: {condition: service_healthy}}
+    networks: [front, back]
+    restart: always
+  db:
+    image: ${POSTGRES_IMAGE:-postgres:17-alpine}
+    environment: {POSTGRES_PASSWORD: "${DB_PASSWORD}"}
+    healthcheck: {test: [CMD, pg_isready, -h, 127.0.0.1], interval: 5s, retries: 12}
+    volumes: ["data:/var/lib/postgresql/data"]
+    networks: [back]
+    restart: always
+networks:
+  front:
+  back: {internal: true}
+volumes:
+  data:
