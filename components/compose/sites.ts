@@ -2,7 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { SshHost } from "../host-script/host.ts";
 import type { ComposeProjectArgs } from "./args.ts";
 import type { History } from "./plan/history.ts";
-import type { ComposePlan } from "./plan/types.ts";
+import type { ComposePlan, SwarmAccess } from "./plan/types.ts";
 
 /** A `ComposeProject` that is declaring its children. */
 export interface ProjectContext {
@@ -42,12 +42,4 @@ export interface Placement {
   siteOn(host: string | undefined): ComposeSite;
   /** Undefined if the plan has no overlay. */
   readonly swarm?: SwarmAccess | undefined;
-}
-
-/** The swarm that stores a project's overlays. */
-export interface SwarmAccess {
-  /** The name of the host through which the overlays are created and removed. */
-  readonly manager: string;
-  /** Undefined if an argument gives the id, or if a preview finds no swarm yet. */
-  readonly clusterId?: string | undefined;
 }

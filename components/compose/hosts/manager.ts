@@ -1,5 +1,5 @@
 import type { SwarmMembership } from "../../lib/util/inspected.ts";
-import type { SwarmAccess } from "../sites.ts";
+import type { SwarmAccess } from "../plan/types.ts";
 
 /** What an engine says about its swarm; undefined if the host cannot be asked yet. */
 export type Answer = SwarmMembership | Error | undefined;

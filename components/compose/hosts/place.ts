@@ -10,8 +10,9 @@ import { planProject } from "../plan/plan.ts";
 import type { Place } from "../plan/types.ts";
 import { type Project, throwIfComposeProblems } from "../readProject.ts";
 import type { ComposeSite, Placement, ProjectContext } from "../sites.ts";
+import { membershipOf } from "./ask.ts";
 import { hostOfService, placementProblems, sshHostNamed } from "./names.ts";
-import { findSwarm, mayBePreparedLater, membershipOf } from "./swarm.ts";
+import { findSwarm, mayBePreparedLater } from "./swarm.ts";
 
 const DEFAULT_PUBLISH_ADDRESS = "127.0.0.1";
 

@@ -1,44 +1,23 @@
 import * as pulumi from "@pulumi/pulumi";
 import { HostScript } from "../../host-script/HostScript.ts";
 import type { SshHost } from "../../host-script/host.ts";
-import { sshShell } from "../../host-script/hostShell.ts";
-import { sshOptionsOf } from "../../host-script/sshOptionsOf.ts";
-import { Engine } from "../../lib/pulumi/engine.ts";
-import { providerEnvironment } from "../../lib/pulumi/engineShell.ts";
 import { ownIdentity } from "../../lib/pulumi/ownLabels.ts";
 import { connection, unknown, valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { stackLabels } from "../../lib/util/identity.ts";
 import { REATTACH } from "../../swarm-cluster/SwarmCluster.ts";
 import { SwarmNetwork } from "../../swarm-network/SwarmNetwork.ts";
 import { isEncrypted } from "../networkValues.ts";
-import type { ComposePlan, PlannedNetwork } from "../plan/types.ts";
+import type { ComposePlan, PlannedNetwork, SwarmAccess } from "../plan/types.ts";
 import { throwIfComposeProblems } from "../readProject.ts";
-import type { ProjectContext, SwarmAccess } from "../sites.ts";
+import type { ProjectContext } from "../sites.ts";
 import { composeSubnetsOf } from "../subnets.ts";
-import { type Answer, chooseManager } from "./manager.ts";
+import { lacksEsp, membershipOf } from "./ask.ts";
+import { chooseManager } from "./manager.ts";
 import { sshHostNamed } from "./names.ts";
 
 /** True in the preview of an update that may install engines or create the swarm first. */
 export const mayBePreparedLater = ({ args, opts }: ProjectContext): boolean =>
   pulumi.runtime.isDryRun() && (opts?.dependsOn !== undefined || args.clusterId !== undefined);
-
-/** Asks a host's engine about its swarm. A manager without services has no provider to ask. */
-export async function membershipOf(component: pulumi.Resource, host: SshHost): Promise<Answer> {
-  const { host: address, user = "root", port = 22 } = host.connection;
-  const login = await valueIfKnown({
-    address,
-    user,
-    port,
-    options: sshOptionsOf(host),
-    slowness: host.slowness,
-  });
-  if (!login || !connection()) return undefined;
-  // A shared connection from before the engine's installation would lack the group docker.
-  const shell = sshShell(login, ["-o", "ControlPath=none", ...login.options]);
-  const settings = { environment: {}, isSecret: false, isRemote: true, slowness: login.slowness };
-  const engine = new Engine({ ...shell, ...settings }, await providerEnvironment(component));
-  return engine.swarm().catch((error: Error) => error);
-}
 
 /** Finds the swarm of the hosts that share overlays. Throws a ComposeError if there is none. */
 export async function findSwarm(
@@ -60,8 +39,29 @@ export async function findSwarm(
     history.record?.swarm,
   );
   if (!mayBePreparedLater(context)) throwIfComposeProblems(problems);
+  if (overlays.some(({ declared }) => isEncrypted(declared))) await requireEsp(context, alive);
   const manager = swarm.manager || (members[0] ?? "");
   return args.clusterId === undefined ? { ...swarm, manager } : { manager };
+}
+
+/** `SwarmNetwork` checks the kernels too, but only after the former overlay has lost its services. */
+async function requireEsp(
+  context: ProjectContext,
+  hosts: readonly [name: string, host: SshHost][],
+): Promise<void> {
+  const problems: string[] = [];
+  for (const [name, host] of hosts) {
+    const answer = await lacksEsp(host);
+    if (answer === true) {
+      problems.push(
+        `hosts.${name}: the kernel has no ESP (esp4), which an encrypted overlay needs. ` +
+          "Use a kernel with ESP, or remove driver_opts.encrypted",
+      );
+    } else if (answer instanceof Error && !mayBePreparedLater(context)) {
+      problems.push(`hosts.${name}: cannot check the kernel for ESP: ${answer.message}`);
+    }
+  }
+  throwIfComposeProblems(problems);
 }
 
 /** Declares an overlay, and returns its name. */

@@ -1,8 +1,7 @@
 import { ComposeError } from "../command.ts";
 import { namedVolumesOf } from "../services.ts";
-import type { SwarmAccess } from "../sites.ts";
 import { mayHoldData } from "./holdings.ts";
-import type { ComposePlan, Holding, Place } from "./types.ts";
+import type { ComposePlan, Holding, Place, SwarmAccess } from "./types.ts";
 
 // Each update stores the essentials of its plan in the Pulumi state, for the next update to compare
 // with. The record is written first, so after a failed update the engine may lag behind.

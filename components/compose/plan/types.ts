@@ -168,3 +168,11 @@ export interface Holding extends Asset {
   readonly isExternal?: boolean;
   readonly isOverlay?: boolean;
 }
+
+/** The swarm that stores a project's overlays. */
+export interface SwarmAccess {
+  /** The name of the host through which the overlays are created and removed. */
+  readonly manager: string;
+  /** Undefined if an argument gives the id, or if a preview finds no swarm yet. */
+  readonly clusterId?: string | undefined;
+}

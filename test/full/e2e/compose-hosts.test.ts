@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import {
@@ -31,13 +32,13 @@ describe("a Compose project on machines that its own program creates", function 
     run("docker", ["exec", `${lan}-${node}`, "sh", "-euc", script]);
   const pingRedis = (project: string) =>
     on("node1", `docker exec ${project}-web-1 redis-cli -h db ping`);
-  let file: string;
+  const files: string[] = [];
   let owner: TestStack;
   let guest: TestStack;
 
   const projectArgs = (hosts: Record<string, SshHost>, note: pulumi.Input<string>) =>
     ({
-      files: [file],
+      files,
       projectName: pulumi.getStack(),
       variables: { NOTE: note, PASSWORD: pulumi.secret(PASSWORD) },
       hosts,
@@ -91,10 +92,11 @@ describe("a Compose project on machines that its own program creates", function 
       command: "redis-server --requirepass $PASSWORD",
       healthcheck: { test: ["CMD", "redis-cli", "-a", "$PASSWORD", "ping"], interval: "1s" },
     };
-    file = writeProject({
+    const file = writeProject({
       services: { web: { image, environment, networks: ["default", "local"] }, db },
       networks: { local: { driver_opts: { encrypted: "" } } },
     });
+    files.push(file);
     owner = await inlineStack("vms", "owner", work);
     guest = await inlineStack("vms", "guest", work);
   });
@@ -118,6 +120,16 @@ describe("a Compose project on machines that its own program creates", function 
     const { stdout } = await owner.preview(ownerWith({}, "second"));
     assert.match(stdout, /app-web-1.*replace/);
     assert.doesNotMatch(stdout, /app-\S+ +delete *$|app-db-1.*replace/m);
+  });
+
+  it("encrypts a running overlay, or changes nothing if the kernel cannot", async () => {
+    const script = new URL("../../../components/host-script/kernelModule.sh", import.meta.url);
+    const esp = await on("node1", `${readFileSync(script, "utf8")}\nmodule_state esp4`);
+    files.push(writeProject({ networks: { default: { driver_opts: { encrypted: "" } } } }));
+    const update = owner.up(ownerWith({})).finally(() => files.pop());
+    if (esp === "missing") await assert.rejects(update, naming("hosts.node1", "hosts.node2"));
+    else await update;
+    assert.equal(await pingRedis("owner"), "PONG");
   });
 
   it("keeps the swarm under another stack's containers, and then refuses other settings", async () => {

@@ -1,0 +1,44 @@
+import type * as pulumi from "@pulumi/pulumi";
+import type { SshHost } from "../../host-script/host.ts";
+import { runScript, sshShell, textOf } from "../../host-script/hostShell.ts";
+import { readScript } from "../../host-script/scriptText.ts";
+import { sshOptionsOf } from "../../host-script/sshOptionsOf.ts";
+import { Engine } from "../../lib/pulumi/engine.ts";
+import { providerEnvironment } from "../../lib/pulumi/engineShell.ts";
+import { connection, valueIfKnown } from "../../lib/pulumi/sdk.ts";
+import { errorTail } from "../../lib/util/run.ts";
+import type { Answer } from "./manager.ts";
+
+// Asks hosts directly over SSH, because a manager without services has no Docker provider.
+
+const TIMEOUT_MS = 60_000;
+
+/** Returns undefined if the host does not exist yet. */
+async function shellOn(host: SshHost) {
+  const { host: address, user = "root", port = 22 } = host.connection;
+  const options = sshOptionsOf(host);
+  const login = await valueIfKnown({ address, user, port, options, slowness: host.slowness });
+  if (!login || !connection()) return undefined;
+  // A shared connection from before the engine's installation would lack the group docker.
+  const shell = sshShell(login, ["-o", "ControlPath=none", ...login.options]);
+  return { ...shell, environment: {}, isSecret: false, isRemote: true, slowness: login.slowness };
+}
+
+export async function membershipOf(component: pulumi.Resource, host: SshHost): Promise<Answer> {
+  const shell = await shellOn(host);
+  if (!shell) return undefined;
+  const engine = new Engine(shell, await providerEnvironment(component));
+  return engine.swarm().catch((error: Error) => error);
+}
+
+/** Returns true if the host's kernel cannot encrypt an overlay, or the error of a failed login. */
+export async function lacksEsp(host: SshHost): Promise<boolean | Error> {
+  const shell = await shellOn(host);
+  if (!shell) return false;
+  const functions = readScript(new URL("../../host-script/kernelModule.sh", import.meta.url));
+  const timeoutMs = Math.ceil(TIMEOUT_MS * (shell.slowness ?? 1));
+  return runScript(shell, `${functions}\nmodule_state esp4`, { timeoutMs }).then(
+    (printed) => textOf(printed) === "missing",
+    (error) => new Error(errorTail(error, 1)),
+  );
+}
