@@ -5,6 +5,7 @@ RUN apt-get update && apt-get install -y --no-install-recommends postgresql && l
 ENV PATH=/pg:$PATH PGDATA=/var/lib/postgresql/data
 RUN install -d -o postgres -m 700 $PGDATA
 COPY start.sh /
+RUN chmod 0644 /start.sh
 USER postgres
 STOPSIGNAL SIGINT
 HEALTHCHECK --interval=1s --retries=60 CMD pg_isready
