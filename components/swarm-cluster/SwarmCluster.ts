@@ -84,7 +84,8 @@ export const REATTACH = readScript(new URL("reattach.sh", import.meta.url));
  *
  * Several stacks may declare the same swarm, with the same nodes and no `owner`. Deleting the
  * component makes each engine leave the swarm, unless the engine still has a container on a network
- * of the swarm, or such a network of another stack.
+ * of the swarm, or such a network of another stack. Managers also stay for anybody else's
+ * services and networks.
  *
  * @example
  * ```ts

@@ -4,6 +4,18 @@
 # other_users: prints what would lose its swarm if this node left. Pulumi has already deleted the
 # stack's own containers.
 other_users() {
+  own=${STACK:-${OWNER-}}
+  attached_containers
+  # Only a manager with a quorum can list services. Any other node knows only what runs on its host.
+  if asked service ls --format '{{.Name}}'; then
+    other_services "${found?}"
+    other_networks
+  else
+    other_networks --filter label=dockernet.stack
+  fi
+}
+
+attached_containers() {
   engine_says ps --all --quiet --filter is-task=false
   if [ -n "${found?}" ]; then
     # A worker does not list the network of a stopped container, but the form of the network's id
@@ -12,9 +24,21 @@ other_users() {
     engine_says container inspect --format '{{.Name}}{{range .NetworkSettings.Networks}} {{.NetworkID}}{{end}} ' $found
     echo "$found" | sed -En 's|^/([^ ]*).* [a-z0-9]{25} .*|the container \1|p'
   fi
-  engine_says network ls --filter scope=swarm --filter label=dockernet.stack \
-    --format '{{.Label "dockernet.project"}}/{{.Label "dockernet.stack"}} {{.Name}}'
-  echo "$found" | awk -v own="${STACK:-${OWNER-}}" 'NF && $1 != own { print "the network " $2 " of " $1 }'
+}
+
+# other_services NAMES: prints those of the services that are not this stack's.
+other_services() {
+  [ -n "$1" ] || return 0
+  engine_says service ls --format '{{.Name}}' \
+    --filter "label=dockernet.project=${own%/*}" --filter "label=dockernet.stack=${own#*/}"
+  echo "$1" | grep -Fvx -e "$found" | sed 's/^/the service /'
+}
+
+# other_networks [FILTER...]: prints the swarm's networks that are not this stack's.
+other_networks() {
+  engine_says network ls --filter scope=swarm "$@" \
+    --format '{{.Name}} {{.Label "dockernet.project"}}/{{.Label "dockernet.stack"}}'
+  echo "$found" | awk -v own="$own" 'NF && $1 != "ingress" && $2 != own { print "the network " $1 }'
 }
 
 # keep_for USERS: gives the node up, so that the next stack that declares the node takes it over.

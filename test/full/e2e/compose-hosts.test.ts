@@ -60,16 +60,22 @@ describe("a Compose project on machines that its own program creates", function 
     return { node1: machine("node1", 11), node2: machine("node2", 12) };
   }
 
+  function declareSwarm(hosts: Record<string, SshHost>, settings: Partial<SwarmClusterArgs> = {}) {
+    const nodes = Object.entries(hosts).map(([nodeName, host]) => {
+      const role = nodeName === "node2" ? "manager" : "worker";
+      return { nodeName, host, role, address: host.connection.host } as const;
+    });
+    return new SwarmCluster("swarm", { nodes, ...settings });
+  }
+
+  const swarmAlone = { program: async () => void declareSwarm(declareMachines()) };
+
   const ownerWith = (settings?: Partial<SwarmClusterArgs>, noteSource = "first") => ({
     async program() {
       const hosts = declareMachines();
       const logins = { node1: hosts.node1.connection, node2: hosts.node2.connection };
       if (!settings) return { logins };
-      const nodes = Object.entries(hosts).map(([nodeName, host]) => {
-        const role = nodeName === "node2" ? "manager" : "worker";
-        return { nodeName, host, role, address: host.connection.host } as const;
-      });
-      const swarm = new SwarmCluster("swarm", { nodes, ...settings });
+      const swarm = declareSwarm(hosts, settings);
       const { networkId } = new BridgeNetwork(noteSource, { networkName: `${lan}-${noteSource}` });
       new ComposeProject("app", projectArgs(hosts, networkId), { dependsOn: swarm });
       return { logins, networkId };
@@ -141,8 +147,24 @@ describe("a Compose project on machines that its own program creates", function 
     await guest.destroy();
   });
 
+  it("keeps the manager for a person's service or network, and ends the swarm without them", async () => {
+    const stateAfterRemoval = async () => {
+      await owner.up(swarmAlone);
+      await owner.up(ownerWith());
+      return on("node2", "docker info --format {{.Swarm.LocalNodeState}}");
+    };
+    await on(
+      "node2",
+      "docker service create -d --name theirs --replicas 0 --no-resolve-image none",
+    );
+    assert.equal(await stateAfterRemoval(), "active");
+    await on("node2", "docker service rm theirs; docker network create --driver overlay theirs");
+    assert.equal(await stateAfterRemoval(), "active");
+    await on("node2", "docker network rm theirs");
+    assert.equal(await stateAfterRemoval(), "inactive");
+  });
+
   it("refuses hosts without a swarm, and uses a swarm that a person has made", async () => {
-    for (const node of ["node1", "node2"]) await on(node, "docker swarm leave --force");
     await assert.rejects(guest.preview(await asGuest()), naming("hosts.node1", "SwarmCluster"));
     const printed = await on("node1", "docker swarm init --advertise-addr eth0");
     await on("node2", /docker swarm join --token .*/.exec(printed)?.[0] ?? assert.fail(printed));
