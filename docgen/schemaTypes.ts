@@ -19,8 +19,8 @@ export const schemaToken = (name: string): string => `dockernet:index:${name}`;
  * The fields to omit from the Pulumi package schema, by type name. These fields hold resources of
  * the Node.js program, which a program in another language cannot pass.
  */
-const OMITTED_FIELDS: Readonly<Record<string, readonly string[]>> = {
-  ComposeProjectArgs: ["engines"],
+export const OMITTED_FIELDS: Readonly<Record<string, readonly string[]>> = {
+  ComposeProject: ["engines"],
   Host: ["resource", "storage"],
 };
 /**

@@ -20,6 +20,7 @@ import {
 } from "../../docgen/api.ts";
 import { schemaText, TYPESCRIPT_ONLY_COMPONENTS } from "../../docgen/providerSchema.ts";
 import { referencePages } from "../../docgen/referencePages.ts";
+import { OMITTED_FIELDS } from "../../docgen/schemaTypes.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { type Installed, installPackage } from "../support/package/built.ts";
 import { FORWARD } from "../support/package/examples.ts";
@@ -105,7 +106,7 @@ describe("the npm package", function () {
     api = publicApi(installed.unpacked);
   });
 
-  it("contains modules, declarations, source maps, scripts and images, and no extras", () => {
+  it("contains modules, declarations, source maps, scripts, images and templates, and no extras", () => {
     const modules = paths().flatMap((path) => /^dist\/(.*)\.js$/.exec(path)?.[1] ?? []);
     assert.ok(modules.includes("index") && modules.length > 40, modules.join());
     const compiled = modules.flatMap((module) =>
@@ -120,6 +121,7 @@ describe("the npm package", function () {
     const images = globSync("{box,node,tiny,web}/*", { cwd: join(PROJECT, "images") }).map(
       (file) => `images/${file}`,
     );
+    const templates = globSync("template*/**/{*.*,Dockerfile}", { cwd: PROJECT });
     const pages = ["CHANGELOG.md", "LICENSE", "README.md", "components/README.md"];
     const others = [
       "dist/provider/schema.json",
@@ -130,7 +132,7 @@ describe("the npm package", function () {
     ];
     assert.deepEqual(
       paths().sort(),
-      [...compiled, ...scripts, ...images, ...pages, ...others].sort(),
+      [...compiled, ...scripts, ...images, ...templates, ...pages, ...others].sort(),
     );
     assert.deepEqual(
       [...folders].filter((folder) => /address-reservation|engine-identity/.test(folder)),
@@ -390,7 +392,8 @@ describe("the npm package", function () {
       const { description, inputProperties, requiredInputs, properties } =
         resources[`dockernet:index:${name}`];
       assert.equal(description, text);
-      const args = nonComponentExportsOf(api).find((type) => type.name === argsType)?.members ?? [];
+      const all = nonComponentExportsOf(api).find((type) => type.name === argsType)?.members ?? [];
+      const args = all.filter((each) => !OMITTED_FIELDS[name]?.includes(each.name));
       assert.deepEqual(Object.keys(inputProperties).sort(), args.map((each) => each.name).sort());
       assert.deepEqual(
         [...requiredInputs].sort(),

@@ -37,6 +37,7 @@ export function placementProblems(
   const expected = `expected one of ${names.join(", ")}`;
   const problems = unknownServiceProblems(model, placement);
   for (const name of names) {
+    if (hosts?.[name]?.kind !== "ssh") problems.push(`hosts.${name}: expected a host of kind ssh`);
     if (!/^[A-Za-z0-9][\w.-]*$/.test(name))
       problems.push(
         `hosts: expected a name of letters, digits and _.-, got ${JSON.stringify(name)}`,

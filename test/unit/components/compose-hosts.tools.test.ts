@@ -94,6 +94,7 @@ describe("ComposeProject with hosts and variables", function () {
     const hosts = { a: hostAt("10.0.0.1"), b: hostAt("10.0.0.2") };
     assert.deepEqual(keysOf({ hosts: { a: hosts.a } }), []);
     assert.deepEqual(keysOf({ host: "a" }), ["hosts"]);
+    assert.deepEqual(keysOf({ hosts: { a: { kind: "local" } } }), ["hosts.a"]);
     assert.deepEqual(keysOf({ hosts }), ["host"]);
     assert.deepEqual(keysOf({ hosts, host: "a", placement: { wb: "a", db: "c" } }), [
       "placement.wb",
