@@ -241,7 +241,7 @@ describe("the app lab on two bare hosts, run by two users who have no local Dock
   it("keeps the database's volume and the file that was modified on the host after a destroy", async () => {
     const printed = await second.runs(`npx pulumi destroy -s ${name} --yes --skip-preview 2>&1`);
     const lastLines = printed.trim().split("\n").slice(-2).sort();
-    assert.match(lastLines.join("\n"), /h1: .*files\/uploads.*\n.*h2: .*shop_hits/);
+    assert.match(lastLines.join("\n"), /node1: .*files\/uploads.*\n.*node2: .*shop_hits/);
     assert.equal(await hosts.on("h1", `cd ${COPIES}; find . -type f`), "./uploads/notes");
     assert.notEqual(await hosts.on("h2", "find /var/lib/docker/volumes/shop_hits -type f"), "");
   });
