@@ -57,6 +57,8 @@ check_kept_settings() {
     return
   fi
   settings=$(info '{{with .Swarm.Cluster}}{{.DataPathPort}} {{.DefaultAddrPool}} {{.SubnetSize}}{{end}}')
+  # An engine may report its default pool as an empty list.
+  settings=$(echo "$settings" | sed 's|\[\]|[10.0.0.0/8]|')
   [ "$settings" = "${DATA_PORT:?} [${POOLS:-10.0.0.0/8}] ${POOL_PREFIX:?}" ] ||
     refuse "others still use its swarm, which has another port or other pools ($settings); declare these settings, or destroy the other stacks first"
 }
