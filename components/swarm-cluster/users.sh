@@ -11,6 +11,8 @@ other_users() {
     other_services "${found?}"
     other_networks
   else
+    managed_cluster=$(info '{{with .Swarm.Cluster}}{{.ID}}{{end}}') || unanswered
+    [ -z "$managed_cluster" ] || unanswered
     other_networks --filter label=dockernet.stack
   fi
 }

@@ -162,6 +162,16 @@ describe("host scripts that query a Docker engine", () => {
       assert.deepEqual(leaves("This node is not part of a swarm"), [leave]);
     });
 
+    it("keep a manager with a quorum in its swarm if the services cannot be listed", () => {
+      rmSync(data, { recursive: true, force: true });
+      mkdirSync(join(data, "dockernet-swarm"), { recursive: true });
+      const docker = `case "$*" in
+        *DockerRootDir*) echo ${data} ;; *LocalNodeState*) echo active ;;
+        *Swarm.Cluster*) echo c1 ;; "service ls"*) exit 1 ;; esac`;
+      const { status, changed } = run("swarm-cluster/node.sh", "down", node, { docker });
+      assert.deepEqual([status, changed], [3, []]);
+    });
+
     it("start only containers that have a restart policy and failed to attach to a network", () => {
       const script = readScript(
         pathToFileURL(join(PROJECT, "components/swarm-cluster/reattach.sh")),
