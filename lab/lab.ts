@@ -1,3 +1,4 @@
+import { packagesProblem } from "../toolchain/packages.js";
 import { type Commands, runProgram } from "./commands/terminal/program.ts";
 
 const COMMANDS: Commands = {
@@ -26,4 +27,4 @@ async function chooseBackend([environment]: readonly string[]): Promise<void> {
 
 const DESCRIPTION = "Verify, inspect and repair an environment, which is a stack of this project.";
 
-await runProgram("lab", DESCRIPTION, COMMANDS, chooseBackend);
+await runProgram("lab", DESCRIPTION, COMMANDS, chooseBackend, packagesProblem);

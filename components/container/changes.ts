@@ -1,9 +1,9 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { outdatedInputs } from "../compat/unlabelledContainer.ts";
 import { unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { covers, isEmpty } from "../lib/util/covers.ts";
 import { DIGESTS_LABEL, digest } from "../lib/util/digest.ts";
+import { outdatedInputs } from "./compat/unlabelledContainer.ts";
 import type { ContainerContext } from "./context.ts";
 import { recordedStep } from "./steps.ts";
 

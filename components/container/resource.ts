@@ -1,6 +1,5 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { warnIfLacksKill } from "../compat/killCapability.ts";
 import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
 import {
   asRefusal,
@@ -14,6 +13,7 @@ import { CREATOR_LABEL, ownerOf } from "../lib/util/identity.ts";
 import { replacementProblem } from "./adoption.ts";
 import type { ContainerArgs } from "./args.ts";
 import { type ChangeDetection, findChanges, labelledDigests, MISREAD_INPUTS } from "./changes.ts";
+import { warnIfLacksKill } from "./compat/killCapability.ts";
 import { type ContainerContext, warnIfRenamed } from "./context.ts";
 import { containerOptions } from "./options.ts";
 import { recordedStep } from "./steps.ts";

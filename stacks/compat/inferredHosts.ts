@@ -1,8 +1,8 @@
 import * as z from "zod";
 import { hostOf, nodeId, parseNodeId } from "../../components/lib/util/nodeId.ts";
 import { OUTSIDER, overlayContainer } from "../checks/overlayNames.ts";
-import { MAX_HOSTS } from "../settings/fields.ts";
 import type { HostRecord, RecordedHost } from "../settings/hostRecord.ts";
+import { MAX_HOSTS } from "../values/fields.ts";
 
 // Needed by: Pulumi states written by 1.0.0 and by all 0.1.0 releases. These states do not store
 // the hosts' order, numbers and logins for the next update (`HostRecord`), so this file infers that

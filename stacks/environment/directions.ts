@@ -1,13 +1,13 @@
 import { isAddress, isInside } from "../../components/lib/cidr.ts";
 import { quoteIfNeeded } from "../../components/lib/util/quote.ts";
 import { LOOPBACK } from "../../components/lib/util/ranges.ts";
-import { reachableAddress } from "../settings/config.ts";
-import { EVERY_ADDRESS } from "../settings/fields.ts";
 import type { OwnHost } from "../settings/hosts.ts";
 import { publishAddressOn } from "../settings/placement.ts";
 import { nodeAddresses } from "../settings/practiceNodes.ts";
 import type { Config } from "../settings/resolved.ts";
 import type { HostName } from "../topology/parts.ts";
+import { EVERY_ADDRESS } from "../values/fields.ts";
+import { reachableAddress } from "../values/publishing.ts";
 
 /** URLs and instructions that tell the user how to reach a lab's services. */
 export interface Directions {

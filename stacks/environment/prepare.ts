@@ -7,8 +7,8 @@ import { hostEngine, peersOf } from "../settings/hostNeeds.ts";
 import { publishAddressOn, usesWorkstation } from "../settings/placement.ts";
 import { reservationsOn } from "../settings/reservations.ts";
 import type { Config } from "../settings/resolved.ts";
-import { archiveInput } from "../settings/secrets.ts";
 import type { HostName } from "../topology/parts.ts";
+import { archiveInput } from "../values/secrets.ts";
 import { ownLabHost } from "./labHosts.ts";
 import { hostInterfaces } from "./unlabelled.ts";
 

@@ -12,7 +12,7 @@ import { renameAndMoveProblems } from "../../components/compose/review/moves.ts"
 import { markOf } from "../../components/compose/variables/marks.ts";
 import { CHECKOUT_COMPOSE, PROJECT } from "../../toolchain/environment.ts";
 import { expectationProblems } from "../labs/app/expectations.ts";
-import { LOCAL } from "./fields.ts";
+import { LOCAL } from "../values/fields.ts";
 import type { ExistingResource } from "./lastOutputs.ts";
 import { machineOf, publishAddressOn } from "./placement.ts";
 import type { Application, Config } from "./resolved.ts";

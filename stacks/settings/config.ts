@@ -5,7 +5,7 @@ import { DEFAULT_ENGINE } from "../../components/lib/util/dockerNames.ts";
 import { defaultPort, defaultSubnet, type Identity } from "../../components/lib/util/identity.ts";
 import { LOOPBACK } from "../../components/lib/util/ranges.ts";
 import { describedLab, LAB_NAMES, type LabSettings } from "../labs/index.ts";
-import { EVERY_ADDRESS, type HostSettings } from "./fields.ts";
+import type { HostSettings } from "../values/fields.ts";
 import { twoCountersProblems, withOneHitCounter } from "./hitCounters.ts";
 import { type OwnHost, ownHost } from "./hosts.ts";
 import { hostsOf, placementProblems } from "./placement.ts";
@@ -99,13 +99,6 @@ const resolveLabSettings = (identity: Identity, settings: z.output<typeof Settin
       return [name, describedLab(name).resolve(settings[name], share)];
     }),
   ) as unknown as LabSettings;
-
-/**
- * Returns the address at which a host can connect to the ports that it publishes on
- * `publishAddress`.
- */
-export const reachableAddress = (publishAddress: string): string =>
-  publishAddress === EVERY_ADDRESS ? "127.0.0.1" : publishAddress;
 
 /** Parses only the setting `hosts`. Throws a RunError if the setting is invalid. */
 export function parseHosts(raw = "[]"): HostSettings[] {

@@ -1,4 +1,4 @@
-import { MAX_HOSTS } from "./fields.ts";
+import { MAX_HOSTS } from "../values/fields.ts";
 import type { HostRecord } from "./hostRecord.ts";
 import type { OwnHost } from "./hosts.ts";
 import type { Config } from "./resolved.ts";

@@ -1,9 +1,9 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { JumpHost } from "../../components/host-script/HostScript.ts";
 import { withoutPrivateKey } from "../../components/host-script/sshOptions.ts";
-import { printable } from "../../toolchain/printable.ts";
+import { printable } from "../../components/lib/util/printable.ts";
+import { expectedHostKey, type HostSettings } from "../values/fields.ts";
 import type { HostAccess } from "./access.ts";
-import { expectedHostKey, type HostSettings } from "./fields.ts";
 import { knownHostKey, USUAL_FILES } from "./hostKeys.ts";
 import { hostLoginAdvice, type LoginStep } from "./loginAdvice.ts";
 import {

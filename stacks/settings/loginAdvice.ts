@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import type { HostSettings } from "./fields.ts";
+import type { HostSettings } from "../values/fields.ts";
 import { keyFileProblem } from "./keyFile.ts";
 import { expandHomePath, pathOf, readSshConfig, sshDefaults } from "./sshConfig.ts";
 import { readUserFile } from "./userFile.ts";

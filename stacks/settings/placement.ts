@@ -1,7 +1,7 @@
 import { machineId } from "../../components/lib/util/identity.ts";
 import { describedLab, type LabName } from "../labs/index.ts";
 import type { HostName } from "../topology/parts.ts";
-import { EVERY_ADDRESS, LOCAL } from "./fields.ts";
+import { EVERY_ADDRESS, LOCAL } from "../values/fields.ts";
 import type { Config } from "./resolved.ts";
 
 /**

@@ -1,6 +1,7 @@
 import { isPublic, PRIVATE } from "../../components/lib/util/ranges.ts";
 import { describedLab } from "../labs/index.ts";
-import { EVERY_ADDRESS } from "./fields.ts";
+import { EVERY_ADDRESS } from "../values/fields.ts";
+import { isSwarmPublished } from "../values/publishing.ts";
 import { hostsOf } from "./placement.ts";
 import { allReservations } from "./reservations.ts";
 import type { Config } from "./resolved.ts";
@@ -45,15 +46,6 @@ export function publicAddressWarnings(config: Config): string[] {
   warnings.push(...swarmPortWarnings({ labs, settings, hosts, publishAddress }));
   return warnings;
 }
-
-/**
- * True if the lab `swarm` publishes the hit counter's port. Swarm mode can publish a port only on
- * all addresses of a host (moby's PortConfig has no address field), so the user must opt in with
- * `publishAddress: 0.0.0.0`. Practice nodes always publish the port, because only the workstation
- * can reach them.
- */
-export const isSwarmPublished = (publishAddress: string, onPracticeNodes: boolean): boolean =>
-  onPracticeNodes || publishAddress === EVERY_ADDRESS;
 
 function swarmPortWarnings({
   labs,

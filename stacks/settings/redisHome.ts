@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { MACHINE_LABEL } from "../../components/lib/util/identity.ts";
 import { nameIn } from "../../components/lib/util/urn.ts";
-import { LOCAL } from "./fields.ts";
+import { LOCAL } from "../values/fields.ts";
 import type { ExistingResource } from "./lastOutputs.ts";
 import { machineOf } from "./placement.ts";
 import type { Config } from "./resolved.ts";

@@ -1,8 +1,14 @@
 import * as z from "zod";
 import { describedLab, LAB_NAMES, type LABS, LABS_BY_ROW, type LabName } from "../labs/index.ts";
-import { addressRefinement, EVERY_ADDRESS, host, hostAddressProblem, MAX_HOSTS } from "./fields.ts";
+import {
+  addressRefinement,
+  EVERY_ADDRESS,
+  host,
+  hostAddressProblem,
+  MAX_HOSTS,
+} from "../values/fields.ts";
+import { expected, valueProblem } from "../values/words.ts";
 import { hostImages } from "./hostImages.ts";
-import { expected, valueProblem } from "./words.ts";
 
 /**
  * The labs that are built if `labs` is not set: all labs of the environment `basics` that do not

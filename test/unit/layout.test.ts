@@ -110,10 +110,10 @@ describe("the layout of the sources", () => {
     );
   });
 
-  it("keeps stacks/ and lab/{verify,operate,teach} out of the npm package's command", () => {
+  it("keeps stacks/, toolchain/ and lab/{verify,operate,teach} out of the npm package's command", () => {
     const reached = reachedFrom(["lab/standalone.ts"]);
     assert.deepEqual(
-      reached.filter((file) => /^(stacks|lab\/(verify|operate|teach))\//.test(file)),
+      reached.filter((file) => /^(stacks|toolchain|lab\/(verify|operate|teach))\//.test(file)),
       [],
     );
   });
@@ -128,7 +128,7 @@ describe("the layout of the sources", () => {
   });
 
   it("has a `Needed by:` comment with a release number in every file of compat/", () => {
-    const compat = files.filter((file) => /^(components|stacks)\/compat\//.test(file));
+    const compat = files.filter((file) => /^(components|stacks)\/(.*\/)?compat\//.test(file));
     assert.notEqual(compat.length, 0);
     assert.deepEqual(
       compat.filter((file) => !/^\/\/ Needed by: .*\d\.\d\.\d/m.test(textOf(file))),
@@ -150,13 +150,16 @@ describe("the layout of the sources", () => {
     );
   });
 
-  it("lets components import from neither stacks nor lab, and stacks not from lab", () => {
+  it("lets folders import each other in one direction", () => {
     const wrong = (from: string, to: RegExp) =>
       formatImports(
         imports.filter(([file, imported]) => file.startsWith(from) && to.test(imported)),
       );
     assert.deepEqual(wrong("components/", /^(stacks|lab|test)\//), []);
     assert.deepEqual(wrong("stacks/", /^(lab|test)\//), []);
+    assert.deepEqual(wrong("stacks/labs/", /^stacks\/settings\//), []);
+    assert.deepEqual(wrong("stacks/values/", /^stacks\/(?!values)/), []);
+    assert.deepEqual(wrong("components/compat/", /^components\/(?!lib|compat)/), []);
     assert.deepEqual(wrong("toolchain/", /^(lab|test)\//), []);
     assert.deepEqual(wrong("lab/", /^test\//), []);
   });

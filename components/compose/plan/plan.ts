@@ -1,4 +1,4 @@
-import { oldCleanUpProblems } from "../../compat/composeCleanUp.ts";
+import { oldCleanUpProblems } from "../compat/cleanUp.ts";
 import type { ComposeModel, Service } from "../model.ts";
 import { type Project, throwIfComposeProblems } from "../readProject.ts";
 import { containerNames, networkKeysOf, publishedPortsOf, runningServices } from "../services.ts";

@@ -1,5 +1,5 @@
 import { Command } from "commander";
-import { main } from "../../../toolchain/main.ts";
+import { type ExplainError, runMain } from "../../../components/lib/util/runMain.ts";
 
 /**
  * The exit code of a command that could not run. Exit code 1 means that a command found a fault.
@@ -21,21 +21,26 @@ export const runProgram = (
   description: string,
   commands: Commands,
   beforeVerb: (args: readonly string[]) => Promise<void> = async () => {},
+  explain?: ExplainError,
 ): Promise<void> =>
-  main(async () => {
-    const program = new Command(name)
-      .description(description)
-      .showHelpAfterError(
-        `(${name} --help lists the commands, ${name} COMMAND --help lists a command's options)`,
-      )
-      .helpCommand(false)
-      .hook("preAction", (_, verb) => beforeVerb(verb.args))
-      .configureOutput({ writeErr: (text) => console.error(text.trimEnd()) })
-      .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : COULD_NOT_RUN));
-    const named = Object.entries(commands).filter(([verb]) => verb === process.argv[2]);
-    for (const [, load] of named.length > 0 ? named : Object.entries(commands)) {
-      program.addCommand((await load())().copyInheritedSettings(program));
-    }
-    await program.parseAsync();
-    return Number(process.exitCode ?? 0);
-  }, COULD_NOT_RUN);
+  runMain(
+    async () => {
+      const program = new Command(name)
+        .description(description)
+        .showHelpAfterError(
+          `(${name} --help lists the commands, ${name} COMMAND --help lists a command's options)`,
+        )
+        .helpCommand(false)
+        .hook("preAction", (_, verb) => beforeVerb(verb.args))
+        .configureOutput({ writeErr: (text) => console.error(text.trimEnd()) })
+        .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : COULD_NOT_RUN));
+      const named = Object.entries(commands).filter(([verb]) => verb === process.argv[2]);
+      for (const [, load] of named.length > 0 ? named : Object.entries(commands)) {
+        program.addCommand((await load())().copyInheritedSettings(program));
+      }
+      await program.parseAsync();
+      return Number(process.exitCode ?? 0);
+    },
+    COULD_NOT_RUN,
+    explain,
+  );

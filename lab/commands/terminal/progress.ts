@@ -1,6 +1,6 @@
 import { createLogUpdate } from "log-update";
+import { printable } from "../../../components/lib/util/printable.ts";
 import type { Check } from "../../../stacks/checks/kinds.ts";
-import { printable } from "../../../toolchain/printable.ts";
 import { elapsed } from "../../../toolchain/step.ts";
 import {
   type CheckResult,

@@ -29,18 +29,6 @@ export const masqueradeRuleOf = (firewall: Firewall, subnet: string): Rule | und
   )?.rule;
 
 /**
- * Returns Docker's rule that drops packets from the bridge `from` to the bridge `to`, preceded by
- * the interface-specific jump rules that lead to the drop rule.
- */
-export const isolationRulesBetween = (firewall: Firewall, from: string, to: string): Rule[] => {
-  const drop = dropsBetween(rulePathsIn(firewall), from, to);
-  if (!drop) return [];
-  return [...drop.trail, drop.rule].filter(
-    (rule) => rule === drop.rule || matchesOnInterface(rule),
-  );
-};
-
-/**
  * Returns Docker's rules that isolate a bridge by dropping packets between that bridge and other
  * bridges, in either direction.
  */

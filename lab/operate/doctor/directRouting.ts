@@ -1,8 +1,8 @@
 import { describedLab } from "../../../stacks/labs/index.ts";
-import { EVERY_ADDRESS } from "../../../stacks/settings/fields.ts";
 import { labsOn, publishAddressOn } from "../../../stacks/settings/placement.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 import type { HostName } from "../../../stacks/topology/parts.ts";
+import { EVERY_ADDRESS } from "../../../stacks/values/fields.ts";
 import { engineInfo, majorOf, nonDockerEngineName } from "../../hosts/engineInfo.ts";
 import { readEngineSettings, settingOf } from "../../hosts/engineSettings.ts";
 import type { Facts } from "../../hosts/facts.ts";

@@ -5,10 +5,10 @@ import { ownerOf } from "../../../components/lib/util/identity.ts";
 import { PORTS } from "../../../components/lib/util/ports.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
-import type { HostSettings } from "../../../stacks/settings/fields.ts";
 import { hostEngine, peersOf } from "../../../stacks/settings/hostNeeds.ts";
 import { type OverlayLab, overlayOf } from "../../../stacks/settings/placement.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
+import type { HostSettings } from "../../../stacks/values/fields.ts";
 import { engineInfo, lacksClusterStores } from "../../hosts/engineInfo.ts";
 import { SETTINGS_FACTS } from "../../hosts/engineSettings.ts";
 import {

@@ -1,5 +1,5 @@
-import type { HostSettings } from "../../../stacks/settings/fields.ts";
 import { hostLoginAdvice, jumpLoginAdvice } from "../../../stacks/settings/loginAdvice.ts";
+import type { HostSettings } from "../../../stacks/values/fields.ts";
 import type { Finding } from "../../hosts/finding.ts";
 import type { LoginFailure, SshRefusal } from "./access.ts";
 

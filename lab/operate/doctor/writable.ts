@@ -1,6 +1,6 @@
 import { accessSync, constants, existsSync, statfsSync } from "node:fs";
 import { dirname } from "node:path";
-import { systemProblem } from "../../../toolchain/systemProblem.ts";
+import { systemProblem } from "../../../components/lib/util/systemProblem.ts";
 import { type Finding, ok, problem } from "../../hosts/finding.ts";
 
 /** The free disk space to require: a generous estimate for a Pulumi state and its backups. */

@@ -8,8 +8,8 @@ import {
   vmInterface,
   vmName,
 } from "../../../stacks/environment/unlabelled.ts";
-import { MAX_HOSTS } from "../../../stacks/settings/fields.ts";
 import { nodeNames } from "../../../stacks/settings/practiceNodes.ts";
+import { MAX_HOSTS } from "../../../stacks/values/fields.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 
 /** A kind of object that cannot have Docker labels, and carries an owner mark instead. */

@@ -19,7 +19,7 @@ import {
 } from "../../../components/reachability/expectation.ts";
 import type { ProbedContainer } from "../../../stacks/checks/fields.ts";
 import type { CheckOf } from "../../../stacks/checks/kinds.ts";
-import { LOCAL } from "../../../stacks/settings/fields.ts";
+import { LOCAL } from "../../../stacks/values/fields.ts";
 import { type Container, publishedPorts } from "../../hosts/containers.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
 import { requireRunningContainer } from "../../hosts/required.ts";

@@ -1,8 +1,8 @@
 import type { ComposeModel } from "../../../components/compose/model.ts";
 import { fromHost, type ProbedContainer } from "../../checks/fields.ts";
 import type { LabCheck } from "../../checks/schema.ts";
-import { reachableAddress } from "../../settings/config.ts";
 import type { HostName } from "../../topology/parts.ts";
+import { reachableAddress } from "../../values/publishing.ts";
 import { type Expectation, type ExpectedPage, isService } from "./expectations.ts";
 import type { AppContainer } from "./topology.ts";
 

@@ -1,6 +1,6 @@
 import * as z from "zod";
-import { LOCAL, text } from "../../settings/fields.ts";
-import { expected } from "../../settings/words.ts";
+import { LOCAL, text } from "../../values/fields.ts";
+import { expected } from "../../values/words.ts";
 import { BRIDGE_LAB_NEEDS, describeSingleHostLab } from "../describe.ts";
 import { expectSetting } from "./expectSetting.ts";
 

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { subBlock } from "../../../components/lib/cidr.ts";
 import { defaultSubnet } from "../../../components/lib/util/identity.ts";
-import { network, networkProblems, subnetSchema, withNetwork } from "../../settings/fields.ts";
+import { network, networkProblems, subnetSchema, withNetwork } from "../../values/fields.ts";
 import { BRIDGE_LAB_NEEDS, describeSingleHostLab } from "../describe.ts";
 
 /**

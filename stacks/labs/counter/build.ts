@@ -6,8 +6,8 @@ import { httpBodyCheck, ping, published, resolvesCheck, tcp } from "../../checks
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
 import { attachedNames, type Lab } from "../../environment/lab.ts";
 import type { SharedResources } from "../../environment/shared.ts";
-import { reachableAddress } from "../../settings/config.ts";
 import { containerPart, publishPart } from "../../topology/parts.ts";
+import { reachableAddress } from "../../values/publishing.ts";
 import type { LabSettings } from "../index.ts";
 
 /**

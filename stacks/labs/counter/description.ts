@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { LOCAL, network, networkProblems, port, text, withNetwork } from "../../settings/fields.ts";
+import { LOCAL, network, networkProblems, port, text, withNetwork } from "../../values/fields.ts";
 import { BRIDGE_LAB_NEEDS, describeSingleHostLab } from "../describe.ts";
 
 export const counter = describeSingleHostLab({

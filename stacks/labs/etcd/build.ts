@@ -4,8 +4,8 @@ import { ownerOf } from "../../../components/lib/util/identity.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
 import type { Lab } from "../../environment/lab.ts";
 import type { SharedResources } from "../../environment/shared.ts";
-import { archiveInput } from "../../settings/secrets.ts";
 import { etcdClusterParts } from "../../topology/ofComponents.ts";
+import { archiveInput } from "../../values/secrets.ts";
 import type { LabSettings } from "../index.ts";
 import { etcdChecks } from "./checks.ts";
 

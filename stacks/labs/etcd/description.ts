@@ -1,6 +1,6 @@
 import * as z from "zod";
-import { checksums, text } from "../../settings/fields.ts";
-import { expected } from "../../settings/words.ts";
+import { checksums, text } from "../../values/fields.ts";
+import { expected } from "../../values/words.ts";
 import { describeLab } from "../describe.ts";
 
 /** Settings for installing etcd from a release archive instead of the distribution's package. */

@@ -10,7 +10,7 @@ import {
 } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
 import { BUILT_IN_NETWORKS, type Lab } from "../../environment/lab.ts";
-import { reachableAddress } from "../../settings/config.ts";
+import { reachableAddress } from "../../values/publishing.ts";
 import type { LabSettings } from "../index.ts";
 
 /**

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { port } from "../../settings/fields.ts";
+import { port } from "../../values/fields.ts";
 import { BRIDGE_LAB_NEEDS, describeSingleHostLab } from "../describe.ts";
 
 export const isolation = describeSingleHostLab({

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { network, networkProblems, withNetwork } from "../../settings/fields.ts";
+import { network, networkProblems, withNetwork } from "../../values/fields.ts";
 import { BRIDGE_LAB_NEEDS, describeSingleHostLab } from "../describe.ts";
 
 export const links = describeSingleHostLab({

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { hostAddress, parseCidr, subBlock } from "../../../components/lib/cidr.ts";
-import { subnetSchema } from "../../settings/fields.ts";
+import { subnetSchema } from "../../values/fields.ts";
 import { describeSingleHostLab } from "../describe.ts";
 
 /**

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { withoutPrefix } from "../../../components/lib/cidr.ts";
-import { vethAddressesSchema } from "../../settings/fields.ts";
+import { vethAddressesSchema } from "../../values/fields.ts";
 import { describeSingleHostLab } from "../describe.ts";
 
 /** The addresses that the tutorial gives to the two ends of the veth pair. */

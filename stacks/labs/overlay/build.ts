@@ -9,12 +9,12 @@ import type { LabOutputs } from "../../checks/schema.ts";
 import { BUILT_IN_NETWORKS, type Lab, TINY } from "../../environment/lab.ts";
 import { containerHost, isAlive } from "../../environment/labHosts.ts";
 import type { SharedResources } from "../../environment/shared.ts";
-import { MAX_HOSTS } from "../../settings/fields.ts";
 import {
   clusterStorePart,
   etcdClusterParts,
   overlayNetworkParts,
 } from "../../topology/ofComponents.ts";
+import { MAX_HOSTS } from "../../values/fields.ts";
 import { createEtcdCluster } from "../etcd/build.ts";
 import type { LabSettings } from "../index.ts";
 import { overlayChecks } from "./checks.ts";

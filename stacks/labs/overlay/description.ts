@@ -7,8 +7,8 @@ import {
   nodeSlowness,
   subnetSchema,
   text,
-} from "../../settings/fields.ts";
-import { expected } from "../../settings/words.ts";
+} from "../../values/fields.ts";
+import { expected } from "../../values/words.ts";
 import { BRIDGE_LAB_NEEDS, describeLab } from "../describe.ts";
 import { CLUSTER_SETTINGS } from "../etcd/description.ts";
 

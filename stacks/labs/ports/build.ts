@@ -2,7 +2,7 @@ import { httpBodyCheck, ping, published } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
 import type { ContainerSettings, Lab } from "../../environment/lab.ts";
 import type { SharedResources } from "../../environment/shared.ts";
-import { reachableAddress } from "../../settings/config.ts";
+import { reachableAddress } from "../../values/publishing.ts";
 import type { LabSettings } from "../index.ts";
 
 const WELCOME = "Welcome to nginx!";

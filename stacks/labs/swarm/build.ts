@@ -19,11 +19,11 @@ import {
 import type { LabHost } from "../../environment/labDependencies.ts";
 import { containerHost, isAlive } from "../../environment/labHosts.ts";
 import type { SharedResources } from "../../environment/shared.ts";
-import { EVERY_ADDRESS } from "../../settings/fields.ts";
-import { isSwarmPublished } from "../../settings/publicAddresses.ts";
-import { settingInput } from "../../settings/secrets.ts";
 import { overlayNetworkParts } from "../../topology/ofComponents.ts";
 import { containerPart, publishPart } from "../../topology/parts.ts";
+import { EVERY_ADDRESS } from "../../values/fields.ts";
+import { isSwarmPublished } from "../../values/publishing.ts";
+import { settingInput } from "../../values/secrets.ts";
 import type { LabSettings } from "../index.ts";
 import { SERVICES, STORE_LABEL, swarmChecks } from "./checks.ts";
 import { HITS_VOLUME, POOL_PREFIX } from "./description.ts";

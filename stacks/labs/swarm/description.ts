@@ -9,8 +9,8 @@ import {
   nodeSlowness,
   port,
   subnetSchema,
-} from "../../settings/fields.ts";
-import { expected } from "../../settings/words.ts";
+} from "../../values/fields.ts";
+import { expected } from "../../values/words.ts";
 import { BRIDGE_LAB_NEEDS, describeLab } from "../describe.ts";
 
 const count = (range: ReturnType<typeof expected>) =>

@@ -5,13 +5,13 @@ import { join } from "node:path";
 import { parse } from "yaml";
 import { problem } from "../../../lab/hosts/finding.ts";
 import { explainRefusal } from "../../../lab/operate/doctor/loginSettings.ts";
-import type { HostSettings } from "../../../stacks/settings/fields.ts";
 import { ownHost } from "../../../stacks/settings/hosts.ts";
 import {
   hostLoginAdvice,
   jumpLoginAdvice,
   type LoginStep,
 } from "../../../stacks/settings/loginAdvice.ts";
+import type { HostSettings } from "../../../stacks/values/fields.ts";
 import { naming } from "../../support/assertions.ts";
 import { withAgent } from "../../support/hosts/sshAgent.ts";
 import { scratchFolder } from "../../support/workshop.ts";

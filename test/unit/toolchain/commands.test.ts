@@ -11,10 +11,10 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { run } from "../../../components/lib/util/run.ts";
+import { systemProblem } from "../../../components/lib/util/systemProblem.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { accountHome } from "../../../toolchain/home.ts";
 import { stream, which } from "../../../toolchain/run.ts";
-import { systemProblem } from "../../../toolchain/systemProblem.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
 describe("a checkout's wrapper scripts pulumi.sh and lab.sh", () => {

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import fc from "fast-check";
+import { printable } from "../../../components/lib/util/printable.ts";
 import { table } from "../../../lab/commands/terminal/table.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { printable } from "../../../toolchain/printable.ts";
 
 const SEED = 1;
 

@@ -5,7 +5,6 @@ import { dropPolicyFindings, foreignRules } from "../../../../lab/hosts/firewall
 import {
   dnatRulesOfPort,
   formatMissingRules,
-  isolationRulesBetween,
   isolationRulesOfBridge,
   masqueradeRuleOf,
   missingRulesOfEngine,
@@ -66,12 +65,7 @@ describe("the firewall rules of a Docker engine", () => {
         );
         assert.match(masqueradeRuleOf(found, "10.1.0.0/24")?.text ?? "", /10\.1\.0\.0\/24/);
         assert.equal(masqueradeRuleOf(found, "10.3.0.0/24"), undefined);
-        assert.match(
-          isolationRulesBetween(found, "br-1", "br-2").at(-1)?.text ?? "",
-          /br-2.* drop$/i,
-        );
         assert.ok(isolationRulesOfBridge(found, "br-1").length > 0);
-        assert.deepEqual(isolationRulesBetween(found, "br-1", "br-3"), []);
         assert.deepEqual(dnatRulesOfPort(found, "8081"), []);
         assert.match(
           dnatRulesOfPort(found, "8080")

@@ -4,6 +4,7 @@ import { existsSync, globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import ts from "typescript";
+import { printable } from "../../../../components/lib/util/printable.ts";
 import { labelled } from "../../../../lab/commands/terminal/table.ts";
 import { engineRestartAdvice } from "../../../../lab/hosts/engineSettings.ts";
 import { type Finding, problem, withHostInFixes } from "../../../../lab/hosts/finding.ts";
@@ -20,7 +21,6 @@ import { bridgeFaults } from "../../../../lab/network/drivers/bridge.ts";
 import { interfaceDown } from "../../../../lab/network/faults/interfaceDown.ts";
 import { foreignInterfaces, foreignObject } from "../../../../lab/verify/findings/foreign.ts";
 import { PROJECT } from "../../../../toolchain/environment.ts";
-import { printable } from "../../../../toolchain/printable.ts";
 import { fakePrograms } from "../../fakes.ts";
 import { bridgeNetwork, firewall } from "../hosts/firewall/samples.ts";
 

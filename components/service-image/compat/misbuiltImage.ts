@@ -2,12 +2,12 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
-import { providerEnvironment } from "../lib/pulumi/engineShell.ts";
-import { recordedChild } from "../lib/pulumi/recorded.ts";
-import { possibleUrns } from "../lib/pulumi/sdk.ts";
-import type { BuiltImage } from "../service-image/builtImage.ts";
-import { ownIgnoreFileOf } from "../service-image/contextFiles.ts";
-import { dockerfilePathOf } from "../service-image/stagedContext.ts";
+import { providerEnvironment } from "../../lib/pulumi/engineShell.ts";
+import { recordedChild } from "../../lib/pulumi/recorded.ts";
+import { possibleUrns } from "../../lib/pulumi/sdk.ts";
+import type { BuiltImage } from "../builtImage.ts";
+import { ownIgnoreFileOf } from "../contextFiles.ts";
+import { dockerfilePathOf } from "../stagedContext.ts";
 
 // Needed by: images that releases up to 1.1.0 have built on a remote engine.
 

@@ -1,4 +1,4 @@
-import { errorTail } from "../components/lib/util/run.ts";
+import { errorTail } from "./run.ts";
 
 /** Explanations of file errors, by error code. */
 const REASONS: Readonly<Record<string, string>> = {

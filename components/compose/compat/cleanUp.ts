@@ -1,5 +1,5 @@
-import { firstContainerOf, type History } from "../compose/plan/history.ts";
-import type { ComposePlan, Place } from "../compose/plan/types.ts";
+import { firstContainerOf, type History } from "../plan/history.ts";
+import type { ComposePlan, Place } from "../plan/types.ts";
 
 // Needed by: Compose projects that 1.1.0 has deployed to a remote host.
 

@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { ContainerContext } from "../container/context.ts";
-import { needsKill } from "../container/parts.ts";
-import { valueIfKnown } from "../lib/pulumi/sdk.ts";
-import { quote } from "../lib/util/quote.ts";
+import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
+import { quote } from "../../lib/util/quote.ts";
+import type { ContainerContext } from "../context.ts";
+import { needsKill } from "../parts.ts";
 
 // Needed by: containers that dockernet's 0.1.0 releases created before commit 42bc41b. Those
 // containers lack the kernel capability KILL.

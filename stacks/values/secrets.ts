@@ -1,7 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { Config } from "./resolved.ts";
 
-type Secrecy = Pick<Config, "secret">;
+interface Secrecy {
+  readonly secret?: boolean | undefined;
+}
 
 /**
  * Returns a setting's value as a Pulumi input, marked as a secret if the stack has any secret
