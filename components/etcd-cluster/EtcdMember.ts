@@ -103,7 +103,7 @@ export interface EtcdMemberArgs extends Omit<EtcdSettings, "source" | "enableV2"
    * empty. Once per incident id, the named member backs up its data and restarts as a single-member
    * cluster (etcd's `--force-new-cluster`). The other members then join that cluster.
    */
-  readonly alone: pulumi.Output<string>;
+  readonly recovery: pulumi.Output<string>;
   /**
    * The certificate that the member uses as both server and client, with the CAs that the member
    * trusts for peers and clients. Undefined without TLS.
@@ -147,7 +147,7 @@ export class EtcdMember extends pulumi.ComponentResource {
             .all([member, args.peers])
             .apply(([own, peers]) => memberLines([own, ...peers])),
           EXISTS: args.exists,
-          ALONE: args.alone,
+          ALONE: args.recovery,
           FLAGS: pulumi.output(args.flags ?? {}).apply(formatEtcdFlags),
           SUPERVISOR: args.supervisor ?? "systemd",
           OWNER: args.owner ?? "",

@@ -8,19 +8,8 @@ import { refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { type KeyPair, readCertificates, serialsNotValidYet } from "./certificateText.ts";
 import { CLOCK_FIX, describeClockOffset, nowSec, rejectsNewCertificates } from "./clocks.ts";
 import type { HostClock } from "./hostClocks.ts";
-import type { MemberIdentity } from "./settings.ts";
-
-export interface CertificatesArgs {
-  readonly members: pulumi.Input<readonly MemberIdentity[]>;
-  readonly token: pulumi.Input<string>;
-  readonly rotation: pulumi.Input<string>;
-  readonly days: pulumi.Input<number>;
-  /**
-   * Reads the clocks of the members' hosts. This costs an SSH login per host, so the function is
-   * called only if certificates are about to be issued or appear not to be valid yet.
-   */
-  readonly readClocks: () => Promise<readonly HostClock[]>;
-}
+import { readHostClocks } from "./hostClocks.ts";
+import type { Cluster } from "./validate.ts";
 
 /** A certificate, its private key, and the CAs that the certificate's holder trusts, in PEM. */
 export interface IssuedCertificate {
@@ -30,38 +19,44 @@ export interface IssuedCertificate {
   readonly key: pulumi.Output<string>;
 }
 
-/**
- * Issues the certificates of an etcd cluster with openssl on the workstation. Pulumi keeps the
- * certificates in its state as secrets.
- */
-export function issueCertificates(
-  name: string,
-  { members, token, rotation, days, readClocks }: CertificatesArgs,
-  opts: pulumi.CustomResourceOptions,
-): {
+export interface Certificates {
   readonly client: IssuedCertificate;
   readonly memberOf: (memberName: pulumi.Input<string>) => IssuedCertificate;
-} {
+}
+
+/**
+ * Issues the certificates of an etcd cluster with openssl on the workstation. Pulumi keeps the
+ * certificates in its state as secrets. Returns undefined for a cluster without TLS.
+ */
+export function issueCertificates(
+  cluster: Cluster,
+  token: pulumi.Output<string>,
+): Certificates | undefined {
+  if (!cluster.tls) return undefined;
+  const { component, identities, validity, options } = cluster;
+  const name = `${cluster.name}-certificates`;
   const settings = {
-    MEMBERS: pulumi
-      .output(members)
-      .apply((all) => all.map(({ memberName, address }) => `${memberName} ${address}`).join("\n")),
+    MEMBERS: identities.apply((all) =>
+      all.map(({ memberName, address }) => `${memberName} ${address}`).join("\n"),
+    ),
     TOKEN: token,
-    ROTATION: rotation,
-    DAYS: pulumi.output(days).apply(String),
+    ROTATION: validity.rotation,
+    DAYS: validity.days.apply(String),
   };
+  // Each clock costs an SSH login, so the clocks are read only when they matter.
+  const readClocks = () => readHostClocks(cluster.members, component);
   const { stdout } = new HostScript(
     name,
     {
       script: new URL("certificates.sh", import.meta.url),
-      variables: { ...settings, DISCARDED: checkClocks(name, settings, readClocks, opts.parent) },
+      variables: { ...settings, DISCARDED: checkClocks(name, settings, readClocks, component) },
       identity: ["TOKEN"],
       determinedBy: ["MEMBERS", "ROTATION", "DAYS", "DISCARDED"],
       expected: "(settings|former|ca|next|client|member)( [A-Za-z0-9+/=._-]+)+",
       secretOutput: true,
       previousOutput: true,
     },
-    opts,
+    options,
   );
   const all = stdout.apply(readCertificates);
   const caCertificate = pulumi.unsecret(all.apply(({ ca }) => ca));
@@ -86,7 +81,7 @@ export function issueCertificates(
 async function checkClocks(
   name: string,
   settings: Variables,
-  readClocks: CertificatesArgs["readClocks"],
+  readClocks: () => Promise<readonly HostClock[]>,
   cluster: pulumi.Resource | undefined,
 ): Promise<string> {
   const last = await lastRunOf(name, { kind: "local" }, cluster);
@@ -127,23 +122,4 @@ export function clocksProblem(clocks: readonly HostClock[], validDays: number): 
   }
   if (wrong.length === 0) return undefined;
   return `etcd would reject new certificates, so none was issued: ${wrong.join(", and ")}.\nFix: ${CLOCK_FIX}`;
-}
-
-/** Returns an error message if the rotation label or the certificates' lifetime is invalid. */
-export function certificatesProblem({
-  rotation,
-  days,
-}: {
-  readonly rotation: string;
-  readonly days: number;
-}) {
-  if (!/^[\w.-]{0,64}$/.test(rotation)) {
-    return (
-      "expected only letters, digits, dots, hyphens and underscores for the rotation, " +
-      `got ${JSON.stringify(rotation)}`
-    );
-  }
-  return Number.isInteger(days) && days >= 1 && days <= 3650
-    ? undefined
-    : `expected certificates to be valid for 1 to 3650 days, got ${days}`;
 }

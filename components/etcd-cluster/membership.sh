@@ -86,7 +86,7 @@ remember() {
 # Succeeds if this member may bootstrap a new etcd cluster. The variable EXISTS (whether the cluster
 # may be running) cannot decide this alone, because it keeps its value after the cluster has
 # started. Once the cluster has had a quorum, every run of this script counts as a repair
-# (hasExisted in EtcdCluster.ts), and a repair never bootstraps.
+# (hasExisted in members.ts), and a repair never bootstraps.
 may_found() {
   if repairing; then return 1; fi
   case $EXISTS-$VERB in no-up | lost-*) ;; *) return 1 ;; esac

@@ -1,6 +1,7 @@
+import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import { unframed } from "../host-script/frame.ts";
-import { HostScript } from "../host-script/HostScript.ts";
+import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { parseAssignments } from "../host-script/scriptText.ts";
 import { recordedOfType } from "../lib/pulumi/recorded.ts";
 import { unknown } from "../lib/pulumi/sdk.ts";
@@ -8,37 +9,71 @@ import {
   lossWarning,
   nextRoster,
   type Roster,
+  type RosterMember,
   type RosterSettings,
   readRoster,
   rosterText,
 } from "./rosterRules.ts";
+import type { Cluster } from "./validate.ts";
+
+export interface Membership {
+  readonly roster: pulumi.Output<Roster>;
+  readonly rosterDigest: pulumi.Output<string>;
+}
 
 /**
  * Records the cluster's roster (its members, and whether to bootstrap, join or recover) in the
- * Pulumi state, and returns the roster's text. The output resolves only after the roster is
- * recorded, so no member acts on an unrecorded decision.
+ * Pulumi state. The outputs resolve only after the roster is recorded, so no member acts on an
+ * unrecorded decision.
  */
-export function recordEtcdRoster(
-  cluster: string,
-  settings: pulumi.Output<RosterSettings>,
-  opts: pulumi.CustomResourceOptions,
-): pulumi.Output<string> {
-  const TEXT = settings.apply(async (known) => {
-    const last = await recordedRoster(known.token);
-    if (last && isCurrent(last, known)) return rosterText(last);
-    const next = nextRoster(last, known, new Date());
+export function recordMembers(cluster: Cluster, token: pulumi.Output<string>): Membership {
+  const { component, name, continueFrom, options } = cluster;
+  const settings = pulumi.output({ members: membersWithHosts(cluster), token, continueFrom });
+  const text = settings.apply(async (declared) => {
+    const last = await recordedRoster(declared.token);
+    if (last && isCurrent(last, declared)) return rosterText(last);
+    const next = nextRoster(last, declared, new Date());
     const warning = lossWarning(last, next);
-    if (warning) await pulumi.log.warn(`etcd cluster ${cluster}: ${warning}`, opts.parent);
+    if (warning) await pulumi.log.warn(`etcd cluster ${name}: ${warning}`, component);
     // A request to recover the cluster from one member (`continueFrom`) is recorded with the time
     // of the update. A preview cannot know that time, so its result is unknown.
-    return known.continueFrom && pulumi.runtime.isDryRun() ? (unknown as string) : rosterText(next);
+    return continueFrom && pulumi.runtime.isDryRun() ? (unknown as string) : rosterText(next);
   });
   const script = new URL("record.sh", import.meta.url);
   const expected =
     "exists (yes|no|lost)|(token|asked) [^ ]+|alone [^ ]+ [^ ]+|(member|former)( [^ ]+){5}";
-  return new HostScript(`${cluster}-roster`, { script, variables: { TEXT }, expected }, opts)
-    .stdout;
+  const variables = { TEXT: text };
+  const { stdout } = new HostScript(`${name}-roster`, { script, variables, expected }, options);
+  return { roster: stdout.apply(readRoster), rosterDigest: stdout.apply(digestOf) };
 }
+
+const digestOf = (text: string): string =>
+  createHash("sha256").update(text).digest("hex").slice(0, 16);
+
+function membersWithHosts({ members, identities }: Cluster): pulumi.Output<RosterMember[]> {
+  const hostIds = pulumi.all(members.map(({ host }) => hostIdOf(host)));
+  return pulumi.all([identities, hostIds]).apply(([all, ids]) =>
+    all.map((identity, index) => ({
+      ...identity,
+      hostId: ids[index] ?? "",
+      made: machineOf(members[index]?.host) !== undefined,
+    })),
+  );
+}
+
+export const machineOf = (host?: Host): pulumi.CustomResource | undefined =>
+  host?.kind === "ssh" ? host.resource : undefined;
+
+/**
+ * Returns an id that changes when the host gets a different disk. The output resolves once the host
+ * is reachable.
+ */
+const hostIdOf = (host: Host): pulumi.Output<string> =>
+  host.kind === "local"
+    ? pulumi.output("local")
+    : pulumi
+        .all([host.connection.host, host.disk ?? host.resource?.id])
+        .apply(([address, id]) => id ?? address);
 
 interface RecordedRoster extends Roster {
   /**

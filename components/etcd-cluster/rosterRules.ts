@@ -38,7 +38,7 @@ export interface Roster extends RosterSettings {
    * quorum, and an id that tells this recovery from others. Empty if the cluster never needed a
    * recovery.
    */
-  readonly alone: string;
+  readonly recovery: string;
   /**
    * The cluster's former members, most recent first. A new member also contacts these when
    * searching for the running cluster.
@@ -55,13 +55,13 @@ const MAX_FORMER_MEMBERS = 20;
 export function nextRoster(last: Roster | undefined, settings: RosterSettings, now: Date): Roster {
   const { token, members, continueFrom } = settings;
   const request = continueFrom && `${continueFrom} ${timeWord(now)}`;
-  if (last?.token !== token) return { ...settings, exists: "no", alone: request, former: [] };
+  if (last?.token !== token) return { ...settings, exists: "no", recovery: request, former: [] };
   if (!last.members.some((old) => mayHaveData(old, members))) {
-    return { ...settings, exists: "lost", alone: request, former: [] };
+    return { ...settings, exists: "lost", recovery: request, former: [] };
   }
   const newRequest = continueFrom === last.continueFrom ? "" : request;
-  const alone = newRequest || survivor(last.members, members) || last.alone;
-  return { ...settings, exists: "yes", alone, former: formerMembers(last, members) };
+  const recovery = newRequest || survivor(last.members, members) || last.recovery;
+  return { ...settings, exists: "yes", recovery, former: formerMembers(last, members) };
 }
 
 /**
@@ -121,7 +121,7 @@ export function lossWarning(last: Roster | undefined, next: Roster): string | un
     );
   }
   if (!last || next.exists === "no" || !survivor(last.members, next.members)) return undefined;
-  const [name] = next.alone.split(" ");
+  const [name] = next.recovery.split(" ");
   return (
     "too many hosts were replaced to keep a quorum. The cluster is recovered from " +
     `the data of the member ${name}, and the other members rejoin`
@@ -136,13 +136,13 @@ export function rosterText({
   exists,
   token,
   continueFrom,
-  alone,
+  recovery,
   members,
   former,
 }: Roster): string {
   const lines = [`exists ${exists}`, `token ${token}`];
   if (continueFrom) lines.push(`asked ${continueFrom}`);
-  if (alone) lines.push(`alone ${alone}`);
+  if (recovery) lines.push(`alone ${recovery}`);
   for (const member of members) lines.push(`member ${rosterLine(member)}`);
   for (const member of former) lines.push(`former ${rosterLine(member)}`);
   return lines.join("\n");
@@ -166,7 +166,7 @@ export function readRoster(text: string): Roster {
     exists: (["yes", "lost"] as const).find((word) => valuesOf("exists").includes(word)) ?? "no",
     token: valuesOf("token")[0] ?? "",
     continueFrom: valuesOf("asked")[0] ?? "",
-    alone: valuesOf("alone")[0] ?? "",
+    recovery: valuesOf("alone")[0] ?? "",
     members: valuesOf("member").map(readMember),
     former: valuesOf("former").map(readMember),
   };

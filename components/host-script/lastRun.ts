@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type RecordedResource, recordedAs } from "../lib/pulumi/recorded.ts";
+import { type RecordedResource, recordedAs, recordedOfType } from "../lib/pulumi/recorded.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { unframed } from "./frame.ts";
 import type { Host, PinnedConnection } from "./host.ts";
-import { assignments } from "./scriptText.ts";
+import { assignments, parseAssignments } from "./scriptText.ts";
 
 /** An SSH connection as recorded in the Pulumi state, with plain values instead of outputs. */
 export type Login = pulumi.Unwrap<PinnedConnection> & {
@@ -115,4 +115,11 @@ export function predictedOutput(
       if (text === undefined) return printed;
       return isSecret ? pulumi.secret(text) : pulumi.output(text);
     });
+}
+
+/** Returns the variables of the last successful run of each script in the stack. */
+export async function recordedVariables(): Promise<Record<string, string>[]> {
+  const types = ["command:local:Command", "command:remote:Command"];
+  const runs = await Promise.all(types.map((type) => recordedOfType<LastRun>(type)));
+  return runs.flat().map(({ stdin }) => parseAssignments(stdin ?? ""));
 }

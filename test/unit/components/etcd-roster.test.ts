@@ -36,8 +36,8 @@ const roster = (
 ): string => rosterText(nextRoster(readRoster(last), { members, token, continueFrom }, new Date()));
 
 function decisions(text: string) {
-  const { exists, alone, former } = readRoster(text);
-  return { exists, alone, former };
+  const { exists, recovery, former } = readRoster(text);
+  return { exists, recovery, former };
 }
 
 describe("the roster of an etcd cluster", () => {
@@ -45,35 +45,38 @@ describe("the roster of an etcd cluster", () => {
 
   it("records `exists no` in the first update, and `exists yes` in later updates", () => {
     const first = roster(both);
-    assert.deepEqual(decisions(first), { exists: "no", alone: "", former: [] });
-    assert.deepEqual(decisions(roster(both, first)), { exists: "yes", alone: "", former: [] });
+    assert.deepEqual(decisions(first), { exists: "no", recovery: "", former: [] });
+    assert.deepEqual(decisions(roster(both, first)), { exists: "yes", recovery: "", former: [] });
   });
 
   it("names the survivor when one of two hosts is replaced, and keeps naming it in later updates", () => {
     const lost = roster([member(1, "a"), member(2, "c")], roster(both));
-    assert.equal(readRoster(lost).alone, "node1 lost-b");
+    assert.equal(readRoster(lost).recovery, "node1 lost-b");
     const later = roster([member(1, "a"), member(2, "c")], lost);
-    assert.deepEqual(decisions(later), { exists: "yes", alone: "node1 lost-b", former: [] });
-    assert.equal(readRoster(roster([member(1, "d"), member(2, "c")], later)).alone, "node2 lost-a");
+    assert.deepEqual(decisions(later), { exists: "yes", recovery: "node1 lost-b", former: [] });
+    assert.equal(
+      readRoster(roster([member(1, "d"), member(2, "c")], later)).recovery,
+      "node2 lost-a",
+    );
   });
 
   it("names the continueFrom member, with a new timestamp only when the request is made anew", () => {
     const next = (last: string, from = "") => roster(both, last, "t", from);
     const asked = next(next(""), "node2").replace(/^(alone node2) .+/m, "$1 earlier");
-    assert.equal(readRoster(asked).alone, "node2 earlier");
+    assert.equal(readRoster(asked).recovery, "node2 earlier");
     for (const from of ["node2", ""])
-      assert.equal(readRoster(next(asked, from)).alone, "node2 earlier");
-    assert.match(readRoster(next(next(asked), "node2")).alone, /^node2 \d{4}-/);
+      assert.equal(readRoster(next(asked, from)).recovery, "node2 earlier");
+    assert.match(readRoster(next(next(asked), "node2")).recovery, /^node2 \d{4}-/);
   });
 
   it("names no survivor if a quorum remains, members are removed, or Pulumi did not create the host", () => {
     const three = [...both, member(3, "c")];
     const before = roster(three);
-    assert.equal(readRoster(roster([member(1, "x"), ...three.slice(1)], before)).alone, "");
-    assert.equal(readRoster(roster(three.slice(0, 1), before)).alone, "");
+    assert.equal(readRoster(roster([member(1, "x"), ...three.slice(1)], before)).recovery, "");
+    assert.equal(readRoster(roster(three.slice(0, 1), before)).recovery, "");
     const own = [member(1, "a", { made: false }), member(2, "b", { made: false })];
     assert.equal(
-      readRoster(roster([member(1, "x", { made: false }), ...own.slice(1)], roster(own))).alone,
+      readRoster(roster([member(1, "x", { made: false }), ...own.slice(1)], roster(own))).recovery,
       "",
     );
   });
@@ -82,7 +85,7 @@ describe("the roster of an etcd cluster", () => {
     const before = roster(both);
     assert.deepEqual(decisions(roster([member(1, "x"), member(2, "y")], before)), {
       exists: "lost",
-      alone: "",
+      recovery: "",
       former: [],
     });
     const moved = [
@@ -101,7 +104,7 @@ describe("the roster of an etcd cluster", () => {
   it("starts afresh, with no former members, when the cluster token changes", () => {
     assert.deepEqual(decisions(roster([member(1, "a")], roster(both), "u")), {
       exists: "no",
-      alone: "",
+      recovery: "",
       former: [],
     });
   });

@@ -1,0 +1,76 @@
+import * as pulumi from "@pulumi/pulumi";
+import { HostScript } from "../host-script/HostScript.ts";
+import { recordedVariables } from "../host-script/lastRun.ts";
+import { recordedAs } from "../lib/pulumi/recorded.ts";
+import type { EtcdMember } from "./EtcdMember.ts";
+import { type Membership, machineOf } from "./roster.ts";
+import { evenSizeWarning, memberLine, quorumText } from "./settings.ts";
+import type { Cluster } from "./validate.ts";
+
+/** Extra time that quorum.sh gets for removing members one at a time, in seconds. */
+const REMOVALS_SEC = 240;
+
+/** Returns an output that resolves once every member is healthy. */
+export function waitForQuorum(
+  cluster: Cluster,
+  token: pulumi.Output<string>,
+  { rosterDigest }: Membership,
+  members: readonly EtcdMember[],
+): pulumi.Output<string> {
+  const { name, firstLivingMember, livingIdentities, quorumTimeoutSec, options } = cluster;
+  const starts = pulumi.all(members.map(({ started }) => started));
+  const repairCounts = Promise.all(members.map(({ repairs }) => repairs));
+  const machineIds = pulumi.all(cluster.members.map(({ host }) => machineOf(host)?.id ?? ""));
+  const rerunTriggers = {
+    ROSTER: rosterDigest,
+    STARTED: starts.apply((lines) => lines.join("")),
+    REPAIRS: repairCounts.then((counts) => counts.join(" ")),
+    MACHINES: machineIds.apply((ids) => ids.join(" ")),
+  };
+  const { stdout } = new HostScript(
+    `${name}-quorum`,
+    {
+      host: firstLivingMember.host,
+      script: new URL("quorum.sh", import.meta.url),
+      variables: {
+        NAME: firstLivingMember.memberName,
+        PEERS: livingIdentities.apply((all) => all.map(memberLine).join("\n")),
+        TOKEN: token,
+        SUPERVISOR: cluster.supervisor,
+        OWNER: cluster.owner,
+        TIMEOUT: String(quorumTimeoutSec),
+        ...rerunTriggers,
+      },
+      timeoutSec: quorumTimeoutSec + REMOVALS_SEC,
+    },
+    // Run nothing when this resource is deleted: quorum.sh has nothing to undo, and when
+    // quorum.sh moves to another member's host, the previous host may be unreachable.
+    { ...options, retainOnDelete: true },
+  );
+  return stdout;
+}
+
+/**
+ * True if the state records a successful run of quorum.sh for this roster. The run is found by its
+ * variable, because the step's name and type change with its host.
+ */
+export async function hasHadQuorum(rosterDigest: string): Promise<boolean> {
+  const runs = await recordedVariables();
+  return runs.some((variables) => variables.ROSTER === rosterDigest);
+}
+
+/** Returns the summary of the quorum. Logs a changed summary, and warns of a new even size. */
+export function describeQuorum(
+  { component, name, members, livingIdentities }: Cluster,
+  parent: pulumi.Resource | undefined,
+): pulumi.Output<string> {
+  return livingIdentities.apply(quorumText).apply(async (summary) => {
+    const last = await recordedAs<{ quorum: string }>("dockernet:index:EtcdCluster", name, parent);
+    if (last?.quorum === summary) return summary;
+    if (last?.quorum !== undefined)
+      await pulumi.log.info(`etcd cluster ${name}: ${summary}`, component);
+    const warning = evenSizeWarning(members.length);
+    if (warning) await pulumi.log.warn(`etcd cluster ${name}: ${warning}`, component);
+    return summary;
+  });
+}
