@@ -2,7 +2,12 @@ import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { removeHolder } from "./container/adoption.ts";
 import type { ContainerArgs } from "./container/args.ts";
-import { CONTAINER_TYPE, containerContextOf, FORMER_TYPES } from "./container/context.ts";
+import {
+  CONTAINER_TYPE,
+  type ContainerContext,
+  containerContextOf,
+  FORMER_TYPES,
+} from "./container/context.ts";
 import { containerInputs } from "./container/inputs.ts";
 import { succeeded } from "./container/job.ts";
 import { refuseMissing, warnIfPruned } from "./container/missing.ts";
@@ -101,26 +106,7 @@ export class Container extends pulumi.ComponentResource {
     });
     const children = declareChildrenAsync(this, async () => {
       const context = await containerContextOf({ component: this, name, inputs, opts });
-      await pullImage(context);
-      const volumes = await keepVolumes(context);
-      const wasDisconnected = await reconnect(context, args.restartOnReconnect);
-      await warnIfPruned(context);
-      const former = await formerRunOf(context, args);
-      const declared = await declareContainer(context, args, volumes, former);
-      await refuseMissing(context, declared.container);
-      const start = await restartIfNeeded(context, args, declared, former);
-      announceStart(declared.container);
-      await removeHolder(context, volumes.record);
-      const ready = await becomeReady(context, args, declared, start, wasDisconnected);
-
-      const { container } = declared;
-      return {
-        context,
-        container,
-        start,
-        former,
-        id: gated(args.job ? succeeded(context, args, container) : container.id, ready),
-      };
+      return declareSteps(context, args, announceStart);
     });
 
     this.started = Promise.race([announcedStart, children.then(({ container }) => container)]);
@@ -159,4 +145,32 @@ export class Container extends pulumi.ComponentResource {
     // Catch the error, or `registerOutputs` would print it a second time, with a stack trace.
     this.registerOutputs(outputs.catch(() => ({})));
   }
+}
+
+/** Declares the steps of a container in order (docs/internals/container.md). */
+async function declareSteps(
+  context: ContainerContext,
+  args: ContainerArgs,
+  announceStart: (container: docker.Container) => void,
+) {
+  await pullImage(context);
+  const volumes = await keepVolumes(context);
+  const wasDisconnected = await reconnect(context, args.restartOnReconnect);
+  await warnIfPruned(context);
+  const former = await formerRunOf(context, args);
+  const declared = await declareContainer(context, args, volumes, former);
+  await refuseMissing(context, declared.container);
+  const start = await restartIfNeeded(context, args, declared, former);
+  announceStart(declared.container);
+  await removeHolder(context, volumes.record);
+  const ready = await becomeReady(context, args, declared, start, wasDisconnected);
+
+  const { container } = declared;
+  return {
+    context,
+    container,
+    start,
+    former,
+    id: gated(args.job ? succeeded(context, args, container) : container.id, ready),
+  };
 }

@@ -111,18 +111,7 @@ export class ClusterStoreEngine extends pulumi.ComponentResource {
 
   constructor(name: string, args: ClusterStoreEngineArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:ClusterStoreEngine", name, {}, componentOptions(opts));
-    const address = checked(this, args.address, addressProblem);
-    const { caCertificate = "", clientCertificate: certificate = "", clientKey: key = "" } = args;
-    const secure = args.clientKey !== undefined;
-    const store = checked(
-      this,
-      { endpoint: args.endpoint, caCertificate, certificate, key, secure },
-      storeProblem,
-    );
-    const listen = checked(this, args.listen ?? [], (sockets) =>
-      sockets.map(socketProblem).find(Boolean),
-    );
-
+    const { address, store, listen } = validate(this, args);
     const script = new HostScript(
       name,
       {
@@ -135,17 +124,10 @@ export class ClusterStoreEngine extends pulumi.ComponentResource {
           KEY: store.key,
           CLUSTER: args.clusterToken,
           ADDRESS: address,
-          BOOT_SEC: pulumi
-            .output((args.host.kind === "ssh" && args.host.slowness) || 1)
-            .apply((slowness) => String(Math.ceil(BOOT_SEC * slowness))),
+          BOOT_SEC: bootSecondsOf(args.host),
           PORT: pulumi.output(args.advertisePort ?? 2375).apply(String),
           LISTEN: listen.apply((sockets) => {
-            for (const socket of sockets.filter((each) => each.startsWith("tcp:"))) {
-              pulumi.log.warn(
-                `engine ${name}: every client of ${socket} has root access to its host`,
-                this,
-              );
-            }
+            warnOfTcpSockets(this, name, sockets);
             return sockets.join(" ");
           }),
           OWNER: pulumi.output(args.owner).apply((owner) => owner || ownerOf(ownIdentity())),
@@ -167,6 +149,37 @@ export class ClusterStoreEngine extends pulumi.ComponentResource {
     this.store = pulumi.unsecret(script.stdout);
     this.registerOutputs({ store: this.store });
   }
+}
+
+function validate(component: pulumi.Resource, args: ClusterStoreEngineArgs) {
+  const address = checked(component, args.address, addressProblem);
+  const { caCertificate = "", clientCertificate: certificate = "", clientKey: key = "" } = args;
+  const secure = args.clientKey !== undefined;
+  const store = checked(
+    component,
+    { endpoint: args.endpoint, caCertificate, certificate, key, secure },
+    storeProblem,
+  );
+  const listen = checked(component, args.listen ?? [], (sockets) =>
+    sockets.map(socketProblem).find(Boolean),
+  );
+  return { address, store, listen };
+}
+
+function warnOfTcpSockets(
+  component: pulumi.Resource,
+  name: string,
+  sockets: readonly string[],
+): void {
+  for (const socket of sockets.filter((each) => each.startsWith("tcp:"))) {
+    const warning = `engine ${name}: every client of ${socket} has root access to its host`;
+    pulumi.log.warn(warning, component);
+  }
+}
+
+function bootSecondsOf(host: Host): pulumi.Output<string> {
+  const slowness = pulumi.output((host.kind === "ssh" && host.slowness) || 1);
+  return slowness.apply((factor) => String(Math.ceil(BOOT_SEC * factor)));
 }
 
 /** The wrapper script through which docker.service starts dockerd (ExecStart). */

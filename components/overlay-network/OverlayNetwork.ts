@@ -121,74 +121,92 @@ export class OverlayNetwork extends pulumi.ComponentResource {
 
   constructor(name: string, args: OverlayNetworkArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:OverlayNetwork", name, {}, componentOptions(opts));
-    const [first, ...others] = args.engines;
-    const { networkName, subnet, mtu = 0 } = args;
-    const known = checked(
-      this,
-      { networkName, subnet, mtu, labels: args.labels ?? {} },
-      overlayProblem,
-    );
-    if (!first)
-      throw new pulumi.ResourceError("expected at least one engine, got none", this, true);
+    const overlay = validate(this, name, args, opts);
+    const network = createOnFirstEngine(overlay);
+    const idsOnOtherEngines = waitOnOtherEngines(overlay, network.stdout);
 
-    const addresses = pulumi
-      .all(args.engines.map(({ address = "" }) => address))
-      .apply((all) => (all.includes("") ? [] : all));
-    // Leave hosts that are marked as `gone` out of the script variable ADDRESSES. The scripts
-    // delete the network endpoints of every unlisted address from the cluster store.
-    const isAlive = args.engines.map(({ host }) => !isGone(host));
-    const endpoints = (index: number) => ({
-      ADDRESS: addresses.apply((all) => all[index] ?? ""),
-      ADDRESSES: addresses.apply((all) => all.filter((_, each) => isAlive[each]).join(" ")),
-    });
-    const joined = others.map(({ host, store }) => ({ host, joined: store }));
-    const network = new HostScript(
-      name,
-      {
-        host: first.host,
-        script: new URL("network.sh", import.meta.url),
-        variables: {
-          NAME: known.networkName,
-          SUBNET: known.subnet,
-          LABELS: ownLabels(known.labels).apply(labelLines),
-          // Depend on the cluster store URL of every engine, so that a destroy deletes the overlay
-          // network before it disconnects any engine from the store.
-          STORE: pulumi.all(args.engines.map(({ store }) => store)).apply(([store = ""]) => store),
-          CLUSTER: args.clusterToken,
-          ...endpoints(0),
-          ...mtuVariables(name, known.mtu, joined, childOptions(opts, { parent: this })),
-        },
-        identity: ["NAME", "SUBNET", "LABELS", "CLUSTER", "MTU"],
-        determinedBy: [],
-        expected: NETWORK_ID,
-      },
-      childOptions(opts, { parent: this, aliases: [formerCreator(this, name)] }),
-    );
-    const id = network.stdout;
-    const seen = others.map(
-      ({ host, store }, index) =>
-        new HostScript(
-          `${name}-engine-${index + 2}`,
-          {
-            host,
-            script: new URL("visible.sh", import.meta.url),
-            variables: { NAME: known.networkName, ID: id, STORE: store, ...endpoints(index + 1) },
-            expected: NETWORK_ID,
-          },
-          childOptions(opts, { parent: this }),
-        ),
-    );
-
-    const ready = pulumi.all([id, ...seen.map(({ stdout }) => stdout)]);
-    this.networkId = gatedExceptInPreview(id, ready);
-    this.networkName = gatedExceptInPreview(gated(known.networkName, network.done), ready);
-    this.subnet = gatedExceptInPreview(known.subnet, ready);
+    const ready = pulumi.all([network.stdout, ...idsOnOtherEngines]);
+    const { networkName, subnet } = overlay.settings;
+    this.networkId = gatedExceptInPreview(network.stdout, ready);
+    this.networkName = gatedExceptInPreview(gated(networkName, network.done), ready);
+    this.subnet = gatedExceptInPreview(subnet, ready);
     this.registerOutputs({
       networkId: this.networkId,
       networkName: this.networkName,
       subnet: this.subnet,
     });
   }
+}
+
+type Overlay = ReturnType<typeof validate>;
+
+function validate(
+  component: pulumi.Resource,
+  name: string,
+  args: OverlayNetworkArgs,
+  opts: pulumi.ComponentResourceOptions | undefined,
+) {
+  const { networkName, subnet, mtu = 0, labels = {}, engines, clusterToken } = args;
+  const settings = checked(component, { networkName, subnet, mtu, labels }, overlayProblem);
+  const [firstEngine, ...otherEngines] = engines;
+  if (!firstEngine)
+    throw new pulumi.ResourceError("expected at least one engine, got none", component, true);
+  return { component, name, opts, settings, clusterToken, engines, firstEngine, otherEngines };
+}
+
+function createOnFirstEngine(overlay: Overlay): HostScript {
+  const { component, name, opts, settings, engines } = overlay;
+  const peers = overlay.otherEngines.map(({ host, store }) => ({ host, joined: store }));
+  return new HostScript(
+    name,
+    {
+      host: overlay.firstEngine.host,
+      script: new URL("network.sh", import.meta.url),
+      variables: {
+        NAME: settings.networkName,
+        SUBNET: settings.subnet,
+        LABELS: ownLabels(settings.labels).apply(labelLines),
+        // Depend on the cluster store URL of every engine, so that a destroy deletes the overlay
+        // network before it disconnects any engine from the store.
+        STORE: pulumi.all(engines.map(({ store }) => store)).apply(([store = ""]) => store),
+        CLUSTER: overlay.clusterToken,
+        ...addressVariables(overlay, 0),
+        ...mtuVariables(name, settings.mtu, peers, childOptions(opts, { parent: component })),
+      },
+      identity: ["NAME", "SUBNET", "LABELS", "CLUSTER", "MTU"],
+      determinedBy: [],
+      expected: NETWORK_ID,
+    },
+    childOptions(opts, { parent: component, aliases: [formerCreator(component, name)] }),
+  );
+}
+
+function waitOnOtherEngines(
+  overlay: Overlay,
+  networkId: pulumi.Output<string>,
+): pulumi.Output<string>[] {
+  const { component, name, opts, settings } = overlay;
+  const script = new URL("visible.sh", import.meta.url);
+  return overlay.otherEngines.map(({ host, store }, index) => {
+    const addresses = addressVariables(overlay, index + 1);
+    const variables = { NAME: settings.networkName, ID: networkId, STORE: store, ...addresses };
+    const args = { host, script, variables, expected: NETWORK_ID };
+    const options = childOptions(opts, { parent: component });
+    return new HostScript(`${name}-engine-${index + 2}`, args, options).stdout;
+  });
+}
+
+function addressVariables({ engines }: Overlay, engineIndex: number) {
+  const addresses = pulumi
+    .all(engines.map(({ address = "" }) => address))
+    .apply((all) => (all.includes("") ? [] : all));
+  // Leave hosts that are marked as `gone` out of the script variable ADDRESSES. The scripts
+  // delete the network endpoints of every unlisted address from the cluster store.
+  const isAlive = engines.map(({ host }) => !isGone(host));
+  return {
+    ADDRESS: addresses.apply((all) => all[engineIndex] ?? ""),
+    ADDRESSES: addresses.apply((all) => all.filter((_, index) => isAlive[index]).join(" ")),
+  };
 }
 
 /**
