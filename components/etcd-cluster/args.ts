@@ -1,7 +1,64 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { After } from "../compat/firstRelease.ts";
 import type { Host } from "../host-script/HostScript.ts";
-import type { EtcdMemberPlace, EtcdSettings } from "./EtcdMember.ts";
+import type { EtcdArchive, EtcdPackage } from "./settings.ts";
+
+/** Settings of etcd members that can be changed without replacing the cluster. */
+export interface EtcdSettings {
+  /**
+   * Where to install etcd from. Changing the version upgrades the members of a running cluster one
+   * at a time. An upgrade cannot skip a minor version, and a downgrade to an older minor version is
+   * refused.
+   * @default - the distribution's package; on a host without apt, the archive of 3.5.21
+   */
+  readonly source?: EtcdPackage | EtcdArchive;
+  /**
+   * True if the members also serve the v2 API (etcd's `--enable-v2`). Docker's cluster store needs
+   * this API, which etcd 3.6 removed.
+   * @default true
+   */
+  readonly enableV2?: boolean;
+  /**
+   * How each member runs: as a systemd unit, or unsupervised with `nohup etcd … &`. With `nohup`,
+   * etcd runs as root and is not restarted after a crash or a reboot.
+   * @default "systemd"
+   */
+  readonly supervisor?: "systemd" | "nohup";
+  /**
+   * Additional etcd flags, without the leading hyphens, for example `{ "snapshot-count": "5000" }`.
+   * Changing the flags restarts the members, which keep their data.
+   * @default - none; if a host has a `slowness` factor, `heartbeat-interval` is 100 ms and
+   * `election-timeout` is 1000 ms, each multiplied by the largest factor
+   */
+  readonly flags?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+  /**
+   * Owner mark, as `project/stack`, written into each member's systemd unit and next to the
+   * member's data.
+   * @default - no mark
+   */
+  readonly owner?: pulumi.Input<string>;
+}
+
+/** An etcd member's name, address and ports. */
+export interface EtcdMemberPlace {
+  /** Name of the member (etcd's `--name`): letters, digits and hyphens. */
+  readonly memberName: pulumi.Input<string>;
+  /**
+   * IPv4 address at which peers and clients reach the member. The address must be assigned to an
+   * interface of the member's host.
+   */
+  readonly address: pulumi.Input<string>;
+  /**
+   * TCP port on which the member listens for clients.
+   * @default 2379 (IANA's etcd-client)
+   */
+  readonly clientPort?: pulumi.Input<number>;
+  /**
+   * TCP port on which the member listens for the other members.
+   * @default 2380 (IANA's etcd-server)
+   */
+  readonly peerPort?: pulumi.Input<number>;
+}
 
 /** An etcd member and the host that it runs on. */
 export interface EtcdClusterMember extends EtcdMemberPlace {
