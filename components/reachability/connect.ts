@@ -49,9 +49,10 @@ export const inNetworkOf = (
   network: string,
   image: string,
   [program = "", ...args]: readonly string[],
+  privileges: readonly string[] = ["--user=65534"],
 ): string[] => [
   ...["docker", "run", "--rm", `--network=${network}`, "--pull=never", "--no-healthcheck"],
-  ...["--read-only", "--cap-drop=ALL", "--security-opt=no-new-privileges", "--user=65534"],
+  ...["--read-only", "--cap-drop=ALL", "--security-opt=no-new-privileges", ...privileges],
   `--entrypoint=${program}`,
   ...["--", image, ...args],
 ];

@@ -177,6 +177,8 @@ export const Check = z.discriminatedUnion("kind", [
      */
     between: z.record(z.string(), z.string()).optional(),
     expect: z.enum(["reply", "silence"]),
+    /** For hosts without ping. The `lab` command fills this field in from the Pulumi state. */
+    images: ProbeImages.optional(),
   }),
   kind("private", {
     /**

@@ -39,7 +39,8 @@ export function judgeSystem(facts: Facts, labs: readonly LabName[], isBare = fal
  */
 function judgePing(facts: Facts): Finding[] {
   if (facts.get("ping") !== "missing") return [];
-  const why = "the checks that ping from this host will fail, and so will lab capture --ping";
+  const why =
+    "lab explain and lab capture --ping need ping, and so do the checks on a host without an overlay";
   return [warning("ping", "ping is not installed", { why, fix: "apt-get install iputils-ping" })];
 }
 

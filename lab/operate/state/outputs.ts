@@ -53,12 +53,22 @@ export function outputsIn(
 }
 
 function withProbeImages(outputs: Outputs, resources: readonly Resource[]): Outputs {
-  const images = ProbeImages.safeParse(probeImagesIn(resources)).data;
-  if (!images) return outputs;
-  return {
-    ...outputs,
-    checks: outputs.checks.map((check) => (check.kind === "reach" ? { ...check, images } : check)),
-  };
+  const recorded = ProbeImages.safeParse(probeImagesIn(resources)).data;
+  const images = { ...tinyImagesOnHosts(resources), ...recorded };
+  if (Object.keys(images).length === 0) return outputs;
+  const checks = outputs.checks.map((check) =>
+    check.kind === "reach" || check.kind === "ping" ? { ...check, images } : check,
+  );
+  return { ...outputs, checks };
+}
+
+function tinyImagesOnHosts(resources: readonly Resource[]): Record<string, string> {
+  const images: Record<string, string> = {};
+  for (const { urn, outputs } of resources) {
+    const [, host] = /:(?:HostImage|ImageCopy)::tiny-(.+)$/.exec(urn) ?? [];
+    if (host !== undefined && typeof outputs?.imageId === "string") images[host] = outputs.imageId;
+  }
+  return images;
 }
 
 async function exportedResources(

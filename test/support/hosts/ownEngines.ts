@@ -71,6 +71,8 @@ export function itRunsBesideOwnEngines(hosts: () => BareHosts): void {
     );
     await onBoth(`${INSTALL} tcpdump`);
     user = await makeUser("owner", makeTeam(), hosts());
+    user.settle(name, readmeSettings(hosts()));
+    await user.runs(`npm run setup -- ${name}`);
   });
   after(() => user?.remove());
 
@@ -78,19 +80,6 @@ export function itRunsBesideOwnEngines(hosts: () => BareHosts): void {
     const { printed } = await user.tries(`npx lab doctor ${name} --json 2>/dev/null`);
     return JSON.parse(printed);
   };
-
-  it("warns in lab doctor that the hosts lack ping, with a fix that installs ping", async () => {
-    user.settle(name, readmeSettings(hosts()));
-    await user.runs(`npm run setup -- ${name}`);
-    const aboutPing = async () => (await doctor()).filter(({ id }) => id === "ping");
-    const warnings = await aboutPing();
-    assert.deepEqual(
-      warnings.map(({ on }) => on),
-      ["node1", "node2"],
-    );
-    await onBoth(`${warnings[0]?.fix} -qq`);
-    assert.deepEqual(await aboutPing(), []);
-  });
 
   it("refuses the overlay lab and advises the README's settings, which deploy without restarting an engine or container", async () => {
     contentsBefore = await Promise.all(["h1", "h2"].map(contentsOf));
@@ -110,11 +99,23 @@ export function itRunsBesideOwnEngines(hosts: () => BareHosts): void {
     assert.deepEqual(await onBoth(RUNNING_SINCE), runningSince);
   });
 
+  it("warns in lab doctor that the hosts lack ping, with a fix that installs ping", async () => {
+    const aboutPing = async () => (await doctor()).filter(({ id }) => id === "ping");
+    const warnings = await aboutPing();
+    assert.deepEqual(
+      warnings.map(({ on }) => on),
+      ["node1", "node2"],
+    );
+    await onBoth(`${warnings[0]?.fix} -qq --no-install-recommends`);
+    assert.deepEqual(await aboutPing(), []);
+  });
+
   it("captures a ping from flask to redis as VXLAN on the other host", async () => {
     assert.match(
       await user.runs(`npx lab capture ${name} flask-redis redis --ping`),
       /node2 eth0 .* VXLAN/,
     );
+    await onBoth("apt-get purge -qq iputils-ping");
   });
 
   it("keeps the hit count when both hosts reboot", async () => {
