@@ -16,6 +16,7 @@ import { type CheckResult, verify } from "../../verify/checks/verify.ts";
 import { environmentOwnerMark } from "../../verify/declared/ours.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { foreignObjectFindings } from "../../verify/findings/foreign.ts";
+import { hasHadQuorum } from "../doctor/quorum.ts";
 import { backendUrl } from "../state/backend.ts";
 import {
   engineProblem,
@@ -116,7 +117,12 @@ export async function planFor(
   }
 
   const lostQuorum = await quorumLossNeedingUser(environment, outputs);
-  if (lostQuorum) return { ...EMPTY_PLAN, first: [lostQuorum] };
+  if (lostQuorum) {
+    // Members without data are normal in a cluster whose first `up` was interrupted.
+    if (!hasHadQuorum(state.resources))
+      return planWithoutChecks(environment, [...deadRun, ...halfDone]);
+    return { ...EMPTY_PLAN, first: [lostQuorum] };
+  }
 
   return planFromChecks(environment, state, outputs, { deadRun, halfDone });
 }

@@ -4,6 +4,7 @@ import { defaultSubnet } from "../../../components/lib/util/identity.ts";
 import { run } from "../../../components/lib/util/run.ts";
 import type { CheckResult } from "../../../lab/verify/checks/verify.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
+import { eventually } from "../../support/assertions.ts";
 import { beginPulumi } from "../../support/environment/begin.ts";
 import {
   type Environment,
@@ -21,13 +22,13 @@ import { unchanged } from "../../support/stacks/previews.ts";
 const RECOVERY_MS = 90_000;
 
 /**
- * Runs `pulumi up`, and sends the CLI a signal as soon as it starts to create an etcd member.
+ * Runs `pulumi up`, and sends the CLI SIGINT as soon as it starts to create an etcd member.
  * Asserts that the update failed before it reached the quorum step.
  */
-async function interrupt(lab: Environment, signal: NodeJS.Signals): Promise<void> {
+async function interrupt(lab: Environment): Promise<void> {
   const up = beginPulumi(lab, "up");
   await up.began("creating", /:Command::etcd-docker-node2@/);
-  process.kill(signal === "SIGKILL" ? -up.pid : up.pid, signal);
+  process.kill(up.pid, "SIGINT");
   assert.notEqual(await up.ended, 0);
   assert.ok(!up.has(/:Command::etcd-quorum@/));
 }
@@ -61,7 +62,7 @@ describe("faults in an environment with the overlay lab", function () {
   after(() => lab.remove());
 
   it("completes a second update after SIGINT stopped the first one during the etcd step", async () => {
-    await interrupt(lab, "SIGINT");
+    await interrupt(lab);
     await lab.stack.up();
   });
 
@@ -273,8 +274,29 @@ describe("faults in an environment with the overlay lab", function () {
     assert.deepEqual(await lab.objects(), []);
   });
 
-  it("lab recover completes an update that SIGKILL stopped during the etcd step, and a preview then shows no change", async () => {
-    await interrupt(lab, "SIGKILL");
+  it("lab recover completes a first update that SIGKILL stopped when only the second member had data", async () => {
+    const up = beginPulumi(lab, "up");
+    // The first member waits for the lock on etcd's programs.
+    const holdLock = [
+      "exec",
+      "--detach",
+      containerOf(lab, 1),
+      "flock",
+      "/usr/local",
+      "sleep",
+      "600",
+    ];
+    await up.began("creating", /:Command::docker-node1$/);
+    await run("docker", holdLock);
+    const dataOf = (node: number) =>
+      runOn(lab, node, "ls", `/var/lib/dockernet-etcd-docker-node${node}/data/member`);
+    await eventually(() => dataOf(2), 200_000, 500);
+    process.kill(-up.pid, "SIGKILL");
+    await up.ended;
+    // The restart ends the waiting script and the lock together.
+    await run("docker", ["restart", "--time", "0", containerOf(lab, 1)]);
+    await eventually(() => runOn(lab, 1, "systemctl", "is-active", "ssh"), 60_000, 500);
+    await assert.rejects(dataOf(1));
     // A killed update leaves behind Pulumi's lock, pending operations and, rarely, an empty state
     // file.
     await runRecoverAndAssert(lab);
