@@ -9,8 +9,8 @@ import { hostLoginAdvice, type LoginStep } from "./loginAdvice.ts";
 import {
   expandHomePath,
   namedJump,
+  readHostConfig,
   readJumpConfig,
-  readSshConfig,
   refuseUnsupported,
   type SshConfig,
 } from "./sshConfig.ts";
@@ -67,7 +67,7 @@ export function ownHost(settings: HostSettings, number = 0): OwnHost {
   const config =
     settings.sshConfig === undefined
       ? undefined
-      : readSshConfig(expandHomePath(settings.sshConfig), name);
+      : readHostConfig(expandHomePath(settings.sshConfig), name, address);
   refuseUnsupported(config ?? {}, name);
   const ssh = {
     address: config?.hostname?.[0] ?? address,

@@ -77,21 +77,14 @@ export function hostLoginAdvice(settings: HostSettings, step: LoginStep): LoginA
   if (sshConfig !== undefined) applied.push(...keywordsOf(underName));
   if (settings.jump) applied.push("ProxyJump", "ProxyCommand");
   if (settings.hostKey !== undefined) applied.push("HostKeyAlias", "UserKnownHostsFile");
-  if (sshConfig === undefined && entry.values.HostName === address) applied.push("HostName");
+  if (entry.values.HostName === address) applied.push("HostName");
   const missing = without(entry.values, applied);
 
-  // If the setting `sshConfig` names an ssh_config file that has no HostName for the host, ssh
-  // connects to the host's `name` instead of the host's `address`.
-  const hostName = underName.HostName === undefined ? { HostName: address } : {};
-  const dialsName = sshConfig !== undefined && hostName.HostName !== undefined;
-  const isExplained = CAUSES[step].some((keyword) => keyword in missing);
-  if (!isExplained && !(dialsName && step !== "authentication")) return undefined;
+  if (!CAUSES[step].some((keyword) => keyword in missing)) return undefined;
 
   // If authentication failed, the connection itself worked, so suggest only the user and the key.
   const needed = step === "authentication" ? only(missing, CAUSES.authentication) : missing;
-  const cause = isExplained
-    ? unusedEntry(file, entry.host, needed)
-    : `${file} has no HostName for ${name}`;
+  const cause = unusedEntry(file, entry.host, needed);
   const where = `for ${name} in dockernet:hosts`;
   if (needed.ProxyCommand !== undefined) {
     return { cause, fix: `set jump ${where}: Pulumi can use a jump host, but no ProxyCommand` };
@@ -100,7 +93,7 @@ export function hostLoginAdvice(settings: HostSettings, step: LoginStep): LoginA
   const user = needed.User;
   const sudo = user !== undefined && user !== "root" && !settings.sudo ? ["sudo: true"] : [];
   const hasSettings = keywordsOf(needed).every((keyword) => keyword in HOST_SETTINGS);
-  if (step === "authentication" || (hasSettings && !dialsName)) {
+  if (step === "authentication" || hasSettings) {
     return {
       cause,
       fix: `set {${[...asSettings(needed, HOST_SETTINGS), ...sudo].join(", ")}} ${where}`,
@@ -108,7 +101,7 @@ export function hostLoginAdvice(settings: HostSettings, step: LoginStep): LoginA
   }
 
   const steps: string[] = [];
-  const lines = asLines({ ...hostName, ...without(needed, keywordsOf(underName)) });
+  const lines = asLines(without(needed, keywordsOf(underName)));
   if (lines.length > 0)
     steps.push(`add the entry "Host ${name}" to ${file}, with ${lines.join(", ")}`);
   const added = sshConfig === undefined ? [`sshConfig: ${USER_CONFIG}`, ...sudo] : sudo;

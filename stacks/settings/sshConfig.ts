@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
-import { homedir } from "node:os";
-import { resolve } from "node:path";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { homedir, tmpdir } from "node:os";
+import { join, resolve } from "node:path";
 import { readUserFile } from "./userFile.ts";
 
 /**
@@ -53,6 +54,22 @@ export function readSshConfig(file: string, name: string): SshConfig {
         ? `ssh -G -F ${file} takes too long; remove any Include of a pipe or slow Match exec`
         : message.split("\n").slice(0, 2).join(" ");
     throw new Error(`sshConfig: ${reason}`);
+  }
+}
+
+/** Reads a host's SSH configuration, with `address` in place of a missing HostName. */
+export function readHostConfig(file: string, name: string, address: string): SshConfig {
+  const config = readSshConfig(file, name);
+  if (config.hostname?.[0] !== name.toLowerCase()) return config;
+  // ssh prints the name also for a HostName that repeats the name. ssh takes the first HostName,
+  // so a last entry tells the two cases apart.
+  const folder = mkdtempSync(join(tmpdir(), "dockernet-ssh-"));
+  try {
+    const extended = join(folder, "config");
+    writeFileSync(extended, `${readUserFile(file)}\nHost *\nHostName ${address}\n`);
+    return { ...config, hostname: evaluate(extended, name).hostname };
+  } finally {
+    rmSync(folder, { recursive: true });
   }
 }
 

@@ -44,6 +44,15 @@ describe("ownHost, which resolves the SSH login of a user's host", () => {
   const configured = (...lines: string[]) =>
     ownHost({ ...SETTINGS, sshConfig: configFile("Host a", ...lines.map((line) => `  ${line}`)) });
 
+  it("logs in to the address unless sshConfig has a HostName", () => {
+    const keyFile = openKey("for-address");
+    const loginWith = (...lines: string[]) =>
+      ownHost({ ...SETTINGS, keyFile, sshConfig: configFile("Host *", ...lines) }).ssh;
+    const { address, user } = loginWith("User admin");
+    assert.deepEqual([address, user], [SETTINGS.address, "admin"]);
+    for (const name of ["a", "%h"]) assert.equal(loginWith(`HostName ${name}`).address, "a");
+  });
+
   it("reads an omitted hostKey from known_hosts, and refuses a host not listed there", () => {
     const keyFile = openKey("for-known");
     const hostKey = readFileSync(`${keyFile}.pub`, "utf8").split(" ").slice(0, 2).join(" ");

@@ -95,7 +95,7 @@ describe("the advice from ~/.ssh/config after a failed SSH login", () => {
     assert.deepEqual([ssh.address, ssh.user], ["a.example.org", "admin7"]);
   });
 
-  it("suggests adding an entry for the host's name if sshConfig lacks one", () => {
+  it("suggests the settings of an entry that sshConfig has under the host's address", () => {
     const settings = { ...base, sshConfig: file };
     configure(`Host ${address}`, "User admin7", "Port 2222");
     assert.deepEqual(followed(settings, "connection").ssh, {
@@ -104,8 +104,6 @@ describe("the advice from ~/.ssh/config after a failed SSH login", () => {
       port: 2222,
       keyFile,
     });
-    configure("Host other", "Port 2222");
-    assert.equal(followed(settings, "connection").ssh.address, address);
   });
 
   it("suggests the jump settings from the jump host's entry", () => {
