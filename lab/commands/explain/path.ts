@@ -1,9 +1,11 @@
+import { COMPOSE_SERVICE } from "../../../components/lib/util/dockerNames.ts";
 import { hostOf, parseNodeId } from "../../../components/lib/util/nodeId.ts";
 import { skipped } from "../../hosts/finding.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
 import { bypassingRules } from "../../network/diagnosis/causes/rules.ts";
 import { diagnoseContainerName, reachObject } from "../../network/diagnosis/questions.ts";
 import { mergeDiagnoses } from "../../network/diagnosis/reach.ts";
+import { proxyNote } from "../../network/diagnosis/throughProxy.ts";
 import { pathEndpointOf } from "../../network/trace/ends.ts";
 import type { EnvironmentContext } from "../../verify/findings/context.ts";
 import { environmentNamespaceGraph, inventoryOf } from "../../verify/findings/inventory.ts";
@@ -45,6 +47,9 @@ export async function explainPath(
         reachObject(graph, from, to, service),
         diagnoseContainerName(graph, from, to),
       ])),
+      to.container
+        ? proxyNote(from, to.container.labels[COMPOSE_SERVICE] ?? to.container.name)
+        : {},
     );
     return mergeDiagnoses(found, {
       faults: (await Promise.all(found.paths.map((path) => bypassingRules(graph, path)))).flat(),

@@ -5,7 +5,7 @@ import { addressesInHosts, EMBEDDED_DNS, type Resolver, resolverOf } from "../..
 import { sh } from "../../hosts/shell.ts";
 import type { PathEndpoint } from "../trace/ends.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
-import { staleNameServer } from "./causes/nameServers.ts";
+import { flushedDnsRules, staleNameServer } from "./causes/nameServers.ts";
 import {
   DOCKER_HOST_ALIAS,
   hostNameMissing,
@@ -93,6 +93,7 @@ export async function lookUp(
       container && name === DOCKER_HOST_ALIAS
         ? hostNameMissing(graph, from, container, resolver.hosts)
         : [],
+    () => (answer.ok ? [] : flushedDnsRules(from, resolver)),
     () => (meant ? unresolvedContainerFaults(graph, from, name, meant) : []),
     () => (meant ? wrongNameServerFaults(from, resolver) : []),
     () => (answer.addresses ? stale() : []),

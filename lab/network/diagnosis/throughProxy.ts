@@ -41,17 +41,25 @@ export async function reachAsClient(
     return mayNeedProxy
       ? withEnginesProxy(graph, from, container, { scheme, name }, direct)
       : direct;
-  if (!mayNeedProxy)
-    return mergeDiagnoses(
-      { untested: [`the proxy: ${detour(from, proxy, name)} (ask with a URL)`] },
-      direct,
-    );
+  if (!mayNeedProxy) return mergeDiagnoses(proxyNote(from, name, scheme), direct);
   const untested = [`programs that ignore the proxy, which would fail: ${direct.faults[0]?.what}`];
   return mergeDiagnoses(await reachThrough(graph, from, proxy, name), { untested });
 }
 
+/** Notes that the sender's HTTP clients would not take the direct path that was probed. */
+export function proxyNote(from: PathEndpoint, name: string, scheme = "http"): Partial<Diagnosis> {
+  const proxy = from.container && proxyOf(from.container, scheme, name);
+  if (!proxy) return {};
+  return { rows: [proxyRow(from, proxy, name)], untested: ["the proxy (ask with a URL)"] };
+}
+
 const detour = (from: PathEndpoint, proxy: HttpProxy, name: string): string =>
   `${from.name} sends HTTP for ${name} to the proxy ${proxy.name}:${proxy.port}`;
+
+const proxyRow = (from: PathEndpoint, proxy: HttpProxy, name: string): string[] => [
+  "proxy",
+  `${detour(from, proxy, name)}, because no_proxy does not list ${name}`,
+];
 
 const isUnexplained = ({ id, fix }: Finding): boolean =>
   fix === undefined || id === "name-upstream";
@@ -80,7 +88,7 @@ async function reachThrough(
   }
   return mergeDiagnoses(
     {
-      rows: [["proxy", detour(from, proxy, name)]],
+      rows: [proxyRow(from, proxy, name)],
       untested: [`whether the proxy admits and reaches ${name}`],
     },
     await reachName(graph, from, proxy.name, { port: proxy.port }),

@@ -55,6 +55,15 @@ describe("the dockernet command, bundled into one file for copying to a server",
     }
   });
 
+  it("names no_proxy if the sender's proxy would get the requests for a neighbour", async () => {
+    const proxy = "-e http_proxy=http://192.0.2.2:3128";
+    await fixture.sh(`start two front 80; start one front - ${proxy} -e no_proxy=localhost`);
+    for (const target of ["two", "two:80"])
+      assert.match(await fixture.isHealthy(`one ${target}`), /no_proxy/);
+    await fixture.sh(`start one front - ${proxy} -e no_proxy=two`);
+    assert.doesNotMatch(await fixture.isHealthy("one two:80"), /no_proxy/);
+  });
+
   it("reports forwarded traffic as untested when a container acts as a NAT router", async () => {
     await fixture.sh("start one front -; start two front 80 --sysctl net.ipv4.ip_forward=1");
     assert.doesNotMatch(await fixture.isHealthy("one two:80"), /forwards/);

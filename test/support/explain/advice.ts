@@ -139,8 +139,18 @@ export const WITH_CHECKED_ADVICE: readonly Cause[] = [
     breaks: `start one front -; ${VPN}`,
     ask: "one 192.0.2.2:80",
     finds: "route-tunnel",
+    names: ["128.0.0.0/1"],
     isDeliberate: true,
     blocked: "connects one 203.0.113.9:80",
     tidies: "inside one ip link del tun0",
   },
+  ...[
+    ["-F", "two:80"],
+    ["-F OUTPUT", "example.test:80"],
+  ].map(([flush, target]) => ({
+    what: `the container has run iptables -t nat ${flush}`,
+    breaks: `start one front -; start two front 80; inside one iptables -t nat ${flush}`,
+    ask: `one ${target}`,
+    finds: "name-rules",
+  })),
 ];

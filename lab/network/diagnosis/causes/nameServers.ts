@@ -1,8 +1,11 @@
 import { isIPv4 } from "node:net";
+import { isEngineNetwork } from "../../../../components/lib/util/dockerNames.ts";
 import { type Container, sharesContainerNetwork } from "../../../hosts/containers.ts";
 import { engineSettingsOf, settingOf } from "../../../hosts/engineSettings.ts";
 import { LabError } from "../../../hosts/errors.ts";
 import { type Finding, problem, withHostInFixes } from "../../../hosts/finding.ts";
+import { firewallIn } from "../../../hosts/firewall/read.ts";
+import { rulePathsIn } from "../../../hosts/firewall/ways.ts";
 import type { Netns } from "../../../hosts/netns.ts";
 import { ignoreProbeError } from "../../../hosts/probeError.ts";
 import {
@@ -11,7 +14,7 @@ import {
   readResolvConf,
   resolverOf,
 } from "../../../hosts/resolver.ts";
-import { sh } from "../../../hosts/shell.ts";
+import { chainedWithAnd, sh } from "../../../hosts/shell.ts";
 import { decode } from "../../capture/decode.ts";
 import { startTcpdump } from "../../capture/tcpdump.ts";
 import type { PathEndpoint } from "../../trace/ends.ts";
@@ -60,6 +63,31 @@ export async function staleNameServer(
   return withHostInFixes(netns.host.on, [
     problem("name-stale", what, { fix: sh`docker restart ${container.name}`, caution }),
   ]);
+}
+
+/** Docker's name server listens on a random port, to which NAT rules in the container lead. */
+export async function flushedDnsRules(
+  { netns, container }: PathEndpoint,
+  { servers }: Resolver,
+): Promise<Finding[]> {
+  if (!container || servers[0] !== EMBEDDED_DNS) return [];
+  const owner = netns.containers.find((each) => !sharesContainerNetwork(each));
+  if (!owner || Object.keys(owner.addresses).every(isEngineNetwork)) return [];
+  const firewall = await ignoreProbeError(firewallIn(netns));
+  // Without iptables' table nat, the rules may be in a table of nftables that could not be read.
+  if (!firewall || !(firewall.hasNftables || firewall.chains.some(({ table }) => table === "nat")))
+    return [];
+  const rewrites = rulePathsIn(firewall)
+    .filter(({ trail, rule }) => [...trail, rule].some(({ text }) => text.includes(EMBEDDED_DNS)))
+    .map(({ rule }) => rule.target);
+  if (rewrites.includes("DNAT") && rewrites.includes("SNAT")) return [];
+  const what = `${owner.name} has lost the NAT rules for Docker's name server at ${EMBEDDED_DNS}`;
+  const names = new Set([owner, ...netns.containers].map(({ name }) => name));
+  const fix = chainedWithAnd([...names].map((name) => sh`docker restart ${name}`));
+  const caution =
+    `the restart interrupts ${owner.name}; a program that flushes the table nat at each start, ` +
+    "as some VPN clients do, removes the rules again";
+  return withHostInFixes(netns.host.on, [problem("name-rules", what, { fix, caution })]);
 }
 
 /** True if restarting the container would give it the current name servers of its host. */

@@ -4,6 +4,7 @@ import { type Finding, markAsDeliberate, problem } from "../../../hosts/finding.
 import { firewallIn } from "../../../hosts/firewall/read.ts";
 import { isVpn } from "../../../hosts/interfaces.ts";
 import { type Netns, sysctlIn } from "../../../hosts/netns.ts";
+import { lookUpRoute } from "../../../hosts/routeLookup.ts";
 import { nearestAddress } from "../../trace/ends.ts";
 import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 import { interfacePhrase, type Path } from "../../trace/path.ts";
@@ -29,8 +30,11 @@ export async function lanBehindTunnel(
   if (lan === undefined || gateway === undefined || !device) return [];
   if (!(await probe.send(root, probeTimeoutSecOf(graph))).ok) return [];
 
+  // Without fibmatch, the kernel names the destination instead of the route's prefix.
+  const matched = await lookUpRoute(tunnel.netns, `fibmatch ${destination}`);
+  const isSameRoute = "dst" in matched && matched.dev === tunnel.device.name;
   const what =
-    `the route ${tunnel.route?.dst} sends packets for ${destination} into ` +
+    `${isSameRoute ? `the route ${matched.dst}` : "a routing rule"} sends packets for ${destination} into ` +
     `${interfacePhrase(tunnel)}; ${root.name} reaches that address without the tunnel`;
   const route = { destination: lan, gateway, device: device.name, table: tunnel.route?.table };
   return [markAsDeliberate(problem("route-tunnel", what, bypassTunnelAdvice(tunnel, route)))];
