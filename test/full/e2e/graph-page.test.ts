@@ -161,6 +161,17 @@ describe("the HTML page that `lab graph` draws for an environment", function () 
     assert.equal(await inPicture("network:ports-net").getAttribute("aria-pressed"), "true");
   });
 
+  it("opens a small diagram whole", async () => {
+    await page.setViewportSize({ width: 1500, height: 1000 });
+    await page.emulateMedia({ reducedMotion: "reduce" });
+    await write("small.html", filterModelToLabs(model, ["overlay"]));
+    await open("", "small.html");
+    const opened = await viewBox();
+    await showAll();
+    assert.deepEqual(opened, await viewBox());
+    await page.emulateMedia({ reducedMotion: null });
+  });
+
   it("opens zoomed in on the object of the failed check, and zooms to an object that is selected", async () => {
     await page.setViewportSize({ width: 1440, height: 900 });
     await page.emulateMedia({ reducedMotion: "reduce" });

@@ -16,6 +16,8 @@ const GLIDE_MS = 220;
  * The labels are 10 or 11 units high.
  */
 const READABLE = 1.1;
+/** A diagram that fits at this zoom level opens whole, because its labels can still be made out. */
+const LEGIBLE = 0.6;
 /** The space to keep visible around a selected object, in SVG units. */
 const MARGIN = 60;
 
@@ -192,10 +194,10 @@ export function makeViewport(svg: SVGSVGElement) {
   return {
     /**
      * Sets the initial view without an animation: zooms in on the given area, by default the
-     * diagram's upper left corner. Does nothing if the whole diagram is already readable.
+     * diagram's upper left corner. Does nothing if the whole diagram is legible.
      */
     open: (part: Box = whole) => {
-      if (!isReadable()) setViewBox(readableAt(part));
+      if (scaleOf(whole) < LEGIBLE) setViewBox(readableAt(part));
     },
     /**
      * Brings the given area of the diagram into view, and zooms in if the labels are too small to
