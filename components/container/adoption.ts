@@ -126,7 +126,7 @@ export async function removeHolder(
 const needsTwoUpdatesMessage = ({ name }: RecordedContainer): string =>
   `this replacement could lose the data of the container ${name}, ` +
   "which the state does not protect yet. " +
-  "Run pulumi up once without this change, then apply the change (docs/guides/upgrading.md)";
+  "Run pulumi up once without this change, then apply the change (docs/guides/upgrading-from-0.1.md)";
 
 /**
  * Returns the containers that would lose their anonymous volumes in a replacement: either the

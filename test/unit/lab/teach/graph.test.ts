@@ -143,7 +143,12 @@ describe("lab graph", () => {
     const { topology } = await buildWithMocks("mine", Object.fromEntries(raw));
     mkdirSync(CHECKOUT_DATA_FOLDER, { recursive: true });
     const drawn = join(CHECKOUT_DATA_FOLDER, "two-machines.svg");
-    writeFileSync(drawn, await drawSvgWithLegend(offlineModel("mine", topology)));
+    const model = offlineModel("mine", topology);
+    const isShown = (id: string) => /^(host|member|port):|(-web|-redis|:demo)@/.test(id);
+    // In this order, Graphviz puts node1 on top.
+    const nodes = model.nodes.filter(({ id }) => isShown(id)).reverse();
+    const links = model.links.filter(({ from, to }) => isShown(from) && isShown(to));
+    writeFileSync(drawn, await drawSvgWithLegend({ ...model, nodes, links }));
     const isSame =
       readFileSync(drawn, "utf8") === readFileSync(join(PROJECT, "docs/two-machines.svg"), "utf8");
     assert.ok(isSame, `copy ${drawn} to docs/`);
