@@ -20,7 +20,7 @@ An environment is a Pulumi stack with [settings](../guides/environments.md).
 | \`npm start -- ENV\` | set-up, doctor, \`pulumi up --refresh\` and all checks; the default is \`practice\`. \`--verbose\` lists every check; \`--yes\` [deletes data without asking](../guides/environments.md#protection-against-data-loss) |
 | \`npx pulumi preview -s ENV\` | show what \`up\` would change, and what has [drifted](../internals/design.md#drift) |
 | \`npx pulumi up -s ENV\` | create, update or repair it; with \`--refresh\` also stopped or removed containers and networks |
-| \`npx pulumi destroy -s ENV\` | remove everything, data too; images stay as a cache |
+| \`npx pulumi destroy -s ENV\` | remove the labs and practice nodes with their data. Elsewhere the volumes and folders of \`app\` stay, and are named. Local images stay as a cache |
 
 ## Your own Pulumi CLI
 
