@@ -49,7 +49,7 @@ describe("a fresh machine", function () {
   it("passes the docker0 lesson on an engine that has never been restarted", async () => {
     const printed = await inClone(
       "root",
-      "npm test -- --serial test/gate/single-host/lessons.test.ts",
+      "npm test -- --serial test/full/single-host/lessons.test.ts --grep bridge.md",
     );
     assert.match(printed, /^[1-9]\d* passed, 0 failed$/m);
     await assertCheckoutUnchanged("root");
