@@ -3,24 +3,6 @@ import { join } from "node:path";
 import { PROJECT } from "../toolchain/environment.ts";
 import type { Terminal } from "./terminal.ts";
 
-/**
- * The lessons in course order. Each lesson has a page in docs/course/ and a Pulumi program in
- * examples/.
- */
-export const LESSONS = [
-  "namespaces",
-  "bridge",
-  "links",
-  "ports",
-  "isolation",
-  "counter",
-  "overlay",
-  "quorum",
-  "swarm",
-  "macvlan",
-  "app",
-] as const;
-
 const BLOCK = /(?<=^```(console|sh)\n)[\s\S]*?(?=^```$)/gm;
 const EXAMPLE = /(?<=^```ts\n\/\/ (examples\/\S+)\n)[\s\S]*?(?=^```$)/gm;
 const PROMPT = "$ ";

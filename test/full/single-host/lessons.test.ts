@@ -1,6 +1,6 @@
-import { LESSONS } from "../../../docgen/lessons.ts";
 import type { Environment } from "../../support/environment/environment.ts";
 import { LABS, sharedEnvironment } from "../../support/environment/singleHost.ts";
+import { LESSONS } from "../../support/lessons/course.ts";
 import { assertLessonOutput } from "../../support/lessons/shown.ts";
 
 describe("the single-host lessons, with all of their commands run in order", function () {

@@ -8,13 +8,14 @@ import {
   objectName,
 } from "../../../components/lib/util/identity.ts";
 import { quote } from "../../../components/lib/util/quote.ts";
-import { type LESSONS, rerunLesson } from "../../../docgen/lessons.ts";
+import { rerunLesson } from "../../../docgen/lessons.ts";
 import { withTerminal } from "../../../docgen/terminal.ts";
 import { localHostSession } from "../../../lab/hosts/sessions.ts";
 import { LAB_NAMES } from "../../../stacks/labs/index.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import type { Environment } from "../environment/environment.ts";
 import { scratchFolder } from "../workshop.ts";
+import type { LESSONS } from "./course.ts";
 import { copyOfExamples, destroyExamples } from "./examples.ts";
 import { watchHandMade } from "./handMade.ts";
 import {

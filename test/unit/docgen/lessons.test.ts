@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { LESSONS, rerunLesson, withExamples } from "../../../docgen/lessons.ts";
+import { rerunLesson, withExamples } from "../../../docgen/lessons.ts";
 import { withTerminal } from "../../../docgen/terminal.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
+import { LESSONS } from "../../support/lessons/course.ts";
 import { difference } from "../../support/lessons/translate.ts";
 
 const read = (name: string) => readFileSync(join(PROJECT, "docs/course", `${name}.md`), "utf8");
