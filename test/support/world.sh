@@ -65,7 +65,8 @@ seed() {
   if ! unshare --mount sh -euc 'mount --bind / "$2/root"; [ "$1" -ef "$2/root$1" ]; cp -al "$2/root$1/overlay2" "$2/root$2/docker/"' \
     sh "$SEED" "$folder" 2>/dev/null; then
     rm -rf "$folder/docker/overlay2"
-    cp -a "$SEED/overlay2" "$folder/docker/"
+    # The folder also has a mount of each running container's whole file system.
+    cp -a --one-file-system "$SEED/overlay2" "$folder/docker/"
   fi
   for part in image buildkit; do [ ! -d "$SEED/$part" ] || cp -a "$SEED/$part" "$folder/docker/"; done
 }

@@ -1,6 +1,5 @@
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DEFAULT_ENGINE } from "../../components/lib/util/dockerNames.ts";
 import { run } from "../../components/lib/util/run.ts";
@@ -42,7 +41,8 @@ export const canMakeWorld = (): boolean =>
  * anyway without a build cache.
  */
 export async function makeWorld(env: NodeJS.ProcessEnv = {}): Promise<World> {
-  const scratch = mkdtempSync(join(tmpdir(), "dockernet-world-"));
+  // An engine's data takes gigabytes, and Debian 13 keeps /tmp in memory.
+  const scratch = mkdtempSync(join(process.env.TMPDIR || "/var/tmp", "dockernet-world-"));
   const folder = join(scratch, "world");
   const remove = () => {
     process.off("exit", remove);

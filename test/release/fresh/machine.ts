@@ -82,7 +82,7 @@ export async function freshMachine(): Promise<FreshMachine> {
 
 /**
  * The `docker run` options of the fresh machine. They match a practice node's options, plus volumes
- * for Docker's and containerd's data, because overlayfs cannot be nested.
+ * for the data of Docker, containerd and the tests' worlds, because overlayfs cannot be nested.
  */
 const OPTIONS = [
   ...CAPABILITIES.flatMap((capability) => ["--cap-add", capability]),
@@ -102,6 +102,8 @@ const OPTIONS = [
   "/var/lib/docker",
   "--volume",
   "/var/lib/containerd",
+  "--volume",
+  "/var/tmp",
   ...programs().flatMap(([from, to]) => ["--volume", `${from}:${to}:ro`]),
 ];
 
