@@ -31,19 +31,27 @@ const DOCKER_RULE_PATTERNS: Readonly<Record<string, readonly RegExp[]>> = {
     /^-A PREROUTING -d \S+\/32 ! -i \S+ -j DROP$/,
     /^-A PREROUTING -d \S+\/32 ! -i \S+ -p (tcp|udp|sctp) -m \1 --dport \d+ -j DROP$/,
   ],
+  // The same rules as nft lists them. iptables refuses to list a table to which somebody has added
+  // a native nftables rule.
+  "ip filter": [
+    /^FORWARD meta iifname (\S+) meta oifname \1 counter drop$/,
+    /^DOCKER(-(ISOLATION-STAGE-[12]|FORWARD|INGRESS|CT|BRIDGE|INTERNAL))? /,
+  ],
+  "ip nat": [
+    /^POSTROUTING meta oifname != \S+ ip saddr \S+ counter MASQUERADE$/,
+    /^POSTROUTING ip saddr \S+ meta oifname != \S+ counter MASQUERADE$/,
+    /^POSTROUTING meta oifname \S+ addrtype counter MASQUERADE$/,
+    /^POSTROUTING ip saddr (\S+) ip daddr \1 \w+ dport \d+ counter MASQUERADE$/,
+    /^DOCKER(-INGRESS|_OUTPUT|_POSTROUTING)? /,
+  ],
 };
 /** The nftables table that Docker 29.0 and later uses exclusively for its own rules. */
 const DOCKER_NFTABLES_TABLE = "ip docker-bridges";
 
 /** True if a firewall rule looks like a rule that the Docker engine writes. */
-export const isDockerRule = ({
-  backend,
-  table,
-  text,
-}: Pick<Rule, "backend" | "table" | "text">): boolean =>
-  backend === "nftables"
-    ? table === DOCKER_NFTABLES_TABLE
-    : (DOCKER_RULE_PATTERNS[table] ?? []).some((form) => form.test(text));
+export const isDockerRule = ({ table, text }: Pick<Rule, "table" | "text">): boolean =>
+  table === DOCKER_NFTABLES_TABLE ||
+  (DOCKER_RULE_PATTERNS[table] ?? []).some((form) => form.test(text));
 
 /**
  * What a firewall rule does to matching packets: stops the packets, changes their addresses, or

@@ -93,7 +93,7 @@ export async function lookUp(
       container && name === DOCKER_HOST_ALIAS
         ? hostNameMissing(graph, from, container, resolver.hosts)
         : [],
-    () => (answer.ok ? [] : flushedDnsRules(from, resolver)),
+    () => (answer.ok ? [] : flushedDnsRules(graph, from, resolver)),
     () => (meant ? unresolvedContainerFaults(graph, from, name, meant) : []),
     () => (meant ? wrongNameServerFaults(from, resolver) : []),
     () => (answer.addresses ? stale() : []),

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { chmodSync, copyFileSync } from "node:fs";
+import { chmodSync, copyFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { readFacts } from "../../../lab/hosts/facts.ts";
 import { dropPolicyFindings } from "../../../lab/hosts/firewall/foreignRules.ts";
@@ -62,6 +62,28 @@ describe("the dockernet command, bundled into one file for copying to a server",
       assert.match(await fixture.isHealthy(`one ${target}`), /no_proxy/);
     await fixture.sh(`start one front - ${proxy} -e no_proxy=two`);
     assert.doesNotMatch(await fixture.isHealthy("one two:80"), /no_proxy/);
+  });
+
+  it("does not take NAT rules that the host cannot list for flushed rules", async () => {
+    const tools = scratchFolder();
+    symlinkSync("/bin/false", join(tools, "iptables-legacy-save"));
+    await fixture.sh(`start one front - --dns 192.0.2.77
+      inside one sh -ec 'iptables-save -t nat | iptables-legacy-restore; nft flush ruleset'`);
+    await fixture.finds("one example.test:80", "name-upstream", `env PATH="${tools}:$PATH"`);
+  });
+
+  it("blames no rule of Docker in tables that only nft can list", async () => {
+    const inEachTable = (commands: string) =>
+      fixture.sh(`for table in nat filter; do nft "${commands}"; done`);
+    await fixture.sh("start one front - --dns 192.0.2.77; start two back 80 --ip 172.30.2.20");
+    await inEachTable("add chain ip $table mine; add rule ip $table mine ct state new");
+    try {
+      assert.doesNotMatch(await fixture.sh("iptables-nft-save || true"), /^-A DOCKER/m);
+      await fixture.finds("one example.test:80", "name-upstream");
+      await fixture.finds("one 172.30.2.20:80", "network-unshared");
+    } finally {
+      await inEachTable("flush chain ip $table mine; delete chain ip $table mine");
+    }
   });
 
   it("reports forwarded traffic as untested when a container acts as a NAT router", async () => {

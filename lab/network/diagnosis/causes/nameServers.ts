@@ -67,6 +67,7 @@ export async function staleNameServer(
 
 /** Docker's name server listens on a random port, to which NAT rules in the container lead. */
 export async function flushedDnsRules(
+  graph: NamespaceGraph,
   { netns, container }: PathEndpoint,
   { servers }: Resolver,
 ): Promise<Finding[]> {
@@ -81,6 +82,10 @@ export async function flushedDnsRules(
     .filter(({ trail, rule }) => [...trail, rule].some(({ text }) => text.includes(EMBEDDED_DNS)))
     .map(({ rule }) => rule.target);
   if (rewrites.includes("DNAT") && rewrites.includes("SNAT")) return [];
+  // The rules may be in a backend that the host cannot list. Docker answers for a container's name
+  // without asking another server, so an answer proves that the rules work.
+  const answer = await dnsProbe(EMBEDDED_DNS, owner.name).send(netns, probeTimeoutSecOf(graph));
+  if (answer.ok) return [];
   const what = `${owner.name} has lost the NAT rules for Docker's name server at ${EMBEDDED_DNS}`;
   const names = new Set([owner, ...netns.containers].map(({ name }) => name));
   const fix = chainedWithAnd([...names].map((name) => sh`docker restart ${name}`));
