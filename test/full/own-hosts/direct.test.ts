@@ -30,12 +30,8 @@ describe("an environment with the overlay lab, on existing hosts", function () {
     nodes = await sharedHosts();
     clean = await traces();
     const { addresses, hostKeys } = nodes;
-    // The second host is configured through an SSH config file, like the output of
-    // `vagrant ssh-config`.
-    writeFileSync(
-      configFile,
-      `Host docker-node2\n  HostName ${addresses[1]}\n  User lab\n  IdentityFile ${keyFile}\n`,
-    );
+    // Without a HostName, the login must go to the second host's `address`.
+    writeFileSync(configFile, `Host *\n  User lab\n  IdentityFile ${keyFile}\n`);
     hosts = [
       {
         name: NAMES[0],
