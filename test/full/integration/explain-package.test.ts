@@ -59,9 +59,9 @@ describe("the dockernet command, bundled into one file for copying to a server",
     const proxy = "-e http_proxy=http://192.0.2.2:3128";
     await fixture.sh(`start two front 80; start one front - ${proxy} -e no_proxy=localhost`);
     for (const target of ["two", "two:80"])
-      assert.match(await fixture.isHealthy(`one ${target}`), /no_proxy/);
+      assert.match(await fixture.sh(`lab explain one ${target}`), /no_proxy/);
     await fixture.sh(`start one front - ${proxy} -e no_proxy=two`);
-    assert.doesNotMatch(await fixture.isHealthy("one two:80"), /no_proxy/);
+    assert.doesNotMatch(await fixture.sh("lab explain one two:80"), /no_proxy/);
   });
 
   it("does not take NAT rules that the host cannot list for flushed rules", async () => {
