@@ -35,6 +35,8 @@ const PHASES: readonly Phase[] = [
   // Run the fault tests in a separate phase. Other suites compile Go, and under that load the
   // members of a large cluster miss their heartbeats.
   { title: "fault tests", has: /^test\/release\/faults\/(?!history)/, runs: "lanes" },
+  // The fresh machine starts lanes of its own. Beside other suites, its probes run out of time.
+  { title: "fresh machine", has: /^test\/release\/fresh\//, runs: "lanes" },
   // Run the VM tests one at a time, because without KVM the virtual machines need all CPUs.
   { title: "virtual machines", has: /^test\/release\/vms\//, runs: "alone" },
 ];

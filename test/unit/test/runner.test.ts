@@ -82,6 +82,7 @@ describe("the test runner's scheduling", () => {
       "providers",
       "test/release/integration/python.test.ts",
       "test/release/faults/swarm.test.ts",
+      "test/release/fresh/fresh.test.ts",
       "test/release/vms/swarm.test.ts",
     ];
     const phases = phasesOf(ordered.toReversed());
