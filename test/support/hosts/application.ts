@@ -65,10 +65,11 @@ export const readmeSettings = (hosts: BareHosts) => ({
 export async function startAndVisit(
   user: Colleague,
   environment: string,
+  { hostsWithoutPing = 0 } = {},
 ): Promise<string | undefined> {
   const printed = await user.runs(`npm start -- ${environment}`);
-  // The only expected warning is that an etcd cluster of two members tolerates no failure.
-  assert.equal(printed.match(/^warning |warning: /gm)?.length, 1, printed);
+  // Apart from a missing ping, the only warning is that two etcd members tolerate no failure.
+  assert.equal(printed.match(/^warning |warning: /gm)?.length, 1 + hostsWithoutPing, printed);
   assert.doesNotMatch(printed, /^skipped /m);
   const url = urlIn(printed, "counter");
   assert.deepEqual([await visit(url), await visit(url)], [1, 2]);

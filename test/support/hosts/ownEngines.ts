@@ -95,7 +95,7 @@ export function itRunsBesideOwnEngines(hosts: () => BareHosts): void {
     const [advised = {}, ...further] = settingsAfter(problems[0]?.fix ?? "", withOverlay);
     assert.deepEqual([advised, further], [readmeSettings(hosts()), []]);
     user.settle(name, advised);
-    url = await startAndVisit(user, name);
+    url = await startAndVisit(user, name, { hostsWithoutPing: 2 });
     assert.deepEqual(await onBoth(RUNNING_SINCE), runningSince);
   });
 
