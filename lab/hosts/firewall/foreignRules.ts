@@ -44,6 +44,10 @@ const DOCKER_RULE_PATTERNS: Readonly<Record<string, readonly RegExp[]>> = {
     /^POSTROUTING ip saddr (\S+) ip daddr \1 \w+ dport \d+ counter MASQUERADE$/,
     /^DOCKER(-INGRESS|_OUTPUT|_POSTROUTING)? /,
   ],
+  "ip raw": [
+    /^PREROUTING meta iifname != \S+ ip daddr [\d.]+ (\w+ dport \d+ )?counter drop$/,
+    /^PREROUTING ip daddr [\d.]+ meta iifname != \S+ (\w+ dport \d+ )?counter drop$/,
+  ],
 };
 /** The nftables table that Docker 29.0 and later uses exclusively for its own rules. */
 const DOCKER_NFTABLES_TABLE = "ip docker-bridges";

@@ -9,7 +9,7 @@ import type { Facts } from "../../hosts/facts.ts";
 import { type Finding, ok, skipped, warning } from "../../hosts/finding.ts";
 import { isDockerRule } from "../../hosts/firewall/foreignRules.ts";
 import { readFirewall } from "../../hosts/firewall/read.ts";
-import type { Firewall } from "../../hosts/firewall/rules.ts";
+import type { Firewall, Rule } from "../../hosts/firewall/rules.ts";
 
 const id = "direct-routing";
 /**
@@ -89,8 +89,11 @@ const forwardsByDefault = ({ chains }: Firewall): boolean =>
  */
 function lacksFilter({ rules }: Firewall): boolean {
   const own = rules.filter(isDockerRule);
-  const publishes = own.some(
-    ({ table, chain, target }) => table === "nat" && chain === "DOCKER" && target === "DNAT",
+  // If iptables cannot list a table, the rules come from nft, which adds the family to the name.
+  const ownIn = (name: string): Rule[] =>
+    own.filter(({ table }) => table === name || table === `ip ${name}`);
+  const publishes = ownIn("nat").some(
+    ({ chain, target }) => chain === "DOCKER" && target === "DNAT",
   );
-  return publishes && !own.some(({ table }) => table === "raw");
+  return publishes && ownIn("raw").length === 0;
 }

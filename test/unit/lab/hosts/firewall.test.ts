@@ -16,6 +16,7 @@ import {
   ENGINES,
   firewall,
   firewallIn,
+  listedOnlyByNft,
   NETWORKS,
   recorded,
 } from "./firewall/samples.ts";
@@ -84,6 +85,15 @@ describe("the firewall rules of a Docker engine", () => {
           /n3 \(address translation, outbound traffic, isolation\)$/,
         );
       });
+    });
+  }
+
+  for (const table of ["filter", "nat", "raw"] as const) {
+    it(`reports no foreign rule and no missing rule if only nft can list the table ${table}`, () => {
+      const found = firewallIn(...listedOnlyByNft(table));
+      assert.ok(found.rules.some((rule) => rule.table === `ip ${table}`));
+      assert.deepEqual(foreignRules(found, {}, undefined, true), []);
+      assert.deepEqual(missingRulesOfNetworks(found, NETWORKS), []);
     });
   }
 

@@ -39,7 +39,13 @@ import { labsOn } from "../../../../stacks/settings/placement.ts";
 import type { Config } from "../../../../stacks/settings/resolved.ts";
 import { scratchFolder } from "../../../support/workshop.ts";
 import { COMPATIBLE_LABS } from "../../together.ts";
-import { ENGINES, inspectedNetwork, NETWORKS, recorded } from "../hosts/firewall/samples.ts";
+import {
+  ENGINES,
+  inspectedNetwork,
+  listedOnlyByNft,
+  NETWORKS,
+  recorded,
+} from "../hosts/firewall/samples.ts";
 
 /** Returns `LEVEL ID` for each finding whose level is not "ok". */
 const bad = (findings: readonly Finding[]) =>
@@ -316,6 +322,12 @@ describe("lab doctor on whether LAN neighbours can route directly to a container
       ["warning"],
     );
     assert.deepEqual(levels("20.10", engine("28.3.2")), ["warning"]);
+  });
+
+  it("finds the filter rules if only nft can list the table raw", () => {
+    const lines = [...listedOnlyByNft("raw"), ...linesOf(engine("29.1.3"))];
+    const [finding] = judgeDirectRouting(readFacts(lines.join("\n")), CONFIG);
+    assert.equal(finding?.level, "ok");
   });
 
   it("reports nothing if no port is published, or ports are published on 0.0.0.0", () => {

@@ -20,6 +20,18 @@ const linesOf = (name: string): string[] =>
 export const recorded = (engine: (typeof ENGINES)[number]): string[] => linesOf(`engine-${engine}`);
 
 /**
+ * Returns the output of read.sh for the rules of Docker 29, if iptables refuses to list the given
+ * table because the table has a native nftables rule.
+ */
+export function listedOnlyByNft(table: "filter" | "nat" | "raw"): string[] {
+  const sections = recorded("29")
+    .join("\n")
+    .split(/\n(?=rules\.nft \*)/);
+  const listed = sections.filter((section) => !section.startsWith(`rules.nft *${table}`));
+  return [...listed, ...linesOf("engine-29-listed-by-nft")];
+}
+
+/**
  * Returns the recorded output of read.sh on a host with ufw or firewalld. The firewall allows SSH
  * from anywhere, and tcp/2379 from 10.0.0.12 through the command that `opening` returns.
  */
