@@ -14,7 +14,7 @@ import { scratchFolder } from "../../support/workshop.ts";
 
 describe("the life cycle of the overlay lab on two Debian 13 hosts with an MTU of 1460", function () {
   this.timeout(1_200_000);
-  const pair = freshPair("trixie", 1460);
+  const pair = freshPair("trixie", { mtu: 1460 });
   const { hosts, lab } = pair;
   // Install etcd from an archive. The archive's programs are symlinked into /usr/local/bin, which
   // is not on sudo's PATH on these hosts.

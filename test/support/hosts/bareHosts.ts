@@ -10,6 +10,7 @@ import { eventually } from "../assertions.ts";
 import { imagesFrom } from "../images/origin.ts";
 import { type HostRegistry, serveImages } from "../online/hostRegistry.ts";
 import { scratchFolder, workshop } from "../workshop.ts";
+import { type CloudShape, makePublicSide, publicAddress } from "./publicSide.ts";
 
 /**
  * The Debian release of a bare host. test/support/images/bare/imitate.sh makes two of the releases
@@ -51,13 +52,23 @@ async function makeKey(file: string): Promise<string> {
   return readFileSync(`${file}.pub`, "utf8").trim();
 }
 
+/** The public address of a machine that belongs to no cluster. */
+export const STRANGER = publicAddress(200);
+
 export type BareHosts = Awaited<ReturnType<typeof makeBareHosts>>;
 
+export interface Surroundings {
+  /** The MTU of the hosts' LAN. */
+  readonly mtu?: number | undefined;
+  /** By default the hosts have no public addresses. */
+  readonly cloud?: CloudShape | undefined;
+}
+
 /** Provides two bare hosts for the duration of the calling suite. */
-export function bareHostsOfSuite(release: Release): () => BareHosts {
+export function bareHostsOfSuite(release: Release, surroundings?: Surroundings): () => BareHosts {
   let hosts: BareHosts;
   before(async () => {
-    hosts = await makeBareHosts(release);
+    hosts = await makeBareHosts(release, surroundings);
   });
   after(() => hosts?.remove());
   return () => hosts;
@@ -65,27 +76,28 @@ export function bareHostsOfSuite(release: Release): () => BareHosts {
 
 /**
  * Creates the bare hosts h1 and h2: two containers that stand in for freshly installed virtual
- * machines, on a LAN with the given MTU.
+ * machines, on a private LAN.
  */
-export async function makeBareHosts(release: Release, mtu = 1500) {
+export async function makeBareHosts(release: Release, { mtu = 1500, cloud }: Surroundings = {}) {
   const { name: lan, subnet, work } = workshop("dockernet-bare");
   const image = await bareImage(release);
   const gateway = hostAddress(subnet, 1);
   let registry: HostRegistry;
   const keyFile = join(work, "id_ed25519");
   await makeKey(keyFile);
-  /** The value of the setting `hosts` that describes h1 and h2. */
-  const settings = ["h1", "h2"].map((name, index) => {
-    return {
-      name,
-      address: hostAddress(subnet, index + 11),
-      user: "admin",
-      keyFile,
-      sudo: true,
-      port: 22,
-      hostKey: "",
-    };
+  let publicSide: Awaited<ReturnType<typeof makePublicSide>> | undefined;
+  const publicAddresses = new Map<string, string>();
+  const hostNumbered = (number: number) => ({
+    name: `h${number}`,
+    address: hostAddress(subnet, number + 10),
+    user: "admin",
+    keyFile,
+    sudo: true,
+    port: 22,
+    hostKey: "",
   });
+  /** The value of the setting `hosts` that describes the hosts. */
+  const settings = [1, 2].map(hostNumbered);
   const settingsOf = (name: string) =>
     settings.find((each) => each.name === name) ?? assert.fail(name);
   const container = (name: string) => `${lan}-${name}`;
@@ -101,6 +113,15 @@ export async function makeBareHosts(release: Release, mtu = 1500) {
     settingsOf(name).hostKey = await makeKey(join(folder, "ssh_host_ed25519_key"));
     cpSync(`${settingsOf(name).keyFile}.pub`, join(folder, "authorized_keys"));
     await run("docker", ["cp", `${folder}/.`, `${container(name)}:/etc/ssh`]);
+  };
+  let lastPublicNumber = 10;
+  const changePublicAddress = async (name: string) => {
+    if (!publicSide) return;
+    lastPublicNumber += 1;
+    const address = publicAddress(lastPublicNumber);
+    const machine = { container: container(name), privateAddress: settingsOf(name).address };
+    await publicSide.assign(machine, address);
+    publicAddresses.set(name, address);
   };
   const create = async (name: string) => {
     await run("docker", [
@@ -126,6 +147,7 @@ export async function makeBareHosts(release: Release, mtu = 1500) {
       ...["/run:exec", "/run/lock", "/tmp:exec"].flatMap((each) => ["--tmpfs", each]),
       image,
     ]);
+    await changePublicAddress(name);
     await installKeys(name);
     await start(name);
     await on(name, registry.connect);
@@ -134,7 +156,10 @@ export async function makeBareHosts(release: Release, mtu = 1500) {
     await run("docker", ["start", container(name)]);
     await booted(name);
   };
-  const discard = (name: string) => run("docker", ["rm", "--force", "--volumes", container(name)]);
+  const discard = async (name: string) => {
+    await publicSide?.release(container(name));
+    await run("docker", ["rm", "--force", "--volumes", container(name)]);
+  };
 
   await run("docker", [
     "network",
@@ -148,10 +173,17 @@ export async function makeBareHosts(release: Release, mtu = 1500) {
   const remove = async () => {
     registry?.close();
     for (const { name } of settings) await discard(name);
+    if (publicSide) await discard("stranger").then(publicSide.remove);
     await run("docker", ["network", "rm", lan]);
   };
   try {
     registry = await serveImages(gateway);
+    if (cloud) {
+      publicSide = await makePublicSide(`${lan}-public`, cloud);
+      const place = ["--network", publicSide.network, "--ip", STRANGER];
+      const marks = ["--name", container("stranger"), "--label", `dockernet.test=${lan}`];
+      await run("docker", ["run", "--detach", ...marks, ...place, image, "sleep", "infinity"]);
+    }
     for (const { name } of settings) await create(name);
   } catch (error) {
     await remove();
@@ -163,6 +195,18 @@ export async function makeBareHosts(release: Release, mtu = 1500) {
     gateway,
     /** The image registry on this machine from which the hosts pull. */
     registry,
+    /** Returns a host's public address, or without a cloud the host's only address. */
+    sshAddress: (name: string) => publicAddresses.get(name) ?? settingsOf(name).address,
+    changePublicAddress,
+    /** In a cloud, the container of the machine at {@link STRANGER}. */
+    stranger: container("stranger"),
+    /** Creates a further host, such as h3. */
+    async add() {
+      const host = hostNumbered(settings.length + 1);
+      settings.push(host);
+      await create(host.name);
+      return host;
+    },
     /** Runs a script on a host, as root. */
     on,
     start,

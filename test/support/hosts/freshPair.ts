@@ -11,7 +11,13 @@ import { labCommand } from "../environment/labCommand.ts";
 import { unchanged } from "../stacks/previews.ts";
 import { scratchFolder } from "../workshop.ts";
 import { serveDebianArchives } from "./archives.ts";
-import { type BareHosts, isAsItWas, makeBareHosts, type Release } from "./bareHosts.ts";
+import {
+  type BareHosts,
+  isAsItWas,
+  makeBareHosts,
+  type Release,
+  type Surroundings,
+} from "./bareHosts.ts";
 
 /** Returns a script that runs etcdctl with the member's TLS files, on an etcd member's host. */
 export const etcdctl = (host: string, words: string) =>
@@ -21,14 +27,14 @@ export const etcdctl = (host: string, words: string) =>
  * Provides two bare hosts and an environment for the duration of the calling suite. The hosts pull
  * all images from the test registry, unless the settings override `hostImages`.
  */
-export function freshPair(release: Release, mtu?: number) {
+export function freshPair(release: Release, surroundings?: Surroundings) {
   let hosts: BareHosts;
   let lab: Environment;
   let archive: Awaited<ReturnType<typeof serveDebianArchives>>;
   let bare: string[];
 
   before(async () => {
-    hosts = await makeBareHosts(release, mtu);
+    hosts = await makeBareHosts(release, surroundings);
     archive = await serveDebianArchives(hosts.gateway);
     const made = await makeEnvironment();
     lab = {
