@@ -1,6 +1,6 @@
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { dirname, join, relative } from "node:path";
 import { errorTail, run } from "../../components/lib/util/run.ts";
 import { CHECKOUT_DATA_FOLDER, PROJECT } from "../environment.ts";
 import { SetupError } from "../step.ts";
@@ -10,9 +10,7 @@ import { SetupError } from "../step.ts";
  * folder.
  */
 export const PACKAGE = join(CHECKOUT_DATA_FOLDER, "package", "dockernet");
-const NOT_PACKED = [".dockernet", ".git", "dist", "node_modules"].map((name) =>
-  join(PROJECT, name),
-);
+const NOT_PACKED = [".dockernet", ".git", "dist", "node_modules"];
 
 /** The tarball that `npm pack` created, with its list of files. All sizes are in bytes. */
 export interface Tarball {
@@ -30,7 +28,7 @@ type Packed = Omit<Tarball, "path"> & { readonly filename: string };
  * Builds the npm package in the same way as an npm install from git, and unpacks the tarball into
  * `folder`. Any previous content of `folder` is deleted.
  */
-export async function buildPackage(folder: string): Promise<Tarball> {
+export async function buildPackage(folder: string, sources = PROJECT): Promise<Tarball> {
   const into = dirname(folder);
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
@@ -38,7 +36,8 @@ export async function buildPackage(folder: string): Promise<Tarball> {
   // checkout's tools never see compiled files.
   const copy = mkdtempSync(join(tmpdir(), "dockernet-build-"));
   try {
-    cpSync(PROJECT, copy, { recursive: true, filter: (path) => !NOT_PACKED.includes(path) });
+    const filter = (path: string) => !NOT_PACKED.includes(relative(sources, path));
+    cpSync(sources, copy, { recursive: true, filter });
     symlinkSync(join(PROJECT, "node_modules"), join(copy, "node_modules"));
     const pack = ["pack", "--json", "--ignore-scripts=false", "--pack-destination", into];
     const printed = await run("npm", pack, { cwd: copy }).catch((error) => {

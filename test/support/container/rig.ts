@@ -10,6 +10,7 @@ import { debianImage } from "../../../stacks/environment/images.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { containerOf, makePracticeNodes } from "../hosts/practiceNodes.ts";
 import { imagesFrom } from "../images/origin.ts";
+import { releasedSources } from "../released/checkout.ts";
 import { inlineStack } from "../stacks/inlineStack.ts";
 import { unchanged } from "../stacks/previews.ts";
 import { scratchFolder, uniqueName, workshop } from "../workshop.ts";
@@ -49,10 +50,7 @@ export interface Program {
 
 /** Loads the components as they were at a released commit, from the Git history. */
 export async function released(commit: string): Promise<Components> {
-  const folder = scratchFolder();
-  await run("sh", ["-euc", 'git archive "$1" | tar -x -C "$2"', "sh", commit, folder], {
-    cwd: PROJECT,
-  });
+  const folder = await releasedSources(commit);
   symlinkSync(join(PROJECT, "node_modules"), join(folder, "node_modules"));
   const load = (name: string) => import(join(folder, "components", `${name}.ts`));
   if (commit !== "81c5658") return load("index");

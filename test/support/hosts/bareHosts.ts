@@ -209,6 +209,8 @@ export async function makeBareHosts(release: Release, { mtu = 1500, cloud }: Sur
     },
     /** Runs a script on a host, as root. */
     on,
+    copyTo: (name: string, file: string, path: string) =>
+      run("docker", ["cp", "--follow-link", file, `${container(name)}:${path}`]),
     start,
     stop: (name: string) => run("docker", ["stop", container(name)]),
     cutPower: (name: string) => run("docker", ["kill", container(name)]),

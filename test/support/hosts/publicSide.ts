@@ -22,13 +22,15 @@ interface Machine {
 /** Creates a Docker network that stands in for the Internet. */
 export async function makePublicSide(network: string, shape: CloudShape) {
   const sh = (script: string) => run("sh", ["-euc", script]);
+  // Docker would drop the packets of an internal network that have an address of another subnet.
+  const ways = shape === "nat" ? [`-i ${BRIDGE}`, `-o ${BRIDGE}`] : [`-i ${BRIDGE} -o ${BRIDGE}`];
   const forwarding = (verb: string) =>
-    sh(`for way in -i -o; do iptables ${verb} DOCKER-USER $way ${BRIDGE} -j ACCEPT; done`);
+    sh(ways.map((way) => `iptables ${verb} DOCKER-USER ${way} -j ACCEPT`).join("\n"));
   // On an internal network, Docker neither masquerades a sender nor changes a host's default route.
   await sh(
     `docker network create --internal --subnet ${SUBNET} --opt com.docker.network.bridge.name=${BRIDGE} ${network}`,
   );
-  if (shape === "nat") await forwarding("-I");
+  await forwarding("-I");
   const undoScripts = new Map<string, string>();
 
   async function release(container: string): Promise<void> {
@@ -56,7 +58,7 @@ export async function makePublicSide(network: string, shape: CloudShape) {
     },
     release,
     async remove() {
-      if (shape === "nat") await forwarding("-D");
+      await forwarding("-D");
       await run("docker", ["network", "rm", network]);
     },
   };

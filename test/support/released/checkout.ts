@@ -6,6 +6,7 @@ import { GO_COMPILER_FLAGS } from "../../../offline/build.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { pulumiHome } from "../../../toolchain/plugins.ts";
 import { copyCheckout } from "../clone.ts";
+import { scratchFolder } from "../workshop.ts";
 
 const MINUTE = 60_000;
 
@@ -29,6 +30,15 @@ export interface Checkout {
   /** Replaces the clone's tracked files with the files of this checkout, as `git pull` would. */
   readonly pull: () => Promise<void>;
   readonly remove: () => void;
+}
+
+/** Unpacks the files of a commit into a temporary folder, and returns the folder. */
+export async function releasedSources(commit: string): Promise<string> {
+  const folder = scratchFolder();
+  await run("sh", ["-euc", 'git archive "$1" | tar -x -C "$2"', "sh", commit, folder], {
+    cwd: PROJECT,
+  });
+  return folder;
 }
 
 export async function checkOut(commit: string): Promise<Checkout> {

@@ -1,19 +1,27 @@
+import { globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { builtImage } from "../../../stacks/environment/images.ts";
 import { main } from "../../../toolchain/main.ts";
 import { SetupError } from "../../../toolchain/step.ts";
 import { writeFiles } from "../compose/projects.ts";
+import { makeBareHosts } from "../hosts/bareHosts.ts";
+import { makeTeam } from "../hosts/colleague.ts";
+import { createShop, makeShopOwner, type ShopOwner, tarballOf } from "../hosts/templateProject.ts";
 import { bringImages } from "../images/bring.ts";
 import { imagesFrom } from "../images/origin.ts";
 import { checkOut } from "./checkout.ts";
 import { LABS } from "./releases.ts";
-import { STORED_COMPOSE_FILE, writeStored } from "./stored.ts";
+import { STORED_COMPOSE_FILE, templateRecording, writeStored } from "./stored.ts";
 
 /** Returns the files of a Compose project that has a job, a sidecar and every kind of mount. */
 const applicationOf = (image: string) => ({
   "compose.yaml": {
     services: {
-      db: { image, init: true, volumes: ["data:/data", "/cache", "./db:/db", "../shared:/shared"] },
+      db: {
+        image,
+        init: true,
+        volumes: ["data:/data", "/cache", "./db:/db", "/srv/shared:/shared"],
+      },
       migration: { image, command: ["true"] },
       site: {
         image,
@@ -33,14 +41,7 @@ const applicationOf = (image: string) => ({
   "uploads/first": "seed\n",
 });
 
-/**
- * Implements `npm run record -- COMMIT`: deploys an environment with a released commit, and saves
- * the Pulumi state for test/gate/released.test.ts.
- */
-await main(async () => {
-  const [commit, ...rest] = process.argv.slice(2);
-  if (commit === undefined || rest.length > 0)
-    throw new SetupError("usage: npm run record -- COMMIT");
+async function recordLabs(commit: string): Promise<void> {
   const environment = `test-${commit}`;
   const clone = await checkOut(commit);
   try {
@@ -57,10 +58,50 @@ await main(async () => {
       settings: await clone.shell(`cat stacks/Pulumi.${environment}.yaml`),
       state: await clone.shell(`npx pulumi stack export -s ${environment}`),
     });
-    return 0;
   } finally {
     await clone
       .shell(`npx pulumi destroy --yes --skip-preview -s ${environment}`)
       .finally(clone.remove);
   }
+}
+
+async function recordTemplate(commit: string): Promise<void> {
+  const tarball = await tarballOf(commit);
+  const hosts = await makeBareHosts("trixie", { cloud: "two-interfaces" });
+  const team = makeTeam();
+  let owner: ShopOwner | undefined;
+  try {
+    owner = await makeShopOwner("owner", team, hosts, tarball);
+    await createShop(owner, hosts, []);
+    await owner.runs(`pulumi config set --secret dbPassword a-recorded-password
+      pulumi up --yes --skip-preview`);
+    const folder = join(owner.home, "shop");
+    const read = (file: string) => readFileSync(join(folder, file), "utf8");
+    const files = globSync("{.env,Pulumi.yaml,index.ts,compose.yaml,nginx.conf,web/*}", {
+      cwd: folder,
+    });
+    writeStored(templateRecording(commit), {
+      environment: "production",
+      application: Object.fromEntries(files.map((file) => [file, read(file)])),
+      passphrase: team.env.PULUMI_CONFIG_PASSPHRASE ?? "",
+      settings: read("Pulumi.production.yaml"),
+      state: await owner.runs("pulumi stack export"),
+    });
+  } finally {
+    owner?.remove();
+    await hosts.remove();
+  }
+}
+
+/**
+ * Implements `npm run record -- COMMIT`: deploys a project from `template-hosts` and an environment
+ * with a released commit, and saves both Pulumi states for the tests of upgrades.
+ */
+await main(async () => {
+  const [commit, ...rest] = process.argv.slice(2);
+  if (commit === undefined || rest.length > 0)
+    throw new SetupError("usage: npm run record -- COMMIT");
+  await recordTemplate(commit);
+  await recordLabs(commit);
+  return 0;
 });

@@ -3,7 +3,7 @@ import { gunzipSync, gzipSync } from "node:zlib";
 
 /**
  * A recording of the files that a release wrote for an environment. The SSH keys in the recorded
- * state belong to practice nodes that were destroyed after the recording.
+ * state belong to test hosts that were destroyed after the recording.
  */
 export interface Stored {
   readonly environment: string;
@@ -14,7 +14,7 @@ export interface Stored {
   readonly state: string;
   /**
    * The files of the environment's Compose project, keyed by path. Undefined for a release without
-   * the lab `app`.
+   * the lab `app`. For a project from `template-hosts`, these files include the Pulumi program.
    */
   readonly application?: Readonly<Record<string, string | object>>;
 }
@@ -22,10 +22,13 @@ export interface Stored {
 /** The path of the Compose file in the recorded settings. */
 export const STORED_COMPOSE_FILE = "../shop/compose.yaml";
 
-const fileOf = (commit: string): URL => new URL(`states/${commit}.json.gz`, import.meta.url);
+/** The name of a release's recording of `template-hosts`. The labs' recording is named `commit`. */
+export const templateRecording = (commit: string): string => `${commit}-template-hosts`;
 
-export const readStored = (commit: string): Stored =>
-  JSON.parse(gunzipSync(readFileSync(fileOf(commit))).toString());
+const fileOf = (name: string): URL => new URL(`states/${name}.json.gz`, import.meta.url);
 
-export const writeStored = (commit: string, stored: Stored): void =>
-  writeFileSync(fileOf(commit), gzipSync(JSON.stringify(stored), { level: 9 }));
+export const readStored = (name: string): Stored =>
+  JSON.parse(gunzipSync(readFileSync(fileOf(name))).toString());
+
+export const writeStored = (name: string, stored: Stored): void =>
+  writeFileSync(fileOf(name), gzipSync(JSON.stringify(stored), { level: 9 }));

@@ -1,0 +1,85 @@
+import { copyFileSync } from "node:fs";
+import { join } from "node:path";
+import { quote } from "../../../components/lib/util/quote.ts";
+import { run } from "../../../components/lib/util/run.ts";
+import { buildPackage } from "../../../toolchain/package/build.ts";
+import { composeProgram, writeFiles } from "../compose/projects.ts";
+import { buildTestImage } from "../images/build.ts";
+import { PEERS } from "../package/installed.ts";
+import { releasedSources } from "../released/checkout.ts";
+import { scratchFolder } from "../workshop.ts";
+import { makeUser } from "./application.ts";
+import type { BareHosts } from "./bareHosts.ts";
+import type { Team } from "./colleague.ts";
+
+/** The database's container in a project from `template-hosts`. */
+export const DATABASE = {
+  host: "h2",
+  container: "shop-production-db-1",
+  network: "shop-production_back-overlay",
+};
+
+/** Packs a released commit, or by default this checkout, and returns the tarball's path. */
+export async function tarballOf(commit?: string): Promise<string> {
+  const sources = commit === undefined ? undefined : await releasedSources(commit);
+  return (await buildPackage(join(scratchFolder(), "dockernet"), sources)).path;
+}
+
+export type ShopOwner = Awaited<ReturnType<typeof makeShopOwner>>;
+
+/** Creates a user who has the packed package and Compose, and whose commands run in `~/shop`. */
+export async function makeShopOwner(name: string, team: Team, hosts: BareHosts, tarball: string) {
+  const user = await makeUser(name, team, hosts);
+  const env = {
+    npm_config_registry: await run("npm", ["config", "get", "registry"]),
+    NODE_EXTRA_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS ?? "",
+    PULUMI_SKIP_UPDATE_CHECK: "true",
+  };
+  await user.runs("mkdir ~/bin ~/shop");
+  copyFileSync(await composeProgram(), join(user.home, "bin/docker-compose"));
+  copyFileSync(tarball, join(user.home, "dockernet.tgz"));
+  const nodes = hosts.settings.map(({ name, hostKey }) => ({
+    address: hosts.sshAddress(name),
+    hostKey,
+  }));
+  writeFiles(user.home, {
+    ".gitconfig": "[user]\nname = test\nemail = test@localhost\n",
+    ".ssh/config": nodes
+      .map(({ address }, index) => `Host node${index + 1}\nHostName ${address}\nUser admin\n`)
+      .join(""),
+    ".ssh/known_hosts": nodes.map(({ address, hostKey }) => `${address} ${hostKey}\n`).join(""),
+  });
+  const inShop = (commands: string) => `cd ~/shop; PATH=$PATH:~/bin\n${commands}`;
+  return {
+    ...user,
+    runs: (commands: string) => user.runs(inShop(commands), env),
+    tries: (commands: string) => user.tries(inShop(commands), env),
+  };
+}
+
+export const privateAddressAnswers = ({ settings }: BareHosts): string[] =>
+  settings.map(({ address }, index) => `node${index + 1}PrivateAddress=${address}`);
+
+/**
+ * Creates the project `shop` with the stack `production` from the package's `template-hosts`.
+ * `answers` are further answers to the template's prompts, as `KEY=VALUE`.
+ */
+export async function createShop(
+  owner: ShopOwner,
+  hosts: BareHosts,
+  answers: readonly string[],
+): Promise<void> {
+  const logins = hosts.settings.flatMap(({ name, hostKey }, index) => [
+    `node${index + 1}Address=${hosts.sshAddress(name)}`,
+    `node${index + 1}HostKey=${hostKey}`,
+  ]);
+  const options = [...logins, "user=admin", ...answers].map((each) => `--config ${quote(each)}`);
+  // The hosts cannot reach Docker Hub, so .env names images of the test's registry.
+  const { nginx } = hosts.registry.hostImages;
+  const debian = hosts.registry.add("python", await buildTestImage("python"));
+  const postgres = hosts.registry.add("postgres", await buildTestImage("postgres"));
+  await owner.runs(`tar -xf ../dockernet.tgz -C ..
+    pulumi new ../package/template-hosts --yes --name shop --stack production ${options.join(" ")}
+    npm install ../dockernet.tgz ${PEERS.join(" ")}
+    printf '%s\\n' NGINX_IMAGE=${nginx} DEBIAN_IMAGE=${debian} POSTGRES_IMAGE=${postgres} >.env`);
+}
