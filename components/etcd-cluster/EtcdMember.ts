@@ -113,10 +113,10 @@ export class EtcdMember extends pulumi.ComponentResource {
 }
 
 /**
- * Timeout of member.sh, in seconds, including the wait for the cluster lock while other members are
- * changed.
+ * Timeout of member.sh, in seconds, including the waits for apt's lock, and for the cluster lock
+ * while other members are changed.
  */
-const MEMBER_TIMEOUT_SEC = 600;
+const MEMBER_TIMEOUT_SEC = 1800;
 
 /** Returns the variable PEERS for cluster.sh: one line per member, without duplicates. */
 const memberLines = (members: readonly MemberIdentity[]): string =>

@@ -19,24 +19,31 @@ has_apt() { command -v apt-get >/dev/null; }
 # installs or removes programs.
 locked() {
   exec 9</usr/local
-  flock -w 600 9 || refuse "another script on this host has been installing programs for ten minutes"
+  flock -w 1200 9 || refuse "another script on this host has been installing programs for twenty minutes"
   "$@"
   exec 9>&-
 }
 
-# apt_get ARGUMENT...: runs apt-get, retrying for up to two minutes while another apt process holds
-# a lock, as apt-daily does on a freshly booted host. The option DPkg::Lock::Timeout is not enough,
-# because it covers only one of apt's locks.
+# apt_get ARGUMENT...: runs apt-get, retrying for up to ten minutes while another apt process holds
+# a lock, as a new host's first unattended upgrade does. The option DPkg::Lock::Timeout is not
+# enough, because it covers only one of apt's locks.
 apt_get() {
-  end=$(($(date +%s) + 120)) waits=
+  end=$(($(date +%s) + 600)) waits=
   until said=$(DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 apt-get -qq "$@" 2>&1 >/dev/null </dev/null); do
     held_lock=$(printf '%s\n' "$said" | sed -n 's/.*\(Could not get lock.*\)/\1/p' | head -n 1)
     [ -n "$held_lock" ] || refuse "apt-get $1 failed: $(printf '%s\n' "$said" | tail -n 3)"
-    [ "$(date +%s)" -lt "$end" ] || refuse "apt-get $1 waited for two minutes for another apt process to end: $held_lock"
-    [ -n "$waits" ] || echo "apt-get $1 waits for another apt process: $held_lock" >&2
+    [ "$(date +%s)" -lt "$end" ] || refuse "apt-get $1 waited for ten minutes for another apt process: $held_lock. Try again when that process has ended"
+    [ -n "$waits" ] || say_now "apt-get $1 waits up to ten minutes for another apt process, such as a new host's first upgrade: $held_lock"
     waits=yes
     sleep 2
   done
+}
+
+# say_now MESSAGE: verbs.sh holds a verb's messages back until the verb ends, so write to the
+# standard error of the outermost shell. /proc can reopen that stream only if it is a pipe.
+say_now() {
+  if [ -p "/proc/$$/fd/2" ] && (echo "$1" >>"/proc/$$/fd/2") 2>/dev/null; then return; fi
+  echo "$1" >&2
 }
 
 # await_cloud_init: waits for cloud-init, which may still be writing apt's sources on a new machine.

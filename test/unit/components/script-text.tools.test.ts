@@ -283,6 +283,16 @@ check_unknown() { echo "no lists" >&2; exit 3; }
     assert.match(stderr, /waits .*: Could not get lock/);
   });
 
+  it("give up on apt's lock after ten minutes, and say why they wait while the verb's output is held back", () => {
+    const script = readScript(urlOf("components/host-script/packages.sh"));
+    const host = `now=0; date() { echo $now; }; sleep() { now=$((now + 60)); }
+      refuse() { echo "refused at $now"; exit; }`;
+    const fakes = fakePrograms();
+    fakes.program("apt-get", "echo 'E: Could not get lock, held by unattended-upgr' >&2; exit 100");
+    fakes.program("step", `${script}\n${host}\n(apt_get update) 2>/dev/null; exit`);
+    assert.match(fakes.sh("step 2>&1 | cat").stdout, /^.*unattended-upgr\nrefused at 600\n$/);
+  });
+
   it("count only dockerd threads in deleted namespaces as stray, wherever the main thread is", () => {
     for (const [threads, count] of [
       ["2 1 1 1", 0],
