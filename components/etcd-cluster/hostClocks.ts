@@ -1,20 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
+import { askHost } from "../host-script/ask.ts";
 import { type Host, isGone, type SshHost } from "../host-script/host.ts";
-import { runScript, textOf } from "../host-script/hostShell.ts";
-import type { Login } from "../host-script/lastRun.ts";
-import { withLogin } from "../host-script/login.ts";
 import { probesOn } from "../lib/pulumi/probing.ts";
-import { connection, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { stripControlCharacters } from "../lib/util/controlCharacters.ts";
 import { errorTail } from "../lib/util/run.ts";
 import { clockOffset, nowSec } from "./clocks.ts";
-
-/**
- * Timeout for reading a host's clock. It is longer than a drift probe's timeout, so that a busy
- * host's clock still gets checked. A host that is off does not cost this long, because ssh gives up
- * earlier.
- */
-const READ_MS = 30_000;
 
 export interface HostClock {
   readonly hostName: string;
@@ -57,22 +48,13 @@ export function readHostClocks(
  * drift probes are turned off, and in a preview where the host does not exist yet.
  */
 async function readOffset(host: SshHost): Promise<number | undefined> {
-  if (!connection() || !probesOn()) return undefined;
-  const login = await loginOf(host);
-  if (!login) return undefined;
-  const slowness = (await valueIfKnown(host.slowness)) ?? 1;
+  if (!probesOn()) return undefined;
+  // The wait for a new host must not count as the time that the answer takes.
+  await valueIfKnown(host.connection);
   const askedSec = nowSec();
-  const printed = await withLogin(login, slowness, (shell) =>
-    runScript(shell, "date +%s", { timeoutMs: READ_MS * slowness }),
-  );
-  const time = textOf(printed);
+  const time = await askHost({ ...host, sudo: false }, "date +%s");
+  if (time === undefined) return undefined;
+  if (time instanceof Error) throw time;
   if (!/^\d+$/.test(time)) throw new Error(`date +%s printed ${JSON.stringify(time)}`);
   return clockOffset(Number(time), [askedSec, nowSec()]);
-}
-
-async function loginOf(host: SshHost): Promise<Login | undefined> {
-  const known = await valueIfKnown({ login: host.connection, jump: host.jump });
-  if (!known) return undefined;
-  const { login, jump } = known;
-  return jump ? { ...login, proxy: { ...jump, host: jump.address } } : login;
 }

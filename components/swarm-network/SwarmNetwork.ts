@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
+import { isGone } from "../host-script/host.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { gated, gatedExceptInPreview } from "../lib/pulumi/gated.ts";
@@ -8,6 +9,7 @@ import { networkNameProblem } from "../lib/util/dockerNames.ts";
 import { labelLines, labelLinesProblem } from "../lib/util/labelLines.ts";
 import { reservedProblem } from "../lib/util/ranges.ts";
 import { mtuProblem, mtuVariables } from "../overlay-network/mtu.ts";
+import { compareEngines } from "./encryption.ts";
 
 /** A swarm node whose containers will join the network. */
 export interface SwarmNetworkUser {
@@ -47,7 +49,8 @@ export interface SwarmNetworkArgs {
   /**
    * True to encrypt packets between hosts (IPsec ESP). Every host's kernel needs ESP support
    * (`esp4`). Without ESP, Docker still creates the network but no packets arrive, so the component
-   * refuses a `manager` or a node in `users` whose kernel lacks ESP.
+   * refuses a `manager` or a node in `users` whose kernel lacks ESP. Firewalls between the hosts
+   * must let IP protocol 50 through.
    * @default false
    */
   readonly encrypted?: pulumi.Input<boolean>;
@@ -147,11 +150,29 @@ export class SwarmNetwork extends pulumi.ComponentResource {
         ).stdout,
     );
 
-    const ready = (value: pulumi.Input<string>) => gatedExceptInPreview(value, pulumi.all(used));
+    const compared = pulumi.all([args.encrypted, network.done]).apply(async ([isEncrypted]) => {
+      if (isEncrypted) await warnOfMixedEngines(this, args);
+    });
+
+    const usable = pulumi.all([used, compared]);
+    const ready = (value: pulumi.Input<string>) => gatedExceptInPreview(value, usable);
     this.networkId = ready(network.stdout);
     this.networkName = ready(gated(known.networkName, network.done));
     this.registerOutputs({ networkId: this.networkId, networkName: this.networkName });
   }
+}
+
+/** Only warns, because the hosts with the mismatched engines may never share containers. */
+async function warnOfMixedEngines(
+  network: SwarmNetwork,
+  { manager, users = [] }: SwarmNetworkArgs,
+): Promise<void> {
+  const hosts = [manager, ...users.map(({ host }) => host)].map((host, index) => {
+    const argument = index === 0 ? "manager" : `users[${index - 1}]`;
+    return [(host.kind === "ssh" && host.name) || argument, host] as const;
+  });
+  const { problem, unanswered } = await compareEngines(hosts.filter(([, host]) => !isGone(host)));
+  for (const warning of problem ? [problem] : unanswered) await pulumi.log.warn(warning, network);
 }
 
 function networkProblem({

@@ -11,5 +11,5 @@
 require_encryption() {
   if [ "${ENCRYPTED:?}" = false ]; then return; fi
   [ "$(module_state esp4)" != missing ] ||
-    refuse "the kernel of $(hostname) has no ESP (esp4), without which an encrypted network carries no packets; use a kernel with ESP, or remove the option encrypted"
+    refuse "the kernel of $(hostname) has no ESP (esp4), or modprobe.d disables that module. An encrypted network needs ESP: provide the module, or remove the option encrypted"
 }

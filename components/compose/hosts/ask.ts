@@ -1,17 +1,13 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { SshHost } from "../../host-script/host.ts";
-import { runScript, sshShell, textOf } from "../../host-script/hostShell.ts";
-import { readScript } from "../../host-script/scriptText.ts";
+import { sshShell } from "../../host-script/hostShell.ts";
 import { sshOptionsOf } from "../../host-script/sshOptionsOf.ts";
 import { Engine } from "../../lib/pulumi/engine.ts";
 import { providerEnvironment } from "../../lib/pulumi/engineShell.ts";
 import { connection, valueIfKnown } from "../../lib/pulumi/sdk.ts";
-import { errorTail } from "../../lib/util/run.ts";
 import type { Answer } from "./manager.ts";
 
 // Asks hosts directly over SSH, because a manager without services has no Docker provider.
-
-const TIMEOUT_MS = 60_000;
 
 /** Returns undefined if the host does not exist yet. */
 async function shellOn(host: SshHost) {
@@ -29,16 +25,4 @@ export async function membershipOf(component: pulumi.Resource, host: SshHost): P
   if (!shell) return undefined;
   const engine = new Engine(shell, await providerEnvironment(component));
   return engine.swarm().catch((error: Error) => error);
-}
-
-/** Returns true if the host's kernel cannot encrypt an overlay, or the error of a failed login. */
-export async function lacksEsp(host: SshHost): Promise<boolean | Error> {
-  const shell = await shellOn(host);
-  if (!shell) return false;
-  const functions = readScript(new URL("../../host-script/kernelModule.sh", import.meta.url));
-  const timeoutMs = Math.ceil(TIMEOUT_MS * (shell.slowness ?? 1));
-  return runScript(shell, `${functions}\nmodule_state esp4`, { timeoutMs }).then(
-    (printed) => textOf(printed) === "missing",
-    (error) => new Error(errorTail(error, 1)),
-  );
 }

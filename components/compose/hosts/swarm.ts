@@ -1,6 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
 import { HostScript } from "../../host-script/HostScript.ts";
-import type { SshHost } from "../../host-script/host.ts";
 import { ownIdentity } from "../../lib/pulumi/ownLabels.ts";
 import { connection, unknown, valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { stackLabels } from "../../lib/util/identity.ts";
@@ -11,7 +10,8 @@ import type { ComposePlan, PlannedNetwork, SwarmAccess } from "../plan/types.ts"
 import { throwIfComposeProblems } from "../readProject.ts";
 import type { ProjectContext } from "../sites.ts";
 import { composeSubnetsOf } from "../subnets.ts";
-import { lacksEsp, membershipOf } from "./ask.ts";
+import { membershipOf } from "./ask.ts";
+import { encryptionProblems } from "./encryption.ts";
 import { chooseManager } from "./manager.ts";
 import { sshHostNamed } from "./names.ts";
 
@@ -39,29 +39,14 @@ export async function findSwarm(
     history.record?.swarm,
   );
   if (!mayBePreparedLater(context)) throwIfComposeProblems(problems);
-  if (overlays.some(({ declared }) => isEncrypted(declared))) await requireEsp(context, alive);
+  const encrypted = overlays.filter(({ declared }) => isEncrypted(declared));
+  if (encrypted.length > 0) {
+    const encryption = await encryptionProblems(encrypted, alive);
+    throwIfComposeProblems(encryption.problems);
+    if (!mayBePreparedLater(context)) throwIfComposeProblems(encryption.unanswered);
+  }
   const manager = swarm.manager || (members[0] ?? "");
   return args.clusterId === undefined ? { ...swarm, manager } : { manager };
-}
-
-/** `SwarmNetwork` checks the kernels too, but only after the former overlay has lost its services. */
-async function requireEsp(
-  context: ProjectContext,
-  hosts: readonly [name: string, host: SshHost][],
-): Promise<void> {
-  const problems: string[] = [];
-  for (const [name, host] of hosts) {
-    const answer = await lacksEsp(host);
-    if (answer === true) {
-      problems.push(
-        `hosts.${name}: the kernel has no ESP (esp4), which an encrypted overlay needs. ` +
-          "Use a kernel with ESP, or remove driver_opts.encrypted",
-      );
-    } else if (answer instanceof Error && !mayBePreparedLater(context)) {
-      problems.push(`hosts.${name}: cannot check the kernel for ESP: ${answer.message}`);
-    }
-  }
-  throwIfComposeProblems(problems);
 }
 
 /** Declares an overlay, and returns its name. */
