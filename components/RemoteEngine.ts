@@ -1,10 +1,13 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import type { SshHost } from "./host-script/HostScript.ts";
+import { recordedMachineOfEngine, refuseIfSameMachine } from "./host-script/identity.ts";
 import { sshOptionsOf } from "./host-script/sshOptionsOf.ts";
 import { childOptions, componentOptions } from "./lib/pulumi/childOptions.ts";
 import { engineChainKey, lastInChain } from "./lib/pulumi/dependencyChain.ts";
 import { providerHosts } from "./lib/pulumi/engineShell.ts";
+import { gated } from "./lib/pulumi/gated.ts";
+import { valueIfKnown } from "./lib/pulumi/sdk.ts";
 
 export interface RemoteEngineArgs {
   /**
@@ -55,11 +58,12 @@ export class RemoteEngine extends pulumi.ComponentResource {
     // Encode the user name for the URL, because the name of a domain user contains a backslash.
     const user = pulumi.output(connection.user ?? "root").apply(encodeURI);
     const machine = identity ?? args.address ?? connection.host;
+    const address = gated(connection.host, refuseNewAddress(this, name, args));
 
     this.provider = new docker.Provider(
       name,
       {
-        host: pulumi.interpolate`ssh://${user}@${connection.host}:${connection.port ?? 22}`,
+        host: pulumi.interpolate`ssh://${user}@${address}:${connection.port ?? 22}`,
         // The provider would take a context from DOCKER_CONTEXT, and a context overrides `host`.
         context: "",
         sshOpts: sshOptionsOf(args.host),
@@ -84,4 +88,16 @@ export class RemoteEngine extends pulumi.ComponentResource {
 
     this.registerOutputs({});
   }
+}
+
+/** Throws if only a new SSH address would make the engine's machine count as another machine. */
+async function refuseNewAddress(
+  engine: RemoteEngine,
+  name: string,
+  { host, address = host.connection.host }: RemoteEngineArgs,
+): Promise<void> {
+  if (host.identity !== undefined || host.resource) return;
+  if ((await valueIfKnown(address)) !== (await valueIfKnown(host.connection.host))) return;
+  const recorded = await recordedMachineOfEngine(name, engine);
+  if (recorded) await refuseIfSameMachine(host, recorded);
 }

@@ -4,6 +4,7 @@ import { firstReleaseParentUrn } from "../compat/firstRelease.ts";
 import { refusal } from "../lib/pulumi/sdk.ts";
 import { dialLimits } from "./dialLimits.ts";
 import type { Host, JumpHost, PinnedConnection, SshHost } from "./host.ts";
+import { refuseMistakenIdentity } from "./identity.ts";
 import { stableTriggers } from "./lastRun.ts";
 import { LOCAL_PREAMBLE } from "./scriptText.ts";
 import { loginProblem } from "./sshOptions.ts";
@@ -70,6 +71,7 @@ function inputsOf({ args, host, stdin, hasExisted }: Step, repairs: Promise<numb
 
 /** Returns the command resource's triggers: the values whose change replaces the resource. */
 async function triggersOf({ args, host, lastRun }: Step): Promise<unknown[]> {
+  await refuseMistakenIdentity(host, await lastRun);
   const { identity = [], variables = {} } = args;
   const identifying = [...hostIdentity(host), ...identity.map((key) => variables[key] ?? "")];
   return stableTriggers(await lastRun, identifying, identity, variables);

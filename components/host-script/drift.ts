@@ -68,12 +68,14 @@ export async function assessDrift(script: Script): Promise<DriftAssessment> {
   try {
     // Also wait for the host's address. If Pulumi manages the host, the address becomes known only
     // once the host is ready.
-    const [text] = await Promise.all([
+    const [text, address] = await Promise.all([
       valueIfKnown(stdin),
       host.kind === "ssh" && valueIfKnown(host.connection.host),
     ]);
     const isChanged = text !== last.stdin;
-    const runsAnyway = isChanged && !pulumi.runtime.isDryRun();
+    // The probe has dialled the recorded address, where a host that has moved does not answer.
+    const hasMoved = typeof address === "string" && address !== last.connection?.host;
+    const runsAnyway = hasMoved || (isChanged && !pulumi.runtime.isDryRun());
     let answer = runsAnyway ? undefined : await probe?.latest();
     if (answer && "reason" in answer) {
       answer = { ...answer, reason: maskProbeSecrets(answer.reason, await secretsIn(last)) };

@@ -19,10 +19,10 @@ export interface SshHost {
    */
   readonly connection: PinnedConnection;
   /**
-   * A stable id for a machine whose address may change. Use the machine's first address, or any
-   * fixed string.
+   * A stable id for a machine whose address may change. Use any fixed string for a new host, and
+   * the machine's first address for a host that is already deployed.
    * @default - the address: a new address means a new machine, and everything is deleted from the
-   * old machine first
+   * old machine first. A new address with the same host key is refused
    */
   readonly identity?: string;
   /**

@@ -24,6 +24,10 @@ export type LastRun = RecordedResource<Outputs>;
 
 export type Variables = Readonly<Record<string, pulumi.Input<string>>>;
 
+/** Returns the name of a script's command resource: `NAME@HOST` on a named host, otherwise `NAME`. */
+export const resourceNameOf = (name: string, host: Host): string =>
+  host.kind === "ssh" && host.name !== undefined ? `${name}@${host.name}` : name;
+
 export const lastRunOf = (
   name: string,
   host: Host,

@@ -137,7 +137,8 @@ const pinnedOptions = (target: SshTarget): string[] => [
   }),
 ];
 
-const keyOf = ({ hostKey }: Pick<SshTarget, "hostKey">): string =>
+/** Returns a host key without its comment. */
+export const keyOf = ({ hostKey }: Pick<SshTarget, "hostKey">): string =>
   hostKey.split(/\s+/).slice(0, 2).join(" ");
 
 const options = (values: Readonly<Record<string, string>>): string[] =>

@@ -5,7 +5,7 @@ import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import type { HostScriptArgs } from "./args.ts";
 import { assessDrift, type DriftAssessment, hasProbe, isDrift, reportAssessment } from "./drift.ts";
 import { type Host, isGone } from "./host.ts";
-import { type LastRun, lastRunOf, type Variables } from "./lastRun.ts";
+import { type LastRun, lastRunOf, resourceNameOf, type Variables } from "./lastRun.ts";
 import { secretsOf } from "./masking.ts";
 import { assignments, LOCAL_PREAMBLE, readScript, withVerbs } from "./scriptText.ts";
 
@@ -25,7 +25,6 @@ export interface Step {
   readonly host: Host;
   /** The name that the Pulumi program gave to the `HostScript`. */
   readonly name: string;
-  /** The name of the script's command resource: `NAME@HOST` on a named host, otherwise `NAME`. */
   readonly resourceName: string;
   /**
    * The script's variables: those from the Pulumi program, plus built-in variables such as STEP.
@@ -49,8 +48,7 @@ export function describeStep(
   parent: pulumi.Resource | undefined,
 ): Step {
   const { host = LOCAL } = args;
-  const resourceName =
-    host.kind === "ssh" && host.name !== undefined ? `${name}@${host.name}` : name;
+  const resourceName = resourceNameOf(name, host);
   const text = readScript(args.script);
   const variables = { ...args.variables, ...builtInVariables(name, host, args) };
   const preamble = host.kind === "local" ? LOCAL_PREAMBLE : "";
