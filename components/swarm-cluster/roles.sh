@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Sets the role, availability and labels of each node of a swarm. The script runs on a manager.
-# Nodes that are not listed in NODES are drained, demoted and removed. Nodes are changed one at a
-# time, so that the changes never cost the managers their quorum.
+# Nodes that are no longer listed in NODES are drained, demoted and removed. Nodes are changed one
+# at a time, so that the changes never cost the managers their quorum.
 #
 # Variables:
 #   NODES    one line per node: id, name, role, availability, and labels as KEY=VALUE
@@ -74,10 +74,17 @@ ${NODES:?}
 EOT
 }
 
-# find_others: sets `others` to the ids of the swarm's nodes that are not listed in NODES.
+# find_others: sets `others` to the ids of the nodes that were declared once, and are not in NODES.
+# A node without the name label is a person's, unless the node is an earlier entry of a listed host.
 find_others() {
   engine_says node ls --quiet
-  others=$(for id in $found; do echo "$NODES" | grep -q "^$id " || echo "$id"; done)
+  # shellcheck disable=SC2086 # one word a node
+  engine_says node inspect --format "{{.ID}} {{.Status.State}} {{.Description.Hostname}}@{{.Status.Addr}} {{range \$key, \$_ := .Spec.Labels}}{{if eq \$key \"$NAME_LABEL\"}}named{{end}}{{end}}" $found
+  others=$(echo "$found" | awk -v listed="$(echo "$NODES" | cut -d ' ' -f 1 | paste -sd ' ' -)" '
+    index(listed, $1) { is_listed[$3] = 1; next }
+    $4 == "named" { print $1; next }
+    $2 != "ready" { host_of[$1] = $3 }
+    END { for (id in host_of) if (host_of[id] in is_listed) print id }')
 }
 
 # remove_lost: removes the unreachable managers that are not listed in NODES. These managers count
