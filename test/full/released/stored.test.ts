@@ -1,0 +1,4 @@
+import { RELEASES } from "../../support/released/releases.ts";
+import { describeStoredState, isInGate } from "../../support/released/storedState.ts";
+
+for (const release of RELEASES.filter((each) => !isInGate(each))) describeStoredState(release);
