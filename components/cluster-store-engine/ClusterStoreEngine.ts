@@ -7,9 +7,11 @@ import { isAddress } from "../lib/cidr.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { appendToChain, engineChainKey } from "../lib/pulumi/dependencyChain.ts";
+import { gatedExceptInPreview } from "../lib/pulumi/gated.ts";
 import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
 import { socketProblem } from "../lib/util/dockerNames.ts";
 import { ownerOf } from "../lib/util/identity.ts";
+import { PortGuard } from "../port-guard/PortGuard.ts";
 
 export interface ClusterStoreEngineArgs {
   /**
@@ -66,6 +68,18 @@ export interface ClusterStoreEngineArgs {
    */
   readonly listen?: pulumi.Input<pulumi.Input<string>[]>;
   /**
+   * True to drop the packets that strangers send to the engine's ports 7946 and 4789
+   * (docs/guides/security.md).
+   * @default true
+   */
+  readonly guardPorts?: boolean;
+  /**
+   * IPv4 addresses of the other engines, which `guardPorts` admits. If `address` is public, the
+   * ports stay open without this argument.
+   * @default - none: a private `address` admits all private addresses
+   */
+  readonly peers?: pulumi.Input<pulumi.Input<string>[]>;
+  /**
    * Owner mark to write into the systemd drop-in. If the engine's cluster store was configured by a
    * different owner, the update fails and leaves that configuration unchanged.
    * @default - `PROJECT/STACK` of the program
@@ -112,10 +126,20 @@ export class ClusterStoreEngine extends pulumi.ComponentResource {
   constructor(name: string, args: ClusterStoreEngineArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:ClusterStoreEngine", name, {}, componentOptions(opts));
     const { address, store, listen } = validate(this, args);
+    const { host, guardPorts = true, peers: members } = args;
+    // The guard waits for etcd, whose installation brings iproute2 to a host that lacks it.
+    const addresses = [gatedExceptInPreview(address, args.endpoint)];
+    const guard = guardPorts
+      ? new PortGuard(
+          `${name}-guard`,
+          { host, kind: "store", addresses, members },
+          childOptions(opts, { parent: this }),
+        )
+      : undefined;
     const script = new HostScript(
       name,
       {
-        host: args.host,
+        host,
         script: new URL("engine.sh", import.meta.url),
         variables: {
           ENDPOINT: store.endpoint,
@@ -139,7 +163,7 @@ export class ClusterStoreEngine extends pulumi.ComponentResource {
         timeoutSec: WAITING_SEC,
         expected: "etcd://[A-Za-z0-9.-]+:[0-9]+",
       },
-      childOptions(opts, { parent: this }),
+      childOptions(opts, { parent: this, dependsOn: guard }),
     );
 
     if (args.host.kind === "ssh") appendToChain(engineChainKey(args.host), script.command);

@@ -49,6 +49,12 @@ export interface DockerEngineArgs {
 /** Time limit, in seconds: cloud-init, another apt process and a download may each take minutes. */
 const INSTALL_SEC = 1800;
 
+const independentEngines = new WeakSet<object>();
+
+/** True for a `DockerEngine` that waits for no other resource. */
+export const installsOnlyEngine = (dependency: object): boolean =>
+  independentEngines.has(dependency);
+
 /**
  * Installs a Docker engine on a host that has none, together with the engine's prerequisites:
  * iptables, the AppArmor parser, a systemd unit and the group `docker`. An existing engine of any
@@ -86,6 +92,7 @@ export class DockerEngine extends pulumi.ComponentResource {
     const source = { clusterStore: args.clusterStore, anyVersion: args.anyVersion, archive };
     const problem = engineSourceProblem(source) ?? peersProblem(peers);
     if (problem) throw new pulumi.ResourceError(problem, this, true);
+    if (!opts?.parent && !opts?.dependsOn) independentEngines.add(this);
 
     const script = new HostScript(
       name,

@@ -7,8 +7,11 @@ import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { gated, gatedExceptInPreview } from "../lib/pulumi/gated.ts";
 import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
+import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { ownerOf } from "../lib/util/identity.ts";
 import { PORTS } from "../lib/util/ports.ts";
+import { PortGuard } from "../port-guard/PortGuard.ts";
+import { checkAddresses } from "./checkAddresses.ts";
 import {
   dataPortProblem,
   managersWarning,
@@ -34,7 +37,7 @@ export interface SwarmClusterArgs {
    * demotes, drains or removes nodes of the running swarm, and a node is drained before it is
    * removed. A node whose host was lost joins again, as long as the first manager has a quorum. If
    * the lost host is the first manager's, list another manager first. A node whose host is marked
-   * `gone` is removed from the swarm.
+   * `gone` is removed from the swarm. A node that a person has joined stays.
    */
   readonly nodes: readonly SwarmNode[];
   /**
@@ -52,6 +55,18 @@ export interface SwarmClusterArgs {
    * @default 24
    */
   readonly poolPrefix?: pulumi.Input<number>;
+  /**
+   * True to drop the packets that strangers send to the swarm's ports: 2377, 7946 and `dataPort`
+   * (docs/guides/security.md).
+   * @default true
+   */
+  readonly guardPorts?: boolean;
+  /**
+   * Further IPv4 addresses that `guardPorts` admits, such as the public address of a node that a
+   * person joins.
+   * @default - none: the nodes are admitted, and at a private address all private addresses too
+   */
+  readonly peers?: pulumi.Input<pulumi.Input<string>[]>;
   /**
    * The owner mark to store on each host, as `project/stack`.
    * @default - no mark
@@ -80,7 +95,7 @@ export const REATTACH = readScript(new URL("reattach.sh", import.meta.url));
  *
  * A node is refused and left unchanged if its engine uses a cluster store or live-restore, if its
  * engine is in a swarm that this component did not create, or if its host does not have the node's
- * address.
+ * address. A new address for a node is refused, with the steps that move the node.
  *
  * Several stacks may declare the same swarm, with the same nodes and no `owner`. Deleting the
  * component makes each engine leave the swarm, unless the engine still has a container on a network
@@ -115,7 +130,9 @@ export class SwarmCluster extends pulumi.ComponentResource {
   constructor(name: string, args: SwarmClusterArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:SwarmCluster", name, {}, componentOptions(opts));
     const { nodes, readyTimeoutSec = 60 } = args;
-    const places = checked(this, nodes.map(placeOf), swarmProblem);
+    const validPlaces = checked(this, nodes.map(placeOf), swarmProblem);
+    const accepted = valueIfKnown(validPlaces).then(() => checkAddresses(this, name, nodes, opts));
+    const places = gated(validPlaces, accepted);
     const addresses = places.apply((known) =>
       known.flatMap(({ address, dataAddress }) => [address, dataAddress ?? []].flat()),
     );
@@ -136,6 +153,24 @@ export class SwarmCluster extends pulumi.ComponentResource {
       POOLS: pools.apply((known) => known.pools.join(" ")),
       POOL_PREFIX: pools.apply((known) => String(known.poolPrefix)),
     };
+    const members = pulumi
+      .all([nodes.filter(isAlive).flatMap(addressesOf), args.peers ?? [], accepted])
+      .apply(([ofNodes, peers]) => [...ofNodes, ...peers]);
+    // Every node waits for all guards, because the other nodes must admit a node before it joins.
+    const guards = (args.guardPorts === false ? [] : nodes).map(
+      (member) =>
+        new PortGuard(
+          `${name}-guard-of-${member.nodeName}`,
+          {
+            host: member.host,
+            kind: "swarm",
+            addresses: addressesOf(member),
+            members,
+            dataPort: port,
+          },
+          childOptions(opts, { parent: this }),
+        ),
+    );
     const node = (
       member: SwarmNode,
       variables: Record<string, pulumi.Input<string>>,
@@ -157,11 +192,11 @@ export class SwarmCluster extends pulumi.ComponentResource {
             ...variables,
           },
           identity: Object.keys(shape),
-          determinedBy: ["JOIN", "CLUSTER"],
+          determinedBy: ["JOIN", "CLUSTER", "ADDRESS", "DATA_ADDRESS"],
           expected,
           secretOutput: "OTHERS" in variables,
         },
-        childOptions(opts, { parent: this }),
+        childOptions(opts, { parent: this, dependsOn: guards }),
       ).stdout;
     const created = node(
       first,
@@ -235,6 +270,11 @@ export class SwarmCluster extends pulumi.ComponentResource {
 }
 
 const isAlive = ({ host }: SwarmNode): boolean => !isGone(host);
+
+const addressesOf = ({ address, dataAddress = address }: SwarmNode): pulumi.Input<string>[] => [
+  address,
+  dataAddress,
+];
 
 const addressList = (nodes: readonly SwarmNode[]): pulumi.Output<string> =>
   pulumi.all(nodes.map(({ address }) => address)).apply((known) => known.join(" "));

@@ -15,7 +15,10 @@ import { localSite, remoteSite } from "./sites.ts";
 /** The resources and settings that all labs of an environment share. */
 export interface SharedResources
   extends LabDependencies,
-    Pick<Config, "publishAddress" | "secret" | "continueFrom" | "copiesImages" | "application"> {
+    Pick<
+      Config,
+      "publishAddress" | "guardPorts" | "secret" | "continueFrom" | "copiesImages" | "application"
+    > {
   /**
    * Returns the user's hosts, from the setting `hosts`. If the user has no hosts, returns practice
    * nodes (containers or VMs that stand in for hosts), which the first call creates.
@@ -93,6 +96,7 @@ export function createSharedResources(config: Config): SharedResources {
   return {
     ...dependencies,
     publishAddress,
+    guardPorts: config.guardPorts,
     secret,
     continueFrom,
     copiesImages: config.copiesImages,

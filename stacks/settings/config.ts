@@ -18,7 +18,14 @@ import { keysAt, parseSettings, type Settings } from "./schema.ts";
  * The settings whose values are YAML lists, maps or booleans. Pulumi passes these values to the
  * program as JSON strings.
  */
-const STRUCTURED = new Set<string>(["labs", "hosts", "hostImages", "probes", ...LAB_NAMES]);
+const STRUCTURED = new Set<string>([
+  "labs",
+  "hosts",
+  "hostImages",
+  "probes",
+  "guardPorts",
+  ...LAB_NAMES,
+]);
 
 /**
  * Validates a stack's settings and fills in the defaults. Throws a single error that lists every
@@ -54,6 +61,7 @@ export function parseConfig(
     labs,
     settings,
     publishAddress,
+    guardPorts: result.data.guardPorts ?? hosts.length > 0,
     images,
     hostImages,
     copiesImages,

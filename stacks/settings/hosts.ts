@@ -70,7 +70,7 @@ export function ownHost(settings: HostSettings, number = 0): OwnHost {
       : readHostConfig(expandHomePath(settings.sshConfig), name, address);
   refuseUnsupported(config ?? {}, name);
   const ssh = {
-    address: config?.hostname?.[0] ?? address,
+    address: settings.sshAddress ?? config?.hostname?.[0] ?? address,
     user: settings.user ?? config?.user?.[0] ?? "root",
     port: settings.port ?? Number(config?.port?.[0] ?? 22),
   };

@@ -1,4 +1,5 @@
 import { RunError } from "@pulumi/pulumi/errors.js";
+import { keyOf } from "../../components/host-script/sshOptions.ts";
 import { InferredHostRecord } from "../compat/inferredHosts.ts";
 import { firstHostProblem, inRecordedOrder, withGoneLast } from "./hostOrder.ts";
 import { HostRecord } from "./hostRecord.ts";
@@ -65,22 +66,12 @@ export function nodesProblem(now: PracticeNodes, record: HostRecord): string | u
  * still has the same host key is the same machine and keeps its resources. If both the host key and
  * the address have changed, the host counts as a new machine.
  */
-export const knownHosts = (
-  { labs, hosts }: Pick<Config, "labs" | "hosts">,
-  record: HostRecord,
-): OwnHost[] =>
+export const knownHosts = ({ hosts }: Pick<Config, "hosts">, record: HostRecord): OwnHost[] =>
   hosts.map((host) => {
     const known = record.hosts.find(({ name }) => name === host.name)?.login;
     if (!known || host.gone) return host;
     const hasMoved = known.address !== host.ssh.address;
-    if (hasMoved && keyOf(known.hostKey) !== keyOf(host.hostKey)) return host;
-    if (hasMoved && labs.includes("swarm")) {
-      throw new RunError(
-        `hosts: the nodes of a swarm know ${host.name} by its old address: change it back to ${known.address}`,
-      );
-    }
-    const { identity = known.address } = known;
-    return identity === host.ssh.address ? host : { ...host, identity };
+    if (hasMoved && keyOf(known) !== keyOf(host)) return host;
+    const identity = known.identity ?? (hasMoved ? known.address : undefined);
+    return identity === undefined ? host : { ...host, identity };
   });
-
-const keyOf = (hostKey: string): string | undefined => hostKey.split(/\s+/)[1];

@@ -66,7 +66,7 @@ interface Entry {
  * does not explain the failure.
  */
 export function hostLoginAdvice(settings: HostSettings, step: LoginStep): LoginAdvice | undefined {
-  const { name, address, sshConfig } = settings;
+  const { name, sshAddress: address = settings.address, sshConfig } = settings;
   const file = sshConfig ?? USER_CONFIG;
   const entries = readEntries(file, [name, address]);
   const entry = entryWithMostValues(entries);
@@ -77,7 +77,8 @@ export function hostLoginAdvice(settings: HostSettings, step: LoginStep): LoginA
   if (sshConfig !== undefined) applied.push(...keywordsOf(underName));
   if (settings.jump) applied.push("ProxyJump", "ProxyCommand");
   if (settings.hostKey !== undefined) applied.push("HostKeyAlias", "UserKnownHostsFile");
-  if (entry.values.HostName === address) applied.push("HostName");
+  if (settings.sshAddress !== undefined || entry.values.HostName === address)
+    applied.push("HostName");
   const missing = without(entry.values, applied);
 
   if (!CAUSES[step].some((keyword) => keyword in missing)) return undefined;

@@ -33,7 +33,7 @@ export function publicAddressWarnings(config: Config): string[] {
     if (!isPublic(address) || gone) continue;
     warnings.push(
       `hosts.${name}.address: ${address} is public, and overlay networks and etcd without TLS ` +
-        "neither encrypt nor authenticate; let only the other hosts through this host's firewall",
+        "neither encrypt nor authenticate; prefer a private address, with the public address as sshAddress",
     );
   }
   const publishesPorts = reservations.some(({ ports }) => ports.length > 0);

@@ -15,6 +15,7 @@ export interface Config {
   /** The settings of every lab, including labs that the environment does not build. */
   readonly settings: LabSettings;
   readonly publishAddress: string;
+  readonly guardPorts: boolean;
   /**
    * True if any dockernet setting is a Pulumi secret. Pulumi does not report which value inside a
    * map is the secret, so every value that could be secret is then treated as a secret: the

@@ -52,6 +52,13 @@ export const Settings = z.strictObject({
       "Whether previews and updates probe the hosts for drift; " +
         "with `strict`, an inconclusive probe fails the run",
     ),
+  guardPorts: z
+    .boolean(expected("true or false"))
+    .optional()
+    .describe(
+      "Whether the labs `overlay` and `swarm` close their engines' ports to strangers; " +
+        "by default on your hosts, but not on practice nodes",
+    ),
   ...LAB_SHAPE,
   hosts: z
     .array(host, expected("a list of hosts"))

@@ -145,6 +145,10 @@ const keyFile = text("the path of a private key").refine(
   expected("a path"),
 );
 
+const addressOrName = z
+  .string(expected("an address or name"))
+  .regex(/^[A-Za-z0-9:][A-Za-z0-9.:_-]*$/, expected("an address or name"));
+
 const hostName = expected("a name of 1 to 63 letters, digits and hyphens");
 
 /**
@@ -163,10 +167,7 @@ const hostKey = (whose: string) =>
  * present.
  */
 const jump = z.strictObject({
-  address: z
-    .string(expected("an address or name"))
-    .regex(/^[A-Za-z0-9:][A-Za-z0-9.:_-]*$/, expected("an address or name"))
-    .optional(),
+  address: addressOrName.optional(),
   user: user.optional(),
   port,
   keyFile: keyFile.optional(),
@@ -191,12 +192,15 @@ export const host = z.strictObject({
     .describe("Name of the host, also used to look up the host in `sshConfig`"),
   address: z
     .ipv4(
-      expected(
-        "an IPv4 address of one of its interfaces (to log in by DNS name, set HostName in sshConfig)",
-      ),
+      expected("an IPv4 address of one of its interfaces (to log in by DNS name, set sshAddress)"),
     )
     .superRefine(addressRefinement(hostAddressProblem))
     .describe("Address at which the other hosts reach this host"),
+  sshAddress: addressOrName
+    .optional()
+    .describe(
+      "Address or DNS name for SSH, such as a cloud VM's public address; by default `address`",
+    ),
   hostKey: hostKey("host")
     .optional()
     .describe(

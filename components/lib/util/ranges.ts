@@ -8,6 +8,9 @@ export const PRIVATE = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16"] as cons
  */
 const SHARED = ["100.64.0.0/10", "198.18.0.0/15"] as const;
 
+/** The ranges of private networks and VPNs. */
+export const NOT_PUBLIC: readonly string[] = [...PRIVATE, ...SHARED];
+
 export const LOOPBACK = "127.0.0.0/8";
 
 /** Reserved ranges, which no network can use; most are listed in RFC 6890. */
@@ -40,7 +43,7 @@ export function reservedProblem(addresses: string): string | undefined {
 /** Returns true if an address is public, or if a subnet contains public addresses. */
 export function isPublic(addresses: string): boolean {
   const [first = ""] = addresses.split("/");
-  return ![...PRIVATE, ...SHARED, LOOPBACK, "0.0.0.0/32"].some(
+  return ![...NOT_PUBLIC, LOOPBACK, "0.0.0.0/32"].some(
     (range) => isInside(range, first) && prefixLength(range) <= prefixLength(asBlock(addresses)),
   );
 }

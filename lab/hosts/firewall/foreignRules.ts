@@ -1,6 +1,7 @@
 import { distinctFindings, type Finding, problem } from "../finding.ts";
 import { markAsPlaced, type Shell, sh } from "../shell.ts";
 import { allowContainersCommand, allowTrafficCommand, targetsSingleAddress } from "./admit.ts";
+import { isGuardRule } from "./guard.ts";
 import { managerOfRule } from "./managers.ts";
 import { reachableRulesIn } from "./reach.ts";
 import type { Chain, Firewall, Rule } from "./rules.ts";
@@ -170,6 +171,7 @@ export function foreignRulesWithEffect(
     if (
       !effect ||
       isDockerRule(rule) ||
+      isGuardRule(rule) ||
       !isWanted(rule) ||
       !reached.get(base)?.has(rule) ||
       !mayHold(conditions, packets)

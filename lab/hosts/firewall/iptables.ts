@@ -95,7 +95,11 @@ function withoutComments(words: readonly string[]): readonly string[] {
 function readRule(text: string, table: string, backend: "nft" | "legacy", command: string): Rule {
   const all = wordsOf(text);
   const words = withoutComments(all);
+  const isOnIncomingInterface = (index: number) =>
+    words.slice(index - 3, index + 1).join(" ") === "addrtype --dst-type LOCAL --limit-iface-in";
   const conditions = words.flatMap((word, index): Condition[] => {
+    if (isOnIncomingInterface(index))
+      return [{ of: "destinationInterface", not: false, values: ["in"] }];
     const of = OPTIONS[word];
     const values = words[index + 1]?.split(",") ?? [];
     return of === undefined ? [] : [{ of, not: words[index - 1] === "!", values }];
@@ -107,6 +111,7 @@ function readRule(text: string, table: string, backend: "nft" | "legacy", comman
     !word.startsWith("-") ||
     word === "-A" ||
     word in OPTIONS ||
+    isOnIncomingInterface(index) ||
     (word === "-m" && MODULES.includes(words[index + 1] ?? ""));
   return {
     backend,

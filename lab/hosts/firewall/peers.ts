@@ -1,5 +1,6 @@
 import { distinctFindings, type Finding, problem } from "../finding.ts";
 import { foreignRulesWithEffect } from "./foreignRules.ts";
+import { droppedByGuard, guardDrops } from "./guard.ts";
 import { managerOf, managerOfRule, openPortCommand } from "./managers.ts";
 import { reachableRulesIn } from "./reach.ts";
 import type { Firewall } from "./rules.ts";
@@ -50,6 +51,7 @@ export function peerFaults(
   ];
   if (isClosed(firewall, incoming))
     findings.push(problem("firewall-port", what, openPortCommand(manager, port, [peer])));
+  if (guardDrops(firewall, peer, own, port)) findings.push(droppedByGuard(`${port} from ${peer}`));
   return distinctFindings(findings);
 }
 

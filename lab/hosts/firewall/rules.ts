@@ -12,6 +12,7 @@ export interface Condition {
     | "sourceType"
     | "destination"
     | "destinationType"
+    | "destinationInterface"
     | "in"
     | "out"
     | "protocol"

@@ -55,6 +55,8 @@ export interface PacketProperties {
    * The type of the destination address as this host sees it: `local`, `unicast` or `broadcast`.
    */
   readonly destinationType?: readonly string[] | undefined;
+  /** `in` if the packets arrive on the interface that has their destination address, else `other`. */
+  readonly destinationInterface?: readonly string[] | undefined;
   readonly sourceType?: readonly string[] | undefined;
   /**
    * The packets' connection tracking states. One entry can hold several states, such as `new dnat`.

@@ -1,3 +1,4 @@
+import { withoutPrefix } from "../../../components/lib/cidr.ts";
 import { DOCKER_ZONE, ownerOfDrop } from "../../hosts/firewall/managers.ts";
 import { reachableRulesIn } from "../../hosts/firewall/reach.ts";
 import { firewallIn } from "../../hosts/firewall/read.ts";
@@ -46,9 +47,14 @@ export function firewallTraversalsOf(
     ];
     const isReply = isWayBack && !first.isTunnelled;
     const isTranslated = both(isReply ? "source" : "destination").length > 1;
+    const arrival = first.netns.interfaces.find(
+      ({ name }) => name === (first.device.master ?? first.device.name),
+    );
+    const hasDestination = arrival?.addresses.map(withoutPrefix).includes(first.flow.destination);
     const packets = {
       source: both("source"),
       destination: both("destination"),
+      destinationInterface: [hasDestination ? "in" : "other"],
       protocol: both("protocol"),
       port: both("port"),
       in: [enters ? (first.device.master ?? first.device.name) : ""],

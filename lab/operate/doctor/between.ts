@@ -10,6 +10,7 @@ import type { Config } from "../../../stacks/settings/resolved.ts";
 import { engineInfo } from "../../hosts/engineInfo.ts";
 import { type Facts, readFacts, shellScript } from "../../hosts/facts.ts";
 import { type Finding, ok, problem, skipped, warning } from "../../hosts/finding.ts";
+import { guardDrops } from "../../hosts/firewall/guard.ts";
 import { managerOf, openPortCommand } from "../../hosts/firewall/managers.ts";
 import { readFirewall } from "../../hosts/firewall/read.ts";
 import { HOST_PORTS, isClusterLab } from "../../hosts/hostPorts.ts";
@@ -246,7 +247,7 @@ function judgePathMtu(
 
 function judgePorts(
   sources: readonly string[],
-  { host: { name }, facts }: Known,
+  { host: { name, address }, facts }: Known,
   said: ReadonlyMap<string, string>,
   ports: PathNeeds["ports"],
 ): Finding[] {
@@ -266,6 +267,8 @@ function judgePorts(
     if (answer === undefined)
       return skipped(id, `cannot determine whether ${subject} is reachable`);
     if (answer !== "silent") return ok(id, `${subject} is reachable`);
+    if (firewall && sources.some((source) => guardDrops(firewall, source, address, port)))
+      return ok(id, `${subject} is closed by dockernet's guard until up admits this host`);
     const isTcp = port.startsWith("tcp");
     if (!isTcp && inUse)
       return ok(id, `${subject} is in use; lab verify proves that packets get there`);

@@ -19,6 +19,7 @@ import {
   foreignRulesWithEffect,
   isDockerRule,
 } from "../../hosts/firewall/foreignRules.ts";
+import { hasGuard } from "../../hosts/firewall/guard.ts";
 import { formatMissingRules, missingRulesOfEngine } from "../../hosts/firewall/needed.ts";
 import { readFirewall } from "../../hosts/firewall/read.ts";
 import type { Backend, Firewall } from "../../hosts/firewall/rules.ts";
@@ -48,7 +49,10 @@ export function judgeFirewall(facts: Facts): Finding[] {
     findings.push(...judgeBackends(firewall, engineBackend, facts.get("iptables") ?? ""));
   else if (networks.length === 0 && info && !native) findings.push(noRules);
   findings.push(...judgeForeignRules(firewall, networks));
-  return findings.length > 0 ? findings : [ok(id, "no firewall rule blocks container traffic")];
+  if (findings.length === 0) findings.push(ok(id, "no firewall rule blocks container traffic"));
+  if (hasGuard(firewall))
+    findings.push(ok("port-guard", "dockernet's guard closes the cluster's ports to strangers"));
+  return findings;
 }
 
 /** Reports firewall rules that the engine wrote for its networks, and that no longer exist. */

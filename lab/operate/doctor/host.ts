@@ -275,7 +275,7 @@ function checkedLabs(labs: readonly LabName[]): LabName[] {
 const ON_THE_HOST = "correct this on the host, then try again";
 const ADDRESS_FIX =
   "set its address to one that ip address shows on the host; " +
-  "behind NAT, the address for SSH belongs in sshConfig";
+  "behind NAT, the address for SSH belongs in sshAddress";
 /** Returns the fix for each failed preflight check, by component and by the check's name. */
 const fixesIn = (
   lab: LabName,

@@ -88,6 +88,12 @@ export const ORPHAN_KINDS = kinds({
     madeBy: () => ["ClusterStoreEngine"],
     mark: OWNERS_LINE,
   },
+  "port guard": {
+    script: component("port-guard/guard.sh"),
+    isNamed: (name) => /^[0-9a-f]{10}$/.test(name),
+    madeBy: (name) => ["PortGuard", name],
+    mark: OWNERS_LINE,
+  },
   "etcd member": {
     script: component("etcd-cluster/member.sh"),
     isNamed: (name) => /^[A-Za-z0-9][A-Za-z0-9-]{0,62}$/.test(name),

@@ -154,8 +154,10 @@ const Triggers = z.array(z.string());
 function madeBy(resource: Resource): StateObjects["made"][number] {
   const { urn, outputs } = resource;
   const [, , types = "", name = ""] = urn.split("::");
+  const within = types.replaceAll("dockernet:index:", "").split("$");
   return {
-    within: types.replaceAll("dockernet:index:", "").split("$"),
+    // A guard exists before the swarm node or cluster store of its parent, and stands for neither.
+    within: within.includes("PortGuard") ? ["PortGuard"] : within,
     host: name.includes("@") ? name.slice(name.lastIndexOf("@") + 1) : engineHostOf(resource),
     triggers: Triggers.safeParse(outputs?.triggers ?? []).data,
   };

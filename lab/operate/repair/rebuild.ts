@@ -10,10 +10,11 @@ import { ownedBy } from "./owned.ts";
 
 /**
  * Match the resources that are kept when a lab is recreated: images, which nobody changes by hand,
- * and resources that hold data, such as volumes, practice nodes and clusters.
+ * and resources that hold data, such as volumes, practice nodes and clusters. Replacing a port guard
+ * would open the ports for a moment.
  */
 const KEPT_TYPES = /^(pulumi:|docker:index\/(remoteImage|volume))/;
-const KEPT_PARTS = /(PracticeNodes|DockerEngine|HostImage|EtcdCluster|SwarmCluster)\$/;
+const KEPT_PARTS = /(PracticeNodes|DockerEngine|HostImage|EtcdCluster|SwarmCluster|PortGuard)\$/;
 /**
  * Matches the URNs of two components that all labs share: the record of which Docker engine is
  * used, and the reservation of names, subnets and ports.

@@ -38,6 +38,7 @@ export function buildOverlay(
 
   // Configure each Docker engine to use the etcd member on the same host as its cluster store.
   const { token: clusterToken, caCertificate, clientCertificate, clientKey } = etcd;
+  const peers = members.map(({ address }) => address);
   const engines = hosts.map(({ name, address, ssh: host }) => {
     const endpoint = etcd.clientUrls.apply((urls) => urls[name] ?? "");
     const { store } = new ClusterStoreEngine(
@@ -46,6 +47,8 @@ export function buildOverlay(
         host,
         address,
         listen,
+        guardPorts: shared.guardPorts,
+        peers,
         owner,
         endpoint,
         clusterToken,

@@ -96,7 +96,7 @@ export function buildSwarm(lab: Lab, settings: Settings, shared: SharedResources
 const createSwarm = (
   lab: Lab,
   { managers, pool }: Settings,
-  { identity }: SharedResources,
+  { identity, guardPorts }: SharedResources,
   hosts: readonly SuppliedHost[],
 ): SwarmCluster =>
   new SwarmCluster(
@@ -111,6 +111,7 @@ const createSwarm = (
       })),
       pools: [pool],
       poolPrefix: POOL_PREFIX,
+      guardPorts,
       owner: ownerOf(identity),
     },
     { parent: lab },

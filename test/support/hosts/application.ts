@@ -55,6 +55,9 @@ export const readmeSettings = (hosts: BareHosts) => ({
   hosts: hosts.settings.map(({ keyFile: _, ...host }, index) => ({
     ...host,
     name: `node${index + 1}`,
+    ...(hosts.sshAddress(host.name) !== host.address && {
+      sshAddress: hosts.sshAddress(host.name),
+    }),
   })),
 });
 
@@ -156,10 +159,7 @@ export function itRunsTheReadme(hosts: () => BareHosts, changes: object = {}): v
   it("keeps the hit count when the second user changes the counter's port", async () => {
     second.settle(name, { ...swapped(), counter: { ...settings().counter, port: 8080 } });
     const moved = urlIn(await second.runs(`npm start -- ${name}`), "counter");
-    assert.deepEqual(
-      [moved, await visit(moved)],
-      [`http://${hosts().settings[0]?.address}:8080/`, 4],
-    );
+    assert.deepEqual([moved, await visit(moved)], [`http://${hosts().sshAddress("h1")}:8080/`, 4]);
   });
 
   it("restores both hosts to their original state when the second user destroys the environment", async () => {

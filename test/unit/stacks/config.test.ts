@@ -42,11 +42,11 @@ describe("parseConfig", () => {
     assert.throws(() => parse({ ports: '{"port":"70000"}' }), /ports\.port: .* 65535/);
   });
 
-  it("refuses a DNS name as a host's address, and suggests sshConfig", () => {
+  it("refuses a DNS name as a host's address, and suggests sshAddress", () => {
     const hosts = JSON.stringify([
       { name: "a", address: "vm1.example.org", hostKey: "ssh-ed25519 A" },
     ]);
-    assert.throws(() => parse({ hosts }), /hosts\.0\.address: .*sshConfig/);
+    assert.throws(() => parse({ hosts }), /hosts\.0\.address: .*sshAddress/);
   });
 
   it("accepts the etcd lab with swarm, but not with overlay, which has its own etcd", () => {

@@ -53,6 +53,13 @@ describe("ownHost, which resolves the SSH login of a user's host", () => {
     for (const name of ["a", "%h"]) assert.equal(loginWith(`HostName ${name}`).address, "a");
   });
 
+  it("logs in to sshAddress in spite of a HostName, and keeps address for the other hosts", () => {
+    const sshConfig = configFile("Host a", "HostName other");
+    const keyFile = openKey("for-nat");
+    const { address, ssh } = ownHost({ ...SETTINGS, keyFile, sshConfig, sshAddress: "vm.example" });
+    assert.deepEqual([address, ssh.address], [SETTINGS.address, "vm.example"]);
+  });
+
   it("reads an omitted hostKey from known_hosts, and refuses a host not listed there", () => {
     const keyFile = openKey("for-known");
     const hostKey = readFileSync(`${keyFile}.pub`, "utf8").split(" ").slice(0, 2).join(" ");
@@ -423,8 +430,8 @@ describe("knownHosts, which recognises hosts from the previous update", () => {
   const lastUp = ({ name, ssh, hostKey, identity }: OwnHost): HostRecord => ({
     hosts: [{ name, login: { address: ssh.address, hostKey, identity } }],
   });
-  const identity = (last: HostRecord, now: OwnHost, lab: "overlay" | "swarm" = "overlay") =>
-    knownHosts({ labs: [lab], hosts: [now] }, last)[0]?.identity;
+  const identity = (last: HostRecord, now: OwnHost) =>
+    knownHosts({ hosts: [now] }, last)[0]?.identity;
 
   it("identifies a moved host by its original address if name and host key match", () => {
     const first = lastUp(host("a", "1"));
@@ -437,15 +444,10 @@ describe("knownHosts, which recognises hosts from the previous update", () => {
       [first, host("b", "9"), undefined],
       [moved, host("a", "9"), "10.0.0.1"],
       [moved, host("a", "8"), "10.0.0.1"],
-      [moved, host("a", "1"), undefined],
+      [moved, host("a", "1"), "10.0.0.1"],
     ] as const) {
       assert.equal(identity(last, now), expected);
     }
-  });
-
-  it("refuses a new address for a swarm node, and names the old address", () => {
-    assert.throws(() => identity(lastUp(host("a", "1")), host("a", "9"), "swarm"), /10\.0\.0\.1/);
-    assert.equal(identity(lastUp(host("a", "1")), host("a", "9", "another"), "swarm"), undefined);
   });
 });
 

@@ -371,7 +371,7 @@ describe("the Pulumi program", () => {
     const classes = files.filter(
       (file) => /^[A-Z]\w+\.ts$/.test(basename(file)) && !others.includes(basename(file)),
     );
-    assert.equal(classes.length, 29);
+    assert.equal(classes.length, 30);
     for (const file of classes) {
       const name = basename(file, ".ts");
       const module = await import(new URL(file, folder).href);

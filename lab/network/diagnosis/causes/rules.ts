@@ -5,6 +5,7 @@ import {
   foreignRulesWithEffect,
   isDockerRule,
 } from "../../../hosts/firewall/foreignRules.ts";
+import { droppedByGuard, isGuardRule } from "../../../hosts/firewall/guard.ts";
 import { hasDockerZone, managerOfRule, ownerOfDrop } from "../../../hosts/firewall/managers.ts";
 import { reachableRulesIn } from "../../../hosts/firewall/reach.ts";
 import { firewallIn } from "../../../hosts/firewall/read.ts";
@@ -126,6 +127,10 @@ export function describeFirewallDrop({ inventory }: NamespaceGraph, obstacle: Bl
       rule: base.name,
       obstacle,
     };
+  }
+  if (isGuardRule(rule)) {
+    const finding = droppedByGuard(`${flowInWords(flow)} on ${netns.name}`);
+    return { finding, isEngines: false, rule: rule.text, obstacle };
   }
   const what =
     `a rule of ${netns.name} in the table ${rule.table} ` +

@@ -47,6 +47,23 @@ describe("the firewall diagnosis for traffic from a peer host", () => {
     ]);
   });
 
+  it("blames dockernet's guard only for a peer that the guard does not admit", () => {
+    const guarded = firewall(
+      "*filter",
+      ":INPUT ACCEPT [0:0]",
+      "-A INPUT -j dockernet-guard",
+      "-A dockernet-guard -i lo -j RETURN",
+      "-A dockernet-guard -p tcp -m conntrack --ctdir REPLY -j RETURN",
+      "-A dockernet-guard -s 10.0.0.0/8 -d 10.0.0.11/32 -m addrtype --dst-type LOCAL --limit-iface-in -j RETURN",
+      "-A dockernet-guard -p tcp -m tcp --dport 2377 -j DROP",
+    );
+    const ids = (peer: string, port: string) =>
+      peerFaults(guarded, { own: "10.0.0.11", device: "eth0", peer, port }).map(({ id }) => id);
+    assert.deepEqual(ids("10.0.0.12", "tcp/2377"), []);
+    assert.deepEqual(ids("198.51.100.7", "tcp/2379"), []);
+    assert.deepEqual(ids("198.51.100.7", "tcp/2377"), ["port-guard"]);
+  });
+
   it("blames only the first DROP rule that the peer's packet reaches", () => {
     const drop = "-p tcp -m tcp --dport 2379 -j DROP";
     const all = "-j DROP";

@@ -613,6 +613,25 @@ describe("the individual checks of lab doctor", () => {
       );
     });
 
+    it("leaves a port to up if dockernet's guard has not admitted a new host yet", () => {
+      const guarded = known("a", {
+        ...engine("20.10.24"),
+        iptables: "iptables v1.8.9 (nf_tables)",
+        "rules.nft": [
+          "*filter",
+          ":INPUT ACCEPT [0:0]",
+          "-A INPUT -j dockernet-guard",
+          "-A dockernet-guard -p tcp -m tcp --dport 7946 -j DROP",
+        ],
+      });
+      const withSilent = (port: string) =>
+        judge(1500, ["whole 1500", ...quiet, `${port} silent`], guarded);
+      assert.deepEqual(
+        [withSilent("tcp/7946"), withSilent("tcp/2379")],
+        [[], ["problem peer-port"]],
+      );
+    });
+
     it("also opens a blocked port for the peer's actual source address if it differs", () => {
       const [, closed] = judged(1500, ["whole 1500", "tcp/2379 silent", "source 10.0.0.9"]);
       assert.deepEqual(closed?.fix?.match(/(?<=-s )\S+/g), ["10.0.0.2", "10.0.0.9"]);

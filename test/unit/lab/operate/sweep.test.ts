@@ -73,6 +73,8 @@ const nameOf = (kind: SweptKind, environment: string): fc.Arbitrary<string> => {
         objectName(identity, "docker-node1"),
         objectName(identity, "docker-node7"),
       );
+    case "port guard":
+      return fc.constant("0123456789");
     case "etcd member":
       return fc.constantFrom("docker-node1", "a", "node-7");
     default:

@@ -1,0 +1,112 @@
+import * as pulumi from "@pulumi/pulumi";
+import { peersProblem } from "../docker-engine/peers.ts";
+import { type Host, HostScript } from "../host-script/HostScript.ts";
+import { isGone } from "../host-script/host.ts";
+import { type LastRun, lastRunOf, resourceNameOf } from "../host-script/lastRun.ts";
+import { parseAssignments, readScriptWithoutComments } from "../host-script/scriptText.ts";
+import { checked } from "../lib/pulumi/checked.ts";
+import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
+import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
+import { declareChildrenAsync, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { digest } from "../lib/util/digest.ts";
+import { ownerOf } from "../lib/util/identity.ts";
+import { PORTS } from "../lib/util/ports.ts";
+import { isPublic } from "../lib/util/ranges.ts";
+import { admittedLines, nextClaimName } from "./claim.ts";
+import { type ClusterKind, publicAddressWarning, resultWarning } from "./warnings.ts";
+
+export interface PortGuardArgs {
+  readonly host: Host;
+  readonly kind: ClusterKind;
+  /** The host's address in the cluster, and in a swarm also the host's data address. */
+  readonly addresses: readonly pulumi.Input<string>[];
+  /** The addresses of the cluster's members. Undefined if the program does not list the members. */
+  readonly members: pulumi.Input<pulumi.Input<string>[]> | undefined;
+  readonly dataPort?: pulumi.Input<number>;
+}
+
+const RESTORE = readScriptWithoutComments(new URL("restore.sh", import.meta.url));
+
+/**
+ * Drops the packets that machines outside a cluster send to the cluster's ports on one host
+ * (docs/guides/security.md). The step that makes the engine listen must depend on this component.
+ */
+export class PortGuard extends pulumi.ComponentResource {
+  constructor(name: string, args: PortGuardArgs, opts?: pulumi.ComponentResourceOptions) {
+    super("dockernet:index:PortGuard", name, {}, componentOptions(opts));
+    const { host, kind } = args;
+    const own = pulumi.all([...args.addresses]);
+    const others = checked(this, args.members ?? [], peersProblem);
+    const members = pulumi.all([own, others]).apply((both) => [...new Set(both.flat())].sort());
+    const admitted = pulumi.all([own, members]).apply((both) => admittedLines(...both));
+    const dataPort = pulumi.output(args.dataPort ?? PORTS.vxlan);
+
+    const declared = declareChildrenAsync(this, async () => {
+      const publicAddress = (await valueIfKnown(own))?.find(isPublic);
+      if (publicAddress !== undefined && !isGone(host)) {
+        const knowsMembers = args.members !== undefined;
+        await pulumi.log.warn(publicAddressWarning(publicAddress, kind, knowsMembers), this);
+        if (!knowsMembers) return;
+      }
+      const claim = await chooseClaim(this, name, host, admitted);
+      const script = new HostScript(
+        name,
+        {
+          host,
+          script: new URL("guard.sh", import.meta.url),
+          variables: {
+            NAME: claim.name,
+            OWNER: ownerOf(ownIdentity()),
+            KIND: kind,
+            PORTS: dataPort.apply((port) => portsOf(kind, port).join(" ")),
+            ADDRESSES: own.apply((addresses) => addresses.join(" ")),
+            MEMBERS: members.apply((addresses) => addresses.join(" ")),
+            ADMITTED: admitted.apply((lines) => lines.join("\n")),
+            RESTORE,
+          },
+          identity: ["NAME"],
+          overlaps: claim.isSuccessor,
+          expected: "closed|until-reboot|(open|tried) .+",
+        },
+        childOptions(opts, { parent: this }),
+      );
+      pulumi.all([script.stdout, script.command.urn]).apply(async ([result, urn]) => {
+        const warning = resultWarning(result, urn);
+        if (warning && !isGone(host)) await pulumi.log.warn(warning, this);
+      });
+    });
+    this.registerOutputs(Promise.allSettled([declared]).then(() => ({})));
+  }
+}
+
+function portsOf(kind: ClusterKind, dataPort: number): string[] {
+  const ofOverlays = [`tcp/${PORTS.gossip}`, `udp/${PORTS.gossip}`, `udp/${dataPort}`];
+  return kind === "swarm" ? [`tcp/${PORTS.managers}`, ...ofOverlays] : ofOverlays;
+}
+
+/** `isSuccessor` is true if the step's former claim has another name, so that both can exist. */
+async function chooseClaim(
+  guard: PortGuard,
+  step: string,
+  host: Host,
+  admitted: pulumi.Output<string[]>,
+): Promise<{ readonly name: string; readonly isSuccessor: boolean }> {
+  const last = await lastRunOf(resourceNameOf(step, host), host, guard);
+  const { NAME, ADMITTED = "" } = parseAssignments(last?.stdin ?? "");
+  if (!last || NAME === undefined)
+    return { name: digest(await valueIfKnown(guard.urn)), isSuccessor: false };
+  const lines = await valueIfKnown(admitted);
+  const next = lines ? nextClaimName({ NAME, ADMITTED }, lines) : NAME;
+  // Pulumi would delete the former claim through the recorded login, which must still work.
+  const isSuccessor = next !== NAME && (await hasRecordedLogin(host, last));
+  return { name: isSuccessor ? next : NAME, isSuccessor };
+}
+
+async function hasRecordedLogin(host: Host, { connection: recorded }: LastRun): Promise<boolean> {
+  if (host.kind === "local") return true;
+  const login = await valueIfKnown(host.connection);
+  const fields = ["host", "port", "user", "hostKey", "privateKey"] as const;
+  return fields.every(
+    (field) => login?.[field] === undefined || login[field] === recorded?.[field],
+  );
+}

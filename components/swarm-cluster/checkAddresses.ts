@@ -1,0 +1,86 @@
+import * as pulumi from "@pulumi/pulumi";
+import { installsOnlyEngine } from "../docker-engine/DockerEngine.ts";
+import { askHost } from "../host-script/ask.ts";
+import { type Host, isGone } from "../host-script/host.ts";
+import { refuseMistakenIdentity } from "../host-script/identity.ts";
+import { lastRunOf, resourceNameOf } from "../host-script/lastRun.ts";
+import { parseAssignments, readScript } from "../host-script/scriptText.ts";
+import { keyOf } from "../host-script/sshOptions.ts";
+import { isPlain } from "../lib/pulumi/checked.ts";
+import { refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import {
+  changedAddressProblem,
+  isSamePair,
+  missingAddressProblem,
+  parseHostAddresses,
+  type SurveyedNode,
+} from "./addresses.ts";
+import type { SwarmPlace } from "./settings.ts";
+
+type Node = SwarmPlace & { readonly host: Host };
+
+const ADDRESSES = readScript(new URL("addresses.sh", import.meta.url));
+
+/**
+ * Asks the hosts whose addresses are new or changed, and throws if a swarm cannot use those
+ * addresses. A new host that does not answer may still be booting, so node.sh checks that host.
+ */
+export async function checkAddresses(
+  cluster: pulumi.Resource,
+  name: string,
+  nodes: readonly Node[],
+  opts: pulumi.ComponentResourceOptions = {},
+): Promise<void> {
+  const alive = nodes.filter(({ host }) => !isGone(host));
+  const surveys = await Promise.all(alive.map((node) => survey(cluster, name, node)));
+  const surveyed = surveys.filter((node) => node !== undefined);
+
+  const missing = surveyed.flatMap((node) => missingAddressProblem(node) ?? []);
+  if (missing.length > 0) {
+    if (!mayGetAddressesLater(nodes, opts)) throw refusal(missing.join("\n"));
+    if (pulumi.runtime.isDryRun()) await pulumi.log.warn(missing.join("\n"), cluster);
+  }
+  const changed = changedAddressProblem(surveyed);
+  // Nobody should dissolve a swarm for an address that the host lacks.
+  if (changed !== undefined) throw refusal(missing.join("\n") || changed);
+}
+
+/** Returns undefined if a preview does not know the node's addresses. */
+async function survey(
+  cluster: pulumi.Resource,
+  name: string,
+  { nodeName, role, host, address, dataAddress = address }: Node,
+): Promise<SurveyedNode | undefined> {
+  const declared = await valueIfKnown({ nodeName, role, address, dataAddress });
+  if (!declared) return undefined;
+  const last = await lastRunOf(resourceNameOf(`${name}-${nodeName}`, host), host, cluster);
+  await refuseMistakenIdentity(host, last);
+  const { ADDRESS, DATA_ADDRESS } = parseAssignments(last?.stdin ?? "");
+  const recorded = ADDRESS ? { address: ADDRESS, dataAddress: DATA_ADDRESS ?? ADDRESS } : undefined;
+  if (recorded && isSamePair(recorded, declared)) return declared;
+
+  const printed = await askHost(host, ADDRESSES);
+  const answer = typeof printed === "string" ? parseHostAddresses(printed) : printed;
+  if (host.kind === "local") return { ...declared, answer, recorded };
+  const login = await valueIfKnown(host.connection);
+  const former = last?.connection;
+  if (!login || !former || keyOf(login) !== keyOf(former)) return { ...declared, answer };
+  const hasMoved = typeof printed === "string" && login.host !== former.host;
+  const sshMove = hasMoved ? { from: former.host, to: login.host } : undefined;
+  return { ...declared, answer, recorded, sshMove };
+}
+
+/** True if the swarm waits for a resource that might add an address, such as a VPN's script. */
+function mayGetAddressesLater(
+  nodes: readonly Node[],
+  { parent, dependsOn = [] }: pulumi.ComponentResourceOptions,
+): boolean {
+  const addresses = nodes.map(({ address, dataAddress, host }) => [
+    address,
+    dataAddress,
+    host.kind === "ssh" && host.connection.host,
+  ]);
+  return (
+    parent !== undefined || !isPlain(addresses) || ![dependsOn].flat().every(installsOnlyEngine)
+  );
+}

@@ -1,0 +1,298 @@
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { DockerEngine, SwarmCluster, type SwarmClusterArgs } from "../../../components/index.ts";
+import { ownLabHost } from "../../../stacks/environment/labHosts.ts";
+import { ownHost } from "../../../stacks/settings/hosts.ts";
+import { bundle } from "../../../toolchain/package/bundle.js";
+import { eventually, naming } from "../../support/assertions.ts";
+import { bareHostsOfSuite, STRANGER } from "../../support/hosts/bareHosts.ts";
+import { PINGS, pingsFromStranger, portsOpenToStranger } from "../../support/hosts/stranger.ts";
+import { inlineStack } from "../../support/stacks/inlineStack.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
+import type { TestStack } from "../../support/stacks/stack.ts";
+import { scratchFolder } from "../../support/workshop.ts";
+
+const ALL = ["h1", "h2", "h3"];
+const TARGET = { host: "h2", container: "on-h2", network: "demo" };
+
+describe("the port guard of a swarm, on hosts with a public and a private interface", function () {
+  this.timeout(900_000);
+  const hosts = bareHostsOfSuite("trixie", { cloud: "two-interfaces" });
+  let stack: TestStack;
+  let addressOf: (name: string) => string;
+
+  const on = (name: string, script: string) => hosts().on(name, script);
+  const settingsOf = (name: string) =>
+    hosts().settings.find((host) => host.name === name) ?? assert.fail(name);
+  const privateAddress = (name: string) => settingsOf(name).address;
+  const sshHost = (name: string) =>
+    ownLabHost(ownHost({ ...settingsOf(name), slowness: 3, gone: false })).ssh;
+  const swarm = (args: Partial<SwarmClusterArgs> = {}, roles = ["manager", "worker"]) => ({
+    program: async () => {
+      const engines = ALL.map((name) => new DockerEngine(name, { host: sshHost(name) }));
+      const nodes = ALL.slice(0, roles.length).map((nodeName, index) => ({
+        nodeName,
+        host: sshHost(nodeName),
+        address: addressOf(nodeName),
+        role: roles[index] as "manager" | "worker",
+      }));
+      if (nodes.length > 0) new SwarmCluster("swarm", { nodes, ...args }, { dependsOn: engines });
+    },
+  });
+  const off = swarm({ guardPorts: false });
+  const up = async (options = swarm()) => (await stack.up(options)).stdout;
+  const rules = (name: string) => on(name, "iptables -S; ip6tables -S");
+  const guarded = () =>
+    Promise.all(["h1", "h2"].map(async (name) => (await rules(name)).includes("dockernet")));
+  const stranger = async () => ({
+    pings: await pingsFromStranger(hosts(), TARGET),
+    ports: await portsOpenToStranger(hosts(), "h1", [22, 2377, 7946]),
+  });
+  const isClosed = async () => assert.deepEqual(await stranger(), { pings: 0, ports: [22] });
+  const runContainer = (name: string) =>
+    on(
+      name,
+      `docker run -d --init --restart always --name on-${name} --network demo ${hosts().registry.hostImages.tiny} sleep 1d`,
+    );
+  const reaches = (from: string, to: string) =>
+    eventually(() => on(from, `docker exec on-${from} ping -c 1 -W 2 on-${to}`), 180_000, 1_000);
+
+  async function addOverlay() {
+    await on("h1", "docker network create --driver overlay --attachable --internal demo");
+    for (const name of ["h1", "h2"]) await runContainer(name);
+    await reaches("h1", "h2");
+  }
+
+  async function removeSwarm() {
+    for (const name of ALL) await on(name, "docker ps -aq | xargs -r docker rm --force");
+    await eventually(() => on("h1", "docker network rm demo"));
+    await up(swarm({}, []));
+  }
+
+  async function joinByHand() {
+    const token = await on("h1", "docker swarm join-token --quiet worker");
+    await on("h3", `docker swarm join --token ${token} ${addressOf("h1")}:2377`);
+    await runContainer("h3");
+    await reaches("h3", "h2");
+  }
+
+  async function leaveByHand() {
+    await on("h3", "docker rm --force on-h3; docker swarm leave");
+    await on("h1", "docker node rm --force h3");
+  }
+
+  before(async () => {
+    await hosts().add();
+    stack = await inlineStack("guard", "test", scratchFolder());
+  });
+
+  describe("with private addresses", () => {
+    before(async () => {
+      addressOf = privateAddress;
+      await up(off);
+      await addOverlay();
+    });
+    after(removeSwarm);
+
+    it("lets a stranger's packets into an internal network while the guard is off", async () => {
+      assert.deepEqual(await stranger(), { pings: PINGS, ports: [22, 2377, 7946] });
+    });
+
+    it("leaves a host open whose member arrives on another interface, until the printed retry", async () => {
+      const route = `${privateAddress("h1")} via ${hosts().sshAddress("h1")} src ${privateAddress("h2")}`;
+      await on("h2", `ip route add ${route}`);
+      const printed = await up();
+      assert.deepEqual(await guarded(), [false, false]);
+      await unchanged({ stack }, swarm());
+      await on("h2", `ip route delete ${route}`);
+      const urn = /--replace '(.*?)'/.exec(printed)?.[1] ?? assert.fail(printed);
+      await stack.up({ ...swarm(), replace: [urn] });
+      assert.deepEqual(await guarded(), [true, true]);
+    });
+
+    it("leaves a host open while other software uses 4789", async () => {
+      await up(off);
+      await on("h2", "ip link add theirs type vxlan id 7 dstport 4789");
+      assert.match(await up(), /warning: .*theirs/);
+      assert.deepEqual(await guarded(), [true, false]);
+      await on("h2", "ip link delete theirs");
+      assert.doesNotMatch(await up(), /theirs/);
+      await isClosed();
+      await unchanged({ stack }, swarm());
+    });
+
+    it("admits a node that a person joins, and keeps that node when the roles are set again", async () => {
+      await joinByHand();
+      await up(swarm({ readyTimeoutSec: 90 }));
+      assert.equal(await on("h1", "docker node inspect --format {{.Status.State}} h3"), "ready");
+      await leaveByHand();
+      await up();
+    });
+
+    it("is the cause that explain names for a stranger and a container, but not for a member", async () => {
+      const file = join(scratchFolder(), "dockernet.cjs");
+      await bundle(file);
+      await hosts().copyTo("h1", file, "/opt/dockernet.cjs");
+      await hosts().copyTo("h1", process.execPath, "/opt/node");
+      await on(
+        "h1",
+        `docker run -d --init --name local ${hosts().registry.hostImages.tiny} sleep 1d`,
+      );
+      const faults = async (from: string, to: string) => {
+        const printed = await on(
+          "h1",
+          `/opt/node /opt/dockernet.cjs explain ${from} ${to} --json || [ $? = 1 ]`,
+        );
+        return JSON.parse(printed).faults.map(({ id }: { id: string }) => id);
+      };
+      assert.deepEqual(await faults(STRANGER, "host:4789/udp"), ["port-guard"]);
+      assert.deepEqual(await faults("local", `${privateAddress("h1")}:2377`), ["port-guard"]);
+      assert.deepEqual(await faults(privateAddress("h2"), "host:2377"), []);
+    });
+
+    it("closes the ports on IPv6, except for the loopback", async () => {
+      for (const [index, name] of ["h1", "h3"].entries()) {
+        await on(
+          name,
+          `sysctl -qw net.ipv6.conf.all.disable_ipv6=0
+          device=$(ip -o address show to ${hosts().sshAddress(name)} | awk '{ print $2 }')
+          ip address add 2001:db8::${index + 1}/64 dev $device nodad`,
+        );
+      }
+      const connect = (from: string, port: number) =>
+        on(from, `timeout 3 bash -c 'exec 3<>/dev/tcp/2001:db8::1/${port}'`);
+      await eventually(() => connect("h3", 22));
+      await connect("h1", 2377);
+      await assert.rejects(connect("h3", 2377));
+    });
+
+    for (const fault of [
+      "iptables -F INPUT",
+      "ip6tables -F dockernet-guard",
+      "iptables -I dockernet-guard -j RETURN",
+      "systemctl disable dockernet-guard",
+      "rm -r /var/lib/dockernet-guard",
+    ]) {
+      it(`repairs ${fault} with one update`, async () => {
+        const before = await rules("h2");
+        await on("h2", fault);
+        assert.match(await up(), /drift: .*\b1 updated/s);
+        assert.equal(await rules("h2"), before);
+        await on("h2", "systemctl is-enabled dockernet-guard");
+      });
+    }
+
+    it("is back before the engine after a reboot", async () => {
+      await Promise.all(
+        ["h1", "h2"].map((name) =>
+          hosts()
+            .stop(name)
+            .then(() => hosts().start(name)),
+        ),
+      );
+      await reaches("h1", "h2");
+      await isClosed();
+      const time = async (unit: string, event: string) =>
+        Number(
+          await on("h2", `systemctl show --value -p ExecMain${event}TimestampMonotonic ${unit}`),
+        );
+      const guardedAt = await time("dockernet-guard", "Exit");
+      assert.ok(guardedAt > 0 && guardedAt < (await time("docker", "Start")));
+      await unchanged({ stack }, swarm());
+    });
+
+    // Each firewall accepts the cluster's ports from everybody. The kernel may lack the modules
+    // for the settings that are turned off.
+    const FIREWALLS = {
+      ufw: {
+        start: `sed -i s/^IPV6=.*/IPV6=no/ /etc/default/ufw; ufw logging off
+          for port in 22 7946 4789; do ufw allow $port; done; ufw --force enable`,
+        reload: "ufw reload",
+        end: "ufw disable",
+      },
+      firewalld: {
+        start: `sed -i s/^IPv6_rpfilter=.*/IPv6_rpfilter=no/ /etc/firewalld/firewalld.conf
+          firewall-offline-cmd --add-service=docker-swarm; systemctl start dbus; systemctl restart firewalld`,
+        reload: "systemctl restart firewalld; firewall-cmd --reload",
+        end: "systemctl disable --now firewalld",
+      },
+      nftables: {
+        start: "systemctl enable --now nftables",
+        reload: "systemctl restart nftables",
+        end: "systemctl disable nftables",
+      },
+    };
+    for (const [firewall, { start, reload, end }] of Object.entries(FIREWALLS)) {
+      it(`works beside ${firewall}, after a reboot and after a reload`, async () => {
+        await on(
+          "h2",
+          `apt-get install -y --no-install-recommends ${firewall} >/dev/null\n${start}`,
+        );
+        await hosts().stop("h2");
+        await hosts().start("h2");
+        await reaches("h1", "h2");
+        await isClosed();
+        await on("h2", reload);
+        await eventually(isClosed, 15_000);
+        await on("h2", end);
+      });
+    }
+  });
+
+  describe("with public addresses", () => {
+    before(async () => {
+      addressOf = hosts().sshAddress;
+      // The restart of nftables has flushed Docker's own rules.
+      await on("h2", "systemctl restart docker");
+    });
+
+    it("refuses a new node that sends from an undeclared address", async () => {
+      const device = `$(ip -o address show to ${addressOf("h2")} | awk '{ print $2 }')`;
+      await on("h2", `ip address add 198.51.100.99/32 dev ${device}`);
+      addressOf = (name) => (name === "h2" ? "198.51.100.99" : hosts().sshAddress(name));
+      await assert.rejects(up(), naming(hosts().sshAddress("h2"), "guardPorts"));
+      addressOf = hosts().sshAddress;
+    });
+
+    it("admits only the members, and warns", async () => {
+      naming("warning", "public", "encrypt")({ message: await up() });
+      await addOverlay();
+      await isClosed();
+    });
+
+    it("admits a third host while the host is a member", async () => {
+      await up(swarm({}, ["manager", "worker", "manager"]));
+      await runContainer("h3");
+      await reaches("h3", "h2");
+      await on("h3", "docker rm --force on-h3");
+      // Two managers lose their quorum if the departing manager is shut out before its demotion.
+      await up();
+      assert.equal(await on("h1", "docker node ls --format {{.Hostname}}"), "h1\nh2");
+      assert.ok(!(await rules("h1")).includes(addressOf("h3")));
+      await isClosed();
+      await unchanged({ stack }, swarm());
+    });
+
+    it("leaves the hosts open for a node that a person has joined, until peers lists the node", async () => {
+      await up(off);
+      await joinByHand();
+      naming(addressOf("h3"), "peers")({ message: await up() });
+      assert.deepEqual(await guarded(), [false, false]);
+      await up(swarm({ peers: [addressOf("h3")] }));
+      await isClosed();
+      await reaches("h3", "h2");
+      await leaveByHand();
+    });
+
+    it("leaves no rule or file behind", async () => {
+      await removeSwarm();
+      for (const name of ALL) {
+        const files = await on(
+          name,
+          "find /etc/systemd /var/lib -maxdepth 3 -name '*dockernet-guard*'",
+        );
+        assert.doesNotMatch(files + (await rules(name)), /dockernet/);
+      }
+    });
+  });
+});
