@@ -14,13 +14,17 @@ template:
       description: SSH user on both hosts; root, or a user with sudo and no password
       default: root
     node1Address:
-      description: IPv4 address of the host for nginx and the web service
+      description: SSH address of the host for nginx and the web service
+    node1PrivateAddress:
+      description: That host's IPv4 address in your private network; empty to use the SSH address
     node1HostKey:
-      description: Its host key, from /etc/ssh/ssh_host_ed25519_key.pub
+      description: That host's key, from /etc/ssh/ssh_host_ed25519_key.pub
     node2Address:
-      description: IPv4 address of the host for the database
+      description: SSH address of the host for the database
+    node2PrivateAddress:
+      description: That host's IPv4 address in your private network; empty to use the SSH address
     node2HostKey:
-      description: Its host key
+      description: That host's key
     port:
       description: Port of the site on the first host; each stack needs its own
       default: "80"

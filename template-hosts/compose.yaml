@@ -1,6 +1,6 @@
 services:
   proxy:
-    image: ${NGINX_IMAGE:-nginx:1.27-alpine}
+    image: ${NGINX_IMAGE:-nginx:1.30-alpine}
     ports: ["${PORT}:80"]
     volumes: ["./nginx.conf:/etc/nginx/nginx.conf:ro"]
     networks: [front]

@@ -6,6 +6,8 @@ const user = config.require("user");
 
 const sshHost = (name: string): SshHost => ({
   kind: "ssh",
+  // The host stays the same machine when it gets a new SSH address.
+  identity: name,
   connection: {
     host: config.require(`${name}Address`),
     hostKey: config.require(`${name}HostKey`),
@@ -19,15 +21,20 @@ const hosts = { node1: sshHost("node1"), node2: sshHost("node2") };
 const engines = Object.entries(hosts).map(([name, host]) => new DockerEngine(name, { host }));
 const nodes = Object.entries(hosts).map(([nodeName, host]) => {
   const role = nodeName === "node1" ? "manager" : "worker";
-  return { nodeName, host, role, address: host.connection.host } as const;
+  const address = config.get(`${nodeName}PrivateAddress`) || host.connection.host;
+  return { nodeName, host, role, address } as const;
 });
-const swarm = new SwarmCluster("swarm", { nodes }, { dependsOn: engines });
+// An overlay hides the machines in its subnet, so this range must be unused in your own networks.
+const pools = ["10.61.0.0/16"];
+const swarm = new SwarmCluster("swarm", { nodes, pools }, { dependsOn: engines });
 
+// Compose allows fewer characters in a name than Pulumi does.
+const words = `${pulumi.getProject()}-${pulumi.getStack()}`.toLowerCase().match(/[a-z0-9]+/g);
 const app = new ComposeProject(
   "app",
   {
     files: ["compose.yaml"],
-    projectName: `${pulumi.getProject()}-${pulumi.getStack()}`.toLowerCase(),
+    projectName: words?.join("-"),
     variables: { PORT: config.require("port"), DB_PASSWORD: config.requireSecret("dbPassword") },
     publishAddress: "0.0.0.0",
     hosts,

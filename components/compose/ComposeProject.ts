@@ -14,6 +14,7 @@ import { historyOf } from "./plan/history.ts";
 import { preflight } from "./preflight.ts";
 import { type Project, readProject } from "./readProject.ts";
 import { variableTexts } from "./variables/inputs.ts";
+import { plainSecretWarnings } from "./variables/plainSecrets.ts";
 
 export type { ComposeContainer, ComposeProjectArgs };
 
@@ -63,7 +64,8 @@ export class ComposeProject extends pulumi.ComponentResource {
 
     const declared = declareChildrenAsync(this, async () => {
       const project = await reading;
-      for (const warning of project.warnings) void pulumi.log.warn(warning, this);
+      const warnings = [...project.warnings, ...(await plainSecretWarnings(variables))];
+      for (const warning of warnings) void pulumi.log.warn(warning, this);
       const history = historyOf(await possibleUrns(this), await recordedState());
       const context = { component: this, name, args, opts, history };
       const placement = await placeProject(context, project);

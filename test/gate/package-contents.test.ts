@@ -121,7 +121,7 @@ describe("the npm package", function () {
     const images = globSync("{box,node,tiny,web}/*", { cwd: join(PROJECT, "images") }).map(
       (file) => `images/${file}`,
     );
-    const templates = globSync("template*/**/{*.*,Dockerfile}", { cwd: PROJECT });
+    const templates = globSync("template*/**/{*.*,.*,Dockerfile}", { cwd: PROJECT });
     const pages = ["CHANGELOG.md", "LICENSE", "README.md", "components/README.md"];
     const others = [
       "dist/provider/schema.json",

@@ -35,6 +35,7 @@ const NEEDS: Readonly<Record<string, () => string | undefined>> = {
   "test/full/integration/more-explain.test.ts": needsWorld,
   "test/full/integration/online.test.ts": needsWorld,
   "test/full/integration/world.test.ts": needsWorld,
+  "test/full/bare-hosts/template-upgrade.test.ts": needsHistory,
   "test/full/released/newest.test.ts": needsHistory,
   "test/release/released/older.test.ts": needsHistory,
 };

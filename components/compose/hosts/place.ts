@@ -5,21 +5,45 @@ import { engineOf } from "../../lib/pulumi/engine.ts";
 import { dockerProviderOf, type EngineShell, providerHosts } from "../../lib/pulumi/engineShell.ts";
 import { unknown, valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { MACHINE_LABEL, machineId } from "../../lib/util/identity.ts";
+import { abridged } from "../../lib/util/lists.ts";
 import { RemoteEngine } from "../../RemoteEngine.ts";
 import { planProject } from "../plan/plan.ts";
-import type { Place } from "../plan/types.ts";
+import type { ComposePlan, Place } from "../plan/types.ts";
 import { type Project, throwIfComposeProblems } from "../readProject.ts";
+import { renameAndMoveProblems } from "../review/moves.ts";
 import type { ComposeSite, Placement, ProjectContext } from "../sites.ts";
 import { membershipOf } from "./ask.ts";
 import { hostOfService, placementProblems, sshHostNamed } from "./names.ts";
+import { addressOfOtherMachine } from "./otherMachine.ts";
 import { findSwarm, mayBePreparedLater } from "./swarm.ts";
 
 const DEFAULT_PUBLISH_ADDRESS = "127.0.0.1";
 
 /** Plans a project, and connects to the engines that run its services. */
-export function placeProject(context: ProjectContext, project: Project): Promise<Placement> {
+export async function placeProject(context: ProjectContext, project: Project): Promise<Placement> {
   throwIfComposeProblems(placementProblems(project.model, context.args));
-  return context.args.hosts ? onHosts(context, project) : onOwnEngine(context, project);
+  const { component, args } = context;
+  const placement = await (args.hosts ? onHosts(context, project) : onOwnEngine(context, project));
+  // `up` runs a preview first, and should show the note once.
+  if (args.publishAddress === undefined && !pulumi.runtime.isDryRun()) {
+    const note = loopbackNote(placement.plan);
+    if (note) await pulumi.log.info(note, component);
+  }
+  return placement;
+}
+
+/** Names the remote services that Compose would publish to other machines, but our default does not. */
+function loopbackNote({ sites }: ComposePlan): string | undefined {
+  const names = sites
+    .filter(({ access }) => access !== "local")
+    .flatMap(({ services }) => services)
+    .filter(({ ports }) => ports.some(({ address }) => address === undefined))
+    .map(({ name }) => name);
+  if (names.length === 0) return undefined;
+  return (
+    `the ports of ${abridged(names)} listen only on ${DEFAULT_PUBLISH_ADDRESS} of the remote host. ` +
+    'To serve other machines, set publishAddress: "0.0.0.0"'
+  );
 }
 
 /** The plan is stored in clear, so a secret value counts as unknown. */
@@ -63,13 +87,25 @@ async function onHosts(context: ProjectContext, project: Project): Promise<Place
   const { args, history } = context;
   const publishAddress = await publicValue(args.publishAddress ?? DEFAULT_PUBLISH_ADDRESS);
   const machines = new Map<string, string>();
-  for (const host of Object.keys(args.hosts ?? {}))
+  const otherMachines = new Map<string, string>();
+  for (const host of Object.keys(args.hosts ?? {})) {
     machines.set(host, await machineOf(context, host));
-  const placeOf = (service: string): Place => {
-    const host = hostOfService(args, service);
-    return { host, machine: machines.get(host), access: "ssh", publishAddress };
+    const address = await addressOfOtherMachine(context, host);
+    if (address !== undefined) otherMachines.set(host, machineId(host, address));
+  }
+  const planOn = (ids: ReadonlyMap<string, string>): ComposePlan => {
+    const placeOf = (service: string): Place => {
+      const host = hostOfService(args, service);
+      return { host, machine: ids.get(host), access: "ssh", publishAddress };
+    };
+    return planProject(project, placeOf, args, history);
   };
-  const plan = planProject(project, placeOf, args, history);
+  // A fixed identity must not hide that a service would leave its data on the former machine.
+  if (otherMachines.size > 0) {
+    const moved = planOn(new Map([...machines, ...otherMachines]));
+    throwIfComposeProblems(renameAndMoveProblems(moved, history));
+  }
+  const plan = planOn(machines);
 
   const entries = plan.sites.map(
     async (place) => [place.host, await siteAt(context, place)] as const,

@@ -3,33 +3,34 @@ import { copyFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { startRequests } from "../../../bench/requests.ts";
-import { quote } from "../../../components/lib/util/quote.ts";
-import { run } from "../../../components/lib/util/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { buildPackage } from "../../../toolchain/package/build.ts";
-import { eventually } from "../../support/assertions.ts";
-import { composeProgram, writeFiles } from "../../support/compose/projects.ts";
-import { makeUser, visit } from "../../support/hosts/application.ts";
+import { eventually, naming } from "../../support/assertions.ts";
+import { visit } from "../../support/hosts/application.ts";
 import { type BareHosts, makeBareHosts } from "../../support/hosts/bareHosts.ts";
-import { type Colleague, makeTeam } from "../../support/hosts/colleague.ts";
-import { buildTestImage } from "../../support/images/build.ts";
-import { PEERS } from "../../support/package/installed.ts";
-import { scratchFolder } from "../../support/workshop.ts";
+import { makeTeam } from "../../support/hosts/colleague.ts";
+import { PINGS, pingsFromStranger, portsOpenToStranger } from "../../support/hosts/stranger.ts";
+import {
+  createShop,
+  DATABASE,
+  makeShopOwner,
+  privateAddressAnswers,
+  type ShopOwner,
+  tarballOf,
+} from "../../support/hosts/templateProject.ts";
 
 const PAGE = readFileSync(join(PROJECT, "docs/guides/operating-application.md"), "utf8");
 const PASSWORD = "a $ecret 'pass' word";
 
-describe("a project from the template, on two bare hosts", function () {
+describe("a project from the template, on two bare hosts behind NAT", function () {
   this.timeout(1_800_000);
   const unusedBlocks = new Set(
     [...PAGE.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, text = ""]) => text),
   );
   let hosts: BareHosts;
-  let first: Colleague;
-  let second: Colleague;
+  let first: ShopOwner;
+  let second: ShopOwner;
   let production: string;
   let staging: string;
-  let npmSettings: Record<string, string>;
 
   /** Returns the page's block of commands that contains `text`. */
   function block(text: string): string {
@@ -37,8 +38,7 @@ describe("a project from the template, on two bare hosts", function () {
     unusedBlocks.delete(found);
     return found;
   }
-  const inShop = (commands: string, user = first) =>
-    user.runs(`mkdir -p ~/shop; cd ~/shop; PATH=$PATH:~/bin\n${commands}`, npmSettings);
+  const inShop = (commands: string, user = first) => user.runs(commands);
   const page = async (url: string) =>
     (await fetch(`${url}healthz`, { headers: { connection: "close" } })).text();
   const onBoth = (script: string) =>
@@ -47,31 +47,12 @@ describe("a project from the template, on two bare hosts", function () {
     onBoth("docker info --format {{.Swarm.LocalNodeState}} || echo inactive");
 
   before(async () => {
-    hosts = await makeBareHosts("testing");
+    hosts = await makeBareHosts("testing", { cloud: "nat" });
     const team = makeTeam();
-    first = await makeUser("first", team, hosts);
-    second = await makeUser("second", team, hosts);
-    const { path: tarball } = await buildPackage(join(scratchFolder(), "dockernet"));
-    npmSettings = {
-      npm_config_registry: await run("npm", ["config", "get", "registry"]),
-      NODE_EXTRA_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS ?? "",
-      PULUMI_SKIP_UPDATE_CHECK: "true",
-    };
-    for (const user of [first, second]) {
-      await user.runs("mkdir ~/bin");
-      copyFileSync(await composeProgram(), join(user.home, "bin/docker-compose"));
-      copyFileSync(tarball, join(user.home, "dockernet.tgz"));
-    }
-    writeFiles(first.home, {
-      ".gitconfig": "[user]\nname = test\nemail = test@localhost\n",
-      ".ssh/config": hosts.settings
-        .map(({ address }, index) => `Host node${index + 1}\nHostName ${address}\nUser admin\n`)
-        .join(""),
-      ".ssh/known_hosts": hosts.settings
-        .map(({ address, hostKey }) => `${address} ${hostKey}\n`)
-        .join(""),
-    });
-    production = `http://${hosts.settings[0]?.address}:80/`;
+    const tarball = await tarballOf();
+    first = await makeShopOwner("first", team, hosts, tarball);
+    second = await makeShopOwner("second", team, hosts, tarball);
+    production = `http://${hosts.sshAddress("h1")}:80/`;
     staging = production.replace(":80/", ":8080/");
   });
   after(async () => {
@@ -79,23 +60,31 @@ describe("a project from the template, on two bare hosts", function () {
     await hosts?.remove();
   });
 
+  it("refuses a NATed address in the preview, and lists the host's own address", async () => {
+    await createShop(first, hosts, [`dbPassword=${PASSWORD}`]);
+    const { code, printed } = await first.tries("pulumi preview");
+    assert.notEqual(code, 0);
+    for (const [index, { name, address }] of hosts.settings.entries())
+      naming(
+        hosts.sshAddress(name),
+        address,
+        `node${index + 1}PrivateAddress`,
+      )({ message: printed });
+    const settings = privateAddressAnswers(hosts).map((answer) => `--plaintext ${answer}`);
+    await inShop(`pulumi config set-all ${settings.join(" ")}`);
+  });
+
+  it("warns of a password in plain text, with a command that encrypts the password", async () => {
+    const printed = await inShop("pulumi preview");
+    await inShop(/pulumi config get .*/.exec(printed)?.[0] ?? assert.fail(printed));
+    assert.ok(!(await inShop("cat Pulumi.production.yaml")).includes("$ecret"));
+  });
+
   it("deploys production, with the password only as a secret", async () => {
-    const settings = hosts.settings.flatMap(({ address, hostKey }, index) => [
-      `node${index + 1}Address=${address}`,
-      `node${index + 1}HostKey=${hostKey}`,
-    ]);
-    const options = [...settings, "user=admin"].map((setting) => `--config ${quote(setting)}`);
-    const { nginx } = hosts.registry.hostImages;
-    const debian = hosts.registry.add("python", await buildTestImage("python"));
-    const postgres = hosts.registry.add("postgres", await buildTestImage("postgres"));
-    const printed = await inShop(`tar -xf ../dockernet.tgz -C ..
-      pulumi new ../package/template-hosts --yes --name shop --stack production ${options.join(" ")}
-      npm install ../dockernet.tgz ${PEERS.join(" ")}
-      printf '%s\\n' NGINX_IMAGE=${nginx} DEBIAN_IMAGE=${debian} POSTGRES_IMAGE=${postgres} >.env
-      pulumi config set --secret dbPassword ${quote(PASSWORD)}
-      echo node_modules >.gitignore; git init --quiet; git add .; git commit --quiet --message Start
+    const printed = await inShop(`git init --quiet; git add .; git commit --quiet --message Start
       pulumi up --yes; pulumi stack export`);
-    assert.ok(!printed.includes("$ecret"));
+    assert.doesNotMatch(printed, /\$ecret|warning: /);
+    assert.equal(await inShop("git ls-files node_modules"), "");
     assert.equal(
       await hosts.on("h1", "docker exec shop-production-web-1 printenv PGPASSWORD"),
       PASSWORD,
@@ -110,6 +99,14 @@ describe("a project from the template, on two bare hosts", function () {
       await hosts.on("h2", "docker inspect -f {{.HostConfig.LogConfig.Type}} shop-production-db-1"),
       "local",
     );
+  });
+
+  it("drops the packets of a stranger, which the NAT delivers to the private address", async () => {
+    assert.deepEqual(await portsOpenToStranger(hosts, "h1", [22, 80, 2377, 7946]), [22, 80]);
+    await hosts.on("h2", "iptables -F INPUT");
+    assert.equal(await pingsFromStranger(hosts, DATABASE), PINGS);
+    await inShop("pulumi up --yes --skip-preview");
+    assert.equal(await pingsFromStranger(hosts, DATABASE), 0);
   });
 
   it("deploys staging on the same hosts, with a database of its own", async () => {
@@ -177,12 +174,28 @@ describe("a project from the template, on two bare hosts", function () {
     assert.deepEqual([...unusedBlocks], []);
   });
 
+  it("restarts nothing when both hosts get new SSH addresses", async () => {
+    const starts = () => onBoth("docker inspect --format {{.State.StartedAt}} $(docker ps -q)");
+    const before = await starts();
+    for (const number of [1, 2]) {
+      await hosts.changePublicAddress(`h${number}`);
+      await inShop(`for stack in production staging; do
+        pulumi config set --stack $stack node${number}Address ${hosts.sshAddress(`h${number}`)}
+      done`);
+    }
+    staging = `http://${hosts.sshAddress("h1")}:8080/`;
+    assert.doesNotMatch(await inShop("pulumi up --yes"), /replace|warning/);
+    assert.deepEqual(await starts(), before);
+  });
+
   it("keeps the swarm when the stack that has made it goes, and ends the swarm with the last stack", async () => {
     await inShop("pulumi up --stack staging --yes --skip-preview; pulumi destroy --yes");
     assert.deepEqual([await visit(staging), await swarmStates()], [2, ["active", "active"]]);
+    assert.deepEqual(await portsOpenToStranger(hosts, "h1", [22, 2377]), [22]);
     await inShop(
       "pulumi preview --stack staging --expect-no-changes; pulumi destroy --stack staging --yes",
     );
     assert.deepEqual(await swarmStates(), ["inactive", "inactive"]);
+    assert.doesNotMatch(String(await onBoth("iptables -S; ls /var/lib")), /dockernet-guard/);
   });
 });

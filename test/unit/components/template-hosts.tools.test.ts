@@ -1,0 +1,113 @@
+import assert from "node:assert/strict";
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { mock } from "node:test";
+import * as pulumi from "@pulumi/pulumi";
+import { parseAssignments } from "../../../components/host-script/scriptText.ts";
+import { nameIn } from "../../../components/lib/util/urn.ts";
+import { PROJECT } from "../../../toolchain/environment.ts";
+import { composeCommand, writeFiles } from "../../support/compose/projects.ts";
+import { readStored, templateRecording } from "../../support/released/stored.ts";
+import { scratchFolder } from "../../support/workshop.ts";
+import { inputsOf, recordResources, resolved, settled, textOf } from "../mocks.ts";
+
+const REMOTE = "command:remote:Command";
+const FOLDER = join(PROJECT, "template-hosts");
+const TEMPLATE: Record<string, unknown> = Object.fromEntries(
+  globSync("{*.*,web/*}", { cwd: FOLDER }).map((file) => [
+    file,
+    readFileSync(join(FOLDER, file), "utf8"),
+  ]),
+);
+const ANSWERS = {
+  user: "admin",
+  node1Address: "198.51.100.11",
+  node2Address: "198.51.100.12",
+  node1HostKey: "ssh-ed25519 AAAA",
+  node2HostKey: "ssh-ed25519 BBBB",
+  port: "80",
+  dbPassword: "a-password",
+};
+
+/** Runs a project under Pulumi's mocks, with this checkout as the package dockernet. */
+async function runProject({
+  files = TEMPLATE,
+  project = "shop",
+  answers = {},
+  isEncrypted = true,
+}) {
+  const folder = scratchFolder();
+  const program = String(files["index.ts"])
+    .replace('"dockernet"', JSON.stringify(join(PROJECT, "components/index.ts")))
+    .replace('"@pulumi/pulumi"', JSON.stringify(import.meta.resolve("@pulumi/pulumi")))
+    .replace(
+      '["compose.yaml"]',
+      `["${folder}/compose.yaml"], composeCommand: ${JSON.stringify(composeCommand())}`,
+    );
+  writeFiles(folder, { ...files, "program.mts": program });
+  const seen = await recordResources({ project, stack: "production" });
+  const settings = Object.entries({ ...ANSWERS, ...answers }).map(([key, value]) => [
+    `${project}:${key}`,
+    value,
+  ]);
+  pulumi.runtime.setAllConfig(
+    Object.fromEntries(settings),
+    isEncrypted ? [`${project}:dbPassword`] : [],
+  );
+  const messages: string[] = [];
+  // Under Pulumi's mocks, pulumi.log writes to the console.
+  for (const level of ["log", "warn"] as const)
+    mock.method(console, level, (text: string) => messages.push(text));
+  try {
+    await resolved((await import(join(folder, "program.mts"))).services);
+    await settled(seen);
+  } finally {
+    mock.restoreAll();
+    pulumi.runtime.setAllConfig({}, []);
+  }
+  return { seen, messages: messages.join("\n") };
+}
+
+describe("a project from template-hosts", () => {
+  it("takes a private address or else the SSH address, and a project name with a dot", async () => {
+    const answers = { node1PrivateAddress: "10.0.1.5", node2PrivateAddress: "" };
+    const { seen, messages } = await runProject({ project: "_Example.com", answers });
+    const nodes = ["swarm-node1", "swarm-node2"].map((name) =>
+      parseAssignments(textOf(inputsOf(seen, REMOTE, name).stdin)),
+    );
+    assert.deepEqual(
+      nodes.map(({ ADDRESS }) => ADDRESS),
+      ["10.0.1.5", ANSWERS.node2Address],
+    );
+    assert.equal(nodes[0]?.POOLS, "10.61.0.0/16");
+    assert.ok(seen.some(({ inputs }) => inputs.name === "example-com-production-db-1"));
+    assert.doesNotMatch(messages, /dbPassword|publishAddress/);
+  });
+
+  it("names a password in plain text and a port on the loopback, once each", async () => {
+    const program = String(TEMPLATE["index.ts"]).replace(/publishAddress.*/, "");
+    const { messages } = await runProject({
+      files: { ...TEMPLATE, "index.ts": program },
+      isEncrypted: false,
+    });
+    assert.deepEqual(messages.match(/--secret \S+|publishAddress|a-password/g), [
+      "--secret shop:dbPassword",
+      "publishAddress",
+    ]);
+  });
+
+  it("of 1.2.0 declares every remote step and Docker object of its stored state, and adds only the guards", async () => {
+    const { application: files, state } = readStored(templateRecording("e43d33a3"));
+    const { seen } = await runProject({ files });
+    const isOnHost = ({ type }: { type: string }) => type === REMOTE || type.startsWith("docker:");
+    const stored: { urn: string; type: string }[] = JSON.parse(state).deployment.resources;
+    const before = stored.filter(isOnHost).map(({ urn }) => nameIn(urn));
+    assert.deepEqual(
+      seen
+        .filter(isOnHost)
+        .map(({ name }) => name)
+        .sort(),
+      [...before, "swarm-guard-of-node1", "swarm-guard-of-node2"].sort(),
+    );
+  });
+});
