@@ -146,6 +146,9 @@ describe("a project from the template of 1.2.0, on hosts with a public and a pri
   it("hands its rows to a new project from the current template", async () => {
     await owner.runs(`pulumi destroy --yes --skip-preview
       find . ../package "\${PULUMI_BACKEND_URL#file://}" -mindepth 1 -delete; mv ../next.tgz ../dockernet.tgz`);
+    // A reboot removes the hosts' second private addresses.
+    await Promise.all(["h1", "h2"].map(hosts().stop));
+    await Promise.all(["h1", "h2"].map(hosts().start));
     await createShop(owner, hosts(), privateAddressAnswers(hosts()));
     const printed = await owner.runs(`pulumi config set --secret dbPassword a-password; ${UP}`);
     assert.doesNotMatch(printed, /warning/);

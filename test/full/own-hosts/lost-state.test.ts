@@ -53,9 +53,11 @@ describe("lab sweep on a user's host whose environment has lost its state", func
     assert.deepEqual(await left(), []);
   });
 
-  it("finds containers, a network, namespaces, the cluster store and the etcd member by their owner marks, and removes every trace", async () => {
+  it("finds containers, a network, namespaces, the cluster store, the port guard and the etcd member by their owner marks, and removes every trace", async () => {
     const { deployment, ...rest } = await lab.stack.exportStack();
     await lab.stack.importStack({ ...rest, deployment: { ...deployment, resources: [] } });
+    const [claim] =
+      /\w+(?=\.claim)/.exec(String(await nodes.onEach("ls /var/lib/dockernet-guard || :"))) ?? [];
     const leftovers = await findLeftovers(lab.name, lab.env);
     assert.deepEqual(
       leftovers.map(({ kind, name: what, host }) => `${kind} ${what} ${host}`),
@@ -64,6 +66,7 @@ describe("lab sweep on a user's host whose environment has lost its state", func
         `network demo ${node}`,
         ...[1, 2].map((each) => `namespace dockernet-${lab.name}-test${each} ${node}`),
         `cluster store docker.service ${node}`,
+        `port guard ${claim} ${node}`,
         `etcd member ${node} ${node}`,
       ],
     );
