@@ -12,7 +12,7 @@ export {
   type ComposeProjectArgs,
 } from "./compose/ComposeProject.ts";
 export type { ComposeHostPaths } from "./compose/plan/types.ts";
-export type { ComposeSource } from "./compose/readProject.ts";
+export type { ComposeSource } from "./compose/read/readProject.ts";
 export type {
   ContainerFile,
   Device,

@@ -1,6 +1,6 @@
 import { chmodSync, copyFileSync, existsSync, mkdirSync, renameSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { type ComposeCommand, findCompose } from "../components/compose/command.ts";
+import { type ComposeCommand, findCompose } from "../components/compose/read/command.ts";
 import { build, builtBinaryPath, goProgramNamed } from "../offline/build.ts";
 import { cacheFolder } from "./cache.ts";
 import { type Download, withArchive } from "./downloads.ts";

@@ -5,16 +5,16 @@ import { ensureCommandProvider } from "../lib/pulumi/commandProvider.ts";
 import { recordedState } from "../lib/pulumi/recorded.ts";
 import { asRefusal, declareChildrenAsync, possibleUrns } from "../lib/pulumi/sdk.ts";
 import type { ComposeProjectArgs } from "./args.ts";
-import { ComposeError, findCompose, HOW_TO_GET_COMPOSE } from "./command.ts";
-import { ProjectResources } from "./declare.ts";
-import { placeProject } from "./hosts/place.ts";
-import { chooseImages } from "./images/choose.ts";
-import { type ComposeContainer, containerOutputs } from "./outputs.ts";
+import { placeProject } from "./connect/connect.ts";
+import { ProjectResources } from "./declare/declare.ts";
+import { type ComposeContainer, containerOutputs } from "./declare/outputs.ts";
 import { historyOf } from "./plan/history.ts";
-import { preflight } from "./preflight.ts";
-import { type Project, readProject } from "./readProject.ts";
-import { variableTexts } from "./variables/inputs.ts";
-import { plainSecretWarnings } from "./variables/plainSecrets.ts";
+import { ComposeError, findCompose, HOW_TO_GET_COMPOSE } from "./read/command.ts";
+import { type Project, readProject } from "./read/readProject.ts";
+import { variableTexts } from "./read/variables/inputs.ts";
+import { plainSecretWarnings } from "./read/variables/plainSecrets.ts";
+import { chooseImages } from "./review/images/choose.ts";
+import { preflight } from "./review/preflight.ts";
 
 export type { ComposeContainer, ComposeProjectArgs };
 

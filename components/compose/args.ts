@@ -2,7 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { SshHost } from "../host-script/host.ts";
 import type { RemoteEngine } from "../RemoteEngine.ts";
 import type { ComposeHostPaths } from "./plan/types.ts";
-import type { ComposeSource } from "./readProject.ts";
+import type { ComposeSource } from "./read/readProject.ts";
 
 export interface ComposeProjectArgs extends ComposeSource, ComposeHostPaths {
   /**

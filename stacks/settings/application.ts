@@ -1,15 +1,19 @@
 import { resolve } from "node:path";
 import { RunError } from "@pulumi/pulumi/errors.js";
-import { ComposeError, findCompose, OLDEST_COMPOSE } from "../../components/compose/command.ts";
-import { unknownServiceProblems } from "../../components/compose/hosts/names.ts";
+import { unknownServiceProblems } from "../../components/compose/connect/names.ts";
 import { whyOverlay } from "../../components/compose/plan/acrossHosts.ts";
 import { type History, historyOf } from "../../components/compose/plan/history.ts";
 import { planProject } from "../../components/compose/plan/plan.ts";
 import { PROJECT_TYPE } from "../../components/compose/plan/resourceNames.ts";
 import type { ComposePlan, Place } from "../../components/compose/plan/types.ts";
-import { readProject, throwIfComposeProblems } from "../../components/compose/readProject.ts";
+import {
+  ComposeError,
+  findCompose,
+  OLDEST_COMPOSE,
+} from "../../components/compose/read/command.ts";
+import { readProject, throwIfComposeProblems } from "../../components/compose/read/readProject.ts";
+import { markOf } from "../../components/compose/read/variables/marks.ts";
 import { renameAndMoveProblems } from "../../components/compose/review/moves.ts";
-import { markOf } from "../../components/compose/variables/marks.ts";
 import { CHECKOUT_COMPOSE, PROJECT } from "../../toolchain/environment.ts";
 import { expectationProblems } from "../labs/app/expectations.ts";
 import { LOCAL } from "../values/fields.ts";

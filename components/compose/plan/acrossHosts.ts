@@ -1,8 +1,8 @@
 import { labelLinesProblem } from "../../lib/util/labelLines.ts";
-import type { ComposeModel } from "../model.ts";
-import { pathsOverlap } from "../paths.ts";
-import { joinedService, NAMESPACE_KEYS, namedVolumesOf } from "../services.ts";
-import { activePoolsOf, composeSubnetsOf } from "../subnets.ts";
+import { pathsOverlap } from "../model/paths.ts";
+import { joinedService, NAMESPACE_KEYS, namedVolumesOf } from "../model/services.ts";
+import { activePoolsOf, composeSubnetsOf } from "../model/subnets.ts";
+import type { ComposeModel } from "../model/types.ts";
 import type { ComposePlan, PlannedNetwork, PlannedService } from "./types.ts";
 
 /** Returns a problem for each network, volume or namespace that cannot span the services' hosts. */

@@ -1,11 +1,11 @@
 import { posix } from "node:path";
 import { Address6 } from "ip-address";
 import { networkOf, overlap } from "../../lib/cidr.ts";
-import { ipv6AddressOf } from "../endpoints.ts";
-import type { ComposeModel } from "../model.ts";
-import { pathsOverlap } from "../paths.ts";
-import { isJob } from "../services.ts";
-import { activePoolsOf, canonicalAddress } from "../subnets.ts";
+import { ipv6AddressOf } from "../model/endpoints.ts";
+import { pathsOverlap } from "../model/paths.ts";
+import { isJob } from "../model/services.ts";
+import { activePoolsOf, canonicalAddress } from "../model/subnets.ts";
+import type { ComposeModel } from "../model/types.ts";
 import type { Asset, Holding, PlannedNetwork, PlannedService } from "./types.ts";
 
 /** Lists what the services and networks of one engine hold there. */

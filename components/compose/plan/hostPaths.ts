@@ -1,6 +1,6 @@
 import { posix } from "node:path";
-import { folderAbove, pathIn } from "../paths.ts";
-import { type Project, throwIfComposeProblems } from "../readProject.ts";
+import { folderAbove, pathIn } from "../model/paths.ts";
+import { type Project, throwIfComposeProblems } from "../read/readProject.ts";
 import { firstContainerOf, type History } from "./history.ts";
 import type { ComposeHostPaths, ComposePlan, Place, PlannedBind, PlannedService } from "./types.ts";
 

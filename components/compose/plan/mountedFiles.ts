@@ -3,10 +3,10 @@ import { existsSync, readdirSync, readFileSync, type Stats, statSync } from "nod
 import { join, posix } from "node:path";
 import { forTerminal } from "../../lib/util/controlCharacters.ts";
 import { digest } from "../../lib/util/digest.ts";
-import { ComposeError } from "../command.ts";
-import { isWithin } from "../paths.ts";
-import type { Project } from "../readProject.ts";
-import { MIB } from "../services.ts";
+import { isWithin } from "../model/paths.ts";
+import { MIB } from "../model/services.ts";
+import { ComposeError } from "../read/command.ts";
+import type { Project } from "../read/readProject.ts";
 import type {
   ComposeHostPaths,
   CopiedFile,

@@ -1,7 +1,12 @@
 import { oldCleanUpProblems } from "../compat/cleanUp.ts";
-import type { ComposeModel, Service } from "../model.ts";
-import { type Project, throwIfComposeProblems } from "../readProject.ts";
-import { containerNames, networkKeysOf, publishedPortsOf, runningServices } from "../services.ts";
+import {
+  containerNames,
+  networkKeysOf,
+  publishedPortsOf,
+  runningServices,
+} from "../model/services.ts";
+import type { ComposeModel, Service } from "../model/types.ts";
+import { type Project, throwIfComposeProblems } from "../read/readProject.ts";
 import { acrossHostsProblems } from "./acrossHosts.ts";
 import type { History } from "./history.ts";
 import { duplicateProblems, holdingsOf } from "./holdings.ts";

@@ -1,5 +1,5 @@
-import { ComposeError } from "../command.ts";
-import { namedVolumesOf } from "../services.ts";
+import { namedVolumesOf } from "../model/services.ts";
+import { ComposeError } from "../read/command.ts";
 import { mayHoldData } from "./holdings.ts";
 import type { ComposePlan, Holding, Place, SwarmAccess } from "./types.ts";
 

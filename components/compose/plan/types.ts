@@ -1,6 +1,6 @@
-import type { Bind } from "../binds.ts";
-import type { Network, Service } from "../model.ts";
-import type { Project } from "../readProject.ts";
+import type { Network, Service } from "../model/types.ts";
+import type { Bind } from "../read/binds.ts";
+import type { Project } from "../read/readProject.ts";
 
 /** Everything that a Compose project wants on its engines, as plain data. */
 export interface ComposePlan {

@@ -1,7 +1,7 @@
 import type { Outcome } from "../../container/release.ts";
 import { hasCompleted } from "../../container/wait.ts";
-import type { ComposeModel } from "../model.ts";
-import { runningServices } from "../services.ts";
+import { runningServices } from "../model/services.ts";
+import type { ComposeModel } from "../model/types.ts";
 import { conditionOf } from "./turns.ts";
 
 function allDependenciesOf({ services }: ComposeModel, name: string): string[] {

@@ -1,7 +1,7 @@
 import { secondsOf } from "../../container/healthProbes.ts";
 import { hasJustCrashed } from "../../container/restart.ts";
 import type { InspectedContainer } from "../../lib/util/inspected.ts";
-import type { Service } from "../model.ts";
+import type { Service } from "../model/types.ts";
 
 // Decides in which order an update replaces the replicas of a service.
 

@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import { abridged } from "../../lib/util/lists.ts";
 import { quoteIfNeeded } from "../../lib/util/quote.ts";
-import { folderAbove, isWithin, pathsOverlap } from "../paths.ts";
+import { folderAbove, isWithin, pathsOverlap } from "../model/paths.ts";
 import { firstContainerOf } from "../plan/history.ts";
 import { mayHoldData } from "../plan/holdings.ts";
 import type { ComposePlan, PlannedBind } from "../plan/types.ts";

@@ -1,8 +1,8 @@
 import { joinedContainerIds } from "../../lib/util/inspected.ts";
 import { abridged } from "../../lib/util/lists.ts";
+import { networkKeysOf } from "../model/services.ts";
 import { collide, describeAsset, isData, keyOf } from "../plan/holdings.ts";
 import type { Asset, Holding } from "../plan/types.ts";
-import { networkKeysOf } from "../services.ts";
 import {
   currentHoldings,
   hasSameHolder,

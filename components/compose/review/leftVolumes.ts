@@ -1,7 +1,7 @@
-import type { ComposeModel } from "../model.ts";
+import { namedVolumesOf } from "../model/services.ts";
+import type { ComposeModel } from "../model/types.ts";
 import { firstContainerOf, type History, serviceOf } from "../plan/history.ts";
 import type { ComposePlan } from "../plan/types.ts";
-import { namedVolumesOf } from "../services.ts";
 import type { SiteContext } from "./types.ts";
 
 // A volume outlives its container. Only the container's resource knows the names of its anonymous

@@ -1,8 +1,8 @@
 import { isCdiName } from "../../container/devices.ts";
 import { covers } from "../../lib/util/covers.ts";
 import { quoteIfNeeded } from "../../lib/util/quote.ts";
+import { namedVolumesOf } from "../model/services.ts";
 import { firstContainerOf } from "../plan/history.ts";
-import { namedVolumesOf } from "../services.ts";
 import type { Problem, SiteContext, SiteFacts } from "./types.ts";
 import { engineVersionProblems, providerVersionProblems } from "./versions.ts";
 

@@ -5,8 +5,8 @@
 # Variables: those of manifest.sh, and
 #   PATHS   the paths to inspect, one per line; absolute, or relative to the managed folder
 set -eu
-# shellcheck source=components/compose/manifest.sh
-. ../manifest.sh
+# shellcheck source=components/compose/declare/copies/manifest.sh
+. ../declare/copies/manifest.sh
 
 while IFS= read -r path; do
   case $path in

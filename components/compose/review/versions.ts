@@ -1,9 +1,9 @@
 import { getVersion } from "@pulumi/docker/utilities.js";
 import { isOlder } from "../../lib/util/versions.ts";
-import type { Service } from "../model.ts";
+import { healthcheckOf } from "../declare/providerInputs.ts";
+import { composeSubnetsOf } from "../model/subnets.ts";
+import type { Service } from "../model/types.ts";
 import type { PlannedSite } from "../plan/types.ts";
-import { healthcheckOf } from "../providerInputs.ts";
-import { composeSubnetsOf } from "../subnets.ts";
 import type { SiteContext } from "./types.ts";
 
 // An engine or a provider that is too old for a key ignores the key, or fails after the old

@@ -3,7 +3,7 @@ import {
   ComposeProject,
   type ComposeProjectArgs,
 } from "../../../components/compose/ComposeProject.ts";
-import { mayBeHttp } from "../../../components/compose/services.ts";
+import { mayBeHttp } from "../../../components/compose/model/services.ts";
 import { ownerLabels } from "../../../components/lib/util/identity.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
 import type { Directions } from "../../environment/directions.ts";

@@ -1,4 +1,4 @@
-import type { ComposeModel } from "../../../components/compose/model.ts";
+import type { ComposeModel } from "../../../components/compose/model/types.ts";
 import { fromHost, type ProbedContainer } from "../../checks/fields.ts";
 import type { LabCheck } from "../../checks/schema.ts";
 import type { HostName } from "../../topology/parts.ts";

@@ -1,12 +1,12 @@
 import { distance } from "fastest-levenshtein";
-import type { ComposeModel } from "../../../components/compose/model.ts";
 import {
   isJob,
   networkOwnerOf,
   publishedPortsOf,
   replicasOf,
   runningServices,
-} from "../../../components/compose/services.ts";
+} from "../../../components/compose/model/services.ts";
+import type { ComposeModel } from "../../../components/compose/model/types.ts";
 import { isAddress } from "../../../components/lib/cidr.ts";
 import { type ExpectSetting, portOf } from "./expectSetting.ts";
 

@@ -1,15 +1,15 @@
-import type { Service } from "../../../components/compose/model.ts";
+import {
+  mayComplete,
+  networkKeysOf,
+  networkOwnerOf,
+} from "../../../components/compose/model/services.ts";
+import { composeSubnetsOf, isPlainBridge } from "../../../components/compose/model/subnets.ts";
+import type { Service } from "../../../components/compose/model/types.ts";
 import type {
   ComposePlan,
   PlannedNetwork,
   PlannedPort,
 } from "../../../components/compose/plan/types.ts";
-import {
-  mayComplete,
-  networkKeysOf,
-  networkOwnerOf,
-} from "../../../components/compose/services.ts";
-import { composeSubnetsOf, isPlainBridge } from "../../../components/compose/subnets.ts";
 import { GWBRIDGE, isEngineNetwork } from "../../../components/lib/util/dockerNames.ts";
 import type { LabHost } from "../../environment/labDependencies.ts";
 import { overlayNetworkParts } from "../../topology/ofComponents.ts";

@@ -1,4 +1,4 @@
-import { canonicalAddress } from "../../../components/compose/subnets.ts";
+import { canonicalAddress } from "../../../components/compose/model/subnets.ts";
 import { run } from "../../../components/lib/util/run.ts";
 
 // Normalizes the output of `docker inspect`, so that tests can compare a project that Compose

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import type { ComposeModel, Service } from "../../../components/compose/model.ts";
+import type { ComposeModel, Service } from "../../../components/compose/model/types.ts";
 
 // A model of the edits that people make to a Compose file. The same sequences run against the pure
 // review (test/unit) and against an engine (test/full).

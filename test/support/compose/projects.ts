@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { stringify } from "yaml";
-import { readProject } from "../../../components/compose/readProject.ts";
+import { readProject } from "../../../components/compose/read/readProject.ts";
 import { run } from "../../../components/lib/util/run.ts";
 import { presentCompose } from "../../../toolchain/compose.ts";
 import { which } from "../../../toolchain/run.ts";

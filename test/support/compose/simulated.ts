@@ -1,4 +1,5 @@
 import { posix } from "node:path";
+import { joinedService } from "../../../components/compose/model/services.ts";
 import { historyOf, type Stored } from "../../../components/compose/plan/history.ts";
 import { planProject } from "../../../components/compose/plan/plan.ts";
 import { recordOf } from "../../../components/compose/plan/record.ts";
@@ -8,10 +9,9 @@ import type {
   Place,
   PlannedService,
 } from "../../../components/compose/plan/types.ts";
-import type { Project } from "../../../components/compose/readProject.ts";
+import type { Project } from "../../../components/compose/read/readProject.ts";
 import { reviewPlan } from "../../../components/compose/review/review.ts";
 import type { FileFacts, SiteFacts } from "../../../components/compose/review/types.ts";
-import { joinedService } from "../../../components/compose/services.ts";
 import type { InspectedContainer } from "../../../components/lib/util/inspected.ts";
 import { childUrn } from "../../../components/lib/util/urn.ts";
 

@@ -11,7 +11,7 @@ import {
   symlinkSync,
 } from "node:fs";
 import { join, relative } from "node:path";
-import { copyVariables } from "../../../components/compose/copyVariables.ts";
+import { copyVariables } from "../../../components/compose/declare/copies/copyVariables.ts";
 import { historyOf } from "../../../components/compose/plan/history.ts";
 import { surveyFiles } from "../../../components/compose/review/survey.ts";
 import { LOCAL_SHELL } from "../../../components/host-script/hostShell.ts";
@@ -22,7 +22,7 @@ import { scratchFolder } from "../../support/workshop.ts";
 import { fakePrograms } from "../fakes.ts";
 
 const SCRIPT = withVerbs(
-  readScript(new URL("../../../components/compose/copies.sh", import.meta.url)),
+  readScript(new URL("../../../components/compose/declare/copies/copies.sh", import.meta.url)),
 );
 type Files = Record<string, string>;
 

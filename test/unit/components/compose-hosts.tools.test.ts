@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { type Answer, chooseManager } from "../../../components/compose/hosts/manager.ts";
-import { placementProblems } from "../../../components/compose/hosts/names.ts";
-import { readProject } from "../../../components/compose/readProject.ts";
-import { type MarkKind, markOf } from "../../../components/compose/variables/marks.ts";
+import { type Answer, chooseManager } from "../../../components/compose/connect/manager.ts";
+import { placementProblems } from "../../../components/compose/connect/names.ts";
+import { readProject } from "../../../components/compose/read/readProject.ts";
+import { type MarkKind, markOf } from "../../../components/compose/read/variables/marks.ts";
 import { ComposeProject, type SshHost } from "../../../components/index.ts";
 import { naming } from "../../support/assertions.ts";
 import { composeCommand, writeProject } from "../../support/compose/projects.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { decideImage, type ImageFacts } from "../../../components/compose/images/decide.ts";
+import { decideImage, type ImageFacts } from "../../../components/compose/review/images/decide.ts";
 import { Engine } from "../../../components/lib/pulumi/engine.ts";
 import { credentialsFor } from "../../../components/service-image/dockerLogin.js";
 import { askRegistry, REGISTRY_CLIENT } from "../../../components/service-image/registry.ts";

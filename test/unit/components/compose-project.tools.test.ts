@@ -2,16 +2,20 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { ComposeError, composeConfig, findCompose } from "../../../components/compose/command.ts";
+import { networkArgs } from "../../../components/compose/declare/networkArgs.ts";
+import type { ComposeModel } from "../../../components/compose/model/types.ts";
+import { MAX_COPIED_FILES, MAX_COPIED_MIB } from "../../../components/compose/plan/mountedFiles.ts";
+import {
+  ComposeError,
+  composeConfig,
+  findCompose,
+} from "../../../components/compose/read/command.ts";
 import {
   SUPPORTED_COMPOSE_KEYS,
   type SupportedKeys,
   unsupportedKeys,
-} from "../../../components/compose/keys.ts";
-import type { ComposeModel } from "../../../components/compose/model.ts";
-import { networkArgs } from "../../../components/compose/networkArgs.ts";
-import { MAX_COPIED_FILES, MAX_COPIED_MIB } from "../../../components/compose/plan/mountedFiles.ts";
-import { readProject } from "../../../components/compose/readProject.ts";
+} from "../../../components/compose/read/keys.ts";
+import { readProject } from "../../../components/compose/read/readProject.ts";
 import { ComposeProject, RemoteEngine } from "../../../components/index.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { naming } from "../../support/assertions.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import type { Project } from "../../../components/compose/readProject.ts";
+import type { Project } from "../../../components/compose/read/readProject.ts";
 import { naming } from "../../support/assertions.ts";
 import { type App, edit, firstApp, modelOf, playEdits } from "../../support/compose/edits.ts";
 import { readFile, writeProject } from "../../support/compose/projects.ts";

@@ -1,0 +1,184 @@
+import * as pulumi from "@pulumi/pulumi";
+import type { SshHost } from "../../host-script/host.ts";
+import { childOptions } from "../../lib/pulumi/childOptions.ts";
+import { engineOf } from "../../lib/pulumi/engine.ts";
+import { dockerProviderOf, type EngineShell, providerHosts } from "../../lib/pulumi/engineShell.ts";
+import { unknown, valueIfKnown } from "../../lib/pulumi/sdk.ts";
+import { MACHINE_LABEL, machineId } from "../../lib/util/identity.ts";
+import { abridged } from "../../lib/util/lists.ts";
+import { RemoteEngine } from "../../RemoteEngine.ts";
+import { planProject } from "../plan/plan.ts";
+import type { ComposePlan, Place } from "../plan/types.ts";
+import { type Project, throwIfComposeProblems } from "../read/readProject.ts";
+import { renameAndMoveProblems } from "../review/moves.ts";
+import { membershipOf } from "./ask.ts";
+import { hostOfService, placementProblems, sshHostNamed } from "./names.ts";
+import { addressOfOtherMachine } from "./otherMachine.ts";
+import { findSwarm, mayBePreparedLater } from "./swarm.ts";
+import type { ComposeSite, Placement, ProjectContext } from "./types.ts";
+
+const DEFAULT_PUBLISH_ADDRESS = "127.0.0.1";
+
+/** Plans a project, and connects to the engines that run its services. */
+export async function placeProject(context: ProjectContext, project: Project): Promise<Placement> {
+  throwIfComposeProblems(placementProblems(project.model, context.args));
+  const { component, args } = context;
+  const placement = await (args.hosts ? onHosts(context, project) : onOwnEngine(context, project));
+  // `up` runs a preview first, and should show the note once.
+  if (args.publishAddress === undefined && !pulumi.runtime.isDryRun()) {
+    const note = loopbackNote(placement.plan);
+    if (note) await pulumi.log.info(note, component);
+  }
+  return placement;
+}
+
+/** Names the remote services that Compose would publish to other machines, but our default does not. */
+function loopbackNote({ sites }: ComposePlan): string | undefined {
+  const names = sites
+    .filter(({ access }) => access !== "local")
+    .flatMap(({ services }) => services)
+    .filter(({ ports }) => ports.some(({ address }) => address === undefined))
+    .map(({ name }) => name);
+  if (names.length === 0) return undefined;
+  return (
+    `the ports of ${abridged(names)} listen only on ${DEFAULT_PUBLISH_ADDRESS} of the remote host. ` +
+    'To serve other machines, set publishAddress: "0.0.0.0"'
+  );
+}
+
+/** The plan is stored in clear, so a secret value counts as unknown. */
+async function publicValue(input: pulumi.Input<string>): Promise<string | undefined> {
+  return (await pulumi.isSecret(pulumi.output(input))) ? undefined : valueIfKnown(input);
+}
+
+async function onOwnEngine(
+  { component, args, opts, history }: ProjectContext,
+  project: Project,
+): Promise<Placement> {
+  const { publishAddress = DEFAULT_PUBLISH_ADDRESS, labels = {} } = args;
+  const provider = dockerProviderOf(component);
+  const ssh = provider && providerHosts.get(provider);
+  const shell = ssh ? undefined : (await engineOf(component))?.shell;
+  const site: ComposeSite = {
+    ssh,
+    options: childOptions(opts, {}),
+    publishAddress,
+    address: ssh?.connection.host ?? addressOfEngine(shell),
+    labels,
+  };
+  const place: Place = {
+    access: ssh ? "ssh" : accessOf(shell),
+    publishAddress: await publicValue(publishAddress),
+  };
+  return { plan: planProject(project, () => place, args, history), siteOn: () => site };
+}
+
+const accessOf = (shell: EngineShell | undefined): Place["access"] =>
+  shell?.isRemote ? "api" : "local";
+
+function addressOfEngine(shell: EngineShell | undefined): pulumi.Input<string> {
+  const endpoint = shell?.sshHost ?? shell?.environment.DOCKER_HOST?.split("://")[1];
+  if (!shell?.isRemote || endpoint === undefined) return "127.0.0.1";
+  const address = endpoint.replace(/:\d+\/?$/, "").replace(/^\[|\]$/g, "");
+  return shell.isSecret ? pulumi.secret(address) : address;
+}
+
+async function onHosts(context: ProjectContext, project: Project): Promise<Placement> {
+  const { args, history } = context;
+  const publishAddress = await publicValue(args.publishAddress ?? DEFAULT_PUBLISH_ADDRESS);
+  const machines = new Map<string, string>();
+  const otherMachines = new Map<string, string>();
+  for (const host of Object.keys(args.hosts ?? {})) {
+    machines.set(host, await machineOf(context, host));
+    const address = await addressOfOtherMachine(context, host);
+    if (address !== undefined) otherMachines.set(host, machineId(host, address));
+  }
+  const planOn = (ids: ReadonlyMap<string, string>): ComposePlan => {
+    const placeOf = (service: string): Place => {
+      const host = hostOfService(args, service);
+      return { host, machine: ids.get(host), access: "ssh", publishAddress };
+    };
+    return planProject(project, placeOf, args, history);
+  };
+  // A fixed identity must not hide that a service would leave its data on the former machine.
+  if (otherMachines.size > 0) {
+    const moved = planOn(new Map([...machines, ...otherMachines]));
+    throwIfComposeProblems(renameAndMoveProblems(moved, history));
+  }
+  const plan = planOn(machines);
+
+  const entries = plan.sites.map(
+    async (place) => [place.host, await siteAt(context, place)] as const,
+  );
+  const sites = new Map(await Promise.all(entries));
+  const siteOn = (host: string | undefined): ComposeSite => {
+    const site = sites.get(host);
+    if (!site) throw new Error(`the plan has no service on ${host}`);
+    return site;
+  };
+  return { plan, siteOn, swarm: await findSwarm(context, plan) };
+}
+
+const recordedMachineOf = ({ history }: ProjectContext, name: string): string | undefined =>
+  Object.values(history.record?.services ?? {}).find(({ host }) => host === name)?.machine;
+
+async function machineOf(context: ProjectContext, name: string): Promise<string> {
+  const { resource, identity, connection } = sshHostNamed(context.args, name);
+  if (resource) return machineId(name);
+  const address = identity ?? (await publicValue(connection.host));
+  if (address !== undefined) return machineId(name, address);
+  return recordedMachineOf(context, name) ?? machineId(name);
+}
+
+async function siteAt(
+  context: ProjectContext,
+  { host = "", machine = "" }: Place,
+): Promise<ComposeSite> {
+  const { args, opts } = context;
+  const ssh = sshHostNamed(args, host);
+  const engine =
+    new Map(Object.entries(args.engines ?? {})).get(host) ??
+    (await declareEngine(context, host, ssh));
+  // The provider is registered after the project's dependencies, which may create the swarm.
+  await valueIfKnown(engine.provider.urn);
+  return {
+    ssh,
+    options: childOptions(opts, engine.options),
+    publishAddress: args.publishAddress ?? DEFAULT_PUBLISH_ADDRESS,
+    address: ssh.connection.host,
+    labels: { ...args.labels, [MACHINE_LABEL]: machine },
+    copiesImages: args.copyImages,
+  };
+}
+
+async function declareEngine(
+  context: ProjectContext,
+  hostName: string,
+  ssh: SshHost,
+): Promise<RemoteEngine> {
+  const { component, name, args, opts } = context;
+  await valueIfKnown(args.clusterId);
+  // A provider connects during a preview unless its address is unknown.
+  const host = (await mayGetEngineLater(context, hostName, ssh))
+    ? { ...ssh, connection: { ...ssh.connection, host: pulumi.output(unknown as string) } }
+    : ssh;
+  const options = { parent: component, dependsOn: opts?.dependsOn };
+  return new RemoteEngine(`${name}-${hostName}`, { host, address: ssh.connection.host }, options);
+}
+
+/** True in a preview for a new host without an engine, which a dependency may install. */
+async function mayGetEngineLater(
+  context: ProjectContext,
+  name: string,
+  ssh: SshHost,
+): Promise<boolean> {
+  const isNew = recordedMachineOf(context, name) === undefined;
+  if (!isNew || !mayBePreparedLater(context)) return false;
+  const membership = await membershipOf(context.component, ssh);
+  if (!(membership instanceof Error)) return false;
+  await pulumi.log.info(
+    `the engine of ${name} will be checked during the update: ${membership.message}`,
+    context.component,
+  );
+  return true;
+}

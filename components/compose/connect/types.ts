@@ -1,0 +1,45 @@
+import type * as pulumi from "@pulumi/pulumi";
+import type { SshHost } from "../../host-script/host.ts";
+import type { ComposeProjectArgs } from "../args.ts";
+import type { History } from "../plan/history.ts";
+import type { ComposePlan, SwarmAccess } from "../plan/types.ts";
+
+/** A `ComposeProject` that is declaring its children. */
+export interface ProjectContext {
+  readonly component: pulumi.Resource;
+  readonly name: string;
+  readonly args: ComposeProjectArgs;
+  readonly opts: pulumi.ComponentResourceOptions | undefined;
+  readonly history: History;
+}
+
+/**
+ * A site is a Docker engine on which services of a Compose project run, with the settings for that
+ * engine.
+ */
+export interface ComposeSite {
+  /**
+   * The SSH login for copying mounted files to the engine's host. Undefined if the engine can mount
+   * the workstation's files directly.
+   */
+  readonly ssh?: SshHost | undefined;
+  /**
+   * The Pulumi resource options for every resource that the Compose project creates on this engine.
+   */
+  readonly options: pulumi.ComponentResourceOptions;
+  readonly publishAddress: pulumi.Input<string>;
+  /** The address at which the workstation reaches the engine's host. */
+  readonly address: pulumi.Input<string>;
+  /** Labels for the containers and networks that the Compose project creates on this engine. */
+  readonly labels: Readonly<Record<string, string>>;
+  /** True if images are pulled and built on the workstation's engine, and then copied. */
+  readonly copiesImages?: boolean | undefined;
+}
+
+/** A plan, with the Pulumi side of each of its sites. */
+export interface Placement {
+  readonly plan: ComposePlan;
+  siteOn(host: string | undefined): ComposeSite;
+  /** Undefined if the plan has no overlay. */
+  readonly swarm?: SwarmAccess | undefined;
+}

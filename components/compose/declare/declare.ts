@@ -1,0 +1,257 @@
+import { local } from "@pulumi/command";
+import * as docker from "@pulumi/docker";
+import * as pulumi from "@pulumi/pulumi";
+import { BridgeNetwork } from "../../BridgeNetwork.ts";
+import { Container } from "../../Container.ts";
+import { commandOptions } from "../../lib/pulumi/commandProvider.ts";
+import { engineOf } from "../../lib/pulumi/engine.ts";
+import { gated } from "../../lib/pulumi/gated.ts";
+import { asImageId } from "../../lib/pulumi/imageIds.ts";
+import { labelList } from "../../lib/pulumi/labels.ts";
+import { unknown, valueIfKnown } from "../../lib/pulumi/sdk.ts";
+import type { ComposeSite, Placement, ProjectContext } from "../connect/types.ts";
+import { volumeLendersOf } from "../model/services.ts";
+import type { Dependency } from "../model/types.ts";
+import { recordOf } from "../plan/record.ts";
+import { hostSuffix } from "../plan/resourceNames.ts";
+import type { ComposePlan, PlannedNetwork, PlannedService } from "../plan/types.ts";
+import { fillMarks } from "../read/variables/inputs.ts";
+import { Release } from "../release/release.ts";
+import type { ChosenImage } from "../review/images/choose.ts";
+import { containerArgs, type ServiceResources } from "./containerArgs.ts";
+import { declareCopies, type HostFileCopies } from "./copies/copies.ts";
+import { entrypointOf, refuseUnsharedVolumes } from "./imageSettings.ts";
+import { projectImages } from "./images.ts";
+import { keptDataNotice } from "./keptData.ts";
+import { networkArgs } from "./networkArgs.ts";
+import { declareOverlay, declareReattachUnits } from "./overlays.ts";
+
+/**
+ * A container label with a digest of the copied files that the container mounts. When a file
+ * changes, the label changes, and Pulumi replaces the container.
+ */
+const FILES_LABEL = "dockernet.files";
+/** The same as {@link FILES_LABEL}, for the secrets and configs that are mounted without a copy. */
+const SECRETS_LABEL = "dockernet.secrets";
+/**
+ * A container label with the container ids of the dependencies that have `restart: true` in
+ * `depends_on`. When such a dependency is replaced, the label changes, and Pulumi replaces the
+ * labelled container too.
+ */
+const RESTARTS_WITH_LABEL = "dockernet.restarts-with";
+
+/** Declares the resources of a Compose project that has passed the preflight checks. */
+export class ProjectResources {
+  /** The project's containers, keyed by service name and then by container name. */
+  readonly containers = new Map<string, ReadonlyMap<string, Container>>();
+  readonly release: Release;
+  readonly placement: Placement;
+
+  private readonly component: pulumi.Resource;
+  private readonly name: string;
+  private readonly context: ProjectContext;
+  private readonly plan: ComposePlan;
+  private readonly record: pulumi.Resource;
+  private readonly imageOf: ReturnType<typeof projectImages>;
+  private readonly networks: ReadonlyMap<string, pulumi.Input<string>>;
+  /** Keyed by the name of the host. */
+  private readonly copies: ReadonlyMap<string | undefined, HostFileCopies>;
+  private readonly volumes = new Map<string, pulumi.Input<string>>();
+
+  constructor(
+    context: ProjectContext,
+    placement: Placement,
+    images: ReadonlyMap<string, ChosenImage>,
+  ) {
+    const { component, name, opts } = context;
+    this.context = context;
+    this.component = component;
+    this.name = name;
+    this.placement = placement;
+    this.plan = placement.plan;
+    this.release = new Release(this.plan, this.containers);
+    this.record = this.declareRecord(opts?.dependsOn);
+    this.imageOf = projectImages(component, name, placement, images, this.record);
+    this.networks = new Map(
+      this.plan.networks.map((each) => [each.key, this.declareNetwork(each)]),
+    );
+    declareReattachUnits(context, this.plan, { ...this.optionsOn(), ...commandOptions(component) });
+    this.copies = this.declareFileCopies();
+    for (const service of this.plan.services) this.containersOf(service.name);
+  }
+
+  /**
+   * Returns the Pulumi options for a resource of the Compose project. Every resource depends on the
+   * resource that records the project's name, so the name is in the Pulumi state before any volume
+   * exists.
+   */
+  private optionsOn(site?: ComposeSite): pulumi.ComponentResourceOptions {
+    return pulumi.mergeOptions(site?.options, { parent: this.component, dependsOn: this.record });
+  }
+
+  /**
+   * Declares the resource that stores the project's record in the Pulumi state. A destroy
+   * deletes this resource last, which then names the data that has stayed.
+   */
+  private declareRecord(dependsOn: pulumi.ResourceOptions["dependsOn"]): pulumi.Resource {
+    const environment = {
+      RECORD: JSON.stringify({ ...recordOf(this.plan), swarm: this.placement.swarm }),
+      KEPT: keptDataNotice(this.placement),
+    };
+    const inputs = { environment, delete: 'printf %s "$KEPT"' };
+    const options = { ...commandOptions(this.component), parent: this.component, dependsOn };
+    return new local.Command(`${this.name}-record`, inputs, options);
+  }
+
+  private declareNetwork(network: PlannedNetwork): pulumi.Input<string> {
+    const { key, name, driver, hosts } = network;
+    const resource = `${this.name}-${network.resource}`;
+    if (driver === "external") return name;
+    if (driver === "overlay") {
+      const { swarm } = this.placement;
+      if (!swarm) throw new Error(`the network ${key} is on several hosts, which have no swarm`);
+      return declareOverlay(this.context, network, swarm, this.optionsOn());
+    }
+    const site = this.placement.siteOn(hosts[0]);
+    const args = networkArgs(network, site.labels);
+    return new BridgeNetwork(resource, args, this.optionsOn(site)).networkName;
+  }
+
+  private declareFileCopies(): Map<string | undefined, HostFileCopies> {
+    const byHost = new Map<string | undefined, HostFileCopies>();
+    for (const { host, copies } of this.plan.sites) {
+      if (!copies) continue;
+      const site = this.placement.siteOn(host);
+      const args = { plan: this.plan, copies, host: site.ssh, imageOf: this.imageOf };
+      const options = pulumi.mergeOptions(this.optionsOn(), { dependsOn: site.options.dependsOn });
+      const provider = commandOptions(this.component);
+      byHost.set(host, declareCopies(`${this.name}-files`, args, { ...options, ...provider }));
+    }
+    return byHost;
+  }
+
+  /**
+   * Returns a volume's name on the engine, and declares a resource for the volume if it has a
+   * driver, driver options or labels. The engine creates any other volume at the first mount. No
+   * volume is ever deleted.
+   */
+  private volumeName(key: string, host: string | undefined): pulumi.Input<string> {
+    const {
+      name = key,
+      external,
+      driver,
+      driver_opts: driverOpts,
+      labels,
+    } = this.plan.project.model.volumes?.[key] ?? {};
+    if (external || !(driver || driverOpts || labels)) return name;
+    const resource = `${this.name}-${name}${hostSuffix(host)}`;
+    const known = this.volumes.get(resource);
+    if (known) return known;
+    // Ignore changes to the volume's settings, because the engine leaves an existing volume
+    // unchanged. The preflight checks have already compared the driver and its options.
+    const keep = { retainOnDelete: true, ignoreChanges: ["driver", "driverOpts", "labels"] };
+    const args = { name, driver, driverOpts, labels: labels && labelList(labels) };
+    const site = this.placement.siteOn(host);
+    const volume = new docker.Volume(resource, args, { ...this.optionsOn(site), ...keep });
+    this.volumes.set(resource, volume.name);
+    return volume.name;
+  }
+
+  /**
+   * Returns a service's containers. The first call declares the containers, after the containers of
+   * the service's dependencies. The recursion ends because Compose refuses dependency cycles.
+   */
+  private containersOf(name: string): Container[] {
+    const service = this.plan.services.find((each) => each.name === name);
+    // A `depends_on` entry may name a service without replicas, or of an inactive profile.
+    if (!service) return [];
+    const containers = this.containers.get(name) ?? this.declareService(service);
+    this.containers.set(name, containers);
+    return [...containers.values()];
+  }
+
+  private declareService(service: PlannedService): Map<string, Container> {
+    const site = this.placement.siteOn(service.place.host);
+    const dependsOn = Object.entries(service.declared.depends_on ?? {}).flatMap(
+      ([other, { condition }]) =>
+        this.containersOf(other).map((container) => whenMet(container, condition)),
+    );
+    const args = containerArgs(this.plan.project, service, this.resourcesFor(service, site));
+    const options = pulumi.mergeOptions(this.optionsOn(site), { dependsOn });
+    const prepared = () =>
+      Promise.all([valueIfKnown([args.image, args.labels, args.network]), ...dependsOn]);
+    const roleOf = this.release.rolesIn(service, prepared);
+    return new Map(
+      service.containers.map(({ name, resource }) => [
+        name,
+        new Container(
+          `${this.name}-${resource}`,
+          { ...args, containerName: name, release: roleOf(name) },
+          options,
+        ),
+      ]),
+    );
+  }
+
+  /** Returns a service's image, once the images in its `volumes_from` have passed their check. */
+  private checkedImageOf(service: PlannedService, site: ComposeSite): pulumi.Output<string> {
+    const names = volumeLendersOf(service.declared).map(({ lender }) => lender);
+    if (names.length === 0) return this.imageOf(service);
+    const engine = engineOf(this.component, site.options.provider);
+    const checks = this.plan.services
+      .filter(({ name }) => names.includes(name))
+      .map((lender) => refuseUnsharedVolumes(service, lender.name, this.imageOf(lender), engine));
+    return asImageId(gated(this.imageOf(service), pulumi.output(Promise.all(checks))));
+  }
+
+  private resourcesFor(service: PlannedService, site: ComposeSite): ServiceResources {
+    const { name, declared, place, secretsDigest } = service;
+    const image = this.checkedImageOf(service, site);
+    const copies = this.copies.get(place.host);
+    const filesVersion = copies?.versionFor(name);
+    const restartsWith = Object.entries(declared.depends_on ?? {})
+      .filter(([, { restart }]) => restart)
+      .flatMap(([other]) => this.containersOf(other).map(({ startedId }) => startedId));
+    return {
+      image,
+      imageEntrypoint: () => entrypointOf(image, engineOf(this.component, site.options.provider)),
+      networkName: (key) => this.networks.get(key) ?? key,
+      volumeName: (key) => this.volumeName(key, place.host),
+      bindSource: ({ projectPath, hostPath }) =>
+        copies && projectPath !== undefined ? copies.pathOf(projectPath) : hostPath,
+      containerId: (other) => this.containersOf(other)[0]?.startedId ?? other,
+      publishAddress: site.publishAddress,
+      fill: (text) => fillMarks(text, this.context.args.variables),
+      labels: {
+        ...site.labels,
+        ...(filesVersion && { [FILES_LABEL]: filesVersion }),
+        ...(secretsDigest && { [SECRETS_LABEL]: pulumi.secret(secretsDigest) }),
+        ...(restartsWith.length > 0 && {
+          [RESTARTS_WITH_LABEL]: joinedIds(restartsWith),
+        }),
+      },
+    };
+  }
+}
+
+/**
+ * Returns a resource for `dependsOn`. The promise resolves once the container meets a condition of
+ * Compose's `depends_on`.
+ */
+async function whenMet(
+  container: Container,
+  condition: Dependency["condition"],
+): Promise<pulumi.Resource> {
+  if (condition === "service_started") return container.started;
+  // Wait for the container's id, because a failed job shows only in the component's outputs, and
+  // `dependsOn` alone would miss the failure.
+  await valueIfKnown(container.containerId);
+  return container;
+}
+
+/**
+ * Joins container ids into an output without dependencies. Before Pulumi replaces a container,
+ * Pulumi may delete all containers at once whose inputs depend on that container.
+ */
+const joinedIds = (ids: readonly pulumi.Output<string>[]): pulumi.Output<string> =>
+  pulumi.output(valueIfKnown(ids).then((known) => known?.join(",") ?? (unknown as string)));

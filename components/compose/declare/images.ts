@@ -1,0 +1,60 @@
+import * as pulumi from "@pulumi/pulumi";
+import type { SshHost } from "../../host-script/host.ts";
+import { ImageCopy } from "../../image-copy/ImageCopy.ts";
+import { asImageId } from "../../lib/pulumi/imageIds.ts";
+import { unknown } from "../../lib/pulumi/sdk.ts";
+import { digest } from "../../lib/util/digest.ts";
+import { ServiceImage } from "../../ServiceImage.ts";
+import type { Placement } from "../connect/types.ts";
+import { hostSuffix } from "../plan/resourceNames.ts";
+import type { PlannedService } from "../plan/types.ts";
+import { hasMark } from "../read/variables/marks.ts";
+import type { ChosenImage } from "../review/images/choose.ts";
+
+/**
+ * Returns a function that gives the id of a service's image on an engine. The function declares
+ * each image once, at the image's first use.
+ */
+export function projectImages(
+  component: pulumi.Resource,
+  name: string,
+  placement: Placement,
+  images: ReadonlyMap<string, ChosenImage>,
+  dependsOn: pulumi.Resource,
+) {
+  const ids = new Map<string, pulumi.Output<string>>();
+  const once = (resource: string, declare: (resource: string) => pulumi.Output<string>) => {
+    const id = ids.get(resource) ?? declare(resource);
+    ids.set(resource, id);
+    return id;
+  };
+  return (service: PlannedService): pulumi.Output<string> => {
+    if (hasMark(service.declared.image)) return asImageId(pulumi.output(unknown as string));
+    const site = placement.siteOn(service.place.host);
+    const image = images.get(service.name);
+    if (!image) throw new Error(`no image has been chosen for ${service.name}`);
+    const own = { parent: component, dependsOn };
+    const resourceOnSite = `${name}-${image.name}${hostSuffix(service.place.host)}`;
+    const { copiesImages, ssh } = site;
+    if (!copiesImages || !ssh) {
+      const options = pulumi.mergeOptions(site.options, own);
+      return once(resourceOnSite, (resource) => new ServiceImage(resource, image, options).imageId);
+    }
+    const local = once(
+      `${name}-${image.name}`,
+      (resource) => new ServiceImage(resource, image, own).imageId,
+    );
+    return once(resourceOnSite, (resource) => copyImage(resource, local, ssh, own));
+  };
+}
+
+function copyImage(
+  name: string,
+  image: pulumi.Output<string>,
+  host: SshHost,
+  opts: pulumi.ComponentResourceOptions,
+): pulumi.Output<string> {
+  // All practice nodes use the same type of image store, so the id is enough to find their copies.
+  const repository = host.resource ? undefined : `app-${digest(name)}`;
+  return new ImageCopy(name, { image, host, repository }, opts).imageId;
+}

@@ -1,0 +1,29 @@
+import * as pulumi from "@pulumi/pulumi";
+import { isSecretSetting, valueIfKnown } from "../../../lib/pulumi/sdk.ts";
+import { quoteIfNeeded } from "../../../lib/util/quote.ts";
+
+/**
+ * Returns a warning for each secret variable that the stack's settings file has in plain text.
+ * `pulumi new --config` ignores a template's `secret: true`, and `requireSecret` accepts the result.
+ */
+export async function plainSecretWarnings(
+  variables: Readonly<Record<string, pulumi.Input<string>>>,
+): Promise<string[]> {
+  const settings = Object.entries(pulumi.runtime.allConfig());
+  const stack = `--stack ${quoteIfNeeded(pulumi.getStack())}`;
+  const warnings = new Set<string>();
+  for (const input of Object.values(variables)) {
+    if (!(await pulumi.isSecret(pulumi.output(input)))) continue;
+    const secret = await valueIfKnown(input);
+    const keys = settings.filter(([, value]) => value && value === secret).map(([key]) => key);
+    // Naming a plain setting that merely equals an encrypted setting would give the secret away.
+    if (keys.some(isSecretSetting)) continue;
+    for (const key of keys.map(quoteIfNeeded)) {
+      warnings.add(
+        `the setting ${key} is used as a secret, but the stack's settings file has it in plain text. ` +
+          `Encrypt the setting before you commit the file: pulumi config get ${stack} ${key} | pulumi config set ${stack} --secret ${key}`,
+      );
+    }
+  }
+  return [...warnings];
+}

@@ -1,0 +1,44 @@
+import * as pulumi from "@pulumi/pulumi";
+import { engineOf } from "../../lib/pulumi/engine.ts";
+import { reportUnknown } from "../../lib/pulumi/probing.ts";
+import type { Placement } from "../connect/types.ts";
+import type { History } from "../plan/history.ts";
+import type { PlannedSite } from "../plan/types.ts";
+import { ComposeError } from "../read/command.ts";
+import { throwIfComposeProblems } from "../read/readProject.ts";
+import { onSite, reviewPlan } from "./review.ts";
+import { surveySite } from "./survey.ts";
+import type { SiteFacts } from "./types.ts";
+
+/**
+ * Reviews a Compose project's plan, and logs what the user should know about the update. Throws a
+ * ComposeError if the update must not go ahead.
+ */
+export async function preflight(
+  component: pulumi.Resource,
+  { plan, siteOn }: Placement,
+  history: History,
+): Promise<void> {
+  const surveys = new Map<PlannedSite, SiteFacts>();
+  const survey = async (site: PlannedSite): Promise<void> => {
+    const { options, ssh } = siteOn(site.host);
+    const engine = await engineOf(component, options.provider);
+    if (!engine) return;
+    try {
+      surveys.set(site, await surveySite({ plan, site, history }, engine, ssh?.sudo));
+    } catch (error) {
+      const cause = (error as Error).message;
+      const reason = onSite(site, `cannot check the engine and the mounted paths: ${cause}`);
+      if (!pulumi.runtime.isDryRun()) throw new ComposeError(reason);
+      // An unreachable engine does not fail a preview, because the update may start the engine's
+      // host first.
+      await reportUnknown(reason, component);
+    }
+  };
+  await Promise.all(plan.sites.map(survey));
+
+  const { problems, warnings, notes } = reviewPlan(plan, history, surveys);
+  for (const note of notes) await pulumi.log.info(note, component);
+  for (const warning of warnings) await pulumi.log.warn(warning, component);
+  throwIfComposeProblems(problems.map(({ message }) => message));
+}
