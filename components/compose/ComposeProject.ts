@@ -5,7 +5,7 @@ import { ensureCommandProvider } from "../lib/pulumi/commandProvider.ts";
 import { recordedState } from "../lib/pulumi/recorded.ts";
 import { asRefusal, declareChildrenAsync, possibleUrns } from "../lib/pulumi/sdk.ts";
 import type { ComposeProjectArgs } from "./args.ts";
-import { placeProject } from "./connect/connect.ts";
+import { planAndConnect } from "./connect/connect.ts";
 import { ProjectResources } from "./declare/declare.ts";
 import { type ComposeContainer, containerOutputs } from "./declare/outputs.ts";
 import { historyOf } from "./plan/history.ts";
@@ -68,13 +68,13 @@ export class ComposeProject extends pulumi.ComponentResource {
       for (const warning of warnings) void pulumi.log.warn(warning, this);
       const history = historyOf(await possibleUrns(this), await recordedState());
       const context = { component: this, name, args, opts, history };
-      const placement = await placeProject(context, project);
-      await preflight(this, placement, history);
-      const images = await chooseImages(this, placement, history);
-      return new ProjectResources(context, placement, images);
+      const connected = await planAndConnect(context, project);
+      await preflight(this, connected, history);
+      const images = await chooseImages(this, connected, history);
+      return new ProjectResources(context, connected, images);
     });
-    const outputs = declared.then(({ placement, containers }) =>
-      containerOutputs(placement, containers),
+    const outputs = declared.then(({ connected, containers }) =>
+      containerOutputs(connected, containers),
     );
     const released = declared.then(({ release }) => release.warnOfChangedAddresses(this));
     this.projectName = pulumi.output(Promise.resolve(reading).then(({ model }) => model.name));

@@ -5,7 +5,7 @@ import { whyOverlay } from "../../components/compose/plan/acrossHosts.ts";
 import { type History, historyOf } from "../../components/compose/plan/history.ts";
 import { planProject } from "../../components/compose/plan/plan.ts";
 import { PROJECT_TYPE } from "../../components/compose/plan/resourceNames.ts";
-import type { ComposePlan, Place } from "../../components/compose/plan/types.ts";
+import type { ComposePlan, Site } from "../../components/compose/plan/types.ts";
 import {
   ComposeError,
   findCompose,
@@ -49,7 +49,7 @@ function checkedPlan(config: Config, state: readonly ExistingResource[]): Applic
   const project = readProject(settings, command, PROJECT, { ...settings.variables, ...marks });
   throwIfComposeProblems(unknownServiceProblems(project.model, settings.placement));
   const history = applicationHistory(state);
-  const plan = planProject(project, (service) => placeOf(config, service), settings, history);
+  const plan = planProject(project, (service) => siteOf(config, service), settings, history);
   if (!config.labs.includes("swarm")) throwIfComposeProblems(missingSwarmProblems(plan));
   throwIfComposeProblems(expectationProblems(project.model, settings.expect));
   // Refuse a move before the update starts to prepare the new host.
@@ -75,7 +75,7 @@ export function applicationHistory(state: readonly ExistingResource[]): History 
   return historyOf(urns, state);
 }
 
-function placeOf(config: Config, service: string): Place {
+function siteOf(config: Config, service: string): Site {
   const { host: defaultHost, placement } = config.settings.app;
   const host = Object.hasOwn(placement, service) ? placement[service] : defaultHost;
   if (host === undefined || host === LOCAL) {

@@ -1,5 +1,5 @@
 import { firstContainerOf, type History } from "../plan/history.ts";
-import type { ComposePlan, Place } from "../plan/types.ts";
+import type { ComposePlan, Site } from "../plan/types.ts";
 
 // Needed by: Compose projects that 1.1.0 has deployed to a remote host.
 
@@ -10,7 +10,7 @@ import type { ComposePlan, Place } from "../plan/types.ts";
  */
 export function oldCleanUpProblems(
   { project, hostFolder, sites }: ComposePlan,
-  placeOf: (service: string) => Place,
+  siteOf: (service: string) => Site,
   history: History,
 ): string[] {
   const { record } = history;
@@ -21,7 +21,7 @@ export function oldCleanUpProblems(
     const site = sites.find((each) => each.machine === machine);
     if (site?.copies && hostFolder === undefined && !isRenamed) return [];
     // A host that the project leaves altogether may be gone, and then no update can run there.
-    if (!site && placeOf(name).machine !== machine) return [];
+    if (!site && siteOf(name).machine !== machine) return [];
     const data = firstContainerOf(history, name)?.binds.find(
       ({ hostPath = "", containerPath = "" }) =>
         hostPath.includes(managedFolder) && writablePaths.includes(containerPath),

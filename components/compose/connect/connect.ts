@@ -8,28 +8,31 @@ import { MACHINE_LABEL, machineId } from "../../lib/util/identity.ts";
 import { abridged } from "../../lib/util/lists.ts";
 import { RemoteEngine } from "../../RemoteEngine.ts";
 import { planProject } from "../plan/plan.ts";
-import type { ComposePlan, Place } from "../plan/types.ts";
+import type { ComposePlan, Site } from "../plan/types.ts";
 import { type Project, throwIfComposeProblems } from "../read/readProject.ts";
 import { renameAndMoveProblems } from "../review/moves.ts";
 import { membershipOf } from "./ask.ts";
 import { hostOfService, placementProblems, sshHostNamed } from "./names.ts";
 import { addressOfOtherMachine } from "./otherMachine.ts";
 import { findSwarm, mayBePreparedLater } from "./swarm.ts";
-import type { ComposeSite, Placement, ProjectContext } from "./types.ts";
+import type { ConnectedPlan, Connection, ProjectContext } from "./types.ts";
 
 const DEFAULT_PUBLISH_ADDRESS = "127.0.0.1";
 
 /** Plans a project, and connects to the engines that run its services. */
-export async function placeProject(context: ProjectContext, project: Project): Promise<Placement> {
+export async function planAndConnect(
+  context: ProjectContext,
+  project: Project,
+): Promise<ConnectedPlan> {
   throwIfComposeProblems(placementProblems(project.model, context.args));
   const { component, args } = context;
-  const placement = await (args.hosts ? onHosts(context, project) : onOwnEngine(context, project));
+  const connected = await (args.hosts ? onHosts(context, project) : onOwnEngine(context, project));
   // `up` runs a preview first, and should show the note once.
   if (args.publishAddress === undefined && !pulumi.runtime.isDryRun()) {
-    const note = loopbackNote(placement.plan);
+    const note = loopbackNote(connected.plan);
     if (note) await pulumi.log.info(note, component);
   }
-  return placement;
+  return connected;
 }
 
 /** Names the remote services that Compose would publish to other machines, but our default does not. */
@@ -54,26 +57,26 @@ async function publicValue(input: pulumi.Input<string>): Promise<string | undefi
 async function onOwnEngine(
   { component, args, opts, history }: ProjectContext,
   project: Project,
-): Promise<Placement> {
+): Promise<ConnectedPlan> {
   const { publishAddress = DEFAULT_PUBLISH_ADDRESS, labels = {} } = args;
   const provider = dockerProviderOf(component);
   const ssh = provider && providerHosts.get(provider);
   const shell = ssh ? undefined : (await engineOf(component))?.shell;
-  const site: ComposeSite = {
+  const connection: Connection = {
     ssh,
     options: childOptions(opts, {}),
     publishAddress,
     address: ssh?.connection.host ?? addressOfEngine(shell),
     labels,
   };
-  const place: Place = {
+  const site: Site = {
     access: ssh ? "ssh" : accessOf(shell),
     publishAddress: await publicValue(publishAddress),
   };
-  return { plan: planProject(project, () => place, args, history), siteOn: () => site };
+  return { plan: planProject(project, () => site, args, history), connectionTo: () => connection };
 }
 
-const accessOf = (shell: EngineShell | undefined): Place["access"] =>
+const accessOf = (shell: EngineShell | undefined): Site["access"] =>
   shell?.isRemote ? "api" : "local";
 
 function addressOfEngine(shell: EngineShell | undefined): pulumi.Input<string> {
@@ -83,7 +86,7 @@ function addressOfEngine(shell: EngineShell | undefined): pulumi.Input<string> {
   return shell.isSecret ? pulumi.secret(address) : address;
 }
 
-async function onHosts(context: ProjectContext, project: Project): Promise<Placement> {
+async function onHosts(context: ProjectContext, project: Project): Promise<ConnectedPlan> {
   const { args, history } = context;
   const publishAddress = await publicValue(args.publishAddress ?? DEFAULT_PUBLISH_ADDRESS);
   const machines = new Map<string, string>();
@@ -94,11 +97,11 @@ async function onHosts(context: ProjectContext, project: Project): Promise<Place
     if (address !== undefined) otherMachines.set(host, machineId(host, address));
   }
   const planOn = (ids: ReadonlyMap<string, string>): ComposePlan => {
-    const placeOf = (service: string): Place => {
+    const siteOf = (service: string): Site => {
       const host = hostOfService(args, service);
       return { host, machine: ids.get(host), access: "ssh", publishAddress };
     };
-    return planProject(project, placeOf, args, history);
+    return planProject(project, siteOf, args, history);
   };
   // A fixed identity must not hide that a service would leave its data on the former machine.
   if (otherMachines.size > 0) {
@@ -108,15 +111,15 @@ async function onHosts(context: ProjectContext, project: Project): Promise<Place
   const plan = planOn(machines);
 
   const entries = plan.sites.map(
-    async (place) => [place.host, await siteAt(context, place)] as const,
+    async (site) => [site.host, await connect(context, site)] as const,
   );
-  const sites = new Map(await Promise.all(entries));
-  const siteOn = (host: string | undefined): ComposeSite => {
-    const site = sites.get(host);
-    if (!site) throw new Error(`the plan has no service on ${host}`);
-    return site;
+  const connections = new Map(await Promise.all(entries));
+  const connectionTo = (host: string | undefined): Connection => {
+    const connection = connections.get(host);
+    if (!connection) throw new Error(`the plan has no service on ${host}`);
+    return connection;
   };
-  return { plan, siteOn, swarm: await findSwarm(context, plan) };
+  return { plan, connectionTo, swarm: await findSwarm(context, plan) };
 }
 
 const recordedMachineOf = ({ history }: ProjectContext, name: string): string | undefined =>
@@ -130,10 +133,10 @@ async function machineOf(context: ProjectContext, name: string): Promise<string>
   return recordedMachineOf(context, name) ?? machineId(name);
 }
 
-async function siteAt(
+async function connect(
   context: ProjectContext,
-  { host = "", machine = "" }: Place,
-): Promise<ComposeSite> {
+  { host = "", machine = "" }: Site,
+): Promise<Connection> {
   const { args, opts } = context;
   const ssh = sshHostNamed(args, host);
   const engine =

@@ -13,11 +13,8 @@ export interface ProjectContext {
   readonly history: History;
 }
 
-/**
- * A site is a Docker engine on which services of a Compose project run, with the settings for that
- * engine.
- */
-export interface ComposeSite {
+/** How Pulumi reaches the engine of a site, and the settings of the resources there. */
+export interface Connection {
   /**
    * The SSH login for copying mounted files to the engine's host. Undefined if the engine can mount
    * the workstation's files directly.
@@ -36,10 +33,10 @@ export interface ComposeSite {
   readonly copiesImages?: boolean | undefined;
 }
 
-/** A plan, with the Pulumi side of each of its sites. */
-export interface Placement {
+/** A plan, with a connection to each of its sites. */
+export interface ConnectedPlan {
   readonly plan: ComposePlan;
-  siteOn(host: string | undefined): ComposeSite;
+  connectionTo(host: string | undefined): Connection;
   /** Undefined if the plan has no overlay. */
   readonly swarm?: SwarmAccess | undefined;
 }

@@ -9,7 +9,7 @@ import { gated } from "../../lib/pulumi/gated.ts";
 import { asImageId } from "../../lib/pulumi/imageIds.ts";
 import { labelList } from "../../lib/pulumi/labels.ts";
 import { unknown, valueIfKnown } from "../../lib/pulumi/sdk.ts";
-import type { ComposeSite, Placement, ProjectContext } from "../connect/types.ts";
+import type { ConnectedPlan, Connection, ProjectContext } from "../connect/types.ts";
 import { volumeLendersOf } from "../model/services.ts";
 import type { Dependency } from "../model/types.ts";
 import { recordOf } from "../plan/record.ts";
@@ -45,7 +45,7 @@ export class ProjectResources {
   /** The project's containers, keyed by service name and then by container name. */
   readonly containers = new Map<string, ReadonlyMap<string, Container>>();
   readonly release: Release;
-  readonly placement: Placement;
+  readonly connected: ConnectedPlan;
 
   private readonly component: pulumi.Resource;
   private readonly name: string;
@@ -60,18 +60,18 @@ export class ProjectResources {
 
   constructor(
     context: ProjectContext,
-    placement: Placement,
+    connected: ConnectedPlan,
     images: ReadonlyMap<string, ChosenImage>,
   ) {
     const { component, name, opts } = context;
     this.context = context;
     this.component = component;
     this.name = name;
-    this.placement = placement;
-    this.plan = placement.plan;
+    this.connected = connected;
+    this.plan = connected.plan;
     this.release = new Release(this.plan, this.containers);
     this.record = this.declareRecord(opts?.dependsOn);
-    this.imageOf = projectImages(component, name, placement, images, this.record);
+    this.imageOf = projectImages(component, name, connected, images, this.record);
     this.networks = new Map(
       this.plan.networks.map((each) => [each.key, this.declareNetwork(each)]),
     );
@@ -85,8 +85,11 @@ export class ProjectResources {
    * resource that records the project's name, so the name is in the Pulumi state before any volume
    * exists.
    */
-  private optionsOn(site?: ComposeSite): pulumi.ComponentResourceOptions {
-    return pulumi.mergeOptions(site?.options, { parent: this.component, dependsOn: this.record });
+  private optionsOn(connection?: Connection): pulumi.ComponentResourceOptions {
+    return pulumi.mergeOptions(connection?.options, {
+      parent: this.component,
+      dependsOn: this.record,
+    });
   }
 
   /**
@@ -95,8 +98,8 @@ export class ProjectResources {
    */
   private declareRecord(dependsOn: pulumi.ResourceOptions["dependsOn"]): pulumi.Resource {
     const environment = {
-      RECORD: JSON.stringify({ ...recordOf(this.plan), swarm: this.placement.swarm }),
-      KEPT: keptDataNotice(this.placement),
+      RECORD: JSON.stringify({ ...recordOf(this.plan), swarm: this.connected.swarm }),
+      KEPT: keptDataNotice(this.connected),
     };
     const inputs = { environment, delete: 'printf %s "$KEPT"' };
     const options = { ...commandOptions(this.component), parent: this.component, dependsOn };
@@ -108,22 +111,24 @@ export class ProjectResources {
     const resource = `${this.name}-${network.resource}`;
     if (driver === "external") return name;
     if (driver === "overlay") {
-      const { swarm } = this.placement;
+      const { swarm } = this.connected;
       if (!swarm) throw new Error(`the network ${key} is on several hosts, which have no swarm`);
       return declareOverlay(this.context, network, swarm, this.optionsOn());
     }
-    const site = this.placement.siteOn(hosts[0]);
-    const args = networkArgs(network, site.labels);
-    return new BridgeNetwork(resource, args, this.optionsOn(site)).networkName;
+    const connection = this.connected.connectionTo(hosts[0]);
+    const args = networkArgs(network, connection.labels);
+    return new BridgeNetwork(resource, args, this.optionsOn(connection)).networkName;
   }
 
   private declareFileCopies(): Map<string | undefined, HostFileCopies> {
     const byHost = new Map<string | undefined, HostFileCopies>();
     for (const { host, copies } of this.plan.sites) {
       if (!copies) continue;
-      const site = this.placement.siteOn(host);
-      const args = { plan: this.plan, copies, host: site.ssh, imageOf: this.imageOf };
-      const options = pulumi.mergeOptions(this.optionsOn(), { dependsOn: site.options.dependsOn });
+      const connection = this.connected.connectionTo(host);
+      const args = { plan: this.plan, copies, host: connection.ssh, imageOf: this.imageOf };
+      const options = pulumi.mergeOptions(this.optionsOn(), {
+        dependsOn: connection.options.dependsOn,
+      });
       const provider = commandOptions(this.component);
       byHost.set(host, declareCopies(`${this.name}-files`, args, { ...options, ...provider }));
     }
@@ -151,8 +156,8 @@ export class ProjectResources {
     // unchanged. The preflight checks have already compared the driver and its options.
     const keep = { retainOnDelete: true, ignoreChanges: ["driver", "driverOpts", "labels"] };
     const args = { name, driver, driverOpts, labels: labels && labelList(labels) };
-    const site = this.placement.siteOn(host);
-    const volume = new docker.Volume(resource, args, { ...this.optionsOn(site), ...keep });
+    const connection = this.connected.connectionTo(host);
+    const volume = new docker.Volume(resource, args, { ...this.optionsOn(connection), ...keep });
     this.volumes.set(resource, volume.name);
     return volume.name;
   }
@@ -171,13 +176,13 @@ export class ProjectResources {
   }
 
   private declareService(service: PlannedService): Map<string, Container> {
-    const site = this.placement.siteOn(service.place.host);
+    const connection = this.connected.connectionTo(service.site.host);
     const dependsOn = Object.entries(service.declared.depends_on ?? {}).flatMap(
       ([other, { condition }]) =>
         this.containersOf(other).map((container) => whenMet(container, condition)),
     );
-    const args = containerArgs(this.plan.project, service, this.resourcesFor(service, site));
-    const options = pulumi.mergeOptions(this.optionsOn(site), { dependsOn });
+    const args = containerArgs(this.plan.project, service, this.resourcesFor(service, connection));
+    const options = pulumi.mergeOptions(this.optionsOn(connection), { dependsOn });
     const prepared = () =>
       Promise.all([valueIfKnown([args.image, args.labels, args.network]), ...dependsOn]);
     const roleOf = this.release.rolesIn(service, prepared);
@@ -194,36 +199,37 @@ export class ProjectResources {
   }
 
   /** Returns a service's image, once the images in its `volumes_from` have passed their check. */
-  private checkedImageOf(service: PlannedService, site: ComposeSite): pulumi.Output<string> {
+  private checkedImageOf(service: PlannedService, connection: Connection): pulumi.Output<string> {
     const names = volumeLendersOf(service.declared).map(({ lender }) => lender);
     if (names.length === 0) return this.imageOf(service);
-    const engine = engineOf(this.component, site.options.provider);
+    const engine = engineOf(this.component, connection.options.provider);
     const checks = this.plan.services
       .filter(({ name }) => names.includes(name))
       .map((lender) => refuseUnsharedVolumes(service, lender.name, this.imageOf(lender), engine));
     return asImageId(gated(this.imageOf(service), pulumi.output(Promise.all(checks))));
   }
 
-  private resourcesFor(service: PlannedService, site: ComposeSite): ServiceResources {
-    const { name, declared, place, secretsDigest } = service;
-    const image = this.checkedImageOf(service, site);
-    const copies = this.copies.get(place.host);
+  private resourcesFor(service: PlannedService, connection: Connection): ServiceResources {
+    const { name, declared, site, secretsDigest } = service;
+    const image = this.checkedImageOf(service, connection);
+    const copies = this.copies.get(site.host);
     const filesVersion = copies?.versionFor(name);
     const restartsWith = Object.entries(declared.depends_on ?? {})
       .filter(([, { restart }]) => restart)
       .flatMap(([other]) => this.containersOf(other).map(({ startedId }) => startedId));
     return {
       image,
-      imageEntrypoint: () => entrypointOf(image, engineOf(this.component, site.options.provider)),
+      imageEntrypoint: () =>
+        entrypointOf(image, engineOf(this.component, connection.options.provider)),
       networkName: (key) => this.networks.get(key) ?? key,
-      volumeName: (key) => this.volumeName(key, place.host),
+      volumeName: (key) => this.volumeName(key, site.host),
       bindSource: ({ projectPath, hostPath }) =>
         copies && projectPath !== undefined ? copies.pathOf(projectPath) : hostPath,
       containerId: (other) => this.containersOf(other)[0]?.startedId ?? other,
-      publishAddress: site.publishAddress,
+      publishAddress: connection.publishAddress,
       fill: (text) => fillMarks(text, this.context.args.variables),
       labels: {
-        ...site.labels,
+        ...connection.labels,
         ...(filesVersion && { [FILES_LABEL]: filesVersion }),
         ...(secretsDigest && { [SECRETS_LABEL]: pulumi.secret(secretsDigest) }),
         ...(restartsWith.length > 0 && {

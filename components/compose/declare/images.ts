@@ -5,7 +5,7 @@ import { asImageId } from "../../lib/pulumi/imageIds.ts";
 import { unknown } from "../../lib/pulumi/sdk.ts";
 import { digest } from "../../lib/util/digest.ts";
 import { ServiceImage } from "../../ServiceImage.ts";
-import type { Placement } from "../connect/types.ts";
+import type { ConnectedPlan } from "../connect/types.ts";
 import { hostSuffix } from "../plan/resourceNames.ts";
 import type { PlannedService } from "../plan/types.ts";
 import { hasMark } from "../read/variables/marks.ts";
@@ -18,7 +18,7 @@ import type { ChosenImage } from "../review/images/choose.ts";
 export function projectImages(
   component: pulumi.Resource,
   name: string,
-  placement: Placement,
+  connected: ConnectedPlan,
   images: ReadonlyMap<string, ChosenImage>,
   dependsOn: pulumi.Resource,
 ) {
@@ -30,14 +30,14 @@ export function projectImages(
   };
   return (service: PlannedService): pulumi.Output<string> => {
     if (hasMark(service.declared.image)) return asImageId(pulumi.output(unknown as string));
-    const site = placement.siteOn(service.place.host);
+    const connection = connected.connectionTo(service.site.host);
     const image = images.get(service.name);
     if (!image) throw new Error(`no image has been chosen for ${service.name}`);
     const own = { parent: component, dependsOn };
-    const resourceOnSite = `${name}-${image.name}${hostSuffix(service.place.host)}`;
-    const { copiesImages, ssh } = site;
+    const resourceOnSite = `${name}-${image.name}${hostSuffix(service.site.host)}`;
+    const { copiesImages, ssh } = connection;
     if (!copiesImages || !ssh) {
-      const options = pulumi.mergeOptions(site.options, own);
+      const options = pulumi.mergeOptions(connection.options, own);
       return once(resourceOnSite, (resource) => new ServiceImage(resource, image, options).imageId);
     }
     const local = once(

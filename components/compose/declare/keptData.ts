@@ -1,15 +1,15 @@
 import { posix } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { forTerminal } from "../../lib/util/controlCharacters.ts";
-import type { Placement } from "../connect/types.ts";
+import type { ConnectedPlan } from "../connect/types.ts";
 import { namedVolumesOf } from "../model/services.ts";
 import { mayHoldData } from "../plan/holdings.ts";
 import type { ComposePlan, PlannedSite } from "../plan/types.ts";
 
 /** Returns a line for each host, with the volumes and folders that a destroy leaves there. */
-export function keptDataNotice({ plan, siteOn }: Placement): pulumi.Output<string> {
+export function keptDataNotice({ plan, connectionTo }: ConnectedPlan): pulumi.Output<string> {
   const lines = plan.sites.flatMap((site) => {
-    const { ssh } = siteOn(site.host);
+    const { ssh } = connectionTo(site.host);
     // A destroy deletes a host that the program has created.
     if (ssh?.resource) return [];
     return pulumi.output(ssh?.connection.user ?? "root").apply((user) => {

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Container } from "../../Container.ts";
-import type { ComposeSite, Placement } from "../connect/types.ts";
+import type { ConnectedPlan, Connection } from "../connect/types.ts";
 import { mayBeHttp } from "../model/services.ts";
 import type { PlannedPort } from "../plan/types.ts";
 
@@ -31,16 +31,16 @@ export interface ComposeContainer {
 type Outputs = { [Key in keyof ComposeContainer]: pulumi.Input<ComposeContainer[Key]> };
 
 export function containerOutputs(
-  { plan, siteOn }: Placement,
+  { plan, connectionTo }: ConnectedPlan,
   byService: ReadonlyMap<string, ReadonlyMap<string, Container>>,
 ) {
   const services: Record<string, Outputs> = {};
   const containers: Record<string, Outputs> = {};
-  for (const { name: service, place, ports } of plan.services) {
+  for (const { name: service, site, ports } of plan.services) {
     for (const [name, container] of byService.get(service) ?? []) {
       const { containerId, containerName, address, hostPorts } = container;
-      const urls = urlsOf(container, ports.filter(mayBeHttp), siteOn(place.host));
-      const host = place.host ?? "";
+      const urls = urlsOf(container, ports.filter(mayBeHttp), connectionTo(site.host));
+      const host = site.host ?? "";
       containers[name] = { containerId, containerName, address, hostPorts, host, urls };
       if (!Object.hasOwn(services, service)) services[service] = containers[name];
     }
@@ -51,7 +51,7 @@ export function containerOutputs(
 function urlsOf(
   { hostPorts }: Container,
   ports: readonly PlannedPort[],
-  { publishAddress, address }: ComposeSite,
+  { publishAddress, address }: Connection,
 ): pulumi.Input<string[]> {
   if (ports.length === 0) return [];
   return pulumi.output({ hostPorts, publishAddress, address }).apply((known) =>

@@ -51,7 +51,7 @@ function pairsAcrossHosts(services: readonly PlannedService[]): [PlannedService,
   return services.flatMap((one, index) =>
     services
       .slice(index + 1)
-      .filter((other) => one.place.host !== other.place.host)
+      .filter((other) => one.site.host !== other.site.host)
       .map((other): [PlannedService, PlannedService] => [one, other]),
   );
 }

@@ -20,7 +20,7 @@ export const holdingsOf = (
 
 function serviceHoldings(
   model: ComposeModel,
-  { name: holder, declared, place, containers, ports, binds }: PlannedService,
+  { name: holder, declared, site, containers, ports, binds }: PlannedService,
   networks: readonly PlannedNetwork[],
 ): Holding[] {
   const holdings = containers.map(
@@ -41,7 +41,7 @@ function serviceHoldings(
   }
   // A job has given up its ports and addresses by the time that its dependents start.
   if (isJob(model, holder)) return holdings;
-  for (const { address = place.publishAddress, hostPort, protocol } of ports) {
+  for (const { address = site.publishAddress, hostPort, protocol } of ports) {
     if (hostPort > 0) hold({ kind: "host port", value: `${hostPort}/${protocol}`, scope: address });
   }
   for (const { key, name } of networks) {

@@ -2,7 +2,7 @@ import { posix } from "node:path";
 import { folderAbove, pathIn } from "../model/paths.ts";
 import { type Project, throwIfComposeProblems } from "../read/readProject.ts";
 import { firstContainerOf, type History } from "./history.ts";
-import type { ComposeHostPaths, ComposePlan, Place, PlannedBind, PlannedService } from "./types.ts";
+import type { ComposeHostPaths, ComposePlan, PlannedBind, PlannedService, Site } from "./types.ts";
 
 // Decides which path of the engine's host each bind mount uses.
 
@@ -31,7 +31,7 @@ export function normalizeHostPaths({
 }
 
 /** True if the project's folder on the engine's host is not the folder of the Compose file. */
-const hasSeparateFolder = ({ access }: Place, hostFolder: string | undefined): boolean =>
+const hasSeparateFolder = ({ access }: Site, hostFolder: string | undefined): boolean =>
   access !== "local" || hostFolder !== undefined;
 
 /**
@@ -40,13 +40,13 @@ const hasSeparateFolder = ({ access }: Place, hostFolder: string | undefined): b
  */
 export function pinnedPathsOf(
   { binds }: Project,
-  placeOf: (service: string) => Place,
+  siteOf: (service: string) => Site,
   history: History,
 ): ComposePlan["pinnedPaths"] {
   if (history.record?.pinnedPaths) return history.record.pinnedPaths;
   const pinned: Record<string, string> = {};
   for (const [service, wanted] of binds) {
-    if (placeOf(service).access === "local") continue;
+    if (siteOf(service).access === "local") continue;
     for (const { hostPath, containerPath } of firstContainerOf(history, service)?.binds ?? []) {
       const { outsidePath } = wanted.find(({ target }) => target === containerPath) ?? {};
       if (hostPath && outsidePath && folderAbove(hostPath, outsidePath))
@@ -59,7 +59,7 @@ export function pinnedPathsOf(
 export function planBinds(
   { folder, binds, files }: Project,
   service: string,
-  place: Place,
+  site: Site,
   { hostFolder, pinnedPaths }: Pick<ComposePlan, "hostFolder" | "pinnedPaths">,
 ): PlannedBind[] {
   const all = [...(binds.get(service) ?? []), ...(files.get(service)?.mounted ?? [])];
@@ -67,7 +67,7 @@ export function planBinds(
     const { source, outsidePath } = bind;
     const projectPath = pathIn(folder, source);
     const direct = { ...bind, projectPath, hostPath: source, isCopied: false, isPinned: false };
-    if (!hasSeparateFolder(place, hostFolder)) return direct;
+    if (!hasSeparateFolder(site, hostFolder)) return direct;
     if (projectPath !== undefined)
       return { ...direct, hostPath: posix.join(hostFolder ?? ".", projectPath), isCopied: true };
     if (outsidePath === undefined) return direct;
@@ -81,12 +81,12 @@ export function planBinds(
 /** Returns a problem for each mount of a service that has no clear source on a remote host. */
 export function bindProblems(
   { folder, files }: Project,
-  { name, place, binds }: PlannedService,
+  { name, site, binds }: PlannedService,
   hostFolder: string | undefined,
 ): string[] {
-  if (place.access === "local") return [];
+  if (site.access === "local") return [];
   const problems: string[] = [];
-  if (place.access === "api" && binds.some(({ isCopied }) => isCopied)) {
+  if (site.access === "api" && binds.some(({ isCopied }) => isCopied)) {
     problems.push(
       `services.${name}.volumes: the engine is on another host, ` +
         "and only a RemoteEngine gets copies of the project's files. " +
@@ -94,7 +94,7 @@ export function bindProblems(
     );
   }
   for (const { source, target } of files.get(name)?.mounted ?? []) {
-    if (place.access !== "ssh" || pathIn(folder, source) !== undefined) continue;
+    if (site.access !== "ssh" || pathIn(folder, source) !== undefined) continue;
     problems.push(
       `services.${name}: the secret or config ${JSON.stringify(target)} must be mounted, ` +
         "and only the project's files are copied to the host. " +

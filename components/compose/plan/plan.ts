@@ -16,47 +16,47 @@ import { containerResource, hostSuffix } from "./resourceNames.ts";
 import type {
   ComposeHostPaths,
   ComposePlan,
-  Place,
   PlannedNetwork,
   PlannedPort,
   PlannedService,
   PlannedSite,
+  Site,
 } from "./types.ts";
 
 /**
  * Computes the plan of a Compose project, without contacting an engine. Throws a ComposeError if
- * the services cannot run at the places that `placeOf` gives them.
+ * the services cannot run at the sites that `siteOf` gives them.
  */
 export function planProject(
   project: Project,
-  placeOf: (service: string) => Place,
+  siteOf: (service: string) => Site,
   hostPaths: ComposeHostPaths,
   history: History,
 ): ComposePlan {
   const { model } = project;
   const paths = normalizeHostPaths(hostPaths);
   const { hostFolder } = paths;
-  const pinnedPaths = pinnedPathsOf(project, placeOf, history);
+  const pinnedPaths = pinnedPathsOf(project, siteOf, history);
 
   const services = runningServices(model).map(([name, declared]): PlannedService => {
-    const place = placeOf(name);
-    const binds = planBinds(project, name, place, { hostFolder, pinnedPaths });
+    const site = siteOf(name);
+    const binds = planBinds(project, name, site, { hostFolder, pinnedPaths });
     const containers = containerNames(model, name, declared).map((container, replica) => ({
       name: container,
-      resource: containerResource(name, replica, place.host),
+      resource: containerResource(name, replica, site.host),
     }));
     const secretsDigest = secretsDigestOf(project, name, binds);
-    return { name, declared, place, containers, ports: planPorts(declared), binds, secretsDigest };
+    return { name, declared, site, containers, ports: planPorts(declared), binds, secretsDigest };
   });
   throwIfComposeProblems(services.flatMap((each) => bindProblems(project, each, hostFolder)));
 
   const networks = planNetworks(model, services);
-  const places = new Map(services.map(({ place }) => [place.host, place]));
-  const sites = [...places.values()].map((place): PlannedSite => {
-    const siteServices = services.filter((service) => service.place.host === place.host);
-    const siteNetworks = networks.filter(({ hosts }) => hosts.includes(place.host));
+  const sitesByHost = new Map(services.map(({ site }) => [site.host, site]));
+  const sites = [...sitesByHost.values()].map((site): PlannedSite => {
+    const siteServices = services.filter((service) => service.site.host === site.host);
+    const siteNetworks = networks.filter(({ hosts }) => hosts.includes(site.host));
     return {
-      ...place,
+      ...site,
       services: siteServices,
       networks: siteNetworks,
       holdings: holdingsOf(model, siteServices, siteNetworks),
@@ -66,7 +66,7 @@ export function planProject(
   throwIfComposeProblems(sites.flatMap(({ holdings }) => duplicateProblems(holdings)));
   const plan = { project, hostFolder, pinnedPaths, services, networks, sites };
   throwIfComposeProblems(acrossHostsProblems(plan));
-  throwIfComposeProblems(oldCleanUpProblems(plan, placeOf, history));
+  throwIfComposeProblems(oldCleanUpProblems(plan, siteOf, history));
   return plan;
 }
 
@@ -82,7 +82,7 @@ function planNetworks(model: ComposeModel, services: readonly PlannedService[]):
   const keys = new Set(services.flatMap(({ declared }) => networkKeysOf(declared)));
   return [...keys].map((key): PlannedNetwork => {
     const members = services.filter(({ declared }) => networkKeysOf(declared).includes(key));
-    const hosts = [...new Set(members.map(({ place }) => place.host))];
+    const hosts = [...new Set(members.map(({ site }) => site.host))];
     const declared = model.networks?.[key] ?? { name: key };
     const network = { key, declared, hosts, name: declared.name, resource: key };
     if (declared.external) return { ...network, driver: "external" };

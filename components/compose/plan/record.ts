@@ -1,7 +1,7 @@
 import { namedVolumesOf } from "../model/services.ts";
 import { ComposeError } from "../read/command.ts";
 import { mayHoldData } from "./holdings.ts";
-import type { ComposePlan, Holding, Place, SwarmAccess } from "./types.ts";
+import type { ComposePlan, Holding, Site, SwarmAccess } from "./types.ts";
 
 // Each update stores the essentials of its plan in the Pulumi state, for the next update to compare
 // with. The record is written first, so after a failed update the engine may lag behind.
@@ -17,14 +17,14 @@ export interface ProjectRecord {
   readonly swarm?: SwarmAccess | undefined;
 }
 
-export interface RecordedService extends Pick<Place, "host" | "machine"> {
+export interface RecordedService extends Pick<Site, "host" | "machine"> {
   /** The named volumes that the service mounts. */
   readonly volumes: readonly string[];
   /** The container paths of the service's writable bind mounts. */
   readonly writablePaths: readonly string[];
 }
 
-interface RecordedSite extends Pick<Place, "machine"> {
+interface RecordedSite extends Pick<Site, "machine"> {
   readonly holdings: readonly Holding[];
 }
 
@@ -34,11 +34,11 @@ export function recordOf({
   sites,
   pinnedPaths,
 }: ComposePlan): ProjectRecord {
-  const recorded = services.map(({ name, declared, place, binds }): [string, RecordedService] => [
+  const recorded = services.map(({ name, declared, site, binds }): [string, RecordedService] => [
     name,
     {
-      host: place.host,
-      machine: place.machine,
+      host: site.host,
+      machine: site.machine,
       volumes: [...namedVolumesOf(model, declared).values()],
       writablePaths: binds
         .filter(({ readOnly, hostPath }) => !readOnly && mayHoldData(hostPath))

@@ -34,7 +34,7 @@ export interface ComposeHostPaths {
 }
 
 /** The engine on which a service runs. */
-export interface Place {
+export interface Site {
   /** The name of the engine's host. Set only for a project with `hosts`. */
   readonly host?: string | undefined;
   /**
@@ -52,7 +52,7 @@ export interface Place {
 }
 
 /** The part of a Compose project that runs on one engine. */
-export interface PlannedSite extends Place {
+export interface PlannedSite extends Site {
   readonly services: readonly PlannedService[];
   readonly networks: readonly PlannedNetwork[];
   readonly holdings: readonly Holding[];
@@ -63,7 +63,7 @@ export interface PlannedSite extends Place {
 export interface PlannedService {
   readonly name: string;
   readonly declared: Service;
-  readonly place: Place;
+  readonly site: Site;
   readonly containers: readonly PlannedContainer[];
   readonly ports: readonly PlannedPort[];
   /** The bind mounts, including the secrets and configs that are mounted as files. */

@@ -40,7 +40,7 @@ export async function changedAddressWarnings(
   if (kept.length === 0) return [];
   const networks = kept.flatMap(endpointsOf).map(({ networkName }) => networkName);
   const containers = kept.map(({ Name }) => Name.slice(1)).join(" ");
-  const where = dependent.place.host === undefined ? "" : ` on ${dependent.place.host}`;
+  const where = dependent.site.host === undefined ? "" : ` on ${dependent.site.host}`;
   const warnings: string[] = [];
   for (const other of Object.keys(dependent.declared.depends_on ?? {})) {
     const lost = (await lostEndpoints(await outcomesOf(other)))

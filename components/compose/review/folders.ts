@@ -7,7 +7,7 @@ import { mayHoldData } from "../plan/holdings.ts";
 import type { ComposePlan, PlannedBind } from "../plan/types.ts";
 import { absoluteHostPath, currentHoldings, ownContainers, recordedHoldings } from "./held.ts";
 import { scaleToZeroAdvice } from "./leftVolumes.ts";
-import type { Problem, SiteContext } from "./types.ts";
+import type { Problem, RuleInput } from "./types.ts";
 
 // The rules for bind mounts. The engine creates a missing source without a word, so a wrong path
 // would start a service without its data.
@@ -20,7 +20,7 @@ interface SiteBind extends PlannedBind {
   readonly path: string;
 }
 
-const bindsOf = (context: SiteContext): SiteBind[] =>
+const bindsOf = (context: RuleInput): SiteBind[] =>
   context.site.services.flatMap(({ name, binds }) =>
     binds.map((bind) => ({
       ...bind,
@@ -29,25 +29,25 @@ const bindsOf = (context: SiteContext): SiteBind[] =>
     })),
   );
 
-const mountedSources = (context: SiteContext): string[] =>
+const mountedSources = (context: RuleInput): string[] =>
   ownContainers(context).flatMap(({ Mounts }) => Mounts.map(({ Source }) => Source));
 
-const isMissing = ({ facts }: SiteContext, path: string): boolean =>
+const isMissing = ({ facts }: RuleInput, path: string): boolean =>
   facts?.files?.missing.includes(path) ?? false;
 
-const isMissingOrEmpty = (context: SiteContext, path: string): boolean =>
+const isMissingOrEmpty = (context: RuleInput, path: string): boolean =>
   isMissing(context, path) || (context.facts?.files?.empty.includes(path) ?? false);
 
 /** Returns the project's files that are copied to a mount's source. */
-const copiesFor = ({ site }: SiteContext, { projectPath }: SiteBind): string[] =>
+const copiesFor = ({ site }: RuleInput, { projectPath }: SiteBind): string[] =>
   (site.copies?.files ?? [])
     .map(({ path }) => path)
     .filter((path) => projectPath !== undefined && isWithin(projectPath, path));
 
-const projectFolderOf = (context: SiteContext): string =>
+const projectFolderOf = (context: RuleInput): string =>
   absoluteHostPath(context, context.plan.hostFolder ?? ".");
 
-export function folderProblems(context: SiteContext): Problem[] {
+export function folderProblems(context: RuleInput): Problem[] {
   if (!context.facts) return [];
   const otherLogin = otherLoginProblem(context);
   if (otherLogin) return [otherLogin];
@@ -71,7 +71,7 @@ export function folderProblems(context: SiteContext): Problem[] {
 }
 
 /** The folder that dockernet manages depends on the SSH user. */
-function otherLoginProblem(context: SiteContext): Problem | undefined {
+function otherLoginProblem(context: RuleInput): Problem | undefined {
   const { plan, site } = context;
   if (!site.copies || plan.hostFolder !== undefined) return undefined;
   const folder = projectFolderOf(context);
@@ -88,7 +88,7 @@ function otherLoginProblem(context: SiteContext): Problem | undefined {
 
 /** A relative source can lead to another folder without any edit of the Compose file. */
 function movedProblem(
-  context: SiteContext,
+  context: RuleInput,
   { service, path, readOnly, projectPath, outsidePath }: SiteBind,
   [formerPath = path]: readonly string[],
 ): Problem | undefined {
@@ -115,7 +115,7 @@ function movedProblem(
 }
 
 function missingProblem(
-  context: SiteContext,
+  context: RuleInput,
   bind: SiteBind,
   formerPaths: readonly string[],
 ): Problem | undefined {
@@ -150,7 +150,7 @@ function missingProblem(
   );
 }
 
-function conflictProblems(context: SiteContext): Problem[] {
+function conflictProblems(context: RuleInput): Problem[] {
   const { conflict = [] } = context.facts?.files ?? {};
   if (conflict.length === 0) return [];
   const message =
@@ -161,7 +161,7 @@ function conflictProblems(context: SiteContext): Problem[] {
   return [{ id: "file-conflict", message }];
 }
 
-export function folderWarnings(context: SiteContext): string[] {
+export function folderWarnings(context: RuleInput): string[] {
   const mounted = mountedSources(context);
   const warnings: string[] = [];
   for (const bind of bindsOf(context)) {
@@ -194,7 +194,7 @@ export function hostDataWarnings({ sites }: ComposePlan): string[] {
 }
 
 /** Names the files that the update copies or deletes, because the diff shows only `[secret]`. */
-export function copyNotes(context: SiteContext): string[] {
+export function copyNotes(context: RuleInput): string[] {
   const { write = [], remove = [] } = context.facts?.files ?? {};
   return Object.entries({ write, remove })
     .filter(([, paths]) => paths.length > 0)

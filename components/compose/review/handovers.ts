@@ -12,7 +12,7 @@ import {
   serviceLabelOf,
 } from "./held.ts";
 import { scaleToZeroAdvice } from "./leftVolumes.ts";
-import type { Problem, SiteContext } from "./types.ts";
+import type { Problem, RuleInput } from "./types.ts";
 
 // Pulumi creates new resources before it deletes old resources, and replaces resources in no fixed
 // order. If something passed from one holder to another in a single update, the new holder would
@@ -23,7 +23,7 @@ interface Handover {
   readonly to: Holding;
 }
 
-export function handoverProblems(context: SiteContext): Problem[] {
+export function handoverProblems(context: RuleInput): Problem[] {
   const planned = plannedHoldings(context);
   const current = currentHoldings(context).filter((held) => !(held.isStopped && isData(held)));
   const isStillShared = ({ from, to }: Handover) =>
@@ -41,7 +41,7 @@ const addressKeyOf = (address: string) => (address.includes(":") ? "ipv6_address
 
 /** True if the engine has assigned an address to a container, and may assign the address again. */
 function keepsAssignedAddress(
-  { site }: SiteContext,
+  { site }: RuleInput,
   { kind, resource, scope, value }: Holding,
 ): boolean {
   if (kind !== "address") return false;
@@ -81,7 +81,7 @@ const RELEASING_EDITS: Readonly<Record<Asset["kind"], Release["edit"]>> = {
  * The first edit starts from the deployed file, not from the refused file. In the refused file,
  * other services may already need the new holder, and would fail without that holder.
  */
-function twoUpdatesProblem(context: SiteContext, handovers: readonly Handover[]): Problem {
+function twoUpdatesProblem(context: RuleInput, handovers: readonly Handover[]): Problem {
   const needed = handovers.map(
     ({ from: { kind, holder, value } }): Release => ({
       edit: RELEASING_EDITS[kind],
@@ -134,7 +134,7 @@ function groupedLines<T>(
 }
 
 /** Adds the services that share a namespace of one of `services`, and cannot run alone. */
-function withJoinedServices(context: SiteContext, services: readonly string[]): string[] {
+function withJoinedServices(context: RuleInput, services: readonly string[]): string[] {
   const containers = ownContainers(context);
   const all = new Set(services);
   for (const service of all) {

@@ -4,7 +4,7 @@ import type { InspectedContainer, InspectedNetwork } from "../../lib/util/inspec
 import { collide, isData, mayHoldData } from "../plan/holdings.ts";
 import { hostSuffix } from "../plan/resourceNames.ts";
 import type { Asset, Holding } from "../plan/types.ts";
-import type { SiteContext } from "./types.ts";
+import type { RuleInput } from "./types.ts";
 
 // Describes what is on an engine now in the terms of the plan, so that the two can be compared.
 
@@ -43,29 +43,29 @@ export const assetsOfNetwork = ({ Name, IPAM }: InspectedNetwork): Asset[] => [
 export const serviceLabelOf = ({ Config }: InspectedContainer): string =>
   Config.Labels?.[COMPOSE_SERVICE] ?? "";
 
-export const ownContainers = ({ facts, history }: SiteContext): InspectedContainer[] =>
+export const ownContainers = ({ facts, history }: RuleInput): InspectedContainer[] =>
   (facts?.containers ?? []).filter(({ Id }) => history.objects.get(Id)?.isOwn);
 
 /** Makes a host path of the plan absolute. Until the host has been asked, assumes a root login. */
-export const absoluteHostPath = ({ facts, plan }: SiteContext, path: string): string =>
+export const absoluteHostPath = ({ facts, plan }: RuleInput, path: string): string =>
   posix.resolve(
     facts?.files?.managedFolder ?? `/var/lib/dockernet/compose/${plan.project.model.name}/files`,
     path,
   );
 
-const withAbsoluteFolders = (context: SiteContext, holdings: readonly Holding[]): Holding[] =>
+const withAbsoluteFolders = (context: RuleInput, holdings: readonly Holding[]): Holding[] =>
   holdings.map((each) =>
     each.kind === "folder" ? { ...each, value: absoluteHostPath(context, each.value) } : each,
   );
 
-export const plannedHoldings = (context: SiteContext): Holding[] =>
+export const plannedHoldings = (context: RuleInput): Holding[] =>
   withAbsoluteFolders(context, context.site.holdings);
 
 /** Returns the holdings that the last update has planned for the site, as they were recorded. */
-export const recordedSiteHoldings = ({ history, site }: SiteContext): readonly Holding[] =>
+export const recordedSiteHoldings = ({ history, site }: RuleInput): readonly Holding[] =>
   history.record?.sites?.find(({ machine }) => machine === site.machine)?.holdings ?? [];
 
-export const recordedHoldings = (context: SiteContext): Holding[] =>
+export const recordedHoldings = (context: RuleInput): Holding[] =>
   withAbsoluteFolders(context, recordedSiteHoldings(context));
 
 export interface CurrentHolding extends Holding {
@@ -77,7 +77,7 @@ export interface CurrentHolding extends Holding {
  * Returns what the project's own containers and networks hold now. The engine's answer beats the
  * record, which does not know how far a failed update has got.
  */
-export function currentHoldings(context: SiteContext): CurrentHolding[] {
+export function currentHoldings(context: RuleInput): CurrentHolding[] {
   const { facts, history, site } = context;
   if (!facts) return [...recordedHoldings(context), ...overlayAddressesElsewhere(context)];
   const ofContainers = ownContainers(context).flatMap((container) =>
@@ -100,7 +100,7 @@ export function currentHoldings(context: SiteContext): CurrentHolding[] {
 }
 
 /** A fixed address on an overlay is taken on all hosts. */
-function overlayAddressesElsewhere({ history, site }: SiteContext): Holding[] {
+function overlayAddressesElsewhere({ history, site }: RuleInput): Holding[] {
   const overlays = site.networks.filter(({ driver }) => driver === "overlay");
   return (history.record?.sites ?? [])
     .filter(({ machine }) => machine !== site.machine)
@@ -113,7 +113,7 @@ export const hasSameHolder = (one: Holding, other: Holding): boolean =>
   isData(one) ? one.holder === other.holder : one.resource === other.resource;
 
 /** Returns the planned holdings that their holders do not have yet. */
-export function newHoldings(context: SiteContext): Holding[] {
+export function newHoldings(context: RuleInput): Holding[] {
   const current = currentHoldings(context);
   const isHeld = (planned: Holding) =>
     current.some(

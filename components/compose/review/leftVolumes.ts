@@ -2,7 +2,7 @@ import { namedVolumesOf } from "../model/services.ts";
 import type { ComposeModel } from "../model/types.ts";
 import { firstContainerOf, type History, serviceOf } from "../plan/history.ts";
 import type { ComposePlan } from "../plan/types.ts";
-import type { SiteContext } from "./types.ts";
+import type { RuleInput } from "./types.ts";
 
 // A volume outlives its container. Only the container's resource knows the names of its anonymous
 // volumes, so the user must learn these names before the resource is deleted.
@@ -31,7 +31,7 @@ export function namingAdvice(
 }
 
 /** Returns the lines that tell the user to remove a service's containers for one update. */
-export function scaleToZeroAdvice({ plan, history }: SiteContext, service: string): string[] {
+export function scaleToZeroAdvice({ plan, history }: RuleInput, service: string): string[] {
   const volumes = firstContainerOf(history, service)?.anonymousVolumes ?? [];
   // A renamed service comes back under a name that only the user knows.
   const successor = Object.hasOwn(plan.project.model.services, service) ? service : "NEW-NAME";

@@ -4,14 +4,14 @@ import type { InspectedContainer } from "../../lib/util/inspected.ts";
 import { quoteIfNeeded } from "../../lib/util/quote.ts";
 import { serviceLabelOf } from "./held.ts";
 import { namingAdvice } from "./leftVolumes.ts";
-import type { Problem, SiteContext } from "./types.ts";
+import type { Problem, RuleInput } from "./types.ts";
 
 /** Only Docker Compose sets this label, and Compose ignores containers that lack the label. */
 const COMPOSE_HASH = "com.docker.compose.config-hash";
 const COMPOSE_FOLDER = "com.docker.compose.project.working_dir";
 
 /** Returns the containers that Docker Compose itself has created for the project. */
-export const containersOfCompose = ({ facts, plan }: SiteContext): InspectedContainer[] =>
+export const containersOfCompose = ({ facts, plan }: RuleInput): InspectedContainer[] =>
   (facts?.containers ?? []).filter(
     ({ Config: { Labels } }) =>
       Labels?.[COMPOSE_PROJECT] === plan.project.model.name && COMPOSE_HASH in Labels,
@@ -21,7 +21,7 @@ export const containersOfCompose = ({ facts, plan }: SiteContext): InspectedCont
  * Returns a problem while Docker Compose still has containers of the project. These containers are
  * the only record of where the data is, so the message says how to keep the data before `down`.
  */
-export function movingInProblems(context: SiteContext): Problem[] {
+export function movingInProblems(context: RuleInput): Problem[] {
   const containers = containersOfCompose(context);
   if (containers.length === 0) return [];
   const { model } = context.plan.project;
@@ -56,7 +56,7 @@ export function movingInProblems(context: SiteContext): Problem[] {
 
 /** Returns the folder in which Compose ran, if the plan resolves relative mounts elsewhere. */
 function otherFolderOf(
-  { plan, site }: SiteContext,
+  { plan, site }: RuleInput,
   { Config, Mounts }: InspectedContainer,
 ): string | undefined {
   const hasRelativeMount = site.services

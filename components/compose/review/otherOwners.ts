@@ -8,7 +8,7 @@ import { collide, describeAsset, isData, keyOf } from "../plan/holdings.ts";
 import type { Asset, Holding } from "../plan/types.ts";
 import { assetsOfContainer, assetsOfNetwork, newHoldings, serviceLabelOf } from "./held.ts";
 import { containersOfCompose } from "./movingIn.ts";
-import type { Problem, SiteContext } from "./types.ts";
+import type { Problem, RuleInput } from "./types.ts";
 
 // Finds what the plan needs, but somebody else has on the engine. That may be production, so the
 // advice changes this project, and never removes an object that is in use.
@@ -26,7 +26,7 @@ interface ForeignObject {
   readonly service?: string;
 }
 
-export function otherOwnerProblems(context: SiteContext): Problem[] {
+export function otherOwnerProblems(context: RuleInput): Problem[] {
   const wanted = newHoldings(context);
   const byOwner = new Map<string, { owner: Owner; taken: Holding[] }>();
   for (const object of foreignObjects(context)) {
@@ -55,7 +55,7 @@ function isTakenBy({ assets, service }: ForeignObject, holding: Holding): boolea
   return assets.some((asset) => collide(asset, holding));
 }
 
-function foreignObjects(context: SiteContext): ForeignObject[] {
+function foreignObjects(context: RuleInput): ForeignObject[] {
   const { facts, history, plan } = context;
   if (!facts) return [];
   const isOwn = (id: string) => history.objects.get(id)?.isOwn;
@@ -90,7 +90,7 @@ function foreignObjects(context: SiteContext): ForeignObject[] {
 }
 
 function markedOwner(
-  { history }: SiteContext,
+  { history }: RuleInput,
   id: string,
   labels: Readonly<Record<string, string>>,
 ): Owner | undefined {
@@ -113,7 +113,7 @@ function markedOwner(
   };
 }
 
-function ownerOfContainer(context: SiteContext, { Id, Name, Config }: InspectedContainer): Owner {
+function ownerOfContainer(context: RuleInput, { Id, Name, Config }: InspectedContainer): Owner {
   const labels = Config.Labels ?? {};
   const marked = markedOwner(context, Id, labels);
   if (marked) return marked;
@@ -123,7 +123,7 @@ function ownerOfContainer(context: SiteContext, { Id, Name, Config }: InspectedC
   return { name: `the project ${project} of ${tool}` };
 }
 
-function ownerOfNetwork(context: SiteContext, { Id, Name, Labels }: InspectedNetwork): Owner {
+function ownerOfNetwork(context: RuleInput, { Id, Name, Labels }: InspectedNetwork): Owner {
   const marked = markedOwner(context, Id, Labels ?? {});
   if (marked) return marked;
   const members = (context.facts?.containers ?? []).filter(
@@ -142,7 +142,7 @@ function ownerOfNetwork(context: SiteContext, { Id, Name, Labels }: InspectedNet
   return { name, alternative: `${join} If the network is a leftover, run ${removal}` };
 }
 
-function fixFor({ plan, site }: SiteContext, holding: Holding): string {
+function fixFor({ plan, site }: RuleInput, holding: Holding): string {
   const { model } = plan.project;
   const { kind, value, holder } = holding;
   const renameProject = `set projectName to another name than ${model.name}`;

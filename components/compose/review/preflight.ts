@@ -1,14 +1,14 @@
 import * as pulumi from "@pulumi/pulumi";
 import { engineOf } from "../../lib/pulumi/engine.ts";
 import { reportUnknown } from "../../lib/pulumi/probing.ts";
-import type { Placement } from "../connect/types.ts";
+import type { ConnectedPlan } from "../connect/types.ts";
 import type { History } from "../plan/history.ts";
 import type { PlannedSite } from "../plan/types.ts";
 import { ComposeError } from "../read/command.ts";
 import { throwIfComposeProblems } from "../read/readProject.ts";
 import { onSite, reviewPlan } from "./review.ts";
 import { surveySite } from "./survey.ts";
-import type { SiteFacts } from "./types.ts";
+import type { Survey } from "./types.ts";
 
 /**
  * Reviews a Compose project's plan, and logs what the user should know about the update. Throws a
@@ -16,12 +16,12 @@ import type { SiteFacts } from "./types.ts";
  */
 export async function preflight(
   component: pulumi.Resource,
-  { plan, siteOn }: Placement,
+  { plan, connectionTo }: ConnectedPlan,
   history: History,
 ): Promise<void> {
-  const surveys = new Map<PlannedSite, SiteFacts>();
+  const surveys = new Map<PlannedSite, Survey>();
   const survey = async (site: PlannedSite): Promise<void> => {
-    const { options, ssh } = siteOn(site.host);
+    const { options, ssh } = connectionTo(site.host);
     const engine = await engineOf(component, options.provider);
     if (!engine) return;
     try {

@@ -3,11 +3,11 @@ import { covers } from "../../lib/util/covers.ts";
 import { quoteIfNeeded } from "../../lib/util/quote.ts";
 import { namedVolumesOf } from "../model/services.ts";
 import { firstContainerOf } from "../plan/history.ts";
-import type { Problem, SiteContext, SiteFacts } from "./types.ts";
+import type { Problem, RuleInput, Survey } from "./types.ts";
 import { engineVersionProblems, providerVersionProblems } from "./versions.ts";
 
 /** Returns a problem for each volume, network, platform, device or version that the engine lacks. */
-export function requirementProblems(context: SiteContext): Problem[] {
+export function requirementProblems(context: RuleInput): Problem[] {
   const { facts } = context;
   if (!facts) return [];
   return [
@@ -22,7 +22,7 @@ export function requirementProblems(context: SiteContext): Problem[] {
     .map((message) => ({ id: "requirement", message }));
 }
 
-function volumeProblems({ plan, site, history }: SiteContext, facts: SiteFacts): string[] {
+function volumeProblems({ plan, site, history }: RuleInput, facts: Survey): string[] {
   const { model } = plan.project;
   const names = new Map(
     site.services.flatMap(({ declared }) => [...namedVolumesOf(model, declared)]),
@@ -57,7 +57,7 @@ function volumeProblems({ plan, site, history }: SiteContext, facts: SiteFacts):
   });
 }
 
-function networkProblems({ site, history }: SiteContext, facts: SiteFacts): string[] {
+function networkProblems({ site, history }: RuleInput, facts: Survey): string[] {
   // A swarm worker lists an overlay network only while a local container is attached to it, so in a
   // swarm an unlisted network may still exist.
   const isListComplete = !facts.overlays.some(({ Scope }) => Scope === "swarm");
@@ -93,7 +93,7 @@ const ARCHITECTURES: Readonly<Record<string, string>> = {
  * Returns a problem for each service whose `platform` differs from the engine's platform. Images
  * are always pulled and built for the engine's platform.
  */
-function platformProblems({ site }: SiteContext, { platform: own }: SiteFacts): string[] {
+function platformProblems({ site }: RuleInput, { platform: own }: Survey): string[] {
   const isOwn = (platform: string): boolean => {
     const [system, architecture] = platform.split("/");
     return !architecture || `${system}/${ARCHITECTURES[architecture] ?? architecture}` === own;
@@ -110,7 +110,7 @@ function platformProblems({ site }: SiteContext, { platform: own }: SiteFacts): 
 }
 
 /** The engine would notice a missing device only after the old container is gone. */
-function deviceProblems({ site }: SiteContext, { cdi, files }: SiteFacts): string[] {
+function deviceProblems({ site }: RuleInput, { cdi, files }: Survey): string[] {
   return site.services.flatMap(({ name, declared: { devices = [] } }) =>
     devices.flatMap(({ source }) => {
       const subject = `services.${name}.devices`;

@@ -8,7 +8,7 @@ import { renameAndMoveProblems } from "./moves.ts";
 import { movingInProblems } from "./movingIn.ts";
 import { otherOwnerProblems } from "./otherOwners.ts";
 import { requirementProblems } from "./requirements.ts";
-import type { Problem, Review, SiteContext, SiteFacts } from "./types.ts";
+import type { Problem, Review, RuleInput, Survey } from "./types.ts";
 
 /**
  * Compares a plan with the last update and with the engines. The doctor, the preview and `up` all
@@ -17,7 +17,7 @@ import type { Problem, Review, SiteContext, SiteFacts } from "./types.ts";
 export function reviewPlan(
   plan: ComposePlan,
   history: History,
-  surveys: ReadonlyMap<PlannedSite, SiteFacts>,
+  surveys: ReadonlyMap<PlannedSite, Survey>,
 ): Review {
   const problems = renameAndMoveProblems(plan, history).map(
     (message): Problem => ({ id: "moved", message: forTerminal(message) }),
@@ -46,7 +46,7 @@ export function reviewPlan(
 export const onSite = ({ host }: PlannedSite, message: string): string =>
   forTerminal(host === undefined ? message : `on ${host}: ${message}`);
 
-function siteProblems(context: SiteContext): Problem[] {
+function siteProblems(context: RuleInput): Problem[] {
   // While another owner is in the way, any further advice could be about that owner's files.
   const ofOtherOwners = otherOwnerProblems(context);
   if (ofOtherOwners.length > 0) return ofOtherOwners;

@@ -8,7 +8,7 @@ import { errorTail } from "../../lib/util/run.ts";
 import { copyVariables } from "../declare/copies/copyVariables.ts";
 import { namedVolumesOf } from "../model/services.ts";
 import { currentHoldings, recordedSiteHoldings } from "./held.ts";
-import type { FileFacts, SiteContext, SiteFacts } from "./types.ts";
+import type { FileFacts, RuleInput, Survey } from "./types.ts";
 import { engineNeedsOf } from "./versions.ts";
 
 const SCRIPT = new URL("survey.sh", import.meta.url);
@@ -19,10 +19,10 @@ const TIMEOUT_MS = 120_000;
  * project's files are copied through sudo. Throws if the engine or the host does not answer.
  */
 export async function surveySite(
-  context: Omit<SiteContext, "facts">,
+  context: Omit<RuleInput, "facts">,
   engine: Engine,
   sudo: boolean | undefined,
-): Promise<SiteFacts> {
+): Promise<Survey> {
   const { plan, site } = context;
   const declared = site.services.map((service) => service.declared);
   const volumeNames = declared.flatMap((each) => [
@@ -48,7 +48,7 @@ export async function surveySite(
 }
 
 export async function surveyFiles(
-  context: SiteContext,
+  context: RuleInput,
   shell: HostShell,
 ): Promise<FileFacts | undefined> {
   const paths = pathsToInspect(context);
@@ -80,7 +80,7 @@ export async function surveyFiles(
   };
 }
 
-function pathsToInspect(context: SiteContext): string[] {
+function pathsToInspect(context: RuleInput): string[] {
   const { services, access } = context.site;
   const sources = services.flatMap(({ binds }) => binds.map(({ hostPath }) => hostPath));
   const formerSources = [...currentHoldings(context), ...recordedSiteHoldings(context)]

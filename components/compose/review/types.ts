@@ -7,7 +7,7 @@ import type { History } from "../plan/history.ts";
 import type { ComposePlan, PlannedSite } from "../plan/types.ts";
 
 /** What an engine and its host have before an update. */
-export interface SiteFacts {
+export interface Survey {
   readonly containers: readonly InspectedContainer[];
   /** The networks of the scope `local`. */
   readonly networks: readonly InspectedNetwork[];
@@ -40,12 +40,12 @@ export interface FileFacts {
 }
 
 /** The inputs of the rules for one engine. */
-export interface SiteContext {
+export interface RuleInput {
   readonly plan: ComposePlan;
   readonly site: PlannedSite;
   readonly history: History;
   /** Undefined if the engine cannot be asked yet. */
-  readonly facts: SiteFacts | undefined;
+  readonly facts: Survey | undefined;
 }
 
 /** Each problem stops the update before any change. */

@@ -4,7 +4,7 @@ import { healthcheckOf } from "../declare/providerInputs.ts";
 import { composeSubnetsOf } from "../model/subnets.ts";
 import type { Service } from "../model/types.ts";
 import type { PlannedSite } from "../plan/types.ts";
-import type { SiteContext } from "./types.ts";
+import type { RuleInput } from "./types.ts";
 
 // An engine or a provider that is too old for a key ignores the key, or fails after the old
 // container is gone.
@@ -49,7 +49,7 @@ export function engineNeedsOf({ services, networks }: PlannedSite): EngineNeed[]
   return [...ofServices, ...ofNetworks];
 }
 
-export function engineVersionProblems({ site, facts }: SiteContext): string[] {
+export function engineVersionProblems({ site, facts }: RuleInput): string[] {
   const found = facts?.version;
   if (found === undefined) return [];
   return engineNeedsOf(site)
@@ -61,7 +61,7 @@ export function engineVersionProblems({ site, facts }: SiteContext): string[] {
     );
 }
 
-export function providerVersionProblems({ plan, site }: SiteContext): string[] {
+export function providerVersionProblems({ plan, site }: RuleInput): string[] {
   if (!isOlder(getVersion(), "5.2")) return [];
   return site.services.flatMap(({ name, declared }) => {
     const written = plan.project.files.get(name)?.written ?? [];

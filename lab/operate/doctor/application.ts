@@ -1,7 +1,7 @@
 import type { PlannedSite } from "../../../components/compose/plan/types.ts";
 import { onSite, reviewPlan } from "../../../components/compose/review/review.ts";
 import { surveySite } from "../../../components/compose/review/survey.ts";
-import type { SiteFacts } from "../../../components/compose/review/types.ts";
+import type { Survey } from "../../../components/compose/review/types.ts";
 import { LOCAL_SHELL } from "../../../components/host-script/hostShell.ts";
 import { applicationHistory } from "../../../stacks/settings/application.ts";
 import type { ExistingResource } from "../../../stacks/settings/lastOutputs.ts";
@@ -20,7 +20,7 @@ export async function inspectApplication(
   // The class loads Pulumi's SDK, which would slow down the doctor of every other environment.
   const { Engine } = await import("../../../components/lib/pulumi/engine.ts");
   const history = applicationHistory(state);
-  const surveys = new Map<PlannedSite, SiteFacts>();
+  const surveys = new Map<PlannedSite, Survey>();
   const unchecked: Finding[] = [];
   const survey = async (site: PlannedSite): Promise<void> => {
     const { access } = hosts.find(({ name }) => name === site.host) ?? {};

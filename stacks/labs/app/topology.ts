@@ -44,8 +44,8 @@ export interface AppContainer {
 
 export function appContainers({ project: { model }, services }: ComposePlan): AppContainer[] {
   return services.flatMap((planned) => {
-    const { name: serviceName, declared: service, place } = planned;
-    const { host: on, publishAddress = "" } = place;
+    const { name: serviceName, declared: service, site } = planned;
+    const { host: on, publishAddress = "" } = site;
     const ports = planned.ports.map((port) => ({
       ...port,
       address: port.address ?? publishAddress,

@@ -6,12 +6,12 @@ import { recordOf } from "../../../components/compose/plan/record.ts";
 import type {
   ComposeHostPaths,
   ComposePlan,
-  Place,
   PlannedService,
+  Site,
 } from "../../../components/compose/plan/types.ts";
 import type { Project } from "../../../components/compose/read/readProject.ts";
 import { reviewPlan } from "../../../components/compose/review/review.ts";
-import type { FileFacts, SiteFacts } from "../../../components/compose/review/types.ts";
+import type { FileFacts, Survey } from "../../../components/compose/review/types.ts";
 import type { InspectedContainer } from "../../../components/lib/util/inspected.ts";
 import { childUrn } from "../../../components/lib/util/urn.ts";
 
@@ -26,13 +26,13 @@ const urnOf = (component: string) =>
 export interface World {
   readonly state: readonly Stored[];
   /** Undefined if the engine cannot be asked. */
-  readonly facts: SiteFacts | undefined;
+  readonly facts: Survey | undefined;
 }
 
 const EMPTY_ENGINE = { containers: [], networks: [], overlays: [], volumes: [] };
 
 export interface Setting extends ComposeHostPaths, Partial<World> {
-  readonly access?: Place["access"];
+  readonly access?: Site["access"];
   readonly files?: Partial<FileFacts>;
   /** The host of each service. */
   readonly placement?: Readonly<Record<string, string>>;
@@ -43,12 +43,12 @@ const historyIn = ({ component = "shop", state = [] }: Setting) =>
   historyOf([urnOf(component)], state);
 
 export function planOf(project: Project, setting: Setting = {}): ComposePlan {
-  const place = { access: setting.access ?? "ssh", publishAddress: "127.0.0.1" };
-  const placeOf = (service: string) => {
+  const site = { access: setting.access ?? "ssh", publishAddress: "127.0.0.1" };
+  const siteOf = (service: string) => {
     const host = setting.placement?.[service];
-    return { ...place, host, machine: host };
+    return { ...site, host, machine: host };
   };
-  return planProject(project, placeOf, setting, historyIn(setting));
+  return planProject(project, siteOf, setting, historyIn(setting));
 }
 
 export function reviewOf(project: Project, setting: Setting = {}) {

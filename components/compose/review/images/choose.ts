@@ -7,7 +7,7 @@ import { forTerminal } from "../../../lib/util/controlCharacters.ts";
 import type { ServiceImageArgs } from "../../../ServiceImage.ts";
 import { findLogin } from "../../../service-image/dockerLogin.js";
 import { askRegistry, type RegistryAnswer } from "../../../service-image/registry.ts";
-import type { Placement } from "../../connect/types.ts";
+import type { ConnectedPlan } from "../../connect/types.ts";
 import type { History } from "../../plan/history.ts";
 import { hostSuffix } from "../../plan/resourceNames.ts";
 import { ComposeError } from "../../read/command.ts";
@@ -37,7 +37,7 @@ interface WantedImage extends ImageSources {
  */
 export async function chooseImages(
   component: pulumi.Resource,
-  placement: Placement,
+  connected: ConnectedPlan,
   history: History,
 ): Promise<Map<string, ChosenImage>> {
   const env = await providerEnvironment(component);
@@ -57,7 +57,7 @@ export async function chooseImages(
     if (problem) problems.push(`${subject}: ${problem}`);
     for (const service of wanted.services) chosen.set(service, imageFor(action, wanted));
   };
-  const queue = wantedImages(placement).values();
+  const queue = wantedImages(connected).values();
   const work = async (): Promise<void> => {
     for (const wanted of queue) await choose(wanted);
   };
@@ -71,14 +71,14 @@ function isPullSwitchOn({ DOCKERNET_PULL: value }: NodeJS.ProcessEnv): boolean {
   throw new ComposeError(`DOCKERNET_PULL: expected always, got ${JSON.stringify(value)}`);
 }
 
-function wantedImages({ plan, siteOn }: Placement): WantedImage[] {
+function wantedImages({ plan, connectionTo }: ConnectedPlan): WantedImage[] {
   const images = new Map<string, WantedImage>();
-  for (const { name, declared, place } of plan.services) {
+  for (const { name, declared, site } of plan.services) {
     // A preview does not know this image yet.
     if (hasMark(declared.image)) continue;
     const sources = imageSourcesOf(plan.project.model, name, declared);
-    const { copiesImages, options } = siteOn(place.host);
-    const host = copiesImages ? undefined : place.host;
+    const { copiesImages, options } = connectionTo(site.host);
+    const host = copiesImages ? undefined : site.host;
     const provider = copiesImages ? undefined : options.provider;
     const key = JSON.stringify([sources.pulled?.name, sources.built?.name, host]);
     const image = images.get(key) ?? { ...sources, host, provider, services: [] };
