@@ -15,11 +15,13 @@ import { reconnect } from "./container/networks.ts";
 import { addressOf, hostPortsOf } from "./container/outputs.ts";
 import type { Publish } from "./container/parts.ts";
 import { becomeReady } from "./container/ready.ts";
+import { rechecker } from "./container/recheck.ts";
 import type { Outcome } from "./container/release.ts";
 import { declareContainer } from "./container/resource.ts";
 import { restartIfNeeded } from "./container/restart.ts";
 import { formerRunOf } from "./container/stopped.ts";
 import { keepVolumes, pullImage } from "./container/volumes.ts";
+import { lifeFromArguments } from "./container/wait.ts";
 import { componentOptions } from "./lib/pulumi/childOptions.ts";
 import { ensureCommandProvider } from "./lib/pulumi/commandProvider.ts";
 import { gated } from "./lib/pulumi/gated.ts";
@@ -100,12 +102,13 @@ export class Container extends pulumi.ComponentResource {
     ensureCommandProvider(this, name);
 
     const inputs = containerInputs(this, args);
+    const life = args.life ?? lifeFromArguments(args);
     let announceStart: (container: docker.Container) => void;
     const announcedStart = new Promise<docker.Container>((resolve) => {
       announceStart = resolve;
     });
     const children = declareChildrenAsync(this, async () => {
-      const context = await containerContextOf({ component: this, name, inputs, opts });
+      const context = await containerContextOf({ component: this, name, inputs, life, opts });
       return declareSteps(context, args, announceStart);
     });
 
@@ -116,10 +119,11 @@ export class Container extends pulumi.ComponentResource {
     this.started.catch(() => undefined);
 
     this.outcome = async () => {
-      const { context, start, former, id } = await children;
+      const { context, start, former, id, recheck } = await children;
       await valueIfKnown(id);
       const { engine, old } = context;
-      return { engine, old, id: start.id, isStarted: !start.wasReady, former: former?.found };
+      const isStarted = !start.wasReady;
+      return { engine, old, life, id: start.id, isStarted, former: former?.found, recheck };
     };
 
     const onceReady = <T>(value: (made: Awaited<typeof children>) => pulumi.Output<T>) =>
@@ -154,7 +158,7 @@ async function declareSteps(
   announceStart: (container: docker.Container) => void,
 ) {
   await pullImage(context);
-  const volumes = await keepVolumes(context);
+  const volumes = await keepVolumes(context, args.keptVolumeNotice);
   const wasDisconnected = await reconnect(context, args.restartOnReconnect);
   await warnIfPruned(context);
   const former = await formerRunOf(context, args);
@@ -171,6 +175,7 @@ async function declareSteps(
     container,
     start,
     former,
-    id: gated(args.job ? succeeded(context, args, container) : container.id, ready),
+    id: gated(args.job ? succeeded(context, args, container) : container.id, ready.done),
+    recheck: rechecker(context, args, start, ready.hasFailed),
   };
 }

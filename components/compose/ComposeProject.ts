@@ -76,7 +76,12 @@ export class ComposeProject extends pulumi.ComponentResource {
     const outputs = declared.then(({ connected, containers }) =>
       containerOutputs(connected, containers),
     );
-    const released = declared.then(({ release }) => release.warnOfChangedAddresses(this));
+    // The outputs already report a project that could not be declared.
+    const released = declared.then(
+      ({ release, networks }) =>
+        release.conclude(this, networks).catch((error) => Promise.reject(asRefusal(error, this))),
+      () => undefined,
+    );
     this.projectName = pulumi.output(Promise.resolve(reading).then(({ model }) => model.name));
     this.services = pulumi.output(outputs.then(({ services }) => services));
     this.containers = pulumi.output(outputs.then(({ containers }) => containers));
@@ -85,7 +90,9 @@ export class ComposeProject extends pulumi.ComponentResource {
     // declared yet. Only `projectName` is registered, because the state already records the other
     // outputs with each container.
     this.registerOutputs(
-      Promise.allSettled([outputs, released]).then(() => ({ projectName: this.projectName })),
+      Promise.all([Promise.allSettled([outputs]), released]).then(() => ({
+        projectName: this.projectName,
+      })),
     );
   }
 }
@@ -96,6 +103,11 @@ function readOrRefuse(
   variables: Readonly<Record<string, string>>,
 ): Project {
   try {
+    const { healthTimeoutSec = 1 } = args;
+    if (!Number.isInteger(healthTimeoutSec) || healthTimeoutSec < 1)
+      throw new ComposeError(
+        `healthTimeoutSec: expected whole seconds, 1 or more, got ${healthTimeoutSec}`,
+      );
     const command = args.composeCommand ?? findCompose();
     if (!command) throw new ComposeError(HOW_TO_GET_COMPOSE);
     return readProject(args, command, process.cwd(), variables);

@@ -20,6 +20,12 @@ export interface ComposeProjectArgs extends ComposeSource, ComposeHostPaths {
    */
   readonly publishAddress?: pulumi.Input<string>;
   /**
+   * Seconds that `up` waits for each service to become ready, even if its health check has used up
+   * its retries. A running job has no limit. A change replaces no container.
+   * @default - 60, plus the start period and the retries of the service's health check
+   */
+  readonly healthTimeoutSec?: number;
+  /**
    * Further labels for the project's containers and networks.
    * @default - none
    */

@@ -1,5 +1,7 @@
 import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
+import type { Life } from "./life.ts";
+import type { AnonymousVolume } from "./mounts.ts";
 import type {
   ContainerFile,
   Device,
@@ -13,6 +15,7 @@ import type {
   Ulimit,
 } from "./parts.ts";
 import type { ReleaseRole } from "./release.ts";
+import type { Advice } from "./report.ts";
 
 export interface ContainerArgs extends Limits {
   /** The container's name on the engine. */
@@ -108,26 +111,30 @@ export interface ContainerArgs extends Limits {
    */
   readonly stayUpSec?: number;
   /**
-   * Set for a service of a Compose project. As in Compose, any health check of the container or its
-   * image must pass, an exit with code 0 is not a failure, a stopped container is started, and a
-   * failed job runs again.
+   * What is expected of the container. By default, the other arguments decide.
    * @internal
    */
-  readonly likeCompose?: {
-    /** True if another service waits for this container to be healthy. */
-    readonly requiresCheck: boolean;
-    /** True if nothing in the Compose file marks the service as a server. */
-    readonly mayComplete: boolean;
-    /** The texts of the secrets and configs that the container mounts, to mask in its output. */
-    readonly mountedSecrets: readonly string[];
-    /**
-     * True for a job that the engine restarts after a failure. The provider would take the first
-     * exit for the job's end, so such a job is a service that is ready once it has completed.
-     */
-    readonly isRetriedJob?: boolean;
-    /** True if a failure of the container is only a warning. */
-    readonly isOptional?: boolean;
-  };
+  readonly life?: Life;
+  /**
+   * The advice after a failed start. By default, the advice names these arguments.
+   * @internal
+   */
+  readonly advice?: Advice;
+  /**
+   * The texts of the secret files that the container mounts, to mask in its output.
+   * @internal
+   */
+  readonly mountedSecrets?: readonly string[];
+  /**
+   * Labels that a new container gets, and whose change replaces no container.
+   * @internal
+   */
+  readonly creationLabels?: Readonly<Record<string, string>>;
+  /**
+   * Returns the line that a destroy prints for an anonymous volume that stays.
+   * @internal
+   */
+  readonly keptVolumeNotice?: (volume: AnonymousVolume) => string;
   /**
    * Coordinates the container with the other containers of its Compose project.
    * @internal

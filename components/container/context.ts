@@ -7,6 +7,7 @@ import { type RecordedResource, recordedChild, recordedOfType } from "../lib/pul
 import { perRun, possibleUrns, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import type { InspectedContainer } from "../lib/util/inspected.ts";
 import { nameIn } from "../lib/util/urn.ts";
+import type { Life } from "./life.ts";
 
 export const CONTAINER_TYPE = "docker:index/container:Container";
 export const COMPONENT_TYPE = "dockernet:index:Container";
@@ -24,6 +25,7 @@ export interface ContainerContext {
   readonly name: string;
   /** The inputs of the container, before any transformation. */
   readonly inputs: docker.ContainerArgs;
+  readonly life: Life;
   readonly opts: pulumi.ComponentResourceOptions | undefined;
   /**
    * The component's current URN, followed by the URNs that the component may have had under
@@ -41,7 +43,7 @@ export interface ContainerContext {
 }
 
 export async function containerContextOf(
-  given: Pick<ContainerContext, "component" | "name" | "inputs" | "opts">,
+  given: Pick<ContainerContext, "component" | "name" | "inputs" | "life" | "opts">,
 ): Promise<ContainerContext> {
   const { component, name, opts } = given;
   const [engine] = await Promise.all([engineOf(component), recordedContainers()]);

@@ -13,7 +13,7 @@ import { secretsOf } from "./secrets.ts";
  * the returned output fails with the container's last log lines.
  */
 export function succeeded(
-  { component, inputs }: ContainerContext,
+  { component, inputs, life }: ContainerContext,
   args: ContainerArgs,
   container: docker.Container,
 ): pulumi.Output<string> {
@@ -27,11 +27,11 @@ export function succeeded(
     if (code === 0) return id;
     const output = lastLines(logs, await secretsOf(inputs, args));
     const problem = `the job ended with exit code ${code}; its last output:\n${output}`;
-    if (args.likeCompose?.isOptional) {
+    if (life.isOptional) {
       await warnOfOptionalFailure(problem, component);
       return id;
     }
-    const rerun = args.likeCompose ? "pulumi up" : `pulumi up --replace ${quote(urn)}`;
+    const rerun = life.isRevived ? "pulumi up" : `pulumi up --replace ${quote(urn)}`;
     throw refusal(`${problem}\nFix the cause, then run the job again: ${rerun}`, component);
   });
   return pulumi.unsecret(checkedId);

@@ -12,7 +12,7 @@ import { startProblem } from "./wait.ts";
  * Waits for the container to become ready, then declares the helper resource `-ready`. That
  * resource is recorded in the Pulumi state if the container became ready, and fails otherwise. The
  * resource runs no command: waiting only reads from the engine, so the program does the waiting and
- * uses none of Pulumi's parallel slots. The returned output resolves after `-ready` is done.
+ * uses none of Pulumi's parallel slots. The output `done` resolves after `-ready` is done.
  */
 export async function becomeReady(
   context: ContainerContext,
@@ -20,11 +20,11 @@ export async function becomeReady(
   { container, unlabelled }: DeclaredContainer,
   { id, isOld, wasReady, restartCount }: Start,
   wasDisconnected: boolean,
-): Promise<pulumi.Output<unknown>> {
+): Promise<{ readonly done: pulumi.Output<unknown>; readonly hasFailed: boolean }> {
   const last = await recordedStep(context, "ready");
   const waits = !wasReady || (wasDisconnected && args.restartOnReconnect);
   const problem = id && waits ? await startProblem(context, args, id) : undefined;
-  const isTolerated = problem !== undefined && args.likeCompose?.isOptional === true;
+  const isTolerated = problem !== undefined && context.life.isOptional === true;
   if (isTolerated) await warnOfOptionalFailure(problem, context.component);
   else if (problem && wasReady) await pulumi.log.warn(problem, context.component);
   // With the count, a restarted service counts as ready only once it has become ready again.
@@ -50,7 +50,7 @@ export async function becomeReady(
   // If the container is ready, return the URN of the helper resource `-ready` and not its id. The
   // preview of an upgrade from an earlier dockernet release knows only the URN, and an unknown id
   // would show false changes to the container's dependents.
-  return problem ? ready.id : ready.urn;
+  return { done: problem ? ready.id : ready.urn, hasFailed: problem !== undefined };
 }
 
 async function withNote(

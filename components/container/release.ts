@@ -4,16 +4,26 @@ import type { ContainerContext } from "./context.ts";
 // What a `Container` and its Compose project tell each other during an update.
 
 /** What an update has done with a container. */
-export interface Outcome extends Pick<ContainerContext, "engine" | "old"> {
+export interface Outcome extends Pick<ContainerContext, "engine" | "old" | "life"> {
   /** The container's id; undefined in a preview that creates the container. */
   readonly id: string | undefined;
   /** True if this update has created or restarted the container, or has finished its start. */
   readonly isStarted: boolean;
   /** The existing container, as the update has found it. */
   readonly former: InspectedContainer | undefined;
+  /** Looks at the container again, and fails the update if the container does not recover. */
+  recheck(): Promise<Recheck>;
+}
+
+export interface Recheck {
+  readonly state: "unchecked" | "fine" | "recovered" | "failed";
+  /** Set if the container is fine. */
+  readonly found?: InspectedContainer | undefined;
 }
 
 export interface ReleaseRole {
+  /** The reason, if any, why the update goes on although the container is no longer ready. */
+  readonly excuse: string | undefined;
   /** Resolves once the container may be declared, with the reason if it must not be replaced. */
   awaitTurn(context: ContainerContext): Promise<string | undefined>;
   /** Returns the text that follows the error of a failed start. */

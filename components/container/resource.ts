@@ -1,6 +1,6 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
+import { labelList } from "../lib/pulumi/labels.ts";
 import {
   asRefusal,
   connection,
@@ -9,7 +9,6 @@ import {
 } from "../lib/pulumi/sdk.ts";
 import { veto } from "../lib/pulumi/veto.ts";
 import { DIGESTS_LABEL } from "../lib/util/digest.ts";
-import { CREATOR_LABEL, ownerOf } from "../lib/util/identity.ts";
 import { replacementProblem } from "./adoption.ts";
 import type { ContainerArgs } from "./args.ts";
 import { type ChangeDetection, findChanges, labelledDigests, MISREAD_INPUTS } from "./changes.ts";
@@ -96,10 +95,8 @@ export async function declareContainer(
   });
 
   // These labels are not part of the digests, so they never replace a container by themselves.
-  const creationLabels: { label: string; value: string }[] = [];
-  if (args.likeCompose)
-    creationLabels.push({ label: CREATOR_LABEL, value: ownerOf(ownIdentity()) });
-  const failedJob = args.likeCompose && args.job && old?.exitCode ? old : undefined;
+  const creationLabels = labelList(args.creationLabels ?? {});
+  const failedJob = context.life.isRevived && args.job && old?.exitCode ? old : undefined;
   if (failedJob) creationLabels.push({ label: RETRY_LABEL, value: failedJob.id });
 
   let changes: Promise<ChangeDetection> | undefined;

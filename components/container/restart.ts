@@ -6,10 +6,10 @@ import { type InspectedContainer, joinedContainerIds } from "../lib/util/inspect
 import { quote, quoteIfNeeded } from "../lib/util/quote.ts";
 import type { ContainerArgs } from "./args.ts";
 import { type ContainerContext, inspectRecordedContainer } from "./context.ts";
+import { hasJustCrashed, isDown } from "./life.ts";
 import type { DeclaredContainer } from "./resource.ts";
 import { recordedStep, runRepairStep } from "./steps.ts";
 import type { FormerRun } from "./stopped.ts";
-import { hasCompleted, READY_SEC } from "./wait.ts";
 
 /** The current run of a container, from its last start by Pulumi. */
 export interface Start {
@@ -19,7 +19,7 @@ export interface Start {
   readonly isOld: boolean;
   /** True if an earlier update has seen the container become ready after this start. */
   readonly wasReady: boolean;
-  /** How often the step `restart` of a Compose service has run. Zero for any other container. */
+  /** How often the step `restart` has run. Zero for a container that is not revived. */
   readonly restartCount: number;
 }
 
@@ -28,7 +28,7 @@ const restartedIds = perRun(() => new Set<string>());
 
 /**
  * Declares the step `restart`. The step restarts a container that failed to become ready in an
- * earlier update, and a Compose service that has stopped since the last update.
+ * earlier update, and revives a container that has stopped since the last update.
  */
 export async function restartIfNeeded(
   context: ContainerContext,
@@ -36,16 +36,17 @@ export async function restartIfNeeded(
   { container, isUpgrade, isTakenOver }: DeclaredContainer,
   former: FormerRun | undefined,
 ): Promise<Start> {
+  const { isRevived } = context.life;
   const id = await valueIfKnown(container.id);
   const isOld = Boolean(id) && (isTakenOver || id === context.old?.id);
   const [readyId, readyCount = 0] = (await recordedStep(context, "ready"))?.triggers ?? [];
-  const earlierCount = args.likeCompose ? runCountOf(await recordedStep(context, "restart")) : 0;
+  const earlierCount = isRevived ? runCountOf(await recordedStep(context, "restart")) : 0;
   const isRecordedAsReady = readyId === id && readyCount === earlierCount;
   const wasReady = isOld && (isUpgrade || isTakenOver || isRecordedAsReady);
 
   const commands: string[] = [];
   if (id && isOld && !args.job && !former?.isFinished) {
-    const drift = former && args.likeCompose && (await serviceDrift(context, former.found));
+    const drift = former && isRevived && (await serviceDrift(context, former));
     if (drift) {
       await reportDrift(`container ${context.old?.name}: ${drift}`, context.component);
       // After a refresh, the provider has already started an exited container.
@@ -55,24 +56,24 @@ export async function restartIfNeeded(
     } else if (!wasReady && (await isStillFailing(context, id))) {
       commands.push(`attach restart ${quote(id)}`);
     } else if (wasReady && former) {
-      await warnIfUnwell(context, args, former.found);
+      await warnIfUnwell(context, former);
     }
   }
   await runRepairStep(context, "restart", commands, container);
   if (!id || commands.length === 0) return { id, isOld, wasReady, restartCount: earlierCount };
   restartedIds().add(id);
-  return { id, isOld, wasReady: false, restartCount: args.likeCompose ? earlierCount + 1 : 0 };
+  return { id, isOld, wasReady: false, restartCount: isRevived ? earlierCount + 1 : 0 };
 }
 
 const describeState = ({ State: { Status, ExitCode } }: InspectedContainer): string =>
   Status === "exited" ? `has exited with code ${ExitCode}` : `is ${Status}`;
 
-/** Returns the reason why a Compose service must be started again, if there is a reason. */
+/** Returns the reason why a container must be started again, if there is a reason. */
 async function serviceDrift(
   { engine }: ContainerContext,
-  found: InspectedContainer,
+  { found, verdict }: FormerRun,
 ): Promise<string | undefined> {
-  if (found.State.Status !== "running") return `the service ${describeState(found)}`;
+  if (isDown(verdict)) return `the service ${describeState(found)}`;
   // Each start gives a container new namespaces, while a sidecar stays in the old namespaces.
   for (const id of joinedContainerIds(found)) {
     const owner = engine && (await inspectRecordedContainer(engine, id).catch(() => undefined));
@@ -82,13 +83,6 @@ async function serviceDrift(
   }
   return undefined;
 }
-
-/**
- * A crash-looping container is briefly "running", so count a recent restart as a failure. Otherwise
- * a preview and the following update could disagree.
- */
-export const hasJustCrashed = ({ RestartCount, State }: InspectedContainer): boolean =>
-  RestartCount > 0 && Date.now() - Date.parse(State.StartedAt) < 1000 * READY_SEC;
 
 /**
  * Returns true if a container that never became ready is now stopped, crash-looping or failing its
@@ -108,19 +102,18 @@ async function isStillFailing({ engine }: ContainerContext, id: string): Promise
 /** Warns about a container that this update leaves alone, although the container is not working. */
 async function warnIfUnwell(
   { engine, component }: ContainerContext,
-  args: ContainerArgs,
-  found: InspectedContainer,
+  { found, verdict }: FormerRun,
 ): Promise<void> {
   const name = found.Name.slice(1);
   const warn = (text: string) => pulumi.log.warn(`container ${name} ${text}`, component);
   const logs = `see docker logs ${quoteIfNeeded(name)}`;
   const { Status, Health } = found.State;
+  if (verdict === "completed") return;
   if (Status === "exited") {
-    if (hasCompleted(found) && args.stayUpSec === 0 && args.restart === "no") return;
     const now = await engine?.inspect(found.Id).catch(() => undefined);
     if (now?.State.Status !== "running")
       await warn(`${describeState(found)}; pulumi up --refresh starts it again`);
-  } else if (Status !== "running") {
+  } else if (isDown(verdict)) {
     await warn(`${describeState(found)}; ${logs}`);
   } else if (Health?.Status === "unhealthy") {
     await warn(`fails its health check; ${logs}`);

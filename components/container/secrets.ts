@@ -25,7 +25,7 @@ function partsToMask(name: string, value: string): string[] {
 /** Returns the texts to mask in the output of a container and of its health check. */
 export async function secretsOf(
   { envs, uploads }: docker.ContainerArgs,
-  { command, entrypoint, healthcheck, likeCompose }: Partial<ContainerArgs>,
+  { command, entrypoint, healthcheck, mountedSecrets = [] }: Partial<ContainerArgs>,
 ): Promise<string[]> {
   const variables = await secretTextsIn(envs);
   const files = (await valueIfKnown(uploads)) ?? [];
@@ -36,9 +36,7 @@ export async function secretsOf(
       return partsToMask(name, variable.slice(name.length + 1));
     }),
     ...files.flatMap(({ file, content = "" }) => partsToMask(file, content)),
-    ...[...words, ...(likeCompose?.mountedSecrets ?? [])].flatMap((text) =>
-      partsToMask("secret", text),
-    ),
+    ...[...words, ...mountedSecrets].flatMap((text) => partsToMask("secret", text)),
   ];
 }
 

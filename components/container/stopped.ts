@@ -1,50 +1,52 @@
+import type { Engine } from "../lib/pulumi/engine.ts";
 import { probesOn, reportUnknown } from "../lib/pulumi/probing.ts";
 import type { InspectedContainer } from "../lib/util/inspected.ts";
+import { causeOf } from "../lib/util/userError.ts";
 import type { ContainerArgs } from "./args.ts";
 import { type ContainerContext, inspectRecordedContainer } from "./context.ts";
-import { hasCompleted } from "./wait.ts";
+import { judgeAtAGlance, type Life, resemblesServer, type Verdict } from "./life.ts";
 
-/** A container that exits by itself this soon after its start is a task, not a server. */
 const BRIEF_RUN_MS = 10_000;
 
 /** The existing container, as it was before the provider's step could start it. */
 export interface FormerRun {
   readonly found: InspectedContainer;
-  /** True for a Compose service that has completed its task, and must not be started again. */
+  readonly verdict: Verdict;
+  /** True if the container surely has done its work, and must not be started again. */
   readonly isFinished: boolean;
 }
 
 /** Returns undefined for a job, and if the container is new, is gone or cannot be inspected. */
 export async function formerRunOf(
-  { engine, old, component }: ContainerContext,
+  { engine, old, component, life }: ContainerContext,
   args: ContainerArgs,
 ): Promise<FormerRun | undefined> {
   if (!engine || !old || args.job || !probesOn()) return undefined;
   // The check of the container's networks has already reported an engine that does not answer.
   const found = await inspectRecordedContainer(engine, old.id).catch(() => undefined);
   if (!found) return undefined;
-  if (!looksFinished(found, args)) return { found, isFinished: false };
+  const verdict = judgeAtAGlance(life, found);
+  if (verdict !== "completed" || !life.isRevived) return { found, verdict, isFinished: false };
   try {
-    return { found, isFinished: !(await engine.wasSignalled(found)) };
+    const isStopped = await wasStopped(life, found, engine);
+    return { found, verdict: judgeAtAGlance(life, found, isStopped), isFinished: !isStopped };
   } catch (error) {
-    const cause = (error as Error).message;
-    await reportUnknown(
-      `cannot tell why the container ${old.name} has exited: ${cause}`,
-      component,
-    );
+    const reason = `cannot tell why the container ${old.name} has exited: ${causeOf(error)}`;
+    await reportUnknown(reason, component);
     return undefined;
   }
 }
 
-/** The exit code alone cannot tell, because most servers also exit with 0 when they are stopped. */
-export function looksFinished(
+/**
+ * Most servers exit with code 0 when they are stopped, and the engine forgets its signals at a
+ * reboot. So a task that resembles a server, and has run for long, counts as stopped.
+ */
+export async function wasStopped(
+  life: Life,
   found: InspectedContainer,
-  { likeCompose, restart }: Partial<ContainerArgs>,
-): boolean {
-  if (likeCompose?.isRetriedJob) return hasCompleted(found);
-  if (!likeCompose || likeCompose.requiresCheck || !hasCompleted(found)) return false;
-  if (restart !== "no" && restart !== "on-failure") return false;
+  engine: Pick<Engine, "wasSignalled">,
+): Promise<boolean> {
   const runMs = Date.parse(found.State.FinishedAt) - Date.parse(found.State.StartedAt);
-  const exposesPorts = Object.keys(found.Config.ExposedPorts ?? {}).length > 0;
-  return runMs < BRIEF_RUN_MS || (likeCompose.mayComplete && !exposesPorts);
+  if (runMs >= BRIEF_RUN_MS && resemblesServer(life, found)) return true;
+  return engine.wasSignalled(found);
 }

@@ -68,7 +68,10 @@ export async function pullImage(context: ContainerContext): Promise<void> {
  * Declares the step `volumes`, which only records the names of the container's anonymous volumes in
  * the Pulumi state. The engine creates each volume when the volume is first mounted.
  */
-export async function keepVolumes(context: ContainerContext): Promise<KeptVolumes> {
+export async function keepVolumes(
+  context: ContainerContext,
+  noticeOf?: (volume: AnonymousVolume) => string,
+): Promise<KeptVolumes> {
   const { inputs } = context;
   if (inputs.removeVolumes) return { all: [] };
   const last = (await recordedStep(context, "volumes"))?.environment?.VOLUMES;
@@ -110,11 +113,16 @@ export async function keepVolumes(context: ContainerContext): Promise<KeptVolume
     isSettled || !pulumi.runtime.isDryRun() ? all : (unknown as AnonymousVolume[]),
   );
   if (wanted) await warnOfUnmounted(context, all, wanted);
+  const notice = noticeOf && allIfKnown.apply((volumes) => printCommand(volumes.map(noticeOf)));
   const record = declareContainerStep(context, "volumes", local.Command, {
     environment: { VOLUMES: pulumi.jsonStringify(allIfKnown) },
+    delete: notice as pulumi.Output<string> | undefined,
   });
   return { all: allIfKnown, found, problem, record };
 }
+
+const printCommand = (lines: readonly string[]): string | undefined =>
+  lines.length === 0 ? undefined : `printf '%s\\n' ${lines.map(quoteIfNeeded).join(" ")}`;
 
 /**
  * Clears the flag `ofImage` of each anonymous volume that the Pulumi program itself asks for. The

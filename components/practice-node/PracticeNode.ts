@@ -147,9 +147,13 @@ export class PracticeNode extends pulumi.ComponentResource {
     };
     const { containerName, volumeName = containerName } = args;
     const volume = dataVolume(this, name, { volumeName, containerName, labels }, opts);
-    const reconnected = containerContextOf({ component: this, name, inputs, opts }).then(
-      (context) => reconnect(context),
-    );
+    const reconnected = containerContextOf({
+      component: this,
+      name,
+      inputs,
+      life: { kind: "server", healthcheck: "optional" },
+      opts,
+    }).then((context) => reconnect(context));
     const container = new docker.Container(
       name,
       {

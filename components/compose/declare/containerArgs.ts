@@ -4,20 +4,18 @@ import type { ContainerArgs } from "../../container/args.ts";
 import { secondsOf } from "../../container/healthProbes.ts";
 import type { Mount, Publish, Ulimit } from "../../container/parts.ts";
 import { FINGERPRINT } from "../../lib/pulumi/labels.ts";
+import { ownIdentity } from "../../lib/pulumi/ownLabels.ts";
 import { isEmpty } from "../../lib/util/covers.ts";
 import { digest } from "../../lib/util/digest.ts";
 import { COMPOSE_PROJECT, COMPOSE_SERVICE } from "../../lib/util/dockerNames.ts";
+import { CREATOR_LABEL, ownerOf } from "../../lib/util/identity.ts";
 import { nonEmptyOrUndefined } from "../../lib/util/lists.ts";
 import { withoutUndefined } from "../../lib/util/objects.ts";
 import { endpointInputs } from "../model/endpoints.ts";
 import {
   cpusOf,
-  isAwaitedAs,
   isHealthcheckOff,
-  isJob,
-  isOptional,
   joinedService,
-  mayComplete,
   networkKeysOf,
   restartPolicyOf,
   sizesOf,
@@ -26,6 +24,7 @@ import type { Service, ServiceMount } from "../model/types.ts";
 import type { PlannedBind, PlannedService } from "../plan/types.ts";
 import type { Project } from "../read/readProject.ts";
 import type { Fill } from "../read/variables/inputs.ts";
+import { adviceFor } from "./advice.ts";
 import {
   comparedInputs,
   healthcheckOf,
@@ -53,6 +52,7 @@ export interface ServiceResources {
   /** Returns the container id of the first replica of the given Compose service. */
   containerId(service: string): pulumi.Input<string>;
   readonly publishAddress: pulumi.Input<string>;
+  readonly healthTimeoutSec: number | undefined;
   readonly fill: Fill;
   readonly labels: Readonly<Record<string, pulumi.Input<string>>>;
 }
@@ -71,7 +71,7 @@ export function containerArgs(
   const { name, declared: service } = planned;
   const { fill } = resources;
   const sizes = sizesOf(service);
-  const lifecycle = lifecycleArgs(project, name, service, fill);
+  const lifecycle = lifecycleArgs(planned, resources);
   const networks = networkKeysOf(service).map((key) => ({
     name: resources.networkName(key),
     ...endpointInputs(project.model, name, key),
@@ -79,7 +79,7 @@ export function containerArgs(
   const uncompared = withoutUndefined({
     ...uncomparedInputs(service),
     mounts: nonEmptyOrUndefined(mountsWithOptions(planned, resources)),
-    mustRun: lifecycle.likeCompose?.isRetriedJob ? false : undefined,
+    mustRun: isRetriedJob(planned) ? false : undefined,
   });
   return {
     image: resources.image,
@@ -97,6 +97,8 @@ export function containerArgs(
         ? undefined
         : Math.floor(secondsOf(service.stop_grace_period)),
     ...lifecycle,
+    advice: adviceFor(project.model, name),
+    mountedSecrets: project.files.get(name)?.mounted.flatMap(({ content }) => content ?? []),
 
     network: networks[0]?.name ?? namespaceMode(service.network_mode, resources) ?? "none",
     hostname: service.hostname,
@@ -140,6 +142,7 @@ export function containerArgs(
       [COMPOSE_SERVICE]: name,
       ...(!isEmpty(uncompared) && { [FINGERPRINT]: pulumi.output(uncompared).apply(digest) }),
     },
+    creationLabels: { [CREATOR_LABEL]: ownerOf(ownIdentity()) },
     providerInputs: {
       networksAdvanced: nonEmptyOrUndefined(networks),
       ...comparedInputs(service, fill),
@@ -172,27 +175,26 @@ function environmentOf({ environment = {} }: Service, fill: Fill): ContainerArgs
   return Object.fromEntries(variables.map(([key, value]) => [key, pulumi.secret(fill(value))]));
 }
 
+/**
+ * True for a job that the engine restarts after a failure. The provider would take the first exit
+ * for the job's end, so the program waits for such a job.
+ */
+const isRetriedJob = ({ life, declared }: PlannedService): boolean =>
+  life.kind === "job" && restartPolicyOf(declared).policy === "on-failure";
+
 function lifecycleArgs(
-  { model, files }: Project,
-  name: string,
-  service: Service,
-  fill: Fill,
+  planned: PlannedService,
+  { fill, healthTimeoutSec }: ServiceResources,
 ): Partial<ContainerArgs> {
+  const { life, declared: service } = planned;
+  if (life.kind === "job" && !isRetriedJob(planned)) return { job: true, life };
   const { policy, retries } = restartPolicyOf(service);
-  const isRetriedJob = isJob(model, name) && policy === "on-failure";
-  const likeCompose = {
-    isRetriedJob,
-    isOptional: isOptional(model, name),
-    requiresCheck: isAwaitedAs(model, name, "service_healthy"),
-    mayComplete: mayComplete(model, name, service),
-    mountedSecrets: files.get(name)?.mounted.flatMap(({ content }) => content ?? []) ?? [],
-  };
-  if (isJob(model, name) && !isRetriedJob) return { job: true, likeCompose };
   const common = {
     restart: policy as ContainerArgs["restart"],
     restartRetries: retries,
     stayUpSec: STAY_UP_SEC,
-    likeCompose,
+    healthTimeoutSec,
+    life: { ...life, awaitsFirstResult: healthTimeoutSec === undefined },
   };
   if (isHealthcheckOff(service)) return common;
   const { tests, ...timings } = healthcheckOf(service) ?? {};

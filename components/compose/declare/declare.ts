@@ -17,12 +17,13 @@ import { hostSuffix } from "../plan/resourceNames.ts";
 import type { ComposePlan, PlannedNetwork, PlannedService } from "../plan/types.ts";
 import { fillMarks } from "../read/variables/inputs.ts";
 import { Release } from "../release/release.ts";
+import { takesTurns } from "../release/turns.ts";
 import type { ChosenImage } from "../review/images/choose.ts";
 import { containerArgs, type ServiceResources } from "./containerArgs.ts";
 import { declareCopies, type HostFileCopies } from "./copies/copies.ts";
 import { entrypointOf, refuseUnsharedVolumes } from "./imageSettings.ts";
-import { projectImages } from "./images.ts";
-import { keptDataNotice } from "./keptData.ts";
+import { projectImages, whenAllPresent } from "./images.ts";
+import { anonymousVolumeNotice, keptDataNotice } from "./keptData.ts";
 import { networkArgs } from "./networkArgs.ts";
 import { declareOverlay, declareReattachUnits } from "./overlays.ts";
 
@@ -44,6 +45,8 @@ const RESTARTS_WITH_LABEL = "dockernet.restarts-with";
 export class ProjectResources {
   /** The project's containers, keyed by service name and then by container name. */
   readonly containers = new Map<string, ReadonlyMap<string, Container>>();
+  /** The name on the engines for each key of a network. */
+  readonly networks: ReadonlyMap<string, pulumi.Input<string>>;
   readonly release: Release;
   readonly connected: ConnectedPlan;
 
@@ -51,9 +54,9 @@ export class ProjectResources {
   private readonly name: string;
   private readonly context: ProjectContext;
   private readonly plan: ComposePlan;
-  private readonly record: pulumi.Resource;
   private readonly imageOf: ReturnType<typeof projectImages>;
-  private readonly networks: ReadonlyMap<string, pulumi.Input<string>>;
+  /** Resolves to the record once all images are on their engines. */
+  private readonly groundwork: Promise<pulumi.Resource>;
   /** Keyed by the name of the host. */
   private readonly copies: ReadonlyMap<string | undefined, HostFileCopies>;
   private readonly volumes = new Map<string, pulumi.Input<string>>();
@@ -70,8 +73,9 @@ export class ProjectResources {
     this.connected = connected;
     this.plan = connected.plan;
     this.release = new Release(this.plan, this.containers);
-    this.record = this.declareRecord(opts?.dependsOn);
-    this.imageOf = projectImages(component, name, connected, images, this.record);
+    const record = this.declareRecord(opts?.dependsOn);
+    this.imageOf = projectImages(component, name, connected, images, record);
+    this.groundwork = whenAllPresent(this.plan.services.map(this.imageOf)).then(() => record);
     this.networks = new Map(
       this.plan.networks.map((each) => [each.key, this.declareNetwork(each)]),
     );
@@ -83,12 +87,12 @@ export class ProjectResources {
   /**
    * Returns the Pulumi options for a resource of the Compose project. Every resource depends on the
    * resource that records the project's name, so the name is in the Pulumi state before any volume
-   * exists.
+   * exists. As in Compose, the images come first, so a failed pull or build replaces nothing.
    */
   private optionsOn(connection?: Connection): pulumi.ComponentResourceOptions {
     return pulumi.mergeOptions(connection?.options, {
       parent: this.component,
-      dependsOn: this.record,
+      dependsOn: [this.groundwork],
     });
   }
 
@@ -184,14 +188,19 @@ export class ProjectResources {
     const args = containerArgs(this.plan.project, service, this.resourcesFor(service, connection));
     const options = pulumi.mergeOptions(this.optionsOn(connection), { dependsOn });
     const prepared = () =>
-      Promise.all([valueIfKnown([args.image, args.labels, args.network]), ...dependsOn]);
+      Promise.all([
+        valueIfKnown([args.image, args.labels, args.network]),
+        this.groundwork,
+        ...dependsOn,
+      ]);
+    const keptVolumeNotice = anonymousVolumeNotice(service, connection);
     const roleOf = this.release.rolesIn(service, prepared);
     return new Map(
       service.containers.map(({ name, resource }) => [
         name,
         new Container(
           `${this.name}-${resource}`,
-          { ...args, containerName: name, release: roleOf(name) },
+          { ...args, containerName: name, release: roleOf(name), keptVolumeNotice },
           options,
         ),
       ]),
@@ -209,6 +218,16 @@ export class ProjectResources {
     return asImageId(gated(this.imageOf(service), pulumi.output(Promise.all(checks))));
   }
 
+  /**
+   * Before Pulumi replaces a container, Pulumi deletes all containers whose inputs depend on that
+   * container. That is Compose's order, but would defeat the turns of either service's replicas.
+   */
+  private idsToRestartWith(service: PlannedService, dependency: string): pulumi.Output<string>[] {
+    const ids = this.containersOf(dependency).map(({ startedId }) => startedId);
+    const both = this.plan.services.filter(({ name }) => [service.name, dependency].includes(name));
+    return both.some(takesTurns) ? ids.map(withoutDependencies) : ids;
+  }
+
   private resourcesFor(service: PlannedService, connection: Connection): ServiceResources {
     const { name, declared, site, secretsDigest } = service;
     const image = this.checkedImageOf(service, connection);
@@ -216,7 +235,7 @@ export class ProjectResources {
     const filesVersion = copies?.versionFor(name);
     const restartsWith = Object.entries(declared.depends_on ?? {})
       .filter(([, { restart }]) => restart)
-      .flatMap(([other]) => this.containersOf(other).map(({ startedId }) => startedId));
+      .flatMap(([other]) => this.idsToRestartWith(service, other));
     return {
       image,
       imageEntrypoint: () =>
@@ -227,13 +246,14 @@ export class ProjectResources {
         copies && projectPath !== undefined ? copies.pathOf(projectPath) : hostPath,
       containerId: (other) => this.containersOf(other)[0]?.startedId ?? other,
       publishAddress: connection.publishAddress,
+      healthTimeoutSec: this.context.args.healthTimeoutSec,
       fill: (text) => fillMarks(text, this.context.args.variables),
       labels: {
         ...connection.labels,
         ...(filesVersion && { [FILES_LABEL]: filesVersion }),
         ...(secretsDigest && { [SECRETS_LABEL]: pulumi.secret(secretsDigest) }),
         ...(restartsWith.length > 0 && {
-          [RESTARTS_WITH_LABEL]: joinedIds(restartsWith),
+          [RESTARTS_WITH_LABEL]: pulumi.all(restartsWith).apply((ids) => ids.join(",")),
         }),
       },
     };
@@ -249,15 +269,11 @@ async function whenMet(
   condition: Dependency["condition"],
 ): Promise<pulumi.Resource> {
   if (condition === "service_started") return container.started;
-  // Wait for the container's id, because a failed job shows only in the component's outputs, and
-  // `dependsOn` alone would miss the failure.
-  await valueIfKnown(container.containerId);
+  // A failed job shows only in the container's outcome, so `dependsOn` alone would miss the failure.
+  const { isStarted, recheck } = await container.outcome();
+  if (!isStarted) await recheck();
   return container;
 }
 
-/**
- * Joins container ids into an output without dependencies. Before Pulumi replaces a container,
- * Pulumi may delete all containers at once whose inputs depend on that container.
- */
-const joinedIds = (ids: readonly pulumi.Output<string>[]): pulumi.Output<string> =>
-  pulumi.output(valueIfKnown(ids).then((known) => known?.join(",") ?? (unknown as string)));
+const withoutDependencies = (id: pulumi.Output<string>): pulumi.Output<string> =>
+  pulumi.output(valueIfKnown(id).then((known) => known ?? (unknown as string)));

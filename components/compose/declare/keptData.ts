@@ -1,21 +1,37 @@
 import { posix } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
+import type { ContainerArgs } from "../../container/args.ts";
 import { forTerminal } from "../../lib/util/controlCharacters.ts";
-import type { ConnectedPlan } from "../connect/types.ts";
+import type { ConnectedPlan, Connection } from "../connect/types.ts";
 import { namedVolumesOf } from "../model/services.ts";
 import { mayHoldData } from "../plan/holdings.ts";
-import type { ComposePlan, PlannedSite } from "../plan/types.ts";
+import type { ComposePlan, PlannedService, PlannedSite, Site } from "../plan/types.ts";
+
+const keptLine = ({ host }: Site, what: string): string =>
+  forTerminal(host === undefined ? `kept: ${what}` : `kept on ${host}: ${what}`);
+
+/** A destroy deletes a host that the program has created. */
+const outlivesStack = ({ ssh }: Connection): boolean => !ssh?.resource;
+
+/** Each container names its own anonymous volumes, which get their names after the record. */
+export function anonymousVolumeNotice(
+  { name, site }: PlannedService,
+  connection: Connection,
+): ContainerArgs["keptVolumeNotice"] {
+  if (!outlivesStack(connection)) return undefined;
+  return ({ source, target }) =>
+    keptLine(site, `the anonymous volume ${source} (${target} of ${name})`);
+}
 
 /** Returns a line for each host, with the volumes and folders that a destroy leaves there. */
 export function keptDataNotice({ plan, connectionTo }: ConnectedPlan): pulumi.Output<string> {
   const lines = plan.sites.flatMap((site) => {
-    const { ssh } = connectionTo(site.host);
-    // A destroy deletes a host that the program has created.
-    if (ssh?.resource) return [];
+    const connection = connectionTo(site.host);
+    if (!outlivesStack(connection)) return [];
+    const { ssh } = connection;
     return pulumi.output(ssh?.connection.user ?? "root").apply((user) => {
       const kept = keptOn(plan, site, Boolean(ssh?.sudo) || user === "root");
-      const where = site.host === undefined ? "" : ` on ${site.host}`;
-      return kept.length === 0 ? "" : `${forTerminal(`kept${where}: ${kept.join(", ")}`)}\n`;
+      return kept.length === 0 ? "" : `${keptLine(site, kept.join(", "))}\n`;
     });
   });
   return pulumi.unsecret(pulumi.concat(...lines));

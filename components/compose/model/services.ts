@@ -152,20 +152,6 @@ export function namedVolumesOf(
   return names;
 }
 
-/**
- * True if a Compose service may be a one-off task. Either another service waits for it with
- * `service_completed_successfully`, or Docker does not restart it after a successful exit and
- * nothing (ports, health check, dependents) marks it as a server.
- */
-export function mayComplete(model: ComposeModel, name: string, service: Service): boolean {
-  if (isJob(model, name)) return true;
-  const hasCheck = service.healthcheck !== undefined && !isHealthcheckOff(service);
-  const isNeeded =
-    isAwaitedAs(model, name, "service_started") || isAwaitedAs(model, name, "service_healthy");
-  const isServer = hasCheck || isNeeded || Boolean(service.ports?.length || service.expose?.length);
-  return !isServer && ["no", "on-failure"].includes(restartPolicyOf(service).policy);
-}
-
 /** Well-known ports of SSH, mail, DNS, MQTT, databases and message queues. */
 const NOT_HTTP = [22, 25, 53, 1433, 1883, 3306, 5432, 5672, 6379, 9092, 11_211, 27_017];
 

@@ -3,7 +3,6 @@ import { Address6 } from "ip-address";
 import { networkOf, overlap } from "../../lib/cidr.ts";
 import { ipv6AddressOf } from "../model/endpoints.ts";
 import { pathsOverlap } from "../model/paths.ts";
-import { isJob } from "../model/services.ts";
 import { activePoolsOf, canonicalAddress } from "../model/subnets.ts";
 import type { ComposeModel } from "../model/types.ts";
 import type { Asset, Holding, PlannedNetwork, PlannedService } from "./types.ts";
@@ -20,7 +19,7 @@ export const holdingsOf = (
 
 function serviceHoldings(
   model: ComposeModel,
-  { name: holder, declared, site, containers, ports, binds }: PlannedService,
+  { name: holder, declared, site, life, containers, ports, binds }: PlannedService,
   networks: readonly PlannedNetwork[],
 ): Holding[] {
   const holdings = containers.map(
@@ -40,7 +39,7 @@ function serviceHoldings(
     hold({ kind: "folder", value: hostPath, target: posix.resolve(target), isExternal });
   }
   // A job has given up its ports and addresses by the time that its dependents start.
-  if (isJob(model, holder)) return holdings;
+  if (life.kind === "job") return holdings;
   for (const { address = site.publishAddress, hostPort, protocol } of ports) {
     if (hostPort > 0) hold({ kind: "host port", value: `${hostPort}/${protocol}`, scope: address });
   }

@@ -11,6 +11,7 @@ import { acrossHostsProblems } from "./acrossHosts.ts";
 import type { History } from "./history.ts";
 import { duplicateProblems, holdingsOf } from "./holdings.ts";
 import { bindProblems, normalizeHostPaths, pinnedPathsOf, planBinds } from "./hostPaths.ts";
+import { lifeOf } from "./life.ts";
 import { planCopies, secretsDigestOf } from "./mountedFiles.ts";
 import { containerResource, hostSuffix } from "./resourceNames.ts";
 import type {
@@ -46,7 +47,16 @@ export function planProject(
       resource: containerResource(name, replica, site.host),
     }));
     const secretsDigest = secretsDigestOf(project, name, binds);
-    return { name, declared, site, containers, ports: planPorts(declared), binds, secretsDigest };
+    return {
+      name,
+      declared,
+      site,
+      life: lifeOf(model, name),
+      containers,
+      ports: planPorts(declared),
+      binds,
+      secretsDigest,
+    };
   });
   throwIfComposeProblems(services.flatMap((each) => bindProblems(project, each, hostFolder)));
 

@@ -1,3 +1,4 @@
+import type { Life } from "../../container/life.ts";
 import type { Network, Service } from "../model/types.ts";
 import type { Bind } from "../read/binds.ts";
 import type { Project } from "../read/readProject.ts";
@@ -64,6 +65,7 @@ export interface PlannedService {
   readonly name: string;
   readonly declared: Service;
   readonly site: Site;
+  readonly life: Life;
   readonly containers: readonly PlannedContainer[];
   readonly ports: readonly PlannedPort[];
   /** The bind mounts, including the secrets and configs that are mounted as files. */

@@ -32,9 +32,9 @@ async function lostEndpoints(replicas: readonly Outcome[]): Promise<Endpoint[]> 
 /** Returns a warning for each dependency whose address has changed while `dependent` kept running. */
 export async function changedAddressWarnings(
   dependent: PlannedService,
-  outcomesOf: (service: string) => Promise<Outcome[]>,
+  outcomesOf: (service: string) => readonly Outcome[],
 ): Promise<string[]> {
-  const kept = (await outcomesOf(dependent.name)).flatMap(({ isStarted, former }) =>
+  const kept = outcomesOf(dependent.name).flatMap(({ isStarted, former }) =>
     !isStarted && former?.State.Status === "running" ? former : [],
   );
   if (kept.length === 0) return [];
@@ -43,7 +43,7 @@ export async function changedAddressWarnings(
   const where = dependent.site.host === undefined ? "" : ` on ${dependent.site.host}`;
   const warnings: string[] = [];
   for (const other of Object.keys(dependent.declared.depends_on ?? {})) {
-    const lost = (await lostEndpoints(await outcomesOf(other)))
+    const lost = (await lostEndpoints(outcomesOf(other)))
       .filter(({ networkName }) => networks.includes(networkName))
       .map(({ ipAddress }) => ipAddress);
     if (lost.length === 0) continue;

@@ -1,8 +1,8 @@
+import { judgeAtAGlance } from "../../container/life.ts";
 import type { Outcome } from "../../container/release.ts";
-import { hasCompleted } from "../../container/wait.ts";
-import { runningServices } from "../model/services.ts";
+import { replicasOf, runningServices } from "../model/services.ts";
 import type { ComposeModel } from "../model/types.ts";
-import { conditionOf } from "./turns.ts";
+import type { PlannedService } from "../plan/types.ts";
 
 function allDependenciesOf({ services }: ComposeModel, name: string): string[] {
   const found = new Set([name]);
@@ -25,9 +25,19 @@ export function possibleDependenciesOf(model: ComposeModel, name: string): strin
 }
 
 /** A container without a health check may still be loading if this update has started it. */
-export async function isSurelyHealthy({ engine, id, isStarted }: Outcome): Promise<boolean> {
+export async function isSurelyHealthy({ engine, id, isStarted, life }: Outcome): Promise<boolean> {
   const found = id === undefined ? undefined : await engine?.inspect(id);
-  if (!found) return false;
-  if (hasCompleted(found)) return true;
-  return conditionOf(found) === "serving" && (found.State.Health !== undefined || !isStarted);
+  const verdict = judgeAtAGlance(life, found);
+  if (verdict === "completed") return true;
+  return verdict === "serving" && (found?.State.Health !== undefined || !isStarted);
+}
+
+/** Returns the reason, if any, why an update succeeds although the service is no longer ready. */
+export function excuseOf(model: ComposeModel, { name, life }: PlannedService): string | undefined {
+  if (life.isOptional) return "its dependents have required: false";
+  // Moving or restoring data takes an update without the database.
+  const absent = allDependenciesOf(model, name).find(
+    (other) => replicasOf(model.services[other] ?? {}) === 0,
+  );
+  return absent && `its dependency ${absent} has no replica`;
 }

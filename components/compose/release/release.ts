@@ -1,16 +1,22 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Container } from "../../Container.ts";
 import type { Outcome, ReleaseRole } from "../../container/release.ts";
+import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { forTerminal } from "../../lib/util/controlCharacters.ts";
-import { isJob, mayComplete } from "../model/services.ts";
+import { causeOf } from "../../lib/util/userError.ts";
 import type { ComposePlan, PlannedService } from "../plan/types.ts";
 import { changedAddressWarnings } from "./addresses.ts";
-import { isSurelyHealthy, possibleDependenciesOf } from "./dependencies.ts";
+import { excuseOf, isSurelyHealthy, possibleDependenciesOf } from "./dependencies.ts";
+import { takeLastLook } from "./lastLook.ts";
+import { type Outage, outageOf } from "./outages.ts";
 import { Rollout } from "./rollout.ts";
-import { parallelismOf } from "./turns.ts";
+import { takesTurns } from "./turns.ts";
 
 /** The project's containers, keyed by service name and then by container name. */
 type Containers = ReadonlyMap<string, ReadonlyMap<string, Container>>;
+/** Keyed by service name. */
+type Outcomes = ReadonlyMap<string, readonly Outcome[]>;
+type NetworkNames = ReadonlyMap<string, pulumi.Input<string>>;
 
 /** Coordinates the containers of a Compose project during one update. Only reads and waits. */
 export class Release {
@@ -30,45 +36,71 @@ export class Release {
   ): (replica: string) => ReleaseRole {
     const rollout = this.rolloutOf(service, prepared);
     return (replica) => ({
+      excuse: excuseOf(this.plan.project.model, service),
       awaitTurn: async (context) => rollout?.awaitTurn(replica, context),
       failureNote: async () => rollout?.failureNote(replica),
       hasHealthyDependencies: () => this.hasHealthyDependencies(service.name),
     });
   }
 
-  /** Resolves once all containers are ready or have failed. */
-  async warnOfChangedAddresses(component: pulumi.Resource): Promise<void> {
-    if (pulumi.runtime.isDryRun()) return;
+  /** Ends an update or its preview, once all containers are ready or have failed. */
+  async conclude(component: pulumi.Resource, networks: NetworkNames): Promise<void> {
     // The outputs of a failed container report its error.
-    const outcomesOf = (service: string) => this.outcomesOf(service).catch(() => []);
-    const warnAbout = async (service: PlannedService): Promise<void> => {
-      const warnings = await changedAddressWarnings(service, outcomesOf).catch((error: Error) => [
-        `cannot tell whether the dependencies of ${service.name} have new addresses: ${error.message}`,
-      ]);
+    const entries = this.plan.services.map(
+      async ({ name }) => [name, await this.outcomesOf(name).catch(() => [])] as const,
+    );
+    const outcomes: Outcomes = new Map(await Promise.all(entries));
+    if (pulumi.runtime.isDryRun()) return this.announceOutages(component, outcomes, networks);
+
+    const warn = async (warnings: readonly string[]): Promise<void> => {
       for (const warning of warnings) await pulumi.log.warn(forTerminal(warning), component);
     };
-    await Promise.all(this.plan.services.map(warnAbout));
+    // A changed address may be the reason why the last look fails.
+    await warn(await this.addressWarnings(outcomes));
+    const hasFailed = [...outcomes.values()].some(({ length }) => length === 0);
+    if (!hasFailed) await warn(await takeLastLook([...outcomes.values()].flat()));
+  }
+
+  private async addressWarnings(outcomes: Outcomes): Promise<string[]> {
+    const warnings = this.plan.services.map((service) =>
+      changedAddressWarnings(service, (name) => outcomes.get(name) ?? []).catch((error) => [
+        `cannot tell whether the dependencies of ${service.name} have new addresses: ${causeOf(error)}`,
+      ]),
+    );
+    return (await Promise.all(warnings)).flat();
+  }
+
+  private async announceOutages(
+    component: pulumi.Resource,
+    outcomes: Outcomes,
+    networks: NetworkNames,
+  ): Promise<void> {
+    const names = new Map<string, string | undefined>();
+    for (const [key, name] of networks) names.set(key, await valueIfKnown(name));
+    const servicesWith = (outage: Outage): string =>
+      this.plan.services
+        .filter((service) => outageOf(service, outcomes.get(service.name) ?? [], names) === outage)
+        .map(({ name }) => name)
+        .join(", ");
+    const moving = servicesWith("new network");
+    if (moving)
+      await pulumi.log.warn(`will be down while moving to a new network: ${moving}`, component);
+    const replaced = servicesWith("replaced");
+    if (replaced)
+      await pulumi.log.info(`will be down while being replaced: ${replaced}`, component);
   }
 
   private rolloutOf(
     service: PlannedService,
     prepared: () => Promise<unknown>,
   ): Rollout | undefined {
-    const { model } = this.plan.project;
-    const { name, declared, containers } = service;
-    if (containers.length < 2 || isJob(model, name) || parallelismOf(declared) === 0)
-      return undefined;
+    if (!takesTurns(service)) return undefined;
     const outcomeOf = (replica: string): Promise<Outcome> => {
-      const container = this.containers.get(name)?.get(replica);
+      const container = this.containers.get(service.name)?.get(replica);
       if (!container) throw new Error(`the replica ${replica} has not been declared`);
       return container.outcome();
     };
-    return new Rollout({
-      service,
-      mayComplete: mayComplete(model, name, declared),
-      prepared,
-      outcomeOf,
-    });
+    return new Rollout({ service, prepared, outcomeOf });
   }
 
   private outcomesOf(service: string): Promise<Outcome[]> {

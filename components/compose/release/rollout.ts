@@ -1,20 +1,19 @@
 import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import type { ContainerContext } from "../../container/context.ts";
+import { isFine, judgeAtAGlance } from "../../container/life.ts";
 import type { Outcome } from "../../container/release.ts";
-import { hasCompleted } from "../../container/wait.ts";
 import type { Engine } from "../../lib/pulumi/engine.ts";
 import { connection, refusal } from "../../lib/pulumi/sdk.ts";
 import type { InspectedContainer } from "../../lib/util/inspected.ts";
 import { abridged } from "../../lib/util/lists.ts";
+import { causeOf } from "../../lib/util/userError.ts";
 import type { PlannedService } from "../plan/types.ts";
 import { conditionOf, parallelismOf, pauseSecOf, planTurns } from "./turns.ts";
 import { mayFailToStart, versionOf } from "./versions.ts";
 
 export interface RolloutArgs {
   readonly service: PlannedService;
-  /** True if a replica that has exited with code 0 has done its work. */
-  readonly mayComplete: boolean;
   /** Resolves once the service's image and dependencies are ready. */
   prepared(): Promise<unknown>;
   outcomeOf(replica: string): Promise<Outcome>;
@@ -75,7 +74,9 @@ export class Rollout {
     await prepared();
     const names = service.containers.map(({ name }) => name);
     const found = await this.inspect(names, engine);
-    const conditions = new Map(names.map((name) => [name, conditionOf(found.get(name))]));
+    const conditions = new Map(
+      names.map((name) => [name, conditionOf(judgeAtAGlance(service.life, found.get(name)))]),
+    );
     const isPreview = pulumi.runtime.isDryRun();
     return planTurns(conditions, isPreview ? names.length : parallelismOf(service.declared));
   }
@@ -117,10 +118,10 @@ export class Rollout {
   }
 
   private async notServing(names: readonly string[], engine: Engine): Promise<string[]> {
-    const isFine = (found: InspectedContainer | undefined) =>
-      conditionOf(found) === "serving" || (found && this.args.mayComplete && hasCompleted(found));
     const all = await this.inspect(names, engine);
-    return [...all.keys()].filter((name) => !isFine(all.get(name)));
+    return [...all.keys()].filter(
+      (name) => !isFine(judgeAtAGlance(this.args.service.life, all.get(name))),
+    );
   }
 
   private async inspect(
@@ -131,10 +132,11 @@ export class Rollout {
       const entries = names.map(async (name) => [name, await engine.inspect(name)] as const);
       return new Map(await Promise.all(entries));
     } catch (error) {
+      const cause = causeOf(error);
       // The preflight checks have reported the engine, whose host the update may start first.
       if (pulumi.runtime.isDryRun()) return new Map();
       throw refusal(
-        `cannot tell which replicas of ${this.args.service.name} are healthy: ${(error as Error).message}`,
+        `cannot tell which replicas of ${this.args.service.name} are healthy: ${cause}`,
       );
     }
   }

@@ -1,19 +1,20 @@
 import { secondsOf } from "../../container/healthProbes.ts";
-import { hasJustCrashed } from "../../container/restart.ts";
-import type { InspectedContainer } from "../../lib/util/inspected.ts";
+import { isDown, type Verdict } from "../../container/life.ts";
 import type { Service } from "../model/types.ts";
+import type { PlannedService } from "../plan/types.ts";
 
 // Decides in which order an update replaces the replicas of a service.
 
 /** A replica that is `unwell` runs, but may not answer. */
 export type Condition = "down" | "unwell" | "serving";
 
-export function conditionOf(found: InspectedContainer | undefined): Condition {
-  if (found?.State.Status !== "running") return "down";
-  const { Health } = found.State;
-  const isWell = Health ? Health.Status === "healthy" : !hasJustCrashed(found);
-  return isWell ? "serving" : "unwell";
+export function conditionOf(verdict: Verdict): Condition {
+  if (isDown(verdict) || verdict === "completed") return "down";
+  return verdict === "serving" ? "serving" : "unwell";
 }
+
+export const takesTurns = ({ containers, life, declared }: PlannedService): boolean =>
+  containers.length > 1 && life.kind !== "job" && parallelismOf(declared) !== 0;
 
 export const parallelismOf = ({ deploy }: Service): number =>
   deploy?.update_config?.parallelism ?? 1;

@@ -6,6 +6,7 @@ import * as outputs from "@pulumi/pulumi/output.js";
 import type { InvokeResponse } from "@pulumi/pulumi/proto/provider_pb.js";
 import messages from "@pulumi/pulumi/proto/resource_pb.js";
 import { childUrn, nameIn, typeIn } from "../util/urn.ts";
+import { isProgrammingError } from "../util/userError.ts";
 
 // This file holds every use of undocumented internals of Pulumi's SDK. Each function throws if the
 // SDK has changed, because a wrong result could destroy data.
@@ -84,8 +85,8 @@ export function refusal(message: string, resource?: pulumi.Resource): Error {
  * programming error keeps its stack trace.
  */
 export function asRefusal(error: unknown, resource?: pulumi.Resource): unknown {
-  const isBug = [TypeError, ReferenceError, RangeError].some((kind) => error instanceof kind);
-  if (isBug || !(error instanceof Error) || pulumi.isGrpcError(error)) return error;
+  if (isProgrammingError(error) || !(error instanceof Error) || pulumi.isGrpcError(error))
+    return error;
   // Pulumi recognises an error that it has already printed by the error's identity.
   const isPrepared = pulumi.ResourceError.isInstance(error) || pulumi.RunError.isInstance(error);
   return isPrepared ? withFixedMessage(error) : refusal((error as Error).message, resource);

@@ -40,6 +40,14 @@ export const app = describeSingleHostLab({
       .describe(
         "True if a variable that is not set counts as empty and gets a warning, as in Compose",
       ),
+    healthTimeoutSec: z
+      .int(expected("whole seconds, such as 600"))
+      .min(1, expected("1 or more"))
+      .optional()
+      .describe(
+        "Seconds that `up` waits for each service to become ready; " +
+          "by default 60, plus the start period and the retries of the service's health check",
+      ),
     hostFolder: text("an absolute path such as /srv/shop")
       .optional()
       .describe(

@@ -1,8 +1,4 @@
-import {
-  mayComplete,
-  networkKeysOf,
-  networkOwnerOf,
-} from "../../../components/compose/model/services.ts";
+import { networkKeysOf, networkOwnerOf } from "../../../components/compose/model/services.ts";
 import { composeSubnetsOf, isPlainBridge } from "../../../components/compose/model/subnets.ts";
 import type { Service } from "../../../components/compose/model/types.ts";
 import type {
@@ -44,13 +40,14 @@ export interface AppContainer {
 
 export function appContainers({ project: { model }, services }: ComposePlan): AppContainer[] {
   return services.flatMap((planned) => {
-    const { name: serviceName, declared: service, site } = planned;
+    const { name: serviceName, declared: service, site, life } = planned;
     const { host: on, publishAddress = "" } = site;
     const ports = planned.ports.map((port) => ({
       ...port,
       address: port.address ?? publishAddress,
     }));
-    const isOneOff = mayComplete(model, serviceName, service);
+    // A check cannot tell whether a task with dependents has finished, or has been stopped.
+    const isOneOff = life.kind === "job" || (life.kind === "task" && !life.hasDependents);
     const ownerName = networkOwnerOf(model, serviceName);
     const owner = services.find(({ name }) => name === ownerName);
     const joins = owner === planned ? undefined : owner?.containers[0]?.name;

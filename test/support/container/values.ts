@@ -25,7 +25,11 @@ type Fixed = "containerName" | "network" | "address" | "removeVolumes" | "job" |
  * engines and providers cannot apply them. The tests of `ComposeProject` cover these arguments.
  */
 type OfCompose =
-  | "likeCompose"
+  | "life"
+  | "advice"
+  | "mountedSecrets"
+  | "creationLabels"
+  | "keptVolumeNotice"
   | "providerInputs"
   | "release"
   | "restartRetries"

@@ -2,9 +2,7 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { lastLines } from "../../../components/container/report.ts";
 import { secretsOf } from "../../../components/container/secrets.ts";
-import { looksFinished } from "../../../components/container/stopped.ts";
 import { asRefusal } from "../../../components/lib/pulumi/sdk.ts";
-import type { InspectedContainer } from "../../../components/lib/util/inspected.ts";
 
 describe("the output of a failed container", () => {
   const CASES: [variable: string, printed: string, shown: string][] = [
@@ -26,40 +24,15 @@ describe("the output of a failed container", () => {
 
   it("has secret files and secret words of the command masked, but no plain variable", async () => {
     const uploads = [{ file: "/key", content: "uploaded\n" }];
-    const likeCompose = { requiresCheck: false, mayComplete: false, mountedSecrets: ["mounted\n"] };
     const secrets = await secretsOf(
       { image: "", envs: [pulumi.output("MODE=production")], uploads },
-      { command: ["server", pulumi.secret("argument")], likeCompose },
+      { command: ["server", pulumi.secret("argument")], mountedSecrets: ["mounted\n"] },
     );
     assert.equal(
       lastLines("server production uploaded mounted argument", secrets),
       "server production [secret] [secret] [secret]",
     );
   });
-});
-
-describe("a Compose service that has exited", () => {
-  const CASES = [
-    { isFinished: true, seconds: 1, exposes: true, mayComplete: false },
-    { isFinished: true, seconds: 600 },
-    { isFinished: false, seconds: 600, exposes: true },
-    { isFinished: false, seconds: 600, mayComplete: false },
-    { isFinished: false, seconds: 1, code: 137 },
-    { isFinished: false, seconds: 1, restart: "unless-stopped" as const },
-  ];
-  for (const { isFinished, ...run } of CASES) {
-    it(`counts as ${isFinished ? "finished" : "down"} after ${JSON.stringify(run)}`, () => {
-      const { seconds, exposes, mayComplete = true, code = 0, restart = "no" } = run;
-      const at = (second: number) => new Date(1000 * second).toISOString();
-      const State = { Status: "exited", ExitCode: code, StartedAt: at(0), FinishedAt: at(seconds) };
-      const found = {
-        State,
-        Config: { ExposedPorts: exposes ? { "80/tcp": {} } : null },
-      } as InspectedContainer;
-      const likeCompose = { requiresCheck: false, mayComplete, mountedSecrets: [] };
-      assert.equal(looksFinished(found, { likeCompose, restart }), isFinished);
-    });
-  }
 });
 
 describe("an error that is thrown inside an output", () => {

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import { Container, type ContainerArgs } from "../../../components/Container.ts";
+import { adviceOnArguments } from "../../../components/container/advice.ts";
 import { digestsOf } from "../../../components/container/changes.ts";
 import { anonymousVolumesToMount } from "../../../components/container/mounts.ts";
 import { startReport } from "../../../components/container/report.ts";
@@ -179,7 +180,10 @@ describe("the error report for a container that failed to start", () => {
         OOMKilled: false,
         Health,
       };
-      const report = startReport({ found: { State }, output, args, exited: code !== undefined });
+      const report = startReport(
+        { found: { State }, output, exited: code !== undefined },
+        adviceOnArguments(args),
+      );
       assert.equal(/`(.*?)`/.exec(report)?.[1], named);
       assert.doesNotMatch(report.replaceAll("\n", ""), /\p{Cc}/u);
     });

@@ -1,0 +1,65 @@
+import { local } from "@pulumi/command";
+import * as pulumi from "@pulumi/pulumi";
+import { probesOn } from "../lib/pulumi/probing.ts";
+import { valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { veto } from "../lib/pulumi/veto.ts";
+import type { ContainerArgs } from "./args.ts";
+import type { ContainerContext } from "./context.ts";
+import { isFine, judgeAtAGlance } from "./life.ts";
+import type { Recheck } from "./release.ts";
+import type { Start } from "./restart.ts";
+import { declareContainerStep } from "./steps.ts";
+import { startProblem } from "./wait.ts";
+
+/** Returns a function that looks again at a container that has been ready. */
+export function rechecker(
+  context: ContainerContext,
+  args: ContainerArgs,
+  start: Start,
+  hasFailed: boolean,
+): () => Promise<Recheck> {
+  if (hasFailed) return async () => ({ state: "failed" });
+  let shared: Promise<Recheck> | undefined;
+  return async () => {
+    shared ??= recheck(context, args, start);
+    const result = await shared;
+    // A failure is final, because its step can be declared only once.
+    if (result.state !== "failed") shared = undefined;
+    return result;
+  };
+}
+
+async function recheck(
+  context: ContainerContext,
+  args: ContainerArgs,
+  { id, wasReady }: Start,
+): Promise<Recheck> {
+  const { engine, life, name, component } = context;
+  const isExempt = pulumi.runtime.isDryRun() || life.kind === "job" || (wasReady && !probesOn());
+  if (!engine || !id || isExempt) return { state: "unchecked" };
+  // After an error, the wait asks again, and reports an engine that stays silent.
+  const found = await engine.inspect(id).catch(() => undefined);
+  const verdict = judgeAtAGlance(life, found);
+  if (isFine(verdict) || verdict === "unsteady") return { state: "fine", found };
+
+  const excuse = args.release?.excuse;
+  if (excuse !== undefined && verdict !== "starting") {
+    await pulumi.log.warn(
+      `the container is not ready. The update goes on, because ${excuse}`,
+      component,
+    );
+    return { state: "failed" };
+  }
+  // This update may have just mended the cause, such as a stopped database.
+  if (verdict !== "dead") await pulumi.log.info(`waiting: the container is ${verdict}`, component);
+  const problem = await startProblem(context, args, id, { hasBeenReady: true });
+  if (problem === undefined) return { state: "recovered" };
+  if (excuse !== undefined) {
+    await pulumi.log.warn(`the update goes on, because ${excuse}, although ${problem}`, component);
+    return { state: "failed" };
+  }
+  // Unlike an exception, a step blocks no refresh, no destroy and no update with another target.
+  const refusal = veto(`${name} is still ready`, problem);
+  await valueIfKnown(declareContainerStep(context, "failed", local.Command, {}, refusal).urn);
+  return { state: "failed" };
+}
