@@ -3,8 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ContainerArgs } from "../../container/args.ts";
 import { forTerminal } from "../../lib/util/controlCharacters.ts";
 import type { ConnectedPlan, Connection } from "../connect/types.ts";
-import { namedVolumesOf } from "../model/services.ts";
-import { mayHoldData } from "../plan/holdings.ts";
+import { holdsData } from "../plan/stores.ts";
 import type { ComposePlan, PlannedService, PlannedSite, Site } from "../plan/types.ts";
 
 const keptLine = ({ host }: Site, what: string): string =>
@@ -44,10 +43,12 @@ function keptOn(
 ): string[] {
   // manifest.sh chooses the same folder.
   const managed = `${isRoot ? "/var/lib" : "~/.local/share"}/dockernet/compose/${model.name}/files`;
-  const volumes = services.flatMap(({ declared }) => [...namedVolumesOf(model, declared).values()]);
-  const paths = services
-    .flatMap(({ binds }) => binds)
-    .filter(({ readOnly, hostPath }) => !readOnly && mayHoldData(hostPath))
-    .map(({ hostPath }) => (posix.isAbsolute(hostPath) ? hostPath : posix.join(managed, hostPath)));
-  return [...new Set([...volumes.map((name) => `the volume ${name}`), ...paths])];
+  const kept = services
+    .flatMap(({ stores }) => stores.filter(holdsData))
+    .toSorted((one, other) => Number(one.kind === "folder") - Number(other.kind === "folder"))
+    .map(({ kind, value }) => {
+      if (kind === "volume") return `the volume ${value}`;
+      return posix.isAbsolute(value) ? value : posix.join(managed, value);
+    });
+  return [...new Set(kept)];
 }

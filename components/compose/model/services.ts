@@ -136,22 +136,6 @@ export const sizesOf = ({ deploy, ...service }: Service) => ({
 export const cpusOf = ({ deploy, cpus }: Service): number | undefined =>
   Number(deploy?.resources?.limits?.cpus ?? cpus) || undefined;
 
-/**
- * Returns a map from Compose key to name on the engine, for each named volume that a service
- * mounts.
- */
-export function namedVolumesOf(
-  model: ComposeModel,
-  { volumes = [] }: Service,
-): Map<string, string> {
-  const names = new Map<string, string>();
-  for (const { type, source } of volumes) {
-    if (type !== "volume" || source === undefined) continue;
-    names.set(source, model.volumes?.[source]?.name ?? source);
-  }
-  return names;
-}
-
 /** Well-known ports of SSH, mail, DNS, MQTT, databases and message queues. */
 const NOT_HTTP = [22, 25, 53, 1433, 1883, 3306, 5432, 5672, 6379, 9092, 11_211, 27_017];
 

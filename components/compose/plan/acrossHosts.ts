@@ -1,18 +1,15 @@
 import { labelLinesProblem } from "../../lib/util/labelLines.ts";
-import { pathsOverlap } from "../model/paths.ts";
-import { joinedService, NAMESPACE_KEYS, namedVolumesOf } from "../model/services.ts";
+import { joinedService, NAMESPACE_KEYS } from "../model/services.ts";
 import { activePoolsOf, composeSubnetsOf } from "../model/subnets.ts";
-import type { ComposeModel } from "../model/types.ts";
-import type { ComposePlan, PlannedNetwork, PlannedService } from "./types.ts";
+import { holdsData, isPerHost, storesOverlap } from "./stores.ts";
+import type { ComposePlan, PlannedNetwork, PlannedService, Store } from "./types.ts";
 
 /** Returns a problem for each network, volume or namespace that cannot span the services' hosts. */
-export function acrossHostsProblems({ project, services, networks }: ComposePlan): string[] {
+export function acrossHostsProblems({ services, networks }: ComposePlan): string[] {
   const overlays = networks.filter(({ driver }) => driver === "overlay");
   return [
     ...overlays.flatMap(overlayProblems),
-    ...pairsAcrossHosts(services).flatMap(([one, other]) =>
-      sharingProblems(project.model, one, other),
-    ),
+    ...pairsAcrossHosts(services).flatMap(([one, other]) => sharingProblems(one, other)),
   ];
 }
 
@@ -61,41 +58,25 @@ function pairsAcrossHosts(services: readonly PlannedService[]): [PlannedService,
  * different hosts are meant to share. Each host would have a separate copy, so nothing would be
  * shared.
  */
-function sharingProblems(
-  model: ComposeModel,
-  one: PlannedService,
-  other: PlannedService,
-): string[] {
-  const first = one.declared;
-  const second = other.declared;
-  const shared: string[] = [];
-  for (const [key, name] of namedVolumesOf(model, first)) {
-    if (namedVolumesOf(model, second).has(key)) shared.push(`the volume ${name}`);
-  }
+function sharingProblems(one: PlannedService, other: PlannedService): string[] {
+  const shared = one.stores
+    .filter((store) => other.stores.some((each) => isSameData(store, each)))
+    .map(({ kind, value, source }) =>
+      kind === "volume" ? `the volume ${value}` : `the path ${source}, which is not :ro in both`,
+    );
   for (const key of NAMESPACE_KEYS) {
-    if (joinedService(first[key]) === other.name || joinedService(second[key]) === one.name)
+    if (
+      joinedService(one.declared[key]) === other.name ||
+      joinedService(other.declared[key]) === one.name
+    )
       shared.push(`a namespace (${key})`);
   }
-  shared.push(
-    ...sharedWritablePaths(one, other).map((path) => `the path ${path}, which is not :ro in both`),
-  );
-  return shared.map(
+  return [...new Set(shared)].map(
     (what) =>
-      `placement: ${one.name} and ${other.name} share ${what}. Place both services on one host`,
+      `placement: ${one.name} and ${other.name} share ${what}. ` +
+      "Place both services on one host, or give each service its own",
   );
 }
 
-function sharedWritablePaths(one: PlannedService, other: PlannedService): string[] {
-  const inProject = ({ binds }: PlannedService) =>
-    binds.flatMap(({ projectPath: path, readOnly }) =>
-      path === undefined ? [] : { path, readOnly },
-    );
-  const others = inProject(other);
-  const isShared = (own: (typeof others)[number]) =>
-    others.some(
-      ({ path, readOnly }) => !(readOnly && own.readOnly) && pathsOverlap(path, own.path),
-    );
-  return inProject(one)
-    .filter(isShared)
-    .map(({ path }) => path);
-}
+const isSameData = (one: Store, other: Store): boolean =>
+  storesOverlap(one, other) && [one, other].some(holdsData) && ![one, other].some(isPerHost);

@@ -2,6 +2,7 @@ import type { AnonymousVolume } from "../../container/mounts.ts";
 import { childUrn, nameIn, typeIn } from "../../lib/util/urn.ts";
 import { type ProjectRecord, parseRecord } from "./record.ts";
 import { containerResource, PROJECT_TYPE } from "./resourceNames.ts";
+import type { StoreId } from "./types.ts";
 
 const COMMAND_TYPE = "command:local:Command";
 const CONTAINER_TYPE = "docker:index/container:Container";
@@ -129,3 +130,20 @@ export const firstContainerOf = (
   service: string,
 ): RecordedContainer | undefined =>
   containers.get(containerResource(service, 0, record?.services[service]?.host));
+
+/** Returns the named volumes and writable folders that a service had in the last update. */
+export function formerStoresOf(history: History, service: string): StoreId[] {
+  const { volumes = [], writablePaths = [] } = history.record?.services[service] ?? {};
+  const ofRecord = history.record?.sites
+    ?.flatMap(({ holdings }) => holdings)
+    .filter(({ kind, holder }) => kind === "folder" && holder === service)
+    .map(({ value }) => value);
+  // A record of 1.1.0 has only the targets of the folders.
+  const ofContainer = (firstContainerOf(history, service)?.binds ?? [])
+    .filter(({ containerPath = "" }) => writablePaths.includes(containerPath))
+    .flatMap(({ hostPath }) => hostPath || []);
+  return [
+    ...volumes.map((value): StoreId => ({ kind: "volume", value })),
+    ...(ofRecord ?? ofContainer).map((value): StoreId => ({ kind: "folder", value })),
+  ];
+}

@@ -2,10 +2,10 @@ import { posix } from "node:path";
 import { Address6 } from "ip-address";
 import { networkOf, overlap } from "../../lib/cidr.ts";
 import { ipv6AddressOf } from "../model/endpoints.ts";
-import { pathsOverlap } from "../model/paths.ts";
 import { activePoolsOf, canonicalAddress } from "../model/subnets.ts";
 import type { ComposeModel } from "../model/types.ts";
-import type { Asset, Holding, PlannedNetwork, PlannedService } from "./types.ts";
+import { storesOverlap } from "./stores.ts";
+import type { Asset, Holding, PlannedNetwork, PlannedService, StoreId } from "./types.ts";
 
 /** Lists what the services and networks of one engine hold there. */
 export const holdingsOf = (
@@ -19,7 +19,7 @@ export const holdingsOf = (
 
 function serviceHoldings(
   model: ComposeModel,
-  { name: holder, declared, site, life, containers, ports, binds }: PlannedService,
+  { name: holder, declared, site, life, containers, ports, stores }: PlannedService,
   networks: readonly PlannedNetwork[],
 ): Holding[] {
   const holdings = containers.map(
@@ -28,15 +28,8 @@ function serviceHoldings(
   const hold = (asset: Omit<Holding, "holder" | "resource">) =>
     holdings.push({ ...asset, holder, resource: containers[0]?.resource ?? holder });
 
-  for (const { type, source, target, read_only } of declared.volumes ?? []) {
-    if (type !== "volume" || source === undefined || read_only) continue;
-    const { name = source, external = false } = model.volumes?.[source] ?? {};
-    hold({ kind: "volume", value: name, target: posix.resolve(target), isExternal: external });
-  }
-  for (const { hostPath, projectPath, target, readOnly } of binds) {
-    if (readOnly || !mayHoldData(hostPath)) continue;
-    const isExternal = projectPath === undefined;
-    hold({ kind: "folder", value: hostPath, target: posix.resolve(target), isExternal });
+  for (const { kind, value, target, readOnly, isExternal } of stores) {
+    if (!readOnly) hold({ kind, value, target: posix.resolve(target), isExternal });
   }
   // A job has given up its ports and addresses by the time that its dependents start.
   if (life.kind === "job") return holdings;
@@ -62,12 +55,9 @@ function networkHoldings({ key, name, resource, driver, declared }: PlannedNetwo
   return holdings;
 }
 
-/** False for sockets and system paths, which many Compose files mount without `:ro`. */
-export const mayHoldData = (hostPath: string): boolean =>
-  !/\.sock$|^\/(dev|proc|sys|etc\/localtime|etc\/timezone)(\/|$)/.test(hostPath);
-
 /** True for the assets that the services of one Compose file may share. */
-export const isData = ({ kind }: Asset): boolean => kind === "volume" || kind === "folder";
+export const isData = <T extends Asset>(asset: T): asset is T & StoreId =>
+  asset.kind === "volume" || asset.kind === "folder";
 
 const isOfNetwork = ({ kind }: Asset): boolean => kind === "network name" || kind === "subnet";
 
@@ -80,7 +70,7 @@ export const describeAsset = ({ kind, value }: Asset): string => `the ${kind} ${
 /** True if two assets on one engine are the same, wholly or in part. */
 export function collide(one: Asset, other: Asset): boolean {
   if (one.kind !== other.kind) return false;
-  if (one.kind === "folder") return pathsOverlap(one.value, other.value);
+  if (isData(one) && isData(other)) return storesOverlap(one, other);
   if (one.kind === "subnet") return subnetsOverlap(one.value, other.value);
   if (one.value !== other.value) return false;
   if (one.scope === other.scope) return true;

@@ -14,6 +14,7 @@ import { bindProblems, normalizeHostPaths, pinnedPathsOf, planBinds } from "./ho
 import { lifeOf } from "./life.ts";
 import { planCopies, secretsDigestOf } from "./mountedFiles.ts";
 import { containerResource, hostSuffix } from "./resourceNames.ts";
+import { planStores } from "./stores.ts";
 import type {
   ComposeHostPaths,
   ComposePlan,
@@ -55,6 +56,7 @@ export function planProject(
       containers,
       ports: planPorts(declared),
       binds,
+      stores: planStores(model, declared, binds),
       secretsDigest,
     };
   });

@@ -1,6 +1,5 @@
-import { namedVolumesOf } from "../model/services.ts";
 import { ComposeError } from "../read/command.ts";
-import { mayHoldData } from "./holdings.ts";
+import { volumeNamesOf } from "./stores.ts";
 import type { ComposePlan, Holding, Site, SwarmAccess } from "./types.ts";
 
 // Each update stores the essentials of its plan in the Pulumi state, for the next update to compare
@@ -34,14 +33,14 @@ export function recordOf({
   sites,
   pinnedPaths,
 }: ComposePlan): ProjectRecord {
-  const recorded = services.map(({ name, declared, site, binds }): [string, RecordedService] => [
-    name,
+  const recorded = services.map((service): [string, RecordedService] => [
+    service.name,
     {
-      host: site.host,
-      machine: site.machine,
-      volumes: [...namedVolumesOf(model, declared).values()],
-      writablePaths: binds
-        .filter(({ readOnly, hostPath }) => !readOnly && mayHoldData(hostPath))
+      host: service.site.host,
+      machine: service.site.machine,
+      volumes: volumeNamesOf(service),
+      writablePaths: service.stores
+        .filter(({ kind, readOnly }) => kind === "folder" && !readOnly)
         .map(({ target }) => target),
     },
   ]);

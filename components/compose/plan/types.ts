@@ -70,6 +70,7 @@ export interface PlannedService {
   readonly ports: readonly PlannedPort[];
   /** The bind mounts, including the secrets and configs that are mounted as files. */
   readonly binds: readonly PlannedBind[];
+  readonly stores: readonly Store[];
   /** A digest of the secrets and configs that are mounted straight from the workstation. */
   readonly secretsDigest: string | undefined;
 }
@@ -102,6 +103,23 @@ export interface PlannedBind extends Bind {
   readonly isCopied: boolean;
   /** True if `hostPath` is one of the plan's `pinnedPaths`. */
   readonly isPinned: boolean;
+}
+
+/** The identity of a named volume or a mounted path. */
+export interface StoreId {
+  readonly kind: "volume" | "folder";
+  /** A volume's name on the engine, or a folder's `hostPath`. */
+  readonly value: string;
+}
+
+/** A service's mount of a named volume, or of a path that may hold data. */
+export interface Store extends StoreId {
+  /** What the Compose file has: a volume's key, or a path such as `data`, `../data` or `/data`. */
+  readonly source: string;
+  readonly target: string;
+  readonly readOnly: boolean;
+  /** True for an external volume, and for a folder outside of the project's folder. */
+  readonly isExternal: boolean;
 }
 
 export interface PlannedNetwork {

@@ -3,8 +3,8 @@ import { abridged } from "../../lib/util/lists.ts";
 import { quoteIfNeeded } from "../../lib/util/quote.ts";
 import { folderAbove, isWithin, pathsOverlap } from "../model/paths.ts";
 import { firstContainerOf } from "../plan/history.ts";
-import { mayHoldData } from "../plan/holdings.ts";
-import type { ComposePlan, PlannedBind } from "../plan/types.ts";
+import { mayHoldData } from "../plan/stores.ts";
+import type { ComposePlan, Holding, PlannedBind } from "../plan/types.ts";
 import { absoluteHostPath, currentHoldings, ownContainers, recordedHoldings } from "./held.ts";
 import { scaleToZeroAdvice } from "./leftVolumes.ts";
 import type { Problem, RuleInput } from "./types.ts";
@@ -55,19 +55,30 @@ export function folderProblems(context: RuleInput): Problem[] {
   const isRenamed = history.record?.projectName !== plan.project.model.name;
   const held = isRenamed ? [] : [...currentHoldings(context), ...recordedHoldings(context)];
   const former = held.filter(({ kind }) => kind === "folder");
-  const departing = former.filter(
-    ({ holder }) => !plan.services.some(({ name }) => name === holder),
-  );
   const ofBinds = bindsOf(context).flatMap((bind) => {
-    // A service that leaves in the same update may be this service under its former name.
-    const formerPaths = [...former.filter(({ holder }) => holder === bind.service), ...departing]
-      .filter(({ target }) => target === posix.resolve(bind.target))
-      .map(({ value }) => value);
-    return (
-      movedProblem(context, bind, formerPaths) ?? missingProblem(context, bind, formerPaths) ?? []
-    );
+    const moved = formerPathsOf(context, bind, former)
+      .map((formerPath) => movedProblem(context, bind, formerPath))
+      .find(Boolean);
+    return moved ?? missingProblem(context, bind, former) ?? [];
   });
   return [...ofBinds, ...conflictProblems(context)];
+}
+
+/**
+ * Returns the other paths that may have had a mount's data. `former` has the engine's holdings
+ * before the record's.
+ */
+function formerPathsOf(context: RuleInput, bind: SiteBind, former: readonly Holding[]): string[] {
+  const { service, path, target } = bind;
+  const own = former.filter(({ holder }) => holder === service);
+  const atTarget = own.find((holding) => holding.target === posix.resolve(target));
+  if (atTarget ? atTarget.value === path : own.some(({ value }) => value === path)) return [];
+  // The same edit may rename the service, or change the mount's target.
+  const planned = bindsOf(context).map((each) => each.path);
+  return former
+    .filter((holding) => holding === atTarget || !planned.includes(holding.value))
+    .map(({ value }) => value)
+    .filter((formerPath) => !isWithin(path, formerPath));
 }
 
 /** The folder that dockernet manages depends on the SSH user. */
@@ -90,10 +101,10 @@ function otherLoginProblem(context: RuleInput): Problem | undefined {
 function movedProblem(
   context: RuleInput,
   { service, path, readOnly, projectPath, outsidePath }: SiteBind,
-  [formerPath = path]: readonly string[],
+  formerPath: string,
 ): Problem | undefined {
   const relativePath = projectPath ?? outsidePath;
-  if (readOnly || relativePath === undefined || formerPath === path) return undefined;
+  if (readOnly || relativePath === undefined) return undefined;
   const formerFolder = folderAbove(formerPath, relativePath);
   if (formerFolder === undefined || isMissingOrEmpty(context, formerPath)) return undefined;
   // After a failed update that has renamed the project, the old containers still mount the managed
@@ -117,7 +128,7 @@ function movedProblem(
 function missingProblem(
   context: RuleInput,
   bind: SiteBind,
-  formerPaths: readonly string[],
+  former: readonly Holding[],
 ): Problem | undefined {
   const { site, history } = context;
   const { service, path, mustExist, projectPath } = bind;
@@ -139,11 +150,13 @@ function missingProblem(
   if (mustExist && copies.length === 0)
     return problem(`${path} does not exist, and ${reason}. Create that path`);
 
-  const wasInUse = formerPaths.includes(path) && firstContainerOf(history, service)?.hasBeenReady;
+  const wasInUse = former.some(
+    ({ value, holder }) => value === path && firstContainerOf(history, holder)?.hasBeenReady,
+  );
   const isCopiedFile = copies.some((copy) => copy === projectPath);
   // A local engine may run in a VM, or Pulumi in a container, with paths that only the engine sees.
   const isVisible = site.access === "ssh" || bind.isCopied;
-  if (!wasInUse || isCopiedFile || !isVisible) return undefined;
+  if (!wasInUse || bind.readOnly || isCopiedFile || !isVisible) return undefined;
   return problem(
     `the folder ${path} was in use, but is missing on this host. Use the former host, or restore ` +
       `the folder. To start without the data, run mkdir -p ${quoteIfNeeded(path)} on the host`,

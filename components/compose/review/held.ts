@@ -1,8 +1,9 @@
 import { posix } from "node:path";
 import { COMPOSE_SERVICE } from "../../lib/util/dockerNames.ts";
 import type { InspectedContainer, InspectedNetwork } from "../../lib/util/inspected.ts";
-import { collide, isData, mayHoldData } from "../plan/holdings.ts";
+import { collide, isData } from "../plan/holdings.ts";
 import { hostSuffix } from "../plan/resourceNames.ts";
+import { mayHoldData } from "../plan/stores.ts";
 import type { Asset, Holding } from "../plan/types.ts";
 import type { RuleInput } from "./types.ts";
 

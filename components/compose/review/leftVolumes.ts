@@ -1,6 +1,6 @@
-import { namedVolumesOf } from "../model/services.ts";
 import type { ComposeModel } from "../model/types.ts";
 import { firstContainerOf, type History, serviceOf } from "../plan/history.ts";
+import { volumeNamesOf } from "../plan/stores.ts";
 import type { ComposePlan } from "../plan/types.ts";
 import type { RuleInput } from "./types.ts";
 
@@ -47,7 +47,7 @@ export function scaleToZeroAdvice({ plan, history }: RuleInput, service: string)
 export function leftVolumeWarnings({ project, services }: ComposePlan, history: History): string[] {
   const { model } = project;
   const staying = services.flatMap(({ containers }) => containers.map(({ resource }) => resource));
-  const mounted = services.flatMap(({ declared }) => [...namedVolumesOf(model, declared).values()]);
+  const mounted = services.flatMap(volumeNamesOf);
   const warnings = new Set<string>();
   for (const [resource, { anonymousVolumes }] of history.containers) {
     if (staying.includes(resource)) continue;

@@ -1,6 +1,6 @@
-import { firstContainerOf, type History } from "../plan/history.ts";
-import { type RecordedService, recordOf } from "../plan/record.ts";
-import type { ComposePlan } from "../plan/types.ts";
+import { firstContainerOf, formerStoresOf, type History } from "../plan/history.ts";
+import { continues, holdsData, isPerHost } from "../plan/stores.ts";
+import type { ComposePlan, PlannedService, Store } from "../plan/types.ts";
 
 /**
  * Returns a problem if the project gets a new name that `projectName` did not ask for, and for each
@@ -8,7 +8,7 @@ import type { ComposePlan } from "../plan/types.ts";
  */
 export function renameAndMoveProblems(plan: ComposePlan, history: History): string[] {
   if (!history.record) return [];
-  const { projectName, services } = recordOf(plan);
+  const projectName = plan.project.model.name;
   const formerName = history.record.projectName;
   if (formerName !== projectName && !plan.project.isNamed) {
     return [
@@ -17,34 +17,58 @@ export function renameAndMoveProblems(plan: ComposePlan, history: History): stri
         `Set projectName to ${formerName} to keep the data, or to ${projectName} to start anew`,
     ];
   }
-  return Object.entries(services).flatMap(([name, service]) =>
-    moveProblems(name, service, history),
-  );
+  return plan.services.flatMap((service) => moveProblem(service, plan, history) ?? []);
 }
 
-function moveProblems(name: string, service: RecordedService, history: History): string[] {
-  const elsewhere = Object.entries(history.record?.services ?? {}).filter(
-    ([, { machine }]) => machine !== service.machine,
-  );
-  for (const [formerName, former] of elsewhere) {
-    const data = former.volumes
-      .filter((volume) => service.volumes.includes(volume))
-      .map((volume) => `the volume ${volume}`);
-    if (formerName === name) {
-      const paths = former.writablePaths.filter((path) => service.writablePaths.includes(path));
-      data.push(...paths.map((path) => `the writable mount ${path}`));
-      if (firstContainerOf(history, name)?.anonymousVolumes.length)
-        data.push("an anonymous volume");
-    }
+function moveProblem(
+  service: PlannedService,
+  plan: ComposePlan,
+  history: History,
+): string | undefined {
+  const { name, site } = service;
+  for (const [formerName, { machine }] of Object.entries(history.record?.services ?? {})) {
+    if (machine === site.machine) continue;
+    const left = storesLeftWith(formerName, service, plan, history);
+    const data = left.map(({ kind, value, source, target }) =>
+      kind === "volume" ? `the volume ${value}` : `the folder ${source}, mounted at ${target}`,
+    );
+    if (formerName === name && firstContainerOf(history, name)?.anonymousVolumes.length)
+      data.push("an anonymous volume");
     if (data.length === 0) continue;
-    const from = former.machine ?? "this host";
-    const to = service.machine ?? "this host";
-    return [
-      `services.${name}: would move from ${from} to ${to} without its data: ` +
-        `${data.join(", ")}. Keep the service on its host, ` +
-        "mark a mount that has no data with :ro, " +
-        "or move the data as in docs/guides/from-compose.md#moving-a-service-with-data",
-    ];
+    const hasFolder = left.some(({ kind }) => kind === "folder");
+    return (
+      `services.${name}: would move from ${machine ?? "this host"} to ${site.machine ?? "this host"} ` +
+      `without ${formerName === name ? "its data" : `the data of ${formerName}`}: ${data.join(", ")}. ` +
+      "Keep the service on that host, " +
+      (hasFolder ? "mark a folder that has no data with :ro, " : "") +
+      "or move the data as in docs/guides/from-compose.md#moving-a-service-with-data"
+    );
   }
-  return [];
+  return undefined;
+}
+
+/** Returns the stores of `service` whose data the service `formerName` had on another machine. */
+function storesLeftWith(
+  formerName: string,
+  service: PlannedService,
+  plan: ComposePlan,
+  history: History,
+): Store[] {
+  const recorded = history.record?.services ?? {};
+  const stays = ({ name, site }: PlannedService): boolean =>
+    Object.hasOwn(recorded, name) && recorded[name]?.machine === site.machine;
+  const atHand = stays(service) ? formerStoresOf(history, service.name) : [];
+  const stillMounted = plan.services.filter(stays).find(({ name }) => name === formerName)?.stores;
+  // A further host may get its own /var/log, as in a first deploy.
+  const elsewhere = formerStoresOf(history, formerName).filter(
+    ({ value }) => !stillMounted?.some((store) => isPerHost(store) && store.value === value),
+  );
+  // A service that moves may name its folder in another way, as by the absolute path.
+  const ownTargets = formerName === service.name ? recorded[formerName]?.writablePaths : [];
+  return service.stores.filter(holdsData).filter((store) => {
+    if (atHand.some(({ kind, value }) => kind === store.kind && value === store.value))
+      return false;
+    if (store.kind === "folder" && ownTargets?.includes(store.target)) return true;
+    return elsewhere.some((former) => continues(store, former));
+  });
 }

@@ -1,8 +1,8 @@
 import { isCdiName } from "../../container/devices.ts";
 import { covers } from "../../lib/util/covers.ts";
 import { quoteIfNeeded } from "../../lib/util/quote.ts";
-import { namedVolumesOf } from "../model/services.ts";
 import { firstContainerOf } from "../plan/history.ts";
+import { volumeNamesOf, volumesOf } from "../plan/stores.ts";
 import type { Problem, RuleInput, Survey } from "./types.ts";
 import { engineVersionProblems, providerVersionProblems } from "./versions.ts";
 
@@ -25,7 +25,7 @@ export function requirementProblems(context: RuleInput): Problem[] {
 function volumeProblems({ plan, site, history }: RuleInput, facts: Survey): string[] {
   const { model } = plan.project;
   const names = new Map(
-    site.services.flatMap(({ declared }) => [...namedVolumesOf(model, declared)]),
+    site.services.flatMap(volumesOf).map(({ source, value }) => [source, value]),
   );
   const usedVolumes = Object.entries(history.record?.services ?? {})
     .filter(([service]) => firstContainerOf(history, service)?.hasBeenReady)
@@ -33,7 +33,7 @@ function volumeProblems({ plan, site, history }: RuleInput, facts: Survey): stri
   return [...names].flatMap(([key, name]) => {
     const { external, driver, driver_opts } = model.volumes?.[key] ?? {};
     const found = facts.volumes.find(({ Name }) => Name === name);
-    const user = site.services.find(({ declared }) => namedVolumesOf(model, declared).has(key));
+    const user = site.services.find((service) => volumeNamesOf(service).includes(name));
     const subject = `services.${user?.name}.volumes`;
     const create = `docker volume create ${quoteIfNeeded(name)}`;
     if (!found && external)

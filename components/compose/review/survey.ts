@@ -6,7 +6,7 @@ import type { Engine } from "../../lib/pulumi/engine.ts";
 import { quote } from "../../lib/util/quote.ts";
 import { errorTail } from "../../lib/util/run.ts";
 import { copyVariables } from "../declare/copies/copyVariables.ts";
-import { namedVolumesOf } from "../model/services.ts";
+import { volumeNamesOf } from "../plan/stores.ts";
 import { currentHoldings, recordedSiteHoldings } from "./held.ts";
 import type { FileFacts, RuleInput, Survey } from "./types.ts";
 import { engineNeedsOf } from "./versions.ts";
@@ -23,11 +23,9 @@ export async function surveySite(
   engine: Engine,
   sudo: boolean | undefined,
 ): Promise<Survey> {
-  const { plan, site } = context;
+  const { site } = context;
   const declared = site.services.map((service) => service.declared);
-  const volumeNames = declared.flatMap((each) => [
-    ...namedVolumesOf(plan.project.model, each).values(),
-  ]);
+  const volumeNames = site.services.flatMap(volumeNamesOf);
   const devices = declared.flatMap((each) => each.devices ?? []).map(({ source }) => source);
 
   const listed = await engine.networks();
