@@ -19,7 +19,9 @@ export async function releases({ rounds, work, signal }: BenchmarkRun): Promise<
   for (const folder of ["examples/shop", "images/web"])
     cpSync(join(PROJECT, folder), join(work, folder), { recursive: true });
   const sourceFile = join(work, "images/web/app.py");
-  const source = readFileSync(sourceFile, "utf8");
+  // A proxy repeats a failed GET on the other replica, so only POSTs show what a release loses.
+  const source = `${readFileSync(sourceFile, "utf8")}app.post("/")(hello)\n`;
+  writeFileSync(sourceFile, source);
   const app = {
     files: [join(work, "examples/shop/compose.yaml")],
     host: "docker-node1",
@@ -33,19 +35,21 @@ export async function releases({ rounds, work, signal }: BenchmarkRun): Promise<
     const rows: unknown[][] = [];
     const release = async (what: string, line: string, update: () => Promise<unknown> = up) => {
       writeFileSync(sourceFile, `${source}${line}\n`);
-      const endRequests = startRequests(url);
+      const ends = [startRequests(url, "GET"), startRequests(url, "POST")];
       const began = performance.now();
       await update();
       const seconds = (performance.now() - began) / 1000;
-      const { sent, failed, slowestSec } = await endRequests();
-      console.log(`${what}: ${failed} of ${sent} requests failed`);
-      rows.push([what, seconds.toFixed(1), `${failed} of ${sent}`, slowestSec.toFixed(1)]);
+      const counts = await Promise.all(ends.map((end) => end()));
+      const [gets, posts] = counts.map(({ failed, sent }) => `${failed} of ${sent}`);
+      const slowestSec = Math.max(...counts.map((each) => each.slowestSec));
+      console.log(`${what}: ${gets} GETs and ${posts} POSTs failed`);
+      rows.push([what, seconds.toFixed(1), gets, posts, slowestSec.toFixed(1)]);
     };
     for (let round = 1; round <= rounds; round++)
       await release(`good release ${round}`, `RELEASE = ${round}`);
     await release("crashing release", "import missing", () => assert.rejects(up(), /shop-web-1/));
     await release("revert", `RELEASE = ${rounds}`);
-    const head = ["update", "seconds", "failed requests", "slowest request"];
+    const head = ["update", "seconds", "failed GETs", "failed POSTs", "slowest request"];
     return `The shop on two hosts\n\n${markdownTable(head, rows)}`;
   } finally {
     await lab.remove();

@@ -4,4 +4,5 @@ RUN apt-get update && apt-get install -y --no-install-recommends curl gunicorn p
 WORKDIR /app
 COPY --chown=nobody app.py .
 USER nobody
-CMD ["gunicorn", "--bind", "0.0.0.0:8000", "app:application"]
+# Without threads, requests wait in the listen queue, and a release loses them.
+CMD ["gunicorn", "--bind", "0.0.0.0:8000", "--threads", "8", "app:application"]

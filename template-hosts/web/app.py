@@ -1,14 +1,12 @@
-import psycopg2
+from contextlib import closing
 
-database = None
+import psycopg2
 
 
 def count_visits(is_visit):
-    global database
-    if database is None or database.closed:
-        # The variables PGHOST, PGUSER and PGPASSWORD name the database.
-        database = psycopg2.connect("connect_timeout=5 tcp_user_timeout=5000")
-    with database, database.cursor() as cursor:
+    # The variables PGHOST, PGUSER and PGPASSWORD name the database.
+    database = psycopg2.connect("connect_timeout=5 tcp_user_timeout=5000")
+    with closing(database), database, database.cursor() as cursor:
         cursor.execute("create table if not exists visits (at timestamptz default now())")
         if is_visit:
             cursor.execute("insert into visits default values")
