@@ -5,7 +5,7 @@ import { BridgeNetwork } from "../../BridgeNetwork.ts";
 import { Container } from "../../Container.ts";
 import { commandOptions } from "../../lib/pulumi/commandProvider.ts";
 import { engineOf } from "../../lib/pulumi/engine.ts";
-import { gated } from "../../lib/pulumi/gated.ts";
+import { gated, gatedExceptInPreview } from "../../lib/pulumi/gated.ts";
 import { asImageId } from "../../lib/pulumi/imageIds.ts";
 import { labelList } from "../../lib/pulumi/labels.ts";
 import { unknown, valueIfKnown } from "../../lib/pulumi/sdk.ts";
@@ -200,7 +200,12 @@ export class ProjectResources {
         name,
         new Container(
           `${this.name}-${resource}`,
-          { ...args, containerName: name, release: roleOf(name), keptVolumeNotice },
+          {
+            ...args,
+            containerName: this.stoppingFirst(service, name),
+            release: roleOf(name),
+            keptVolumeNotice,
+          },
           options,
         ),
       ]),
@@ -218,24 +223,35 @@ export class ProjectResources {
     return asImageId(gated(this.imageOf(service), pulumi.output(Promise.all(checks))));
   }
 
+  private restartingDependenciesOf({ declared }: PlannedService): PlannedService[] {
+    return Object.entries(declared.depends_on ?? {})
+      .filter(([, { restart }]) => restart)
+      .flatMap(([other]) => this.plan.services.filter(({ name }) => name === other));
+  }
+
+  private startedIdsOf(services: readonly PlannedService[]): pulumi.Output<string>[] {
+    return services
+      .flatMap(({ name }) => this.containersOf(name))
+      .map(({ startedId }) => startedId);
+  }
+
   /**
-   * Before Pulumi replaces a container, Pulumi deletes all containers whose inputs depend on that
-   * container. That is Compose's order, but would defeat the turns of either service's replicas.
+   * Makes a container stop before its dependencies with `restart: true`, as in Compose. Before
+   * Pulumi replaces a container, Pulumi deletes all containers whose name depends on that container.
+   * That would defeat the turns of either service's replicas.
    */
-  private idsToRestartWith(service: PlannedService, dependency: string): pulumi.Output<string>[] {
-    const ids = this.containersOf(dependency).map(({ startedId }) => startedId);
-    const both = this.plan.services.filter(({ name }) => [service.name, dependency].includes(name));
-    return both.some(takesTurns) ? ids.map(withoutDependencies) : ids;
+  private stoppingFirst(service: PlannedService, containerName: string): pulumi.Input<string> {
+    const dependencies = this.restartingDependenciesOf(service).filter((each) => !takesTurns(each));
+    if (dependencies.length === 0 || takesTurns(service)) return containerName;
+    return gatedExceptInPreview(containerName, this.startedIdsOf(dependencies));
   }
 
   private resourcesFor(service: PlannedService, connection: Connection): ServiceResources {
-    const { name, declared, site, secretsDigest } = service;
+    const { name, site, secretsDigest } = service;
     const image = this.checkedImageOf(service, connection);
     const copies = this.copies.get(site.host);
     const filesVersion = copies?.versionFor(name);
-    const restartsWith = Object.entries(declared.depends_on ?? {})
-      .filter(([, { restart }]) => restart)
-      .flatMap(([other]) => this.idsToRestartWith(service, other));
+    const restartsWith = this.startedIdsOf(this.restartingDependenciesOf(service));
     return {
       image,
       imageEntrypoint: () =>
@@ -253,7 +269,7 @@ export class ProjectResources {
         ...(filesVersion && { [FILES_LABEL]: filesVersion }),
         ...(secretsDigest && { [SECRETS_LABEL]: pulumi.secret(secretsDigest) }),
         ...(restartsWith.length > 0 && {
-          [RESTARTS_WITH_LABEL]: pulumi.all(restartsWith).apply((ids) => ids.join(",")),
+          [RESTARTS_WITH_LABEL]: joinedIds(restartsWith),
         }),
       },
     };
@@ -275,5 +291,6 @@ async function whenMet(
   return container;
 }
 
-const withoutDependencies = (id: pulumi.Output<string>): pulumi.Output<string> =>
-  pulumi.output(valueIfKnown(id).then((known) => known ?? (unknown as string)));
+/** Joins container ids into an output without dependencies, which leaves the order of stops open. */
+const joinedIds = (ids: readonly pulumi.Output<string>[]): pulumi.Output<string> =>
+  pulumi.output(valueIfKnown(ids).then((known) => known?.join(",") ?? (unknown as string)));

@@ -75,10 +75,10 @@ function formerPathsOf(context: RuleInput, bind: SiteBind, former: readonly Hold
   if (atTarget ? atTarget.value === path : own.some(({ value }) => value === path)) return [];
   // The same edit may rename the service, or change the mount's target.
   const planned = bindsOf(context).map((each) => each.path);
+  const isLeft = ({ value }: Holding) => !planned.includes(value) && !isWithin(path, value);
   return former
-    .filter((holding) => holding === atTarget || !planned.includes(holding.value))
-    .map(({ value }) => value)
-    .filter((formerPath) => !isWithin(path, formerPath));
+    .filter((holding) => holding === atTarget || isLeft(holding))
+    .map(({ value }) => value);
 }
 
 /** The folder that dockernet manages depends on the SSH user. */

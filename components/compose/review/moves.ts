@@ -1,5 +1,5 @@
 import { firstContainerOf, formerStoresOf, type History } from "../plan/history.ts";
-import { continues, holdsData, isPerHost } from "../plan/stores.ts";
+import { continues, holdsData } from "../plan/stores.ts";
 import type { ComposePlan, PlannedService, Store } from "../plan/types.ts";
 
 /**
@@ -59,9 +59,9 @@ function storesLeftWith(
     Object.hasOwn(recorded, name) && recorded[name]?.machine === site.machine;
   const atHand = stays(service) ? formerStoresOf(history, service.name) : [];
   const stillMounted = plan.services.filter(stays).find(({ name }) => name === formerName)?.stores;
-  // A further host may get its own /var/log, as in a first deploy.
+  // While a store keeps its service, the rules of a first deploy decide (plan/acrossHosts.ts).
   const elsewhere = formerStoresOf(history, formerName).filter(
-    ({ value }) => !stillMounted?.some((store) => isPerHost(store) && store.value === value),
+    ({ value }) => !stillMounted?.some((store) => store.value === value),
   );
   // A service that moves may name its folder in another way, as by the absolute path.
   const ownTargets = formerName === service.name ? recorded[formerName]?.writablePaths : [];
