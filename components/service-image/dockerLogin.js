@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 
-// Finds the credentials that `docker login` has stored on the workstation (docker-login(1)).
+// Finds the credentials in DOCKER_AUTH_CONFIG, or those of `docker login` (docker-login(1)).
 
 /**
  * @typedef {{ username?: string, password?: string, identitytoken?: string,
@@ -65,7 +65,33 @@ function readConfig(env) {
  */
 export function findLogin(reference, env) {
   const server = registryOf(reference);
-  const { auths, credHelpers, credsStore } = readConfig(env);
+  const ofVariable = readVariable(env);
+  const preferred =
+    ofVariable instanceof Error ? undefined : loginIn({ auths: ofVariable.auths }, server);
+  const login = preferred ?? loginIn(readConfig(env), server);
+  // The docker command also falls back on its file if the variable is damaged.
+  if (!login && ofVariable instanceof Error) throw ofVariable;
+  return login;
+}
+
+/**
+ * @param {NodeJS.ProcessEnv} env
+ * @returns {Config | Error}
+ */
+function readVariable(env) {
+  try {
+    return parseQuietly(env.DOCKER_AUTH_CONFIG ?? "", "DOCKER_AUTH_CONFIG");
+  } catch (error) {
+    return /** @type {Error} */ (error);
+  }
+}
+
+/**
+ * @param {Config} config
+ * @param {string} server
+ * @returns {Login | undefined}
+ */
+function loginIn({ auths, credHelpers, credsStore }, server) {
   const helper = credHelpers?.[server] ?? credsStore;
   if (helper) return { server, helper };
   const namesake = Object.entries(auths ?? {}).find(([key]) => hostOf(key) === hostOf(server));

@@ -7,13 +7,13 @@ import { forTerminal } from "../lib/util/controlCharacters.ts";
 import { clientStep } from "./clientStep.ts";
 import { REGISTRY_CLIENT } from "./registry.ts";
 
-// The Docker provider knows no `docker login`, and never pulls a tag that the engine has. So the
-// step `NAME-pull` pulls first, and the provider finds the image on the engine.
+// The Docker provider knows no `docker login`, never pulls a tag that the engine has, and drops the
+// error of a download. So the step `NAME-pull` pulls first, and the provider finds the image.
 
 /**
  * What an update does about an image from a registry:
  * - `keep`: nothing. If the image is missing, the provider pulls the image.
- * - `pull`: pulls a missing image with the login. After a failure the provider tries too, because
+ * - `pull`: pulls a missing image with any login. After a failure the provider tries too, because
  *   the image may be public, or the provider may have `registryAuth`.
  * - `update`: pulls the tag again, and uses the new image.
  * - `follow tag`: uses the image to which the tag has moved on the engine.
@@ -54,7 +54,7 @@ async function declarePull(
   const { stderr } = await step.run({ verb, shell: engine?.shell, reference });
   if (stderr && action === "pull")
     await pulumi.log.warn(
-      `the pull with your docker login has failed: ${forTerminal(stderr)}`,
+      `the pull has failed, so the Docker provider tries once more: ${forTerminal(stderr)}`,
       component,
     );
 }

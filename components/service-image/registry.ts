@@ -6,9 +6,14 @@ export const REGISTRY_CLIENT = fileURLToPath(new URL("registryClient.js", import
 
 /** Longer than the 15 s after which an engine gives up on a registry, and says why. */
 const TIMEOUT_SEC = 40;
-/** Engines pass a registry's refusal on as text, with the HTTP status 500 in many cases. */
-const REFUSAL =
-  /unauthorized|denied:|access denied|no basic auth|forbidden|(manifest|name) unknown|: not found|invalid reference/i;
+/**
+ * Engines pass every error on as text. A registry may refuse in any words, so only these errors of
+ * Go's network code count as silence.
+ */
+const NETWORK_ERROR =
+  /\b(dial|read|write|proxyconnect) (tcp|udp)|i\/o timeout|TLS handshake timeout|Client\.Timeout|timeout awaiting response|context deadline exceeded|request canceled while waiting|no such host|connection (refused|reset)|: (unexpected )?EOF\b/;
+/** registryClient.js adds this note, in which a credential helper may quote a network error. */
+const LOGIN_NOTE = / \(without a login, .*/;
 
 export type RegistryAnswer =
   | { readonly kind: "found"; readonly digest: string }
@@ -31,6 +36,7 @@ export async function askRegistry(
     if (error instanceof TimeoutError)
       return { kind: "silent", reason: `no answer within ${timeoutSec} s` };
     const reason = errorTail(error, 1);
-    return { kind: REFUSAL.test(reason) ? "refused" : "silent", reason };
+    const isSilent = NETWORK_ERROR.test(reason.replace(LOGIN_NOTE, ""));
+    return { kind: isSilent ? "silent" : "refused", reason };
   }
 }

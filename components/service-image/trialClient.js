@@ -1,4 +1,5 @@
 // @ts-check
+
 import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
@@ -7,6 +8,7 @@ import { createServer } from "node:http2";
 import { createInterface } from "node:readline";
 import { json, text } from "node:stream/consumers";
 import { stripVTControlCharacters } from "node:util";
+import { sendContext } from "./contextArchive.js";
 import { engineRequest } from "./engineApi.js";
 
 // The program of the step `NAME-trial` (trialBuild.ts). Reads a Trial from standard input, runs the
@@ -69,14 +71,7 @@ async function startBuild({ shell, context, dockerfile, target = "", buildArgs =
   const build = engineRequest(shell, "POST", `/build?${query}`, {
     "Content-Type": "application/x-tar",
   });
-  // The provider sends all files as root's, and the owner is part of the build cache's key.
-  const tar = spawn("tar", ["-czf", "-", "--owner=0", "--group=0", "--numeric-owner", "."], {
-    cwd: context,
-    env: { ...process.env, COPYFILE_DISABLE: "1" },
-    stdio: ["ignore", "pipe", "ignore"],
-  });
-  process.on("exit", () => tar.kill());
-  tar.stdout.pipe(build);
+  sendContext(context, build).catch(giveUp);
   const [response] = await once(build, "response");
   if (response.statusCode !== 200) throw new Error(await text(response));
   return response;
@@ -180,16 +175,19 @@ const lastLines = (output) =>
     .slice(-SHOWN_LINES)
     .join("\n");
 
-const exit = () => process.exit(0);
+/**
+ * The provider's build follows, and reports every error that matters to the image. So a trial that
+ * cannot run is only reported, and does not fail the update.
+ * @param {Error} error
+ */
+function giveUp({ message }) {
+  writeSync(process.stderr.fd, message);
+  process.exit(0);
+}
 
-// The provider's build follows, and reports every error that matters to the image. So a trial that
-// cannot run must not fail the update.
-process.on("uncaughtException", (error) => {
-  writeSync(process.stderr.fd, error.message);
-  exit();
-});
-process.on("beforeExit", exit);
+process.on("uncaughtException", giveUp);
+process.on("beforeExit", () => giveUp(new Error("the engine has closed the connection")));
 const trial = /** @type {Trial} */ (await json(process.stdin));
 const failure = trial.usesApi ? failureIn(await startBuild(trial)) : failureOfCommand(trial);
 writeSync(process.stdout.fd, await failure);
-exit();
+process.exit(0);

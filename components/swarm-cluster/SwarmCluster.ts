@@ -12,6 +12,7 @@ import { ownerOf } from "../lib/util/identity.ts";
 import { PORTS } from "../lib/util/ports.ts";
 import { PortGuard } from "../port-guard/PortGuard.ts";
 import { checkAddresses } from "./checkAddresses.ts";
+import { noteDeclaredNode } from "./declaredNodes.ts";
 import {
   dataPortProblem,
   managersWarning,
@@ -130,6 +131,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
   constructor(name: string, args: SwarmClusterArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:SwarmCluster", name, {}, componentOptions(opts));
     const { nodes, readyTimeoutSec = 60 } = args;
+    for (const { host } of nodes) noteDeclaredNode(host);
     const validPlaces = checked(this, nodes.map(placeOf), swarmProblem);
     const accepted = valueIfKnown(validPlaces).then(() => checkAddresses(this, name, nodes, opts));
     const places = gated(validPlaces, accepted);

@@ -5,6 +5,7 @@ import { sshOptionsOf } from "../../host-script/sshOptionsOf.ts";
 import { Engine } from "../../lib/pulumi/engine.ts";
 import { providerEnvironment } from "../../lib/pulumi/engineShell.ts";
 import { connection, valueIfKnown } from "../../lib/pulumi/sdk.ts";
+import { causeOf } from "../../lib/util/userError.ts";
 import type { Answer } from "./manager.ts";
 
 // Asks hosts directly over SSH, because a manager without services has no Docker provider.
@@ -24,5 +25,5 @@ export async function membershipOf(component: pulumi.Resource, host: SshHost): P
   const shell = await shellOn(host);
   if (!shell) return undefined;
   const engine = new Engine(shell, await providerEnvironment(component));
-  return engine.swarm().catch((error: Error) => error);
+  return engine.swarm().catch((error) => new Error(causeOf(error)));
 }

@@ -14,7 +14,8 @@ import { renameAndMoveProblems } from "../review/moves.ts";
 import { membershipOf } from "./ask.ts";
 import { hostOfService, placementProblems, sshHostNamed } from "./names.ts";
 import { addressOfOtherMachine } from "./otherMachine.ts";
-import { findSwarm, mayBePreparedLater } from "./swarm.ts";
+import { mayBePreparedLater } from "./preview.ts";
+import { findSwarm } from "./swarm.ts";
 import type { ConnectedPlan, Connection, ProjectContext } from "./types.ts";
 
 const DEFAULT_PUBLISH_ADDRESS = "127.0.0.1";

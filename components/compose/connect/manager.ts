@@ -4,6 +4,12 @@ import type { SwarmAccess } from "../plan/types.ts";
 /** What an engine says about its swarm; undefined if the host cannot be asked yet. */
 export type Answer = SwarmMembership | Error | undefined;
 
+export interface HostProblem {
+  readonly kind: "no answer" | "no swarm" | "other swarm" | "no manager" | "unwell";
+  readonly host?: string;
+  readonly message: string;
+}
+
 const membershipIn = (answer: Answer): SwarmMembership | undefined =>
   answer instanceof Error ? undefined : answer;
 
@@ -16,7 +22,7 @@ export function chooseManager(
   answers: ReadonlyMap<string, Answer>,
   members: readonly (string | undefined)[],
   recorded: SwarmAccess | undefined,
-): { readonly swarm: SwarmAccess; readonly problems: readonly string[] } {
+): { readonly swarm: SwarmAccess; readonly problems: readonly HostProblem[] } {
   const names = [...answers.keys()];
   const candidates = [...names.filter((name) => name === recorded?.manager), ...names];
   const found = candidates.find((name) => mayBeManager(answers.get(name)));
@@ -25,14 +31,19 @@ export function chooseManager(
 
   const problems = names
     .filter((name) => name === manager || members.includes(name))
-    .flatMap((name) => {
+    .flatMap((name): HostProblem[] => {
       const problem = memberProblem(answers.get(name), manager, found ? ofManager : undefined);
-      return problem === undefined ? [] : `hosts.${name}: ${problem}`;
+      return problem
+        ? [{ ...problem, host: name, message: `hosts.${name}: ${problem.message}` }]
+        : [];
     });
   if (found === undefined && problems.length === 0)
-    problems.push(
-      "hosts: no host is a manager of the swarm. Add a manager, which need not run a service",
-    );
+    problems.push({
+      kind: "no manager",
+      host: manager,
+      message:
+        "hosts: no host is a manager of the swarm. Add a manager, which need not run a service",
+    });
   return { swarm: { manager, clusterId: ofManager?.Cluster?.ID || recorded?.clusterId }, problems };
 }
 
@@ -46,22 +57,28 @@ function memberProblem(
   answer: Answer,
   manager: string,
   ofManager: SwarmMembership | undefined,
-): string | undefined {
+): Omit<HostProblem, "host"> | undefined {
   if (answer === undefined) return undefined;
-  if (answer instanceof Error) return `cannot ask the engine about its swarm: ${answer.message}`;
+  if (answer instanceof Error)
+    return {
+      kind: "no answer",
+      message: `cannot ask the engine about its swarm: ${answer.message}`,
+    };
   const { LocalNodeState, RemoteManagers, Cluster } = answer;
   if (LocalNodeState === "inactive") {
-    return (
+    const message =
       "the engine is in no swarm, and a network has services on several hosts. " +
-      "Declare a SwarmCluster and list it in dependsOn, or place the services on one host"
-    );
+      "Make the host a node of a SwarmCluster in dependsOn, or place the services on one host";
+    return { kind: "no swarm", message };
   }
+  const unwell = (what: string) =>
+    ({ kind: "unwell", message: `${what}; docker info says why` }) as const;
   if (LocalNodeState !== "active")
-    return `the engine's state in its swarm is ${LocalNodeState}; docker info says why`;
+    return unwell(`the engine's state in its swarm is ${LocalNodeState}`);
   if (answer === ofManager)
-    return Cluster?.ID ? undefined : "the swarm's managers have no quorum; docker info says why";
+    return Cluster?.ID ? undefined : unwell("the swarm's managers have no quorum");
   const managerIds = ofManager?.RemoteManagers?.map(({ NodeID }) => NodeID);
   if (!managerIds || RemoteManagers?.some(({ NodeID }) => managerIds.includes(NodeID)))
     return undefined;
-  return `the engine is in another swarm than ${manager}`;
+  return { kind: "other swarm", message: `the engine is in another swarm than ${manager}` };
 }

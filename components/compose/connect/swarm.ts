@@ -1,4 +1,3 @@
-import * as pulumi from "@pulumi/pulumi";
 import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import type { ComposePlan, SwarmAccess } from "../plan/types.ts";
 import { isEncrypted } from "../read/networkValues.ts";
@@ -6,11 +5,8 @@ import { throwIfComposeProblems } from "../read/readProject.ts";
 import { membershipOf } from "./ask.ts";
 import { encryptionProblems } from "./encryption.ts";
 import { chooseManager } from "./manager.ts";
+import { reportHostProblems } from "./preview.ts";
 import type { ProjectContext } from "./types.ts";
-
-/** True in the preview of an update that may install engines or create the swarm first. */
-export const mayBePreparedLater = ({ args, opts }: ProjectContext): boolean =>
-  pulumi.runtime.isDryRun() && (opts?.dependsOn !== undefined || args.clusterId !== undefined);
 
 /** Finds the swarm of the hosts that share overlays. Throws a ComposeError if there is none. */
 export async function findSwarm(
@@ -31,12 +27,17 @@ export async function findSwarm(
     members,
     history.record?.swarm,
   );
-  if (!mayBePreparedLater(context)) throwIfComposeProblems(problems);
+  await reportHostProblems(context, problems);
   const encrypted = overlays.filter(({ declared }) => isEncrypted(declared));
   if (encrypted.length > 0) {
     const encryption = await encryptionProblems(encrypted, alive);
     throwIfComposeProblems(encryption.problems);
-    if (!mayBePreparedLater(context)) throwIfComposeProblems(encryption.unanswered);
+    // A host without an engine cannot answer, and has just been reported.
+    if (problems.length === 0)
+      await reportHostProblems(
+        context,
+        encryption.unanswered.map((message) => ({ kind: "no answer", message })),
+      );
   }
   const manager = swarm.manager || (members[0] ?? "");
   return args.clusterId === undefined ? { ...swarm, manager } : { manager };

@@ -5,7 +5,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { deviceInputs } from "../../container/devices.ts";
 import { nonEmptyOrUndefined } from "../../lib/util/lists.ts";
 import { withoutUndefined } from "../../lib/util/objects.ts";
-import { extraHostsOf, isHealthcheckOff, sizesOf } from "../model/services.ts";
+import { cpuQuotaOf, extraHostsOf, isHealthcheckOff, sizesOf } from "../model/services.ts";
 import type { DeviceRequest, Service } from "../model/types.ts";
 import type { Fill } from "../read/variables/inputs.ts";
 
@@ -35,7 +35,7 @@ export function uncomparedInputs(service: Service): Inputs {
     service.blkio_config?.[key]?.map(({ Path, Rate }) => ({ path: Path, rate: Number(Rate) }));
   return withoutUndefined({
     cpuPeriod: service.cpu_period,
-    cpuQuota: service.cpu_quota,
+    cpuQuota: cpuQuotaOf(service),
     deviceCgroupRules: service.device_cgroup_rules,
     deviceReadBps: throttles("device_read_bps"),
     deviceReadIops: throttles("device_read_iops"),

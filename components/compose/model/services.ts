@@ -133,6 +133,10 @@ export const sizesOf = ({ deploy, ...service }: Service) => ({
   shmSize: inMib(service.shm_size),
 });
 
+/** A negative quota means no limit, as does no quota. The provider takes no negative number. */
+export const cpuQuotaOf = ({ cpu_quota = 0 }: Service): number | undefined =>
+  cpu_quota > 0 ? cpu_quota : undefined;
+
 export const cpusOf = ({ deploy, cpus }: Service): number | undefined =>
   Number(deploy?.resources?.limits?.cpus ?? cpus) || undefined;
 

@@ -4,6 +4,7 @@ import { deviceProblem } from "../../container/devices.ts";
 import { healthcheckProblem } from "../../container/healthProbes.ts";
 import { securityOptionsOf } from "../declare/providerInputs.ts";
 import {
+  cpuQuotaOf,
   cpusOf,
   isHealthcheckOff,
   isJob,
@@ -154,7 +155,8 @@ const namespaceProblems: Rule = (service, _, model) =>
 /** The engine would refuse these limits only after the old container is gone. */
 const limitProblems: Rule = (service) => {
   const { memory, memorySwap = -1 } = sizesOf(service);
-  const { cpu_period, cpu_quota } = service;
+  const { cpu_period } = service;
+  const cpu_quota = cpuQuotaOf(service);
   const problems: string[] = [];
   if (memorySwap > 0 && (memory === undefined || memory > memorySwap))
     problems.push(

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { engineOf } from "../../lib/pulumi/engine.ts";
 import { reportUnknown } from "../../lib/pulumi/probing.ts";
+import { causeOf } from "../../lib/util/userError.ts";
 import type { ConnectedPlan } from "../connect/types.ts";
 import type { History } from "../plan/history.ts";
 import type { PlannedSite } from "../plan/types.ts";
@@ -27,7 +28,7 @@ export async function preflight(
     try {
       surveys.set(site, await surveySite({ plan, site, history }, engine, ssh?.sudo));
     } catch (error) {
-      const cause = (error as Error).message;
+      const cause = causeOf(error);
       const reason = onSite(site, `cannot check the engine and the mounted paths: ${cause}`);
       if (!pulumi.runtime.isDryRun()) throw new ComposeError(reason);
       // An unreachable engine does not fail a preview, because the update may start the engine's

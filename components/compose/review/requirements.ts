@@ -3,6 +3,7 @@ import { covers } from "../../lib/util/covers.ts";
 import { quoteIfNeeded } from "../../lib/util/quote.ts";
 import { firstContainerOf } from "../plan/history.ts";
 import { volumeNamesOf, volumesOf } from "../plan/stores.ts";
+import { loggingProblems } from "./logging.ts";
 import type { Problem, RuleInput, Survey } from "./types.ts";
 import { engineVersionProblems, providerVersionProblems } from "./versions.ts";
 
@@ -15,6 +16,7 @@ export function requirementProblems(context: RuleInput): Problem[] {
     networkProblems,
     platformProblems,
     deviceProblems,
+    loggingProblems,
     engineVersionProblems,
     providerVersionProblems,
   ]

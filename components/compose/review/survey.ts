@@ -27,19 +27,21 @@ export async function surveySite(
   const declared = site.services.map((service) => service.declared);
   const volumeNames = site.services.flatMap(volumeNamesOf);
   const devices = declared.flatMap((each) => each.devices ?? []).map(({ source }) => source);
+  const hasLogOptions = declared.some(({ logging }) => logging?.options);
 
   const listed = await engine.networks();
   const localIds = listed.filter(({ Scope }) => Scope === "local").map(({ ID }) => ID);
-  const [containers, networks, volumes, platform, cdi, version] = await Promise.all([
+  const [containers, networks, volumes, platform, cdi, version, logDriver] = await Promise.all([
     engine.containers(),
     engine.inspectNetworks(localIds),
     engine.volumes([...new Set(volumeNames)]),
     declared.some((each) => each.platform || each.build?.platforms) ? engine.platform() : undefined,
     devices.some(isCdiName) ? engine.cdi() : undefined,
-    engineNeedsOf(site).length > 0 ? engine.version() : undefined,
+    engineNeedsOf(site).length > 0 || hasLogOptions ? engine.version() : undefined,
+    hasLogOptions ? engine.logDriver() : undefined,
   ]);
   const overlays = listed.filter(({ Scope }) => Scope !== "local");
-  const facts = { containers, networks, overlays, volumes, platform, cdi, version };
+  const facts = { containers, networks, overlays, volumes, platform, cdi, version, logDriver };
   if (site.access === "api") return facts;
   const shell = site.access === "ssh" ? { ...engine.shell, sudo } : LOCAL_SHELL;
   return { ...facts, files: await surveyFiles({ ...context, facts }, shell) };

@@ -17,8 +17,10 @@ export interface Survey {
   readonly volumes: readonly InspectedVolume[];
   /** Such as `linux/amd64`. Read only if a service asks for a platform. */
   readonly platform?: string | undefined;
-  /** The version of the engine. Read only if a key needs a recent engine. */
+  /** The version of the engine. Read only if a key depends on the version. */
   readonly version?: string | undefined;
+  /** The default log driver. Read only if a service has log options. */
+  readonly logDriver?: string | undefined;
   /** Read only if a service asks for a CDI device. Older engines do not list their devices. */
   readonly cdi?: { readonly isOn: boolean; readonly devices?: readonly string[] } | undefined;
   /** Undefined if no service needs a path of the host, or if the host's files cannot be reached. */

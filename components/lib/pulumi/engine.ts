@@ -143,6 +143,10 @@ export class Engine {
     return info.Swarm;
   }
 
+  logDriver(): Promise<string> {
+    return this.read(["docker", "info", "--format", "{{.LoggingDriver}}"]);
+  }
+
   version(): Promise<string> {
     return this.read(["docker", "version", "--format", "{{.Server.Version}}"]);
   }

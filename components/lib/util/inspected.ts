@@ -30,6 +30,10 @@ export interface InspectedContainer {
     readonly NetworkMode: string;
     readonly PidMode?: string;
     readonly IpcMode?: string;
+    readonly LogConfig?: {
+      readonly Type: string;
+      readonly Config: Readonly<Record<string, string>> | null;
+    };
     readonly NanoCpus: number;
     readonly PortBindings: Ports;
     readonly ExtraHosts: readonly string[] | null;

@@ -3,6 +3,7 @@ import { onSite, reviewPlan } from "../../../components/compose/review/review.ts
 import { surveySite } from "../../../components/compose/review/survey.ts";
 import type { Survey } from "../../../components/compose/review/types.ts";
 import { LOCAL_SHELL } from "../../../components/host-script/hostShell.ts";
+import { causeOf } from "../../../components/lib/util/userError.ts";
 import { applicationHistory } from "../../../stacks/settings/application.ts";
 import type { ExistingResource } from "../../../stacks/settings/lastOutputs.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
@@ -34,7 +35,7 @@ export async function inspectApplication(
     try {
       surveys.set(site, await surveySite({ plan, site, history }, engine, shell.sudo));
     } catch (error) {
-      const what = `not compared with the engine, which up will do: ${(error as Error).message}`;
+      const what = `not compared with the engine, which up will do: ${causeOf(error)}`;
       unchecked.push(skipped("app-engine", onSite(site, what)));
     }
   };

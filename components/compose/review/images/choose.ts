@@ -4,6 +4,7 @@ import { providerEnvironment } from "../../../lib/pulumi/engineShell.ts";
 import { reportUnknown } from "../../../lib/pulumi/probing.ts";
 import { connection } from "../../../lib/pulumi/sdk.ts";
 import { forTerminal } from "../../../lib/util/controlCharacters.ts";
+import { causeOf } from "../../../lib/util/userError.ts";
 import type { ServiceImageArgs } from "../../../ServiceImage.ts";
 import { findLogin } from "../../../service-image/dockerLogin.js";
 import { askRegistry, type RegistryAnswer } from "../../../service-image/registry.ts";
@@ -132,7 +133,7 @@ async function decide(
       },
     });
   } catch (error) {
-    const reason = forTerminal(`cannot check the image ${reference}: ${(error as Error).message}`);
+    const reason = forTerminal(`cannot check the image ${reference}: ${causeOf(error)}`);
     if (!pulumi.runtime.isDryRun()) throw new ComposeError(reason);
     // The update may start the engine's host first.
     await reportUnknown(reason, component);

@@ -32,7 +32,7 @@ export async function decideImage(facts: ImageFacts): Promise<ImageDecision> {
   const seeksUpdate = policy === "always" && !reference.includes("@");
   if (build === "done" && !seeksUpdate) return { action: "build" };
   const mayBuild = build !== undefined && pulledId === undefined;
-  if (!seeksUpdate && !mayBuild && !hasLogin) return { action: "keep" };
+  if (!seeksUpdate && pulledId !== undefined && !hasLogin) return { action: "keep" };
 
   const tagged = await inspect(reference);
   if (mayBuild && (!tagged || build === "done")) {
@@ -47,18 +47,17 @@ export async function decideImage(facts: ImageFacts): Promise<ImageDecision> {
     const current = pulledId && pulledId !== tagged?.Id ? await inspect(pulledId) : tagged;
     return updateIfNewer(facts, current);
   }
-  return { action: !tagged && hasLogin ? "pull" : "keep" };
+  return { action: tagged ? "keep" : "pull" };
 }
 
 /** Decides for an engine that cannot be asked: in a preview before its host exists, or in mocks. */
 export function presumeImage({
   policy,
-  hasLogin,
   pulledId,
   build,
 }: Omit<ImageFacts, "inspect" | "askRegistry">): ImageDecision {
   if (build === "done") return { action: "build" };
-  return { action: hasLogin && !pulledId && policy !== "never" ? "pull" : "keep" };
+  return { action: !pulledId && policy !== "never" ? "pull" : "keep" };
 }
 
 async function useEngineImage({
@@ -92,8 +91,14 @@ async function updateIfNewer(
       action: "keep",
       warning: `keeping ${reference}, because its registry does not answer: ${answer.reason}`,
     };
-  const problem =
-    `the registry refuses ${reference}: ${answer.reason}. ` +
-    "Run docker login on this workstation. If only the engine has the image, set pull_policy: never";
+  const problem = `the registry refuses ${reference}: ${answer.reason}. ${adviceOn(answer.reason)}`;
   return { action: "keep", problem };
+}
+
+function adviceOn(refusal: string): string {
+  const wayOut = "To use the image that the engine has, set pull_policy: never";
+  if (/too ?many ?requests/i.test(refusal))
+    return `Try again later, or run docker login on this workstation. ${wayOut}`;
+  const isAboutLogin = /unauthorized|authenticat|basic auth|denied|forbidden/i.test(refusal);
+  return isAboutLogin ? `Run docker login on this workstation. ${wayOut}` : wayOut;
 }

@@ -1,0 +1,30 @@
+// @ts-check
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { text } from "node:stream/consumers";
+
+// The provider sends all files as root's, and the owner is part of the build cache's key.
+const GNU_OPTIONS = ["--owner=0", "--group=0"];
+/** Unlike GNU's tar, the bsdtar of macOS also archives extended attributes by default. */
+const BSD_OPTIONS = ["--uid=0", "--gid=0", "--no-xattrs"];
+
+/**
+ * Writes a build context as a compressed archive. If tar fails, throws and leaves `destination`
+ * open, so that the engine builds no part of a context.
+ * @param {string} context
+ * @param {import("node:stream").Writable} destination
+ */
+export async function sendContext(context, destination, env = process.env) {
+  const isBsd = execFileSync("tar", ["--version"], { env }).includes("bsdtar");
+  const options = [...(isBsd ? BSD_OPTIONS : GNU_OPTIONS), "--numeric-owner"];
+  const tar = spawn("tar", ["-czf", "-", ...options, "."], {
+    cwd: context,
+    env: { ...env, COPYFILE_DISABLE: "1" },
+    stdio: ["ignore", "pipe", "pipe"],
+  });
+  process.on("exit", () => tar.kill());
+  tar.stdout.pipe(destination, { end: false });
+  const [[code, signal], errors] = await Promise.all([once(tar, "close"), text(tar.stderr)]);
+  if (code !== 0) throw new Error(`tar has failed (${code ?? signal}): ${errors.trim()}`);
+  destination.end();
+}

@@ -1,0 +1,13 @@
+import type { Host } from "../host-script/host.ts";
+import { perRun } from "../lib/pulumi/sdk.ts";
+
+// Programs copy a host to rename it, but keep its `connection`.
+const connections = perRun(() => new WeakSet<object>());
+
+export function noteDeclaredNode(host: Host | undefined): void {
+  if (host?.kind === "ssh") connections().add(host.connection);
+}
+
+/** True if a `SwarmCluster` of this program has been given the host. */
+export const isDeclaredNode = (host: Host | undefined): boolean =>
+  host?.kind === "ssh" && connections().has(host.connection);
