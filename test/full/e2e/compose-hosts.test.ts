@@ -111,6 +111,7 @@ describe("a Compose project on machines that its own program creates", function 
   it("previews every service before the machines exist, and stores no secret in clear", async () => {
     const preview = await owner.preview({ ...ownerWith({}), diff: true });
     for (const service of ["web", "db"]) assert.match(preview.stdout, RegExp(`app-${service}-1`));
+    assert.doesNotMatch(preview.stdout, /hosts\.node/);
     const { stdout } = await owner.up({ ...ownerWith({}), diff: true });
     assert.equal(await pingRedis("owner"), "PONG");
     assert.equal(
@@ -126,6 +127,15 @@ describe("a Compose project on machines that its own program creates", function 
     const { stdout } = await owner.preview(ownerWith({}, "second"));
     assert.match(stdout, /app-web-1.*replace/);
     assert.doesNotMatch(stdout, /app-\S+ +delete *$|app-db-1.*replace/m);
+  });
+
+  it("says in the preview which service is down when a move changes its network", async () => {
+    const program = async () => {
+      const hosts = declareMachines();
+      const args = { ...projectArgs(hosts, "moved"), placement: {} };
+      new ComposeProject("app", args, { dependsOn: declareSwarm(hosts) });
+    };
+    assert.match((await owner.preview({ program })).stdout, /warning: .*down.*: web$/m);
   });
 
   it("encrypts a running overlay, or changes nothing if the kernel cannot", async () => {
@@ -162,6 +172,22 @@ describe("a Compose project on machines that its own program creates", function 
     assert.equal(await stateAfterRemoval(), "active");
     await on("node2", "docker network rm theirs");
     assert.equal(await stateAfterRemoval(), "inactive");
+  });
+
+  it("previews a host that the swarm lacks: with a warning while the swarm changes, and then with a refusal", async () => {
+    const withoutNode1 = (hasProject: boolean) => ({
+      async program() {
+        const hosts = declareMachines();
+        const dependsOn = declareSwarm({ node2: hosts.node2 });
+        if (hasProject) new ComposeProject("app", projectArgs(hosts, "note"), { dependsOn });
+      },
+    });
+    const { stdout } = await owner.preview(withoutNode1(true));
+    assert.match(stdout, /warning: .*hosts\.node1/);
+    assert.doesNotMatch(stdout, /hosts\.node2/);
+    await owner.up(withoutNode1(false));
+    await assert.rejects(owner.preview(withoutNode1(true)), naming("hosts.node1"));
+    await owner.up(ownerWith());
   });
 
   it("refuses hosts without a swarm, and uses a swarm that a person has made", async () => {

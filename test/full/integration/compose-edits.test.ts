@@ -12,6 +12,7 @@ import { itBuildsTheRightImages } from "../../support/compose/builds.ts";
 import { type Deployment, makeDeployment } from "../../support/compose/deployment.ts";
 import {
   type App,
+  dataOf,
   edit,
   firstApp,
   modelOf,
@@ -58,13 +59,15 @@ describe("later deploys of a Compose project on the local engine", function () {
           Array.from({ length: scale }, (_, index) => `/${name}-${service}-${index + 1} running`),
         );
         assert.deepEqual(((await shop.runs()).match(/^\S+ \w+/gm) ?? []).sort(), expected.sort());
-        for (const [service, { store, port }] of runningIn(app)) {
+        for (const [service, settings] of runningIn(app)) {
+          const { port, target = "/data" } = settings;
+          const store = dataOf(settings);
           if (port)
             assert.equal(await sh(`docker port ${name}-${service}-1 80`), `127.0.0.1:${port}`);
           if (!store) continue;
           rows.set(store, `${rows.get(store) ?? ""}${service},`);
           assert.equal(
-            await shop.exec(service, `printf ${service}, >>/data/rows; cat /data/rows`),
+            await shop.exec(service, `printf ${service}, >>${target}/rows; cat ${target}/rows`),
             rows.get(store),
           );
         }

@@ -51,12 +51,17 @@ describe("the life of a service, under Compose and under ComposeProject", functi
   });
   afterEach(() => shop.remove());
 
+  /** The project's name keeps the build out of the engine's cache. */
+  const filesOf = ({ build }: LifeCase, project: string) => ({
+    "web/Dockerfile": `FROM ${image}\nRUN : ${project}; ${build}\n`,
+  });
+
   async function playWithCompose(each: LifeCase) {
     const project = uniqueName("test");
     let file = "";
     try {
       return await play(each, project, (services) => {
-        file = writeProject({ services }, {}, project);
+        file = writeProject({ services }, filesOf(each, project), project);
         return compose(file, "up", "--wait");
       });
     } finally {
@@ -70,7 +75,7 @@ describe("the life of a service, under Compose and under ComposeProject", functi
       assert.equal(theirs.result, each.compose, theirs.message);
       shop.args = { healthTimeoutSec: each.healthTimeoutSec };
       const ours = await play(each, shop.name, async (services) => {
-        shop.write({ services });
+        shop.write({ services }, filesOf(each, shop.name));
         return (await shop.up()).message;
       });
       assert.equal(ours.result, each.ours ?? each.compose, ours.message);
@@ -88,6 +93,24 @@ describe("the life of a service, under Compose and under ComposeProject", functi
     await shop.up();
     shop.args = { healthTimeoutSec: 300 };
     await shop.unchanged();
+  });
+
+  it("brings back a dependent with restart: true, and its anonymous volume, after a broken database", async () => {
+    const depends_on = { db: { condition: "service_healthy", restart: true } };
+    const web = { ...sleeper, depends_on, volumes: ["/data"] };
+    const db = { ...sleeper, healthcheck: { test: "true", interval: "1s" } };
+    shop.write({ services: { db, web } });
+    await shop.up();
+    await shop.exec("web", "echo row >/data/rows");
+    shop.write({ services: { db: { ...db, command: "false" }, web } });
+    assert.match((await shop.preview()).message, /down.*: db, web$/m);
+    await shop.failure();
+    shop.write({ services: { db, web } });
+    await shop.up();
+    assert.equal(await shop.exec("web", "cat /data/rows"), "row");
+    await shop.unchanged();
+    const { stdout } = await shop.stack.destroy();
+    await sh(`docker volume rm ${/kept: .* (\w{64})/.exec(stdout)?.[1]}`);
   });
 
   it("replaces neither a network nor a service after a failed pull with --continue-on-error", async () => {
@@ -116,6 +139,20 @@ describe("the life of a service, under Compose and under ComposeProject", functi
     shop.write({ services: { web, db: { ...db, scale: 0 } } });
     await shop.up();
     assert.equal(await shop.runs("db"), "");
+  });
+
+  it("refuses log options that the engine rejects while the old container still runs", async () => {
+    const services = (driver: string) => ({
+      db: { ...sleeper, logging: { driver, options: { "max-file": "1" } } },
+    });
+    const theirs = await playWithCompose({ services: services("local"), compose: "fails" });
+    assert.equal(theirs.result, "fails");
+    shop.write({ services: services("json-file") });
+    await shop.up();
+    const before = await shop.runs();
+    shop.write({ services: services("local") });
+    naming("max-file", "json-file")(await shop.failure());
+    assert.equal(await shop.runs(), before);
   });
 
   it("names an anonymous volume that a destroy keeps", async () => {

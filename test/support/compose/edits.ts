@@ -11,17 +11,24 @@ export interface AppService {
   isActive: boolean;
   network: string;
   port?: number | undefined;
-  /** What the service mounts at /data. */
+  /** Undefined in an app on one engine. */
+  host?: string;
+  /** Where the service mounts its store; by default /data. */
+  target?: string;
   store?: (typeof STORES)[number] | undefined;
 }
 
 export interface App {
   services: Record<string, AppService>;
   /** The index of each network's subnet. */
-  networks: Record<string, number>;
+  networks: Record<string, number | undefined>;
 }
 
-export const STORES = ["one", "two", "./three"] as const;
+export const STORES = ["one", "two", "./three", "alias"] as const;
+
+/** The keys `one` and `alias` name the same volume. */
+export const dataOf = (service: AppService | undefined) =>
+  service?.store === "alias" ? "one" : service?.store;
 
 export const firstApp = (firstPort: number): App => ({
   services: {
@@ -31,6 +38,15 @@ export const firstApp = (firstPort: number): App => ({
   },
   networks: { back: 0, front: 1 },
 });
+
+/** The networks get no subnets, because a bridge and its overlay cannot have the same subnet. */
+export function onTwoHosts({ services }: App): App {
+  const placed = Object.entries(services).map(([name, service]) => [
+    name,
+    { ...service, host: name === "web" ? "node1" : "node2" },
+  ]);
+  return { services: Object.fromEntries(placed), networks: { back: undefined, front: undefined } };
+}
 
 interface Choice {
   readonly app: App;
@@ -42,8 +58,10 @@ interface Choice {
 
 const EDITS = {
   rename({ app, name, service }: Choice) {
-    delete app.services[name];
-    app.services[`${name}x`] = service;
+    const entries = Object.entries(app.services);
+    app.services = Object.fromEntries(
+      entries.map((entry) => (entry[0] === name ? [`${name}x`, service] : entry)),
+    );
   },
   "swap ports"({ service, other }: Choice) {
     [service.port, other.port] = [other.port, service.port];
@@ -61,14 +79,20 @@ const EDITS = {
     service.network = other.network;
   },
   "rename network"({ app, service: { network } }: Choice) {
-    app.networks[`${network}x`] = app.networks[network] ?? assert.fail();
+    app.networks[`${network}x`] = app.networks[network];
     delete app.networks[network];
     for (const each of Object.values(app.services)) {
       if (each.network === network) each.network = `${network}x`;
     }
   },
   mount({ service, number }: Choice) {
-    service.store = STORES[number % 4];
+    service.store = STORES[number % 5];
+  },
+  target({ service, number }: Choice) {
+    service.target = `/data${number}`;
+  },
+  move({ service }: Choice) {
+    service.host &&= service.host === "node1" ? "node2" : "node1";
   },
 };
 
@@ -77,8 +101,8 @@ const change = fc.record({
   index: fc.nat(2),
   number: fc.nat(11),
 });
-/** An edit has one or two changes, which are deployed together. */
-export const edit = fc.array(change, { minLength: 1, maxLength: 2 });
+/** An edit has up to three changes, which are deployed together. */
+export const edit = fc.array(change, { minLength: 1, maxLength: 3 });
 type Edit = typeof edit extends fc.Arbitrary<infer Drawn> ? Drawn : never;
 
 function edited(before: App, changes: Edit): App {
@@ -102,6 +126,9 @@ function followAdvice(deployed: App, message: string): App {
   const serviceNamed = (name = "") => app.services[name] ?? assert.fail(message);
   for (const [, name] of message.matchAll(/services\.(\w+): .*scale: 0/g))
     serviceNamed(name).scale = 0;
+  const MOVE = /services\.(\w+): would move .* without (?:its data|the data of (\w+))/g;
+  for (const [, name, formerName = name] of message.matchAll(MOVE))
+    serviceNamed(formerName).scale = 0;
   for (const [, name, port] of message.matchAll(/services\.(\w+): remove .* (\d+)\/tcp/g)) {
     assert.equal(deployed.services[name ?? ""]?.port, Number(port));
     serviceNamed(name).port = undefined;
@@ -116,22 +143,33 @@ export const runningIn = ({ services }: App) =>
   Object.entries(services).filter(([, { isActive, scale }]) => isActive && scale > 0);
 
 /**
- * True if Pulumi could start a container or network of `after` while one of `before` is in the way.
- * Written without the plan, so that the plan can be tested against this function.
+ * True if Pulumi could start a container or network of `after` while one of `before` is in the way,
+ * or a service without its data. Written without the plan, so that the plan can be tested against
+ * this function.
  */
 function isUnsafe(before: App, after: App): boolean {
   const had = Object.fromEntries(runningIn(before));
   const has = Object.fromEntries(runningIn(after));
-  return Object.entries(has).some(([name, { port, store, network }]) =>
+  return Object.entries(has).some(([name, service]) =>
     Object.entries(had).some(([oldName, old]) => {
-      const hasSameSubnet = before.networks[old.network] === after.networks[network];
+      const { port, network, host } = service;
+      const data = dataOf(service);
+      const hasSameData = data !== undefined && data === dataOf(old);
+      if (host !== old.host) return hasSameData;
+      const subnet = after.networks[network];
+      const hasSameSubnet = subnet !== undefined && subnet === before.networks[old.network];
       if (old.network !== network && hasSameSubnet) return true;
       if (oldName === name) return false;
       if (port && port === old.port) return true;
-      return (
-        store && store === old.store && had[name]?.store !== store && has[oldName]?.store !== store
-      );
+      return hasSameData && dataOf(had[name]) !== data && dataOf(has[oldName]) !== data;
     }),
+  );
+}
+
+function sharesAcrossHosts(app: App): boolean {
+  const services = runningIn(app).map(([, service]) => service);
+  return services.some((one) =>
+    services.some((other) => one.store && dataOf(one) === dataOf(other) && one.host !== other.host),
   );
 }
 
@@ -150,15 +188,23 @@ export async function playEdits(
   let refusalCount = 0;
   for (const changes of edits) {
     const wanted = edited(deployed, changes);
-    const refusal = await deploy(wanted);
-    assert.equal(refusal !== undefined, isUnsafe(deployed, wanted), refusal);
-    if (refusal !== undefined) {
+    if (sharesAcrossHosts(wanted)) {
+      assert.match((await deploy(wanted)) ?? "", /^placement:/);
+      continue;
+    }
+    // A refused move hides the handovers of the same edit. The advice on handovers is complete.
+    let mayBeRefused = true;
+    for (;;) {
+      const refusal = await deploy(wanted);
+      assert.equal(refusal !== undefined, isUnsafe(deployed, wanted), refusal);
+      if (refusal === undefined) break;
+      assert.ok(mayBeRefused, refusal);
+      mayBeRefused = refusal.includes("would move");
       refusalCount += 1;
-      for (const step of [followAdvice(deployed, refusal), wanted]) {
-        assert.ok(!isUnsafe(deployed, step), refusal);
-        assert.equal(await deploy(step), undefined);
-        deployed = step;
-      }
+      const step = followAdvice(deployed, refusal);
+      assert.ok(!isUnsafe(deployed, step), refusal);
+      assert.equal(await deploy(step), undefined);
+      deployed = step;
     }
     deployed = wanted;
   }
@@ -175,12 +221,12 @@ interface Surroundings {
 
 /** Returns an app as `compose config` prints it, which is also a valid Compose file. */
 export function modelOf(app: App, { name, folder, subnet, common }: Surroundings): ComposeModel {
-  const mountOf = (store: string) =>
+  const mountOf = (store: string, target: string) =>
     store.startsWith(".")
-      ? { type: "bind", source: store.replace(".", folder), target: "/data" }
-      : { type: "volume", source: store, target: "/data" };
+      ? { type: "bind", source: store.replace(".", folder), target }
+      : { type: "volume", source: store, target };
   const services = Object.entries(app.services).map(
-    ([key, { scale, isActive, network, port, store }]) => [
+    ([key, { scale, isActive, network, port, store, target = "/data" }]) => [
       key,
       {
         ...common,
@@ -188,7 +234,7 @@ export function modelOf(app: App, { name, folder, subnet, common }: Surroundings
         ...(!isActive && { profiles: ["off"] }),
         networks: { [network]: null },
         ports: port ? [{ published: `${port}`, target: 80 }] : [],
-        volumes: store ? [mountOf(store)] : [],
+        volumes: store ? [mountOf(store, target)] : [],
       },
     ],
   );
@@ -196,13 +242,20 @@ export function modelOf(app: App, { name, folder, subnet, common }: Surroundings
     key,
     {
       name: `${name}_${key}`,
-      ipam: { config: [{ subnet: subnet.replace("0/24", `${64 * index}/26`) }] },
+      ipam:
+        index === undefined
+          ? undefined
+          : { config: [{ subnet: subnet.replace("0/24", `${64 * index}/26`) }] },
     },
   ]);
   return {
     name,
     services: Object.fromEntries(services),
     networks: Object.fromEntries(networks),
-    volumes: { one: { name: `${name}_one` }, two: { name: `${name}_two` } },
+    volumes: {
+      one: { name: `${name}_one` },
+      two: { name: `${name}_two` },
+      alias: { name: `${name}_one` },
+    },
   };
 }

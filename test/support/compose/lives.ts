@@ -1,6 +1,8 @@
 /** A Compose file, and what `up` makes of the file. */
 export interface LifeCase {
   readonly services: Record<string, object>;
+  /** The script that the Dockerfile in the folder `web` runs. */
+  readonly build?: string;
   /** For a later deploy: a script that runs after a first deploy. `$P` is the project's name. */
   readonly meanwhile?: string;
   /** For a later deploy: the services that change. */
@@ -33,10 +35,7 @@ export function lifeCases(image: string): Record<string, LifeCase> {
   const changed = { environment: { VERSION: "2" } };
   const sicken = `docker exec $P-db-1 rm /well
     until docker inspect $P-db-1 | grep -q unhealthy; do sleep 1; done`;
-  const building = (script: string) => ({
-    build: { dockerfile_inline: `FROM ${image}\nRUN : $COMPOSE_PROJECT_NAME; ${script}` },
-    init: true,
-  });
+  const built = { build: "web", init: true };
   return {
     "a service with a port and a health check daemonises": {
       services: { web: { ...running("httpd"), ports: ["80"], healthcheck } },
@@ -55,13 +54,15 @@ export function lifeCases(image: string): Record<string, LifeCase> {
     "a service needs the name of a service whose build is slow": {
       services: {
         proxy: running("sleep 3; ping -c 1 web. && exec sleep 9999"),
-        web: building("sleep 15"),
+        web: built,
       },
+      build: "sleep 15",
       compose: "serves",
     },
     "a build fails while another service changes": {
       services: { db: sleeper },
-      edit: { db: { ...sleeper, ...changed }, web: building("sleep 3; false") },
+      edit: { db: { ...sleeper, ...changed }, web: built },
+      build: "sleep 3; false",
       compose: "fails",
       untouched: "db",
     },

@@ -114,14 +114,18 @@ export function itReleasesInTurn(
       await shop.unchanged();
     });
 
-    it("replaces a stopped or unhealthy replica first, and still deploys no change while a replica is unhealthy", async () => {
+    it("replaces a stopped or unhealthy replica first, and restarts no replica because a replica is unhealthy", async () => {
       write("one");
       await shop.up();
       await sh(`docker stop ${shop.name}-web-2`);
       write("two");
       assert.deepEqual((await eventsOfUp()).order, inTurn(2, 1).slice(1));
       await makeUnhealthy(2);
-      assert.deepEqual((await eventsOfUp()).order, []);
+      const runs = await shop.runs();
+      shop.args = { healthTimeoutSec: 2 };
+      naming("web-2", "Health check")(await shop.failure());
+      assert.equal(await shop.runs(), runs);
+      shop.args = {};
       write("three");
       assert.deepEqual((await eventsOfUp()).order, inTurn(2, 1));
     });

@@ -51,12 +51,23 @@ export function planOf(project: Project, setting: Setting = {}): ComposePlan {
   return planProject(project, siteOf, setting, historyIn(setting));
 }
 
+const HOST_LABEL = "simulated.host";
+
+/** A world's facts have the objects of all hosts. */
+const partOn = ({ host = "" }: Site, facts: Survey): Survey => ({
+  ...facts,
+  containers: facts.containers.filter(({ Config }) => Config.Labels?.[HOST_LABEL] === host),
+  networks: facts.networks.filter(({ Labels }) => Labels?.[HOST_LABEL] === host),
+});
+
 export function reviewOf(project: Project, setting: Setting = {}) {
   const plan = planOf(project, setting);
   const { facts } = { facts: EMPTY_ENGINE, ...setting };
   const nothing = { missing: [], empty: [], write: [], remove: [], retain: [], conflict: [] };
   const files = { managedFolder: MANAGED, ...nothing, ...setting.files };
-  const surveys = new Map(facts && plan.sites.map((site) => [site, { ...facts, files }]));
+  const surveys = new Map(
+    facts && plan.sites.map((site) => [site, { ...partOn(site, facts), files }]),
+  );
   const { problems, warnings, notes } = reviewPlan(plan, historyIn(setting), surveys);
   const message = problems.map((problem) => problem.message).join("\n");
   return { ids: problems.map(({ id }) => id), message, warnings, notes };
@@ -78,7 +89,10 @@ export function deployed(project: Project, setting: Setting = {}, labels = {}) {
 
   const containers = plan.services.flatMap((service) =>
     service.containers.map(({ name, resource }) => {
-      const found = inspected(plan, service, name, labels);
+      const found = inspected(plan, service, name, {
+        ...labels,
+        [HOST_LABEL]: service.site.host ?? "",
+      });
       const anonymous = found.Mounts.filter(({ Name }) => Name === ANONYMOUS);
       const VOLUMES = JSON.stringify(
         anonymous.map(({ Name, Destination }) => ({ source: Name, target: Destination })),
@@ -94,12 +108,19 @@ export function deployed(project: Project, setting: Setting = {}, labels = {}) {
       return found;
     }),
   );
-  const networks = plan.networks.map(({ name, resource, declared }) => {
+  const bridges = plan.networks.filter(({ driver }) => driver !== "overlay");
+  const networks = bridges.map(({ name, resource, declared, hosts: [host = ""] }) => {
     const parent = store(urnOf(component), "dockernet:index:BridgeNetwork", resource);
     store(parent, "docker:index/network:Network", resource, { id: `id-${name}` });
     const Config = (declared.ipam?.config ?? []).map(({ subnet = "" }) => ({ Subnet: subnet }));
     const settings = { Driver: "bridge", Options: null, Internal: false };
-    return { Id: `id-${name}`, Name: name, Labels: labels, IPAM: { Config }, ...settings };
+    return {
+      Id: `id-${name}`,
+      Name: name,
+      Labels: { ...labels, [HOST_LABEL]: host },
+      IPAM: { Config },
+      ...settings,
+    };
   });
   const volumes = Object.values(project.model.volumes ?? {}).map(({ name }) => ({
     Name: name,

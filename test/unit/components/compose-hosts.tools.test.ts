@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { type Answer, chooseManager } from "../../../components/compose/connect/manager.ts";
 import { placementProblems } from "../../../components/compose/connect/names.ts";
+import { severityInPreview } from "../../../components/compose/connect/preview.ts";
 import { readProject } from "../../../components/compose/read/readProject.ts";
 import { type MarkKind, markOf } from "../../../components/compose/read/variables/marks.ts";
 import { ComposeProject, type SshHost } from "../../../components/index.ts";
@@ -134,8 +135,31 @@ describe("ComposeProject with hosts and variables", function () {
       it(title, () => {
         const answers = new Map(Object.entries({ a, b }));
         const { swarm, problems } = chooseManager(answers, ["a", "b"], { manager: recorded });
-        assert.deepEqual([swarm.manager, ...problems.map((each) => each.split(":")[0])], expected);
+        assert.deepEqual(
+          [swarm.manager, ...problems.map(({ message }) => message.split(":")[0])],
+          expected,
+        );
       });
     }
   });
+});
+
+describe("a problem of the swarm, in the preview of a project with dependencies", () => {
+  const CASES = [
+    ["no swarm", {}, "refused"],
+    ["other swarm", {}, "refused"],
+    ["no manager", {}, "refused"],
+    ["no swarm", { maySwarmChange: true }, "warned"],
+    ["unwell", {}, "warned"],
+    ["no swarm", { isNode: true }, "warned"],
+    ["other swarm", { isNode: true, maySwarmChange: true }, "warned"],
+    ["no answer", { isNode: true, maySwarmChange: true }, "warned"],
+    ["no answer", { isNode: true, maySwarmChange: true, isNew: true }, "expected"],
+    ["no swarm", { isNode: true, maySwarmChange: true }, "expected"],
+  ] as const;
+  const settled = { maySwarmChange: false, isNode: false, isNew: false };
+  for (const [kind, prospect, severity] of CASES) {
+    it(`is ${severity} for ${kind} with ${JSON.stringify(prospect)}`, () =>
+      assert.equal(severityInPreview(kind, { ...settled, ...prospect }), severity));
+  }
 });

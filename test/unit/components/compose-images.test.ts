@@ -63,6 +63,17 @@ describe("the credentials of docker login", () => {
     assert.equal(credentialsFor("redis", inFile.env).identitytoken, "token");
   });
 
+  it("come from DOCKER_AUTH_CONFIG first, and otherwise from the file", () => {
+    const { env } = workstation({ auths: { [HUB]: { auth }, "example.test": { auth } } });
+    const userOf = (reference: string, DOCKER_AUTH_CONFIG: string) =>
+      credentialsFor(reference, { ...env, DOCKER_AUTH_CONFIG }).username;
+    const variable = JSON.stringify({ auths: { "example.test": { auth: btoa("job:token") } } });
+    assert.equal(userOf("example.test/web", variable), "job");
+    assert.equal(userOf("redis", variable), "team");
+    assert.equal(userOf("redis", "{damaged"), "team");
+    assert.throws(() => userOf("other.test/web", "{damaged"), /DOCKER_AUTH_CONFIG/);
+  });
+
   it("are not quoted in the error about a damaged configuration", () => {
     assert.throws(
       () => credentialsFor("redis", workstation('{"auth": hidden}').env),
@@ -113,7 +124,11 @@ describe("asking a registry through the engine", function () {
       "no basic auth credentials": "refused",
       "manifest unknown: manifest unknown": "refused",
       "dial tcp: connection refused": "silent",
-      "received unexpected HTTP status: 503": "silent",
+      "received unexpected HTTP status: 503": "refused",
+      denied: "refused",
+      toomanyrequests: "refused",
+      "x509: certificate has expired": "refused",
+      "net/http: request canceled while waiting for connection": "silent",
     };
     for (const [message, kind] of Object.entries(KINDS))
       assert.deepEqual(await answering(500, { message }).ask(), { kind, reason: message });
@@ -133,7 +148,8 @@ describe("deciding how a Compose service gets its image", () => {
   const pulled = { pulledId: "old", tag: "old" };
   const always = { ...pulled, policy: "always" } as const;
   const CASES: Record<string, [Case, string]> = {
-    "no login": [{}, "keep"],
+    "no login, and a missing image": [{}, "pull"],
+    "no login, and an image on the engine": [{ tag: "old" }, "keep"],
     "a login, and a missing image": [{ hasLogin: true }, "pull"],
     "a login, and a pulled image": [{ hasLogin: true, ...pulled }, "keep"],
     "always, and the same digest": [{ ...always, registry: "old" }, "keep"],
@@ -151,7 +167,7 @@ describe("deciding how a Compose service gets its image", () => {
     "always, and an expired login": [{ ...always, registry: "refused" }, "keep problem"],
     "never, and a missing image": [{ policy: "never", hasLogin: true }, "keep problem"],
     "never, and a moved tag": [{ ...pulled, policy: "never", tag: "new" }, "follow tag note"],
-    "a build, and an image in the registry": [{ build: "possible", registry: "new" }, "keep"],
+    "a build, and an image in the registry": [{ build: "possible", registry: "new" }, "pull"],
     "a build, and no image in the registry": [
       { build: "possible", registry: "refused" },
       "build warning",

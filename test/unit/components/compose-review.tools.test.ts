@@ -1,8 +1,16 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { Project } from "../../../components/compose/read/readProject.ts";
+import { causeOf } from "../../../components/lib/util/userError.ts";
 import { naming } from "../../support/assertions.ts";
-import { type App, edit, firstApp, modelOf, playEdits } from "../../support/compose/edits.ts";
+import {
+  type App,
+  edit,
+  firstApp,
+  modelOf,
+  onTwoHosts,
+  playEdits,
+} from "../../support/compose/edits.ts";
 import { readFile, writeProject } from "../../support/compose/projects.ts";
 import {
   ANONYMOUS,
@@ -354,6 +362,19 @@ describe("the review of a Compose plan", function () {
       assertRefused(reviewOf(shop({ store: FOLDER }), world), "folder-moved", `${MANAGED}/data`);
     });
 
+    it("refuses a new hostFolder and a missing folder also if the mount's target changes", () => {
+      const world = deployed(shop({ db: FOLDER }));
+      const project = shop({ db: mounting("./data:/other") });
+      const path = `${MANAGED}/data`;
+      assertAccepted(reviewOf(project, world));
+      assertRefused(reviewOf(project, { ...world, hostFolder }), "folder-moved", path);
+      assertRefused(
+        reviewOf(project, { ...world, files: { missing: [path] } }),
+        "folder-missing",
+        path,
+      );
+    });
+
     it("warns about an entry of hostData that no service mounts", () => {
       const { warnings } = reviewOf(shop({ db: FOLDER }), { hostData: ["data/db", "dta"] });
       assert.deepEqual(
@@ -453,33 +474,94 @@ describe("the review of a Compose plan", function () {
     });
   });
 
-  it("refuses exactly the unsafe edits in random sequences, with advice that works", async () => {
-    function projectOf(app: App): Project {
-      const active = Object.entries(app.services).filter(([, { isActive }]) => isActive);
-      const surroundings = { name: "shop", folder: "/shop", subnet: "10.64.0.0/24", common: {} };
-      const model = modelOf({ ...app, services: Object.fromEntries(active) }, surroundings);
-      const bind = { source: "/shop/three", target: "/data", readOnly: false };
-      const binds = new Map(
-        active.map(([name, { store }]) => [name, store === "./three" ? [bind] : []]),
-      );
-      return { model, folder: "/shop", isNamed: false, files: new Map(), binds, warnings: [] };
+  describe("for data on several hosts", () => {
+    const placement = { db: "node2", postgres: "node1", web: "node1" };
+    const hostFolder = "/srv/shop";
+    const MOVES: Record<string, [from: string, to: string, before?: Setting, after?: Setting]> = {
+      "a folder": ["./data:/data", "./data:/data"],
+      "a folder at another target": ["./data:/data", "./data:/other"],
+      "a part of a folder": ["./data:/data", "./data/17:/other"],
+      "an absolute path": ["/mnt/db:/data", "/mnt/db/:/other"],
+      "a volume at another target": ["data:/data", "data:/other"],
+      "a folder that gets a hostFolder": ["./data:/data", "./data:/other", {}, { hostFolder }],
+      "a folder that loses its hostFolder": ["./data:/data", "./data:/other", { hostFolder }],
+    };
+    for (const [what, [from, to, before, after]] of Object.entries(MOVES)) {
+      it(`refuses to move ${what}, with or without a rename`, () => {
+        const world = {
+          ...deployed(shop({ db: mounting(from) }), { placement, ...before }),
+          ...after,
+        };
+        for (const name of ["db", "postgres"]) {
+          const review = reviewOf(shop({ [name]: mounting(to) }), {
+            ...world,
+            placement: { [name]: "node1" },
+          });
+          assertRefused(review, "moved", name, "node2", "node1");
+        }
+      });
     }
-    let refusalCount = 0;
-    const property = fc.asyncProperty(
-      fc.array(edit, { minLength: 4, maxLength: 10 }),
-      async (edits) => {
-        let world: Setting = { access: "local" };
-        refusalCount += await playEdits(firstApp(81), edits, async (app) => {
-          const { message } = reviewOf(projectOf(app), world);
-          if (message !== "") return message;
-          world = { ...world, ...deployed(projectOf(app), world) };
+
+    it("lets a further host have its own absolute path, and a folder of a similar name", () => {
+      const db = mounting("/var/log:/log", "./db/data:/data");
+      const setting = { placement, hostFolder };
+      const project = shop({ db, web: mounting("/var/log:/log", "./data:/data") });
+      for (const before of [shop({ db }), project])
+        assertAccepted(reviewOf(project, { ...setting, ...deployed(before, setting) }));
+    });
+
+    it("refuses two keys of one volume on two hosts from the first update on", () => {
+      const volumes = { data: { name: "same" }, other: { name: "same" } };
+      const project = shop({ db: DATA, web: mounting("other:/data") }, { volumes });
+      assert.throws(() => planOf(project, { placement }), naming("db", "web", "same"));
+    });
+  });
+
+  function projectOf(app: App): Project {
+    const active = Object.entries(app.services).filter(([, { isActive }]) => isActive);
+    const surroundings = { name: "shop", folder: "/shop", subnet: "10.64.0.0/24", common: {} };
+    const model = modelOf({ ...app, services: Object.fromEntries(active) }, surroundings);
+    const binds = new Map(
+      active.map(([name, { store, target = "/data" }]) => [
+        name,
+        store === "./three" ? [{ source: "/shop/three", target, readOnly: false }] : [],
+      ]),
+    );
+    return { model, folder: "/shop", isNamed: false, files: new Map(), binds, warnings: [] };
+  }
+
+  function refusalOf(project: Project, setting: Setting): string | undefined {
+    try {
+      return reviewOf(project, setting).message || undefined;
+    } catch (error) {
+      return causeOf(error);
+    }
+  }
+
+  for (const [where, first, access] of [
+    ["one engine", firstApp(81), "local"],
+    ["two hosts", onTwoHosts(firstApp(81)), "ssh"],
+  ] as const) {
+    it(`refuses exactly the unsafe edits on ${where}, with advice that works, and accepts a plan against its own record`, async () => {
+      let refusalCount = 0;
+      const sequences = fc.array(edit, { minLength: 4, maxLength: 10 });
+      const property = fc.asyncProperty(sequences, async (edits) => {
+        let world: Setting = { access };
+        refusalCount += await playEdits(first, edits, async (app) => {
+          const project = projectOf(app);
+          const hosts = Object.entries(app.services).map(([name, { host }]) => [name, host]);
+          const setting = { ...world, placement: Object.fromEntries(hosts) };
+          const refusal = refusalOf(project, setting);
+          if (refusal !== undefined) return refusal;
+          world = { ...setting, ...deployed(project, setting) };
+          assert.equal(refusalOf(project, world), undefined);
           return undefined;
         });
-      },
-    );
-    await fc.assert(property, { numRuns: 300 });
-    assert.ok(refusalCount > 300, `${refusalCount}`);
-  });
+      });
+      await fc.assert(property, { numRuns: 150 });
+      assert.ok(refusalCount > 150, `${refusalCount}`);
+    });
+  }
 });
 
 describe("the review of keys that depend on the engine", function () {
@@ -497,6 +579,19 @@ describe("the review of keys that depend on the engine", function () {
       const project = shop({ web });
       assertRefused(reviewOf(project, on(older)), "requirement", "services.web", key, older);
       assertAccepted(reviewOf(project, on(newer)));
+    });
+  }
+
+  for (const [option, value] of Object.entries({ "max-file": "1", tag: "web" })) {
+    it(`refuses the log option ${option}: ${value} only for the driver local`, () => {
+      const options = { [option]: value, "max-size": "1m" };
+      const having = (logDriver: string) => ({ facts: { ...on("26.1.5").facts, logDriver } });
+      const project = shop({ web: { logging: { options } } });
+      assertAccepted(reviewOf(project, having("json-file")));
+      assertRefused(reviewOf(project, having("local")), "requirement", option, "json-file");
+      assertAccepted(
+        reviewOf(shop({ web: { logging: { options, driver: "json-file" } } }), having("local")),
+      );
     });
   }
 

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { lastLines } from "../../../components/container/report.ts";
 import { secretsOf } from "../../../components/container/secrets.ts";
 import { asRefusal } from "../../../components/lib/pulumi/sdk.ts";
+import { causeOf } from "../../../components/lib/util/userError.ts";
 
 describe("the output of a failed container", () => {
   const CASES: [variable: string, printed: string, shown: string][] = [
@@ -45,5 +46,12 @@ describe("an error that is thrown inside an output", () => {
 
   it("keeps its stack trace if it is a programming error", () => {
     assert.match(`${(asRefusal(new TypeError("a")) as Error).stack}`, /\n +at /);
+  });
+});
+
+describe("the cause of a caught error", () => {
+  it("is never a programming error", () => {
+    assert.equal(causeOf(new Error("no answer")), "no answer");
+    assert.throws(() => causeOf(new TypeError("a")), TypeError);
   });
 });
