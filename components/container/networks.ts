@@ -12,6 +12,7 @@ import {
 } from "./context.ts";
 import { runRepairStep } from "./steps.ts";
 
+type Networking = Pick<RecordedContainer, "networkMode" | "networksAdvanced">;
 type Membership = pulumi.Unwrap<docker.types.input.ContainerNetworksAdvanced>;
 
 /**
@@ -35,7 +36,13 @@ async function repairableDrift(
   restarts: boolean,
 ) {
   if (!engine || !old || inputs.attach || !probesOn()) return undefined;
-  const drift = await findDrift(engine, inputs, old).catch((error: Error) =>
+  // In an update, awaiting the container's network inputs blocks until Pulumi has created those
+  // networks. In a preview the inputs may be unknown, and the result is then undefined.
+  const known = await valueIfKnown({
+    networkMode: inputs.networkMode,
+    networksAdvanced: inputs.networksAdvanced,
+  });
+  const drift = await findDrift(engine, known, old).catch((error: Error) =>
     reportUnknown(
       `cannot tell whether containers are still on their networks: ${error.message}`,
       component,
@@ -62,14 +69,8 @@ async function repairableDrift(
  * networks that no longer exist on the engine (`missing`). Returns undefined if there is nothing to
  * reconnect.
  */
-async function findDrift(engine: Engine, inputs: docker.ContainerArgs, old: RecordedContainer) {
+async function findDrift(engine: Engine, known: Networking | undefined, old: RecordedContainer) {
   const recorded = membershipsOf(old);
-  // In an update, awaiting the container's network inputs blocks until Pulumi has created those
-  // networks. In a preview the inputs may be unknown, and the result is then undefined.
-  const known = await valueIfKnown({
-    networkMode: inputs.networkMode,
-    networksAdvanced: inputs.networksAdvanced,
-  });
   const first = await inspectRecordedContainer(engine, old.id);
   // A container that has never started needs no reconnect, because Pulumi replaces that container.
   if (!first || first.State.Status === "created") return undefined;
@@ -105,10 +106,7 @@ const isRunning = ({ State }: InspectedContainer): boolean =>
   ["running", "paused"].includes(State.Status);
 const networksOf = ({ NetworkSettings }: InspectedContainer) => NetworkSettings.Networks ?? {};
 
-function membershipsOf({
-  networkMode,
-  networksAdvanced,
-}: Pick<RecordedContainer, "networkMode" | "networksAdvanced">): Membership[] {
+function membershipsOf({ networkMode, networksAdvanced }: Networking): Membership[] {
   if (networksAdvanced?.length) return networksAdvanced;
   return networkMode === "bridge" || networkMode === "default" ? [{ name: "bridge" }] : [];
 }

@@ -16,13 +16,13 @@ import { recordOf } from "../plan/record.ts";
 import { hostSuffix } from "../plan/resourceNames.ts";
 import type { ComposePlan, PlannedNetwork, PlannedService } from "../plan/types.ts";
 import { fillMarks } from "../read/variables/inputs.ts";
-import { Release } from "../release/release.ts";
+import { type DeclaredNetwork, type DeclaredNetworks, Release } from "../release/release.ts";
 import { takesTurns } from "../release/turns.ts";
 import type { ChosenImage } from "../review/images/choose.ts";
 import { containerArgs, type ServiceResources } from "./containerArgs.ts";
 import { declareCopies, type HostFileCopies } from "./copies/copies.ts";
 import { entrypointOf, refuseUnsharedVolumes } from "./imageSettings.ts";
-import { projectImages, whenAllPresent } from "./images.ts";
+import { projectImages } from "./images.ts";
 import { anonymousVolumeNotice, keptDataNotice } from "./keptData.ts";
 import { networkArgs } from "./networkArgs.ts";
 import { declareOverlay, declareReattachUnits } from "./overlays.ts";
@@ -45,8 +45,7 @@ const RESTARTS_WITH_LABEL = "dockernet.restarts-with";
 export class ProjectResources {
   /** The project's containers, keyed by service name and then by container name. */
   readonly containers = new Map<string, ReadonlyMap<string, Container>>();
-  /** The name on the engines for each key of a network. */
-  readonly networks: ReadonlyMap<string, pulumi.Input<string>>;
+  readonly networks: DeclaredNetworks;
   readonly release: Release;
   readonly connected: ConnectedPlan;
 
@@ -75,7 +74,7 @@ export class ProjectResources {
     this.release = new Release(this.plan, this.containers);
     const record = this.declareRecord(opts?.dependsOn);
     this.imageOf = projectImages(component, name, connected, images, record);
-    this.groundwork = whenAllPresent(this.plan.services.map(this.imageOf)).then(() => record);
+    this.groundwork = valueIfKnown(this.plan.services.map(this.imageOf)).then(() => record);
     this.networks = new Map(
       this.plan.networks.map((each) => [each.key, this.declareNetwork(each)]),
     );
@@ -110,10 +109,10 @@ export class ProjectResources {
     return new local.Command(`${this.name}-record`, inputs, options);
   }
 
-  private declareNetwork(network: PlannedNetwork): pulumi.Input<string> {
+  private declareNetwork(network: PlannedNetwork): DeclaredNetwork {
     const { key, name, driver, hosts } = network;
     const resource = `${this.name}-${network.resource}`;
-    if (driver === "external") return name;
+    if (driver === "external") return { networkName: name };
     if (driver === "overlay") {
       const { swarm } = this.connected;
       if (!swarm) throw new Error(`the network ${key} is on several hosts, which have no swarm`);
@@ -121,7 +120,7 @@ export class ProjectResources {
     }
     const connection = this.connected.connectionTo(hosts[0]);
     const args = networkArgs(network, connection.labels);
-    return new BridgeNetwork(resource, args, this.optionsOn(connection)).networkName;
+    return new BridgeNetwork(resource, args, this.optionsOn(connection));
   }
 
   private declareFileCopies(): Map<string | undefined, HostFileCopies> {
@@ -256,7 +255,7 @@ export class ProjectResources {
       image,
       imageEntrypoint: () =>
         entrypointOf(image, engineOf(this.component, connection.options.provider)),
-      networkName: (key) => this.networks.get(key) ?? key,
+      networkName: (key) => this.networks.get(key)?.networkName ?? key,
       volumeName: (key) => this.volumeName(key, site.host),
       bindSource: ({ projectPath, hostPath }) =>
         copies && projectPath !== undefined ? copies.pathOf(projectPath) : hostPath,

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { SshHost } from "../../host-script/host.ts";
 import { ImageCopy } from "../../image-copy/ImageCopy.ts";
 import { asImageId } from "../../lib/pulumi/imageIds.ts";
-import { refusal, unknown, valueIfKnown } from "../../lib/pulumi/sdk.ts";
+import { unknown } from "../../lib/pulumi/sdk.ts";
 import { digest } from "../../lib/util/digest.ts";
 import { ServiceImage } from "../../ServiceImage.ts";
 import type { ConnectedPlan } from "../connect/types.ts";
@@ -46,15 +46,6 @@ export function projectImages(
     );
     return once(resourceOnSite, (resource) => copyImage(resource, local, ssh, own));
   };
-}
-
-/**
- * Waits for images without `dependsOn`, which would tie each container to every image for
- * `--target`. With `--continue-on-error`, a failed image shows only as an unknown id.
- */
-export async function whenAllPresent(ids: readonly pulumi.Output<string>[]): Promise<void> {
-  if ((await valueIfKnown(ids)) === undefined && !pulumi.runtime.isDryRun())
-    throw refusal("an image could not be pulled or built, so no service was changed");
 }
 
 function copyImage(

@@ -11,13 +11,12 @@ import { composeSubnetsOf } from "../model/subnets.ts";
 import type { ComposePlan, PlannedNetwork, SwarmAccess } from "../plan/types.ts";
 import { isEncrypted } from "../read/networkValues.ts";
 
-/** Declares an overlay, and returns its name. */
 export function declareOverlay(
   { name, args }: ProjectContext,
   { name: networkName, resource, declared }: PlannedNetwork,
   { manager, clusterId }: SwarmAccess,
   opts: pulumi.ComponentResourceOptions,
-): pulumi.Output<string> {
+): SwarmNetwork {
   const others = Object.keys(args.hosts ?? {}).filter((host) => host !== manager);
   const network = {
     networkName,
@@ -31,7 +30,7 @@ export function declareOverlay(
     mtu: args.overlayMtu,
     labels: { ...declared.labels, ...stackLabels(ownIdentity()), ...args.labels },
   };
-  return new SwarmNetwork(`${name}-${resource}`, network, opts).networkName;
+  return new SwarmNetwork(`${name}-${resource}`, network, opts);
 }
 
 /** Declares, for each host with an overlay, the unit that starts services once the managers are up. */

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Container } from "../../Container.ts";
 import type { Outcome, ReleaseRole } from "../../container/release.ts";
+import { gated } from "../../lib/pulumi/gated.ts";
 import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { forTerminal } from "../../lib/util/controlCharacters.ts";
 import { causeOf } from "../../lib/util/userError.ts";
@@ -16,7 +17,14 @@ import { takesTurns } from "./turns.ts";
 type Containers = ReadonlyMap<string, ReadonlyMap<string, Container>>;
 /** Keyed by service name. */
 type Outcomes = ReadonlyMap<string, readonly Outcome[]>;
-type NetworkNames = ReadonlyMap<string, pulumi.Input<string>>;
+
+export interface DeclaredNetwork {
+  readonly networkName: pulumi.Input<string>;
+  /** Unknown in a preview that creates or replaces the network. An external network has none. */
+  readonly networkId?: pulumi.Output<string>;
+}
+/** Keyed as in the Compose file. */
+export type DeclaredNetworks = ReadonlyMap<string, DeclaredNetwork>;
 
 /** Coordinates the containers of a Compose project during one update. Only reads and waits. */
 export class Release {
@@ -44,7 +52,7 @@ export class Release {
   }
 
   /** Ends an update or its preview, once all containers are ready or have failed. */
-  async conclude(component: pulumi.Resource, networks: NetworkNames): Promise<void> {
+  async conclude(component: pulumi.Resource, networks: DeclaredNetworks): Promise<void> {
     // The outputs of a failed container report its error.
     const entries = this.plan.services.map(
       async ({ name }) => [name, await this.outcomesOf(name).catch(() => [])] as const,
@@ -73,10 +81,11 @@ export class Release {
   private async announceOutages(
     component: pulumi.Resource,
     outcomes: Outcomes,
-    networks: NetworkNames,
+    networks: DeclaredNetworks,
   ): Promise<void> {
     const names = new Map<string, string | undefined>();
-    for (const [key, name] of networks) names.set(key, await valueIfKnown(name));
+    for (const [key, { networkName, networkId }] of networks)
+      names.set(key, await valueIfKnown(gated(networkName, networkId)));
     const servicesWith = (outage: Outage): string =>
       this.plan.services
         .filter((service) => outageOf(service, outcomes.get(service.name) ?? [], names) === outage)
