@@ -1,7 +1,9 @@
 // @ts-check
+
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
+import { createGzip } from "node:zlib";
 
 // The provider sends all files as root's, and the owner is part of the build cache's key.
 const GNU_OPTIONS = ["--owner=0", "--group=0"];
@@ -17,14 +19,16 @@ const BSD_OPTIONS = ["--uid=0", "--gid=0", "--no-xattrs"];
 export async function sendContext(context, destination, env = process.env) {
   const isBsd = execFileSync("tar", ["--version"], { env }).includes("bsdtar");
   const options = [...(isBsd ? BSD_OPTIONS : GNU_OPTIONS), "--numeric-owner"];
-  const tar = spawn("tar", ["-czf", "-", ...options, "."], {
+  const tar = spawn("tar", ["-cf", "-", ...options, "."], {
     cwd: context,
     env: { ...env, COPYFILE_DISABLE: "1" },
     stdio: ["ignore", "pipe", "pipe"],
   });
   process.on("exit", () => tar.kill());
-  tar.stdout.pipe(destination, { end: false });
+  // bsdtar pads its own compressed output with zeros, which the engine rejects.
+  const gzip = createGzip();
+  tar.stdout.pipe(gzip, { end: false }).pipe(destination);
   const [[code, signal], errors] = await Promise.all([once(tar, "close"), text(tar.stderr)]);
   if (code !== 0) throw new Error(`tar has failed (${code ?? signal}): ${errors.trim()}`);
-  destination.end();
+  gzip.end();
 }

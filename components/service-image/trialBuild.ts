@@ -47,7 +47,10 @@ export async function declareTrialBuild(
   const { stdout: output, stderr: obstacle } = await step.run(trial).finally(remove);
   if (output) await pulumi.log.warn(`the build has failed:\n${forTerminal(output)}`, component);
   else if (obstacle)
-    await pulumi.log.warn(`cannot follow the build: ${forTerminal(obstacle)}`, component);
+    await pulumi.log.warn(
+      `the trial build has failed without output: ${forTerminal(obstacle)}`,
+      component,
+    );
 }
 
 /** Without these options, a trial could fail where the build works, or fill no useful cache. */

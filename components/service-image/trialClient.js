@@ -113,6 +113,7 @@ const LOG = { vertex: 1, text: 4 };
 
 /**
  * Follows a build to its end, and returns the instruction that has failed, with its last lines.
+ * Throws the engine's error if there are no such lines.
  * @param {import("node:http").IncomingMessage} response
  */
 async function failureIn(response) {
@@ -120,7 +121,9 @@ async function failureIn(response) {
   const outputs = new Map();
   /** @type {Buffer | undefined} */
   let failed;
+  let engineError = "";
   for await (const line of createInterface({ input: response })) {
+    if (line.startsWith('{"errorDetail"')) engineError = JSON.parse(line).errorDetail.message;
     if (!line.includes('"moby.buildkit.trace"')) continue;
     const status = Buffer.from(JSON.parse(line).aux ?? "", "base64");
     for (const log of valuesOf(status, STATUS.logs)) {
@@ -137,8 +140,9 @@ async function failureIn(response) {
     }
   }
   const output = failed && outputs.get(String(valuesOf(failed, VERTEX.digest)));
-  if (!failed || !output) return "";
-  return `${valuesOf(failed, VERTEX.name)}\n${lastLines(output)}`;
+  if (failed && output) return `${valuesOf(failed, VERTEX.name)}\n${lastLines(output)}`;
+  if (engineError) throw new Error(engineError);
+  return "";
 }
 
 /**

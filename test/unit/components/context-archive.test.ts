@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { PassThrough } from "node:stream";
-import { buffer, text } from "node:stream/consumers";
+import { buffer } from "node:stream/consumers";
+import { gunzipSync } from "node:zlib";
 import { sendContext } from "../../../components/service-image/contextArchive.js";
 import { naming } from "../../support/assertions.ts";
 import { fakePrograms } from "../fakes.ts";
@@ -15,12 +16,12 @@ describe("the archive of a trial build", () => {
     assert.match(`${execFileSync("tar", ["-tvzf", "-"], { input })}`, / 0[/ ]+0 .*\.\/file/);
   });
 
-  it("gives bsdtar none of GNU's options", async () => {
+  it("gives bsdtar none of GNU's options, and lets bsdtar compress nothing", async () => {
     const { folder, program, PATH } = fakePrograms();
     program("tar", 'case $* in *--owner* | *--group*) exit 1 ;; esac; echo bsdtar "$@"');
     const sent = new PassThrough();
     await sendContext(folder, sent, { PATH });
-    assert.match(await text(sent), /--uid=0 --gid=0/);
+    assert.match(`${gunzipSync(await buffer(sent))}`, /-cf - --uid=0 --gid=0/);
   });
 
   it("reports a failure of tar, and does not finish the archive", async () => {
