@@ -82,12 +82,15 @@ describe("a Compose project on machines that its own program creates", function 
     },
   });
 
-  async function asGuest() {
+  async function asGuest(more: Partial<ComposeProjectArgs> = {}) {
     const logins = (await owner.outputs()).logins?.value;
     const host = (name: string) =>
       ({ kind: "ssh", connection: logins[name], keyFile: join(work, "key") }) as const;
     const hosts = { node1: host("node1"), node2: host("node2") };
-    return { program: async () => void new ComposeProject("app", projectArgs(hosts, "guest")) };
+    return {
+      program: async () =>
+        void new ComposeProject("app", { ...projectArgs(hosts, "guest"), ...more }),
+    };
   }
 
   before(async () => {
@@ -172,6 +175,21 @@ describe("a Compose project on machines that its own program creates", function 
     assert.equal(await stateAfterRemoval(), "active");
     await on("node2", "docker network rm theirs");
     assert.equal(await stateAfterRemoval(), "inactive");
+  });
+
+  it("refuses a database that gets a new name, host and target without its folder", async () => {
+    const { REDIS_IMAGE: image } = await shopImagesHere();
+    const database = (name: string, host: string) => {
+      const file = writeProject({ services: { [name]: { image, volumes: [`./data:/${name}`] } } });
+      return asGuest({ files: [file], placement: { [name]: host } });
+    };
+    await guest.up(await database("db", "node2"));
+    await assert.rejects(
+      guest.up(await database("store", "node1")),
+      naming("services.store", "node2", "node1", "data"),
+    );
+    assert.equal(await on("node1", "docker ps -aq"), "");
+    await guest.destroy();
   });
 
   it("previews a host that the swarm lacks: with a warning while the swarm changes, and then with a refusal", async () => {

@@ -4,6 +4,7 @@ import { naming } from "../../support/assertions.ts";
 import { type Deployment, makeDeployment } from "../../support/compose/deployment.ts";
 import { type LifeCase, lifeCases } from "../../support/compose/lives.ts";
 import { compose, writeProject } from "../../support/compose/projects.ts";
+import { released } from "../../support/container/rig.ts";
 import { bringImages } from "../../support/images/bring.ts";
 import { uniqueName } from "../../support/workshop.ts";
 
@@ -55,6 +56,11 @@ describe("the life of a service, under Compose and under ComposeProject", functi
   const filesOf = ({ build }: LifeCase, project: string) => ({
     "web/Dockerfile": `FROM ${image}\nRUN : ${project}; ${build}\n`,
   });
+
+  async function destroyWithAnonymousVolume() {
+    const { stdout } = await shop.stack.destroy();
+    await sh(`docker volume rm ${/kept: .* (\w{64})/.exec(stdout)?.[1]}`);
+  }
 
   async function playWithCompose(each: LifeCase) {
     const project = uniqueName("test");
@@ -109,8 +115,7 @@ describe("the life of a service, under Compose and under ComposeProject", functi
     await shop.up();
     assert.equal(await shop.exec("web", "cat /data/rows"), "row");
     await shop.unchanged();
-    const { stdout } = await shop.stack.destroy();
-    await sh(`docker volume rm ${/kept: .* (\w{64})/.exec(stdout)?.[1]}`);
+    await destroyWithAnonymousVolume();
   });
 
   it("replaces neither a network nor a service after a failed pull with --continue-on-error", async () => {
@@ -153,6 +158,30 @@ describe("the life of a service, under Compose and under ComposeProject", functi
     shop.write({ services: services("local") });
     naming("max-file", "json-file")(await shop.failure());
     assert.equal(await shop.runs(), before);
+  });
+
+  it("keeps the servers, tasks and jobs of 1.2.0 as they are", async () => {
+    const oneOff = { image, command: "true" };
+    const completed = { condition: "service_completed_successfully" };
+    const restarting = { condition: "service_started", restart: true };
+    const depends_on = { job: completed, retried: completed, task: restarting, db: restarting };
+    const services = {
+      job: oneOff,
+      retried: { ...oneOff, restart: "on-failure" },
+      task: oneOff,
+      db: { ...sleeper, volumes: ["/cache", "./data:/data"], cpu_quota: 50_000 },
+      web: { ...sleeper, depends_on, ports: ["80"] },
+    };
+    shop.write({ services });
+    const { components } = shop;
+    shop.components = await released("e43d33a3");
+    await shop.up();
+    const before = await shop.runs();
+    shop.components = components;
+    await shop.up();
+    assert.equal(await shop.runs(), before);
+    await shop.unchanged();
+    await destroyWithAnonymousVolume();
   });
 
   it("names an anonymous volume that a destroy keeps", async () => {
