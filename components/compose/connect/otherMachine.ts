@@ -3,6 +3,7 @@ import { askHost } from "../../host-script/ask.ts";
 import { recordedMachineOfEngine } from "../../host-script/identity.ts";
 import { keyOf } from "../../host-script/sshOptions.ts";
 import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
+import { nameIn } from "../../lib/util/urn.ts";
 import { sshHostNamed } from "./names.ts";
 import type { ProjectContext } from "./types.ts";
 
@@ -18,7 +19,10 @@ export async function addressOfOtherMachine(
 ): Promise<string | undefined> {
   const host = sshHostNamed(args, hostName);
   if (host.identity === undefined || host.resource || host.gone) return undefined;
-  const recorded = await recordedMachineOfEngine(`${name}-${hostName}`, undefined);
+  const givenEngine = new Map(Object.entries(args.engines ?? {})).get(hostName);
+  const givenUrn = await valueIfKnown(givenEngine?.urn);
+  const engineName = givenUrn ? nameIn(givenUrn) : `${name}-${hostName}`;
+  const recorded = await recordedMachineOfEngine(engineName, givenEngine);
   if (!recorded) return undefined;
   const login = await valueIfKnown(host.connection);
   if (!login || login.host === recorded.address || keyOf(login) === keyOf(recorded))
