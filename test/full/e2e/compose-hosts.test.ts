@@ -99,6 +99,7 @@ describe("a Compose project on machines that its own program creates", function 
     const db = {
       image,
       command: "redis-server --requirepass $PASSWORD",
+      tmpfs: ["/data"],
       healthcheck: { test: ["CMD", "redis-cli", "-a", "$PASSWORD", "ping"], interval: "1s" },
     };
     const file = writeProject({
