@@ -2,7 +2,6 @@ import type { AnonymousVolume } from "../../container/mounts.ts";
 import { childUrn, nameIn, typeIn } from "../../lib/util/urn.ts";
 import { type ProjectRecord, parseRecord } from "./record.ts";
 import { containerResource, PROJECT_TYPE } from "./resourceNames.ts";
-import type { StoreId } from "./types.ts";
 
 const COMMAND_TYPE = "command:local:Command";
 const CONTAINER_TYPE = "docker:index/container:Container";
@@ -33,7 +32,15 @@ interface RecordedContainer {
   /** True if the container has been ready, so the engine must have created its mounts. */
   readonly hasBeenReady: boolean;
   readonly anonymousVolumes: readonly AnonymousVolume[];
-  readonly binds: readonly { readonly hostPath?: string; readonly containerPath?: string }[];
+  readonly binds: readonly RecordedMount[];
+  readonly labels: readonly { readonly label: string; readonly value: string }[];
+}
+
+interface RecordedMount {
+  readonly hostPath?: string;
+  readonly volumeName?: string;
+  readonly containerPath?: string;
+  readonly readOnly?: boolean;
 }
 
 interface RecordedObject {
@@ -86,11 +93,12 @@ export function historyOf(urns: readonly string[], state: readonly Stored[]): Hi
     // A refresh drops a container that was removed by hand from the state, but keeps its steps.
     const child = (type: string, suffix = "") =>
       byUrn.get(childUrn(urn, type, nameIn(urn) + suffix));
-    const binds = child(CONTAINER_TYPE)?.outputs?.volumes;
+    const { volumes: binds, labels } = child(CONTAINER_TYPE)?.outputs ?? {};
     containers.set(resource, {
       hasBeenReady: child(COMMAND_TYPE, "-ready") !== undefined,
       anonymousVolumes: JSON.parse(variableOf(child(COMMAND_TYPE, "-volumes"), "VOLUMES") ?? "[]"),
       binds: Array.isArray(binds) ? binds : [],
+      labels: Array.isArray(labels) ? labels : [],
     });
   }
   const keptData = variableOf(urns.map(recordStepOf).find(Boolean), "KEPT");
@@ -130,20 +138,3 @@ export const firstContainerOf = (
   service: string,
 ): RecordedContainer | undefined =>
   containers.get(containerResource(service, 0, record?.services[service]?.host));
-
-/** Returns the named volumes and writable folders that a service had in the last update. */
-export function formerStoresOf(history: History, service: string): StoreId[] {
-  const { volumes = [], writablePaths = [] } = history.record?.services[service] ?? {};
-  const ofRecord = history.record?.sites
-    ?.flatMap(({ holdings }) => holdings)
-    .filter(({ kind, holder }) => kind === "folder" && holder === service)
-    .map(({ value }) => value);
-  // A record of 1.1.0 has only the targets of the folders.
-  const ofContainer = (firstContainerOf(history, service)?.binds ?? [])
-    .filter(({ containerPath = "" }) => writablePaths.includes(containerPath))
-    .flatMap(({ hostPath }) => hostPath || []);
-  return [
-    ...volumes.map((value): StoreId => ({ kind: "volume", value })),
-    ...(ofRecord ?? ofContainer).map((value): StoreId => ({ kind: "folder", value })),
-  ];
-}

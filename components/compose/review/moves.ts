@@ -1,4 +1,5 @@
-import { firstContainerOf, formerStoresOf, type History } from "../plan/history.ts";
+import { type FormerService, formerServicesOf, formerStoresOf } from "../plan/formerServices.ts";
+import { firstContainerOf, type History } from "../plan/history.ts";
 import { continues, holdsData } from "../plan/stores.ts";
 import type { ComposePlan, PlannedService, Store } from "../plan/types.ts";
 
@@ -17,18 +18,23 @@ export function renameAndMoveProblems(plan: ComposePlan, history: History): stri
         `Set projectName to ${formerName} to keep the data, or to ${projectName} to start anew`,
     ];
   }
-  return plan.services.flatMap((service) => moveProblem(service, plan, history) ?? []);
+  const formerServices = formerServicesOf(history);
+  return plan.services.flatMap(
+    (service) => moveProblem(service, formerServices, plan, history) ?? [],
+  );
 }
 
 function moveProblem(
   service: PlannedService,
+  formerServices: readonly FormerService[],
   plan: ComposePlan,
   history: History,
 ): string | undefined {
   const { name, site } = service;
-  for (const [formerName, { machine }] of Object.entries(history.record?.services ?? {})) {
+  for (const former of formerServices) {
+    const { name: formerName, machine } = former;
     if (machine === site.machine) continue;
-    const left = storesLeftWith(formerName, service, plan, history);
+    const left = storesLeftWith(former, service, plan, history);
     const data = left.map(({ kind, value, source, target }) =>
       kind === "volume" ? `the volume ${value}` : `the folder ${source}, mounted at ${target}`,
     );
@@ -47,9 +53,9 @@ function moveProblem(
   return undefined;
 }
 
-/** Returns the stores of `service` whose data the service `formerName` had on another machine. */
+/** Returns the stores of `service` whose data a former service had on another machine. */
 function storesLeftWith(
-  formerName: string,
+  { name: formerName, stores: formerStores }: FormerService,
   service: PlannedService,
   plan: ComposePlan,
   history: History,
@@ -60,7 +66,7 @@ function storesLeftWith(
   const atHand = stays(service) ? formerStoresOf(history, service.name) : [];
   const stillMounted = plan.services.filter(stays).find(({ name }) => name === formerName)?.stores;
   // While a store keeps its service, the rules of a first deploy decide (plan/acrossHosts.ts).
-  const elsewhere = formerStoresOf(history, formerName).filter(
+  const elsewhere = formerStores.filter(
     ({ value }) => !stillMounted?.some((store) => store.value === value),
   );
   // A service that moves may name its folder in another way, as by the absolute path.

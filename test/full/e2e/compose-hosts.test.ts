@@ -189,7 +189,17 @@ describe("a Compose project on machines that its own program creates", function 
       guest.up(await database("store", "node1")),
       naming("services.store", "node2", "node1", "data"),
     );
+    // This update drops db from the record, and fails before it removes the container.
+    const failing = writeProject({ services: { other: { image: "127.0.0.1:1/absent" } } });
+    await assert.rejects(
+      guest.up(await asGuest({ files: [failing], placement: { other: "node2" } })),
+    );
+    await assert.rejects(
+      guest.up(await database("store", "node1")),
+      naming("services.store", "node2"),
+    );
     assert.equal(await on("node1", "docker ps -aq"), "");
+    await guest.up(await database("db", "node2"));
     await guest.destroy();
   });
 

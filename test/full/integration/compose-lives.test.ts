@@ -169,7 +169,7 @@ describe("the life of a service, under Compose and under ComposeProject", functi
       job: oneOff,
       retried: { ...oneOff, restart: "on-failure" },
       task: oneOff,
-      db: { ...sleeper, volumes: ["/cache", "./data:/data"], cpu_quota: 50_000 },
+      db: { ...sleeper, volumes: ["/cache", "./data:/data"] },
       web: { ...sleeper, depends_on, ports: ["80"] },
     };
     shop.write({ services });

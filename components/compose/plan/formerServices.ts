@@ -1,0 +1,53 @@
+import { COMPOSE_SERVICE } from "../../lib/util/dockerNames.ts";
+import { MACHINE_LABEL } from "../../lib/util/identity.ts";
+import { firstContainerOf, type History } from "./history.ts";
+import type { StoreId } from "./types.ts";
+
+/** Where a service had its data before this update. */
+export interface FormerService {
+  readonly name: string;
+  readonly machine: string | undefined;
+  readonly stores: readonly StoreId[];
+}
+
+export function formerServicesOf(history: History): FormerService[] {
+  const recorded = Object.entries(history.record?.services ?? {}).map(([name, { machine }]) => ({
+    name,
+    machine,
+    stores: formerStoresOf(history, name),
+  }));
+  // A failed update may have dropped a service from the record, and kept its containers.
+  const survivors = servicesOfContainers(history).filter(
+    ({ name }) => !recorded.some((each) => each.name === name),
+  );
+  return [...recorded, ...survivors];
+}
+
+function servicesOfContainers({ containers }: History): FormerService[] {
+  return [...containers.values()].flatMap(({ labels, binds }) => {
+    const labelled = (key: string) => labels.find(({ label }) => label === key)?.value;
+    const name = labelled(COMPOSE_SERVICE);
+    const stores = binds.flatMap(({ volumeName, hostPath, readOnly }): StoreId[] => {
+      if (volumeName) return [{ kind: "volume", value: volumeName }];
+      return hostPath && !readOnly ? [{ kind: "folder", value: hostPath }] : [];
+    });
+    return name === undefined ? [] : { name, machine: labelled(MACHINE_LABEL), stores };
+  });
+}
+
+/** Returns the named volumes and writable folders that a service had in the last update. */
+export function formerStoresOf(history: History, service: string): StoreId[] {
+  const { volumes = [], writablePaths = [] } = history.record?.services[service] ?? {};
+  const ofRecord = history.record?.sites
+    ?.flatMap(({ holdings }) => holdings)
+    .filter(({ kind, holder }) => kind === "folder" && holder === service)
+    .map(({ value }) => value);
+  // A record of 1.1.0 has only the targets of the folders.
+  const ofContainer = (firstContainerOf(history, service)?.binds ?? [])
+    .filter(({ containerPath = "" }) => writablePaths.includes(containerPath))
+    .flatMap(({ hostPath }) => hostPath || []);
+  return [
+    ...volumes.map((value): StoreId => ({ kind: "volume", value })),
+    ...(ofRecord ?? ofContainer).map((value): StoreId => ({ kind: "folder", value })),
+  ];
+}
