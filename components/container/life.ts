@@ -42,7 +42,7 @@ interface Observation {
   readonly wasStopped?: boolean;
 }
 
-/** Judges a container's state. Every wait, restart and release takes its verdict from here. */
+/** Judges a container's state. The wait, the revival and the release share this verdict. */
 export function judge(
   { kind, healthcheck }: Life,
   found: Pick<InspectedContainer, "State"> | undefined,

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { probesOn } from "../lib/pulumi/probing.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { veto } from "../lib/pulumi/veto.ts";
+import { causeOf } from "../lib/util/userError.ts";
 import type { ContainerArgs } from "./args.ts";
 import type { ContainerContext } from "./context.ts";
 import { isFine, judgeAtAGlance } from "./life.ts";
@@ -34,11 +35,12 @@ async function recheck(
   args: ContainerArgs,
   { id, wasReady }: Start,
 ): Promise<Recheck> {
-  const { engine, life, name, component } = context;
+  const { engine, life, component } = context;
   const isExempt = pulumi.runtime.isDryRun() || life.kind === "job" || (wasReady && !probesOn());
   if (!engine || !id || isExempt) return { state: "unchecked" };
   // After an error, the wait asks again, and reports an engine that stays silent.
-  const found = await engine.inspect(id).catch(() => undefined);
+  const found = await engine.inspect(id).catch((error) => new Error(causeOf(error)));
+  if (found instanceof Error) return awaitRecovery(context, args, id);
   const verdict = judgeAtAGlance(life, found);
   if (isFine(verdict) || verdict === "unsteady") return { state: "fine", found };
 
@@ -52,6 +54,16 @@ async function recheck(
   }
   // This update may have just mended the cause, such as a stopped database.
   if (verdict !== "dead") await pulumi.log.info(`waiting: the container is ${verdict}`, component);
+  return awaitRecovery(context, args, id);
+}
+
+async function awaitRecovery(
+  context: ContainerContext,
+  args: ContainerArgs,
+  id: string,
+): Promise<Recheck> {
+  const { name, component } = context;
+  const excuse = args.release?.excuse;
   const problem = await startProblem(context, args, id, { hasBeenReady: true });
   if (problem === undefined) return { state: "recovered" };
   if (excuse !== undefined) {

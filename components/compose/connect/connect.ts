@@ -12,7 +12,7 @@ import type { ComposePlan, Site } from "../plan/types.ts";
 import { type Project, throwIfComposeProblems } from "../read/readProject.ts";
 import { renameAndMoveProblems } from "../review/moves.ts";
 import { membershipOf } from "./ask.ts";
-import { hostOfService, placementProblems, sshHostNamed } from "./names.ts";
+import { givenEngineOf, hostOfService, placementProblems, sshHostNamed } from "./names.ts";
 import { addressOfOtherMachine } from "./otherMachine.ts";
 import { mayBePreparedLater } from "./preview.ts";
 import { findSwarm } from "./swarm.ts";
@@ -140,9 +140,7 @@ async function connect(
 ): Promise<Connection> {
   const { args, opts } = context;
   const ssh = sshHostNamed(args, host);
-  const engine =
-    new Map(Object.entries(args.engines ?? {})).get(host) ??
-    (await declareEngine(context, host, ssh));
+  const engine = givenEngineOf(args, host) ?? (await declareEngine(context, host, ssh));
   // The provider is registered after the project's dependencies, which may create the swarm.
   await valueIfKnown(engine.provider.urn);
   return {

@@ -1,4 +1,5 @@
 import type { SshHost } from "../../host-script/host.ts";
+import type { RemoteEngine } from "../../RemoteEngine.ts";
 import type { ComposeProjectArgs } from "../args.ts";
 import type { ComposeModel } from "../model/types.ts";
 
@@ -20,6 +21,11 @@ export function sshHostNamed({ hosts = {} }: Names, name: string): SshHost {
   if (!host) throw new Error(`there is no host ${name}`);
   return { ...host, name };
 }
+
+export const givenEngineOf = (
+  { engines = {} }: ComposeProjectArgs,
+  host: string,
+): RemoteEngine | undefined => (Object.hasOwn(engines, host) ? engines[host] : undefined);
 
 export function placementProblems(
   model: ComposeModel,

@@ -4,7 +4,7 @@ import { recordedMachineOfEngine } from "../../host-script/identity.ts";
 import { keyOf } from "../../host-script/sshOptions.ts";
 import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { nameIn } from "../../lib/util/urn.ts";
-import { sshHostNamed } from "./names.ts";
+import { givenEngineOf, sshHostNamed } from "./names.ts";
 import type { ProjectContext } from "./types.ts";
 
 const CONTAINERS = "if command -v docker >/dev/null; then docker ps -aq --no-trunc </dev/null; fi";
@@ -19,7 +19,7 @@ export async function addressOfOtherMachine(
 ): Promise<string | undefined> {
   const host = sshHostNamed(args, hostName);
   if (host.identity === undefined || host.resource || host.gone) return undefined;
-  const givenEngine = new Map(Object.entries(args.engines ?? {})).get(hostName);
+  const givenEngine = givenEngineOf(args, hostName);
   const givenUrn = await valueIfKnown(givenEngine?.urn);
   const engineName = givenUrn ? nameIn(givenUrn) : `${name}-${hostName}`;
   const recorded = await recordedMachineOfEngine(engineName, givenEngine);

@@ -8,14 +8,14 @@ export const adviceFor = (model: ComposeModel, name: string): Advice => ({
     "another service waits for this service's health, " +
     "but neither the service nor its image has a health check. " +
     "Add healthcheck to the service, or use the condition service_started",
-  likelyCause({ found: { State }, exited, hasBeenReady, expiredLimitSec }) {
+  likelyCause({ found: { State }, hasBeenReady, expiredLimitSec }) {
     if (State.OOMKilled) return "the service ran out of memory.";
     const signs = serverSignsOf(model, name).join(", ");
     const hasQuit = ["exited", "restarting"].includes(State.Status) && State.ExitCode === 0;
-    if (exited && hasQuit) {
+    if (hasQuit) {
       return (
         `the command ends, or goes into the background, but ${name} is a server (${signs}). ` +
-        "Run the program in the foreground. For a one-off task, remove what makes it a server."
+        "Run the program in the foreground. For a one-off task, remove what makes the service a server."
       );
     }
     if (expiredLimitSec === undefined || hasBeenReady) return undefined;

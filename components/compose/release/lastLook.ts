@@ -1,6 +1,7 @@
 import { judgeAtAGlance, resemblesServer } from "../../container/life.ts";
 import type { Outcome } from "../../container/release.ts";
 import type { InspectedContainer } from "../../lib/util/inspected.ts";
+import { quoteIfNeeded } from "../../lib/util/quote.ts";
 
 /**
  * Looks at every container once more, because a service may have died while the update waited for
@@ -22,10 +23,10 @@ function doubtAbout(
   const name = found.Name.slice(1);
   const verdict = judgeAtAGlance(life, found);
   if (verdict === "unsteady")
-    return `${name} runs, but has crashed during this update; see docker logs ${name}`;
+    return `${name} runs, but has crashed during this update; see docker logs ${quoteIfNeeded(name)}`;
   if (verdict !== "completed" || !resemblesServer(life, found)) return undefined;
   return (
     `${name} has exited with code 0, and counts as a finished task. ` +
-    "If the service must keep running, give it restart: unless-stopped"
+    "If the service must keep running, set restart: unless-stopped"
   );
 }

@@ -23,7 +23,9 @@ export function loggingProblems(
     const suitsJsonFile = rejectedOptions("json-file", options, version).length === 0;
     return (
       `services.${name}.logging.options: the engine's log driver ${driver} rejects ${shown.join(", ")}. ` +
-      (suitsJsonFile ? "Set logging.driver: json-file" : "Remove that, or set logging.driver")
+      (suitsJsonFile
+        ? "Set logging.driver: json-file"
+        : "Remove those options, or set logging.driver")
     );
   });
 }

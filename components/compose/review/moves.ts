@@ -45,7 +45,7 @@ function moveProblem(
     return (
       `services.${name}: would move from ${machine ?? "this host"} to ${site.machine ?? "this host"} ` +
       `without ${formerName === name ? "its data" : `the data of ${formerName}`}: ${data.join(", ")}. ` +
-      "Keep the service on that host, " +
+      "Keep the service on the former host, " +
       (hasFolder ? "mark a folder that has no data with :ro, " : "") +
       "or move the data as in docs/guides/from-compose.md#moving-a-service-with-data"
     );
