@@ -1,10 +1,11 @@
 import * as z from "zod";
-import { type FactScript, type Facts, factsOn } from "./facts.ts";
-import type { Advice } from "./finding.ts";
+import type { FactScript, Facts } from "../../components/host-script/facts.ts";
+import type { Advice } from "../../components/lib/util/finding.ts";
+import { chainedWithAnd, sh } from "../../components/lib/util/shell.ts";
+import { factsOn } from "./facts.ts";
 import { type Network, readNetworks } from "./networks.ts";
 import { parseJsonOrUndefined } from "./readJson.ts";
 import type { HostSession } from "./session.ts";
-import { chainedWithAnd, sh } from "./shell.ts";
 
 /**
  * The script that prints how a Docker engine was started. {@link readEngineSettings} parses the

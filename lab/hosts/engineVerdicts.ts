@@ -1,4 +1,7 @@
+import type { Facts } from "../../components/host-script/facts.ts";
 import type { EngineSetting } from "../../components/lib/util/dockerNames.ts";
+import { type Finding, problem } from "../../components/lib/util/finding.ts";
+import { sh } from "../../components/lib/util/shell.ts";
 import { privateRange } from "./addresses.ts";
 import { type EngineInfo, engineInfo, nonDockerEngineName } from "./engineInfo.ts";
 import {
@@ -8,10 +11,8 @@ import {
   SETTINGS_FACTS,
   settingOf,
 } from "./engineSettings.ts";
-import { ENGINE_FACTS, type Facts, factsOn } from "./facts.ts";
-import { type Finding, problem } from "./finding.ts";
+import { ENGINE_FACTS, factsOn } from "./facts.ts";
 import type { HostSession } from "./session.ts";
-import { sh } from "./shell.ts";
 
 const DEFAULT = "bridge";
 const BRIDGE_OPTION = "com.docker.network.bridge";

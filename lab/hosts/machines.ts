@@ -1,6 +1,11 @@
 import * as z from "zod";
+import {
+  type FactScript,
+  type Facts,
+  readFacts,
+  shellScript,
+} from "../../components/host-script/facts.ts";
 import type { Topology } from "../../stacks/topology/topology.ts";
-import { type FactScript, type Facts, readFacts, shellScript } from "./facts.ts";
 import type { HostSession } from "./session.ts";
 
 /** The VM states that the function `machine_state` in components/practice-vm/health.sh prints. */

@@ -1,4 +1,5 @@
 import { basename } from "node:path";
+import { outsideQuotes, runOn, type Shell, sh } from "../../components/lib/util/shell.ts";
 import { type Container, nameInTopology, sharesContainerNetwork } from "./containers.ts";
 import { factsOn } from "./facts.ts";
 import { type Interface, interfacesOf, parseInterfaces } from "./interfaces.ts";
@@ -6,7 +7,6 @@ import { needsRoot, netnsExec, netnsExecOfContainer, netnsExecOfProcess } from "
 import type { Network } from "./networks.ts";
 import { ignoreProbeError, ProbeError } from "./probeError.ts";
 import type { ObservedHost } from "./session.ts";
-import { outsideQuotes, runOn, type Shell, sh } from "./shell.ts";
 
 const SCRIPT = new URL("netns.sh", import.meta.url);
 

@@ -1,7 +1,7 @@
+import { FIREWALL_FACTS, readFirewall } from "../../components/firewall/read.ts";
+import type { Firewall } from "../../components/firewall/rules.ts";
 import type { Container } from "./containers.ts";
 import { factsOn } from "./facts.ts";
-import { FIREWALL_FACTS, readFirewall } from "./firewall/read.ts";
-import type { Firewall } from "./firewall/rules.ts";
 import { type Interface, interfacesOf, namespacesOn } from "./interfaces.ts";
 import { netnsExec, netnsExecOfProcess } from "./netnsExec.ts";
 import type { Network } from "./networks.ts";

@@ -2,8 +2,9 @@ import type * as z from "zod";
 import type { EngineSource } from "../../components/docker-engine/source.ts";
 import type { EngineSetting } from "../../components/lib/util/dockerNames.ts";
 import type { Identity } from "../../components/lib/util/identity.ts";
+import { text } from "../../components/lib/util/words.ts";
 import type { ServiceName } from "../environment/images.ts";
-import { LOCAL, text } from "../values/fields.ts";
+import { LOCAL } from "../values/fields.ts";
 
 /** The kernel modules, images, Docker version and privileges that a lab needs on its host. */
 export interface HostRequirements {

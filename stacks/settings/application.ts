@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { RunError } from "@pulumi/pulumi/errors.js";
 import { unknownServiceProblems } from "../../components/compose/connect/names.ts";
+import { expectationProblems } from "../../components/compose/expect/expectations.ts";
 import { whyOverlay } from "../../components/compose/plan/acrossHosts.ts";
 import { type History, historyOf } from "../../components/compose/plan/history.ts";
 import { planProject } from "../../components/compose/plan/plan.ts";
@@ -15,7 +16,6 @@ import { readProject, throwIfComposeProblems } from "../../components/compose/re
 import { markOf } from "../../components/compose/read/variables/marks.ts";
 import { renameAndMoveProblems } from "../../components/compose/review/moves.ts";
 import { CHECKOUT_COMPOSE, PROJECT } from "../../toolchain/environment.ts";
-import { expectationProblems } from "../labs/app/expectations.ts";
 import { LOCAL } from "../values/fields.ts";
 import type { ExistingResource } from "./lastOutputs.ts";
 import { machineOf, publishAddressOn } from "./placement.ts";

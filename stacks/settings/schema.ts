@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { expected, valueProblem } from "../../components/lib/util/words.ts";
 import { describedLab, LAB_NAMES, type LABS, LABS_BY_ROW, type LabName } from "../labs/index.ts";
 import {
   addressRefinement,
@@ -7,7 +8,6 @@ import {
   hostAddressProblem,
   MAX_HOSTS,
 } from "../values/fields.ts";
-import { expected, valueProblem } from "../values/words.ts";
 import { hostImages } from "./hostImages.ts";
 
 /**

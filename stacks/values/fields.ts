@@ -10,7 +10,7 @@ import {
   withoutPrefix,
 } from "../../components/lib/cidr.ts";
 import { LOOPBACK, reservedProblem } from "../../components/lib/util/ranges.ts";
-import { expected } from "./words.ts";
+import { expected, text } from "../../components/lib/util/words.ts";
 
 /** The maximum number of hosts in an environment, whether practice nodes or the user's hosts. */
 export const MAX_HOSTS = 7;
@@ -107,11 +107,6 @@ export const mtu = z
   .describe(
     "MTU of the path between the hosts; containers get 50 bytes less. Defaults to the MTU of the hosts' interfaces",
   );
-
-/**
- * Returns the schema of a non-empty string. `what` describes the expected value in error messages.
- */
-export const text = (what: string) => z.string(expected(what)).min(1, expected(what));
 
 export const checksums = z.strictObject({
   amd64: text("a checksum").optional(),

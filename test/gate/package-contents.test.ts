@@ -161,9 +161,14 @@ describe("the npm package", function () {
     );
   });
 
-  it("has two dependencies, and peer and Node.js ranges that fit the supported versions", () => {
+  it("has four dependencies, and peer and Node.js ranges that fit the supported versions", () => {
     const { dependencies, peerDependencies, devDependencies, engines } = manifest;
-    assert.deepEqual(Object.keys(dependencies), ["@balena/dockerignore", "ip-address"]);
+    assert.deepEqual(Object.keys(dependencies), [
+      "@balena/dockerignore",
+      "fastest-levenshtein",
+      "ip-address",
+      "zod",
+    ]);
     assert.deepEqual(Object.keys(peerDependencies), [
       "@pulumi/command",
       "@pulumi/docker",

@@ -1,12 +1,12 @@
 import { isIPv4 } from "node:net";
 import { Command } from "commander";
+import { skipped } from "../../../components/lib/util/finding.ts";
 import { hostId, nodeId } from "../../../components/lib/util/nodeId.ts";
+import { sh } from "../../../components/lib/util/shell.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { skipped } from "../../hosts/finding.ts";
 import { needsRoot } from "../../hosts/netnsExec.ts";
 import { observe } from "../../hosts/observe.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
-import { sh } from "../../hosts/shell.ts";
 import { staleNamespaceFaults } from "../../network/diagnosis/causes/joined.ts";
 import { configuredFaults } from "../../network/diagnosis/configured.ts";
 import { reachFromOutside } from "../../network/diagnosis/outside.ts";

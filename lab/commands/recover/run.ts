@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises";
+import type { Finding } from "../../../components/lib/util/finding.ts";
 import { LabError } from "../../hosts/errors.ts";
-import type { Finding } from "../../hosts/finding.ts";
 import { forbidsSwarmRecreation, swarmLossSteps } from "../../operate/repair/managers.ts";
 import { lostQuorum } from "../../operate/repair/members.ts";
 import { damageSteps, isAcrossHosts, labsOf, update } from "../../operate/repair/plan.ts";

@@ -1,8 +1,8 @@
+import { shellScript } from "../../../components/host-script/facts.ts";
+import { type Shell, sh } from "../../../components/lib/util/shell.ts";
 import type { Container } from "../containers.ts";
-import { shellScript } from "../facts.ts";
 import { ProbeError } from "../probeError.ts";
 import type { HostSession } from "../session.ts";
-import { type Shell, sh } from "../shell.ts";
 
 const SCRIPT = new URL("read.sh", import.meta.url);
 const MAX_MIB = 16;

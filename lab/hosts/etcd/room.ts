@@ -1,5 +1,5 @@
-import { type Facts, readFacts } from "../facts.ts";
-import { type Finding, problem } from "../finding.ts";
+import { type Facts, readFacts } from "../../../components/host-script/facts.ts";
+import { type Finding, problem } from "../../../components/lib/util/finding.ts";
 import type { HostSession } from "../session.ts";
 import { etcdScriptText } from "./script.ts";
 

@@ -1,9 +1,9 @@
+import { type Facts, readFacts } from "../../../components/host-script/facts.ts";
 import { scriptOf } from "../../../components/host-script/hostShell.ts";
 import { assignments, readScript } from "../../../components/host-script/scriptText.ts";
 import { errorTail } from "../../../components/lib/util/run.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { LabError } from "../errors.ts";
-import { type Facts, readFacts } from "../facts.ts";
 import { askOverSsh } from "../overSsh.ts";
 import type { HostSession } from "../session.ts";
 import { type EtcdKey, readKeys } from "./keys.ts";

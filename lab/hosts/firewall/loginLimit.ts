@@ -1,7 +1,11 @@
-import { type Finding, problem, warning } from "../finding.ts";
-import { managerOf, managerOfRule, openPortCommand } from "./managers.ts";
-import { reachableRulesIn } from "./reach.ts";
-import type { Firewall, Rule } from "./rules.ts";
+import {
+  managerOf,
+  managerOfRule,
+  openPortCommand,
+} from "../../../components/firewall/managers.ts";
+import { reachableRulesIn } from "../../../components/firewall/reach.ts";
+import type { Firewall, Rule } from "../../../components/firewall/rules.ts";
+import { type Finding, problem, warning } from "../../../components/lib/util/finding.ts";
 
 /**
  * The addresses and port of an SSH connection as the SSH server sees them, after any NAT or jump

@@ -1,8 +1,8 @@
+import { isDockerRule } from "../../../components/firewall/foreignRules.ts";
+import type { Firewall, Rule } from "../../../components/firewall/rules.ts";
+import { mayHold, type RulePath, rulePathsIn } from "../../../components/firewall/ways.ts";
 import { type EngineSettings, settingOf } from "../engineSettings.ts";
 import type { Network } from "../networks.ts";
-import { isDockerRule } from "./foreignRules.ts";
-import type { Firewall, Rule } from "./rules.ts";
-import { mayHold, type RulePath, rulePathsIn } from "./ways.ts";
 
 /**
  * A sample external address (RFC 5737) and interface name for simulating outbound packets. No

@@ -1,11 +1,11 @@
 import { isIPv4 } from "node:net";
 import pMap from "p-map";
+import { problem, withHostInFixes } from "../../../components/lib/util/finding.ts";
+import { sh } from "../../../components/lib/util/shell.ts";
 import type { Container } from "../../hosts/containers.ts";
-import { problem, withHostInFixes } from "../../hosts/finding.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
-import { sh } from "../../hosts/shell.ts";
 import { pausedFaults } from "../faults/containerState.ts";
 import type { PathEndpoint } from "../trace/ends.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";

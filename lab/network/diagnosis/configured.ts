@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
+import type { Finding } from "../../../components/lib/util/finding.ts";
 import type { Container } from "../../hosts/containers.ts";
-import type { Finding } from "../../hosts/finding.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { hasAddress } from "../../hosts/observe.ts";
 import { pausedFaults, stoppedFault } from "../faults/containerState.ts";

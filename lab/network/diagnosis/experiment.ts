@@ -1,6 +1,6 @@
+import type { Firewall } from "../../../components/firewall/rules.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { currentFirewallIn } from "../../hosts/firewall/read.ts";
-import type { Firewall } from "../../hosts/firewall/rules.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { decode, type Packet } from "../capture/decode.ts";
 import { startTcpdump } from "../capture/tcpdump.ts";

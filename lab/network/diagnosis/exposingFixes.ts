@@ -1,10 +1,10 @@
+import { allowTrafficCaveat, allowTrafficCommand } from "../../../components/firewall/admit.ts";
+import { type ChainOwner, moveToDockerZoneCommand } from "../../../components/firewall/managers.ts";
+import type { Chain } from "../../../components/firewall/rules.ts";
+import type { Advice } from "../../../components/lib/util/finding.ts";
+import { type Shell, sh } from "../../../components/lib/util/shell.ts";
 import type { Container } from "../../hosts/containers.ts";
-import type { Advice } from "../../hosts/finding.ts";
-import { allowTrafficCaveat, allowTrafficCommand } from "../../hosts/firewall/admit.ts";
-import { type ChainOwner, moveToDockerZoneCommand } from "../../hosts/firewall/managers.ts";
-import type { Chain } from "../../hosts/firewall/rules.ts";
 import { commandIn, type Netns } from "../../hosts/netns.ts";
-import { type Shell, sh } from "../../hosts/shell.ts";
 import type { FirewallTraversal } from "../trace/firewall.ts";
 import type { Nic } from "../trace/namespaceGraph.ts";
 import { type Flow, flowInWords, isLoopback } from "../trace/path.ts";

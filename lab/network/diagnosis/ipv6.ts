@@ -1,8 +1,8 @@
 import { isIPv6 } from "node:net";
-import { problem } from "../../hosts/finding.ts";
+import { problem } from "../../../components/lib/util/finding.ts";
+import { sh } from "../../../components/lib/util/shell.ts";
 import { type Netns, readIn } from "../../hosts/netns.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
-import { sh } from "../../hosts/shell.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import { socketCauses } from "./causes/sockets.ts";
 import { probeTimeoutSecOf } from "./experiment.ts";

@@ -1,8 +1,8 @@
 import { isIPv4 } from "node:net";
+import { type Finding, problem } from "../../../components/lib/util/finding.ts";
+import { sh } from "../../../components/lib/util/shell.ts";
 import { changeMount } from "../../hosts/etc/read.ts";
-import { type Finding, problem } from "../../hosts/finding.ts";
 import { addressesInHosts, EMBEDDED_DNS, type Resolver, resolverOf } from "../../hosts/resolver.ts";
-import { sh } from "../../hosts/shell.ts";
 import type { PathEndpoint } from "../trace/ends.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import { flushedDnsRules, staleNameServer } from "./causes/nameServers.ts";

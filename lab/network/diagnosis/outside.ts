@@ -1,10 +1,10 @@
 import { isIPv4 } from "node:net";
+import { problem } from "../../../components/lib/util/finding.ts";
+import { sh } from "../../../components/lib/util/shell.ts";
 import { publishedPorts } from "../../hosts/containers.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { problem } from "../../hosts/finding.ts";
 import { hasAddress } from "../../hosts/observe.ts";
 import { lookUpRoute } from "../../hosts/routeLookup.ts";
-import { sh } from "../../hosts/shell.ts";
 import { stoppedFault } from "../faults/containerState.ts";
 import { findNamed } from "../trace/named.ts";
 import { type NamespaceGraph, nicNamed } from "../trace/namespaceGraph.ts";

@@ -1,9 +1,9 @@
 import { isIP } from "node:net";
+import { type Finding, problem } from "../../../components/lib/util/finding.ts";
 import { nodeId } from "../../../components/lib/util/nodeId.ts";
+import { sh } from "../../../components/lib/util/shell.ts";
 import { nameInTopology, SERVICE_LABEL } from "../../hosts/containers.ts";
-import { type Finding, problem } from "../../hosts/finding.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
-import { sh } from "../../hosts/shell.ts";
 import { stoppedFault } from "../faults/containerState.ts";
 import {
   destinationBetween,

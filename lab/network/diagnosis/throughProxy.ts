@@ -1,10 +1,10 @@
 import { isIP } from "node:net";
 import { isAddress, isInside } from "../../../components/lib/cidr.ts";
+import { type Finding, problem, withRemark } from "../../../components/lib/util/finding.ts";
 import { PRIVATE } from "../../../components/lib/util/ranges.ts";
+import { sh } from "../../../components/lib/util/shell.ts";
 import type { Container } from "../../hosts/containers.ts";
-import { type Finding, problem, withRemark } from "../../hosts/finding.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
-import { sh } from "../../hosts/shell.ts";
 import { nearestAddress, type PathEndpoint } from "../trace/ends.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import { isLoopback } from "../trace/path.ts";

@@ -1,8 +1,9 @@
 import { hostAddress } from "../../../components/lib/cidr.ts";
+import { type Advice, type Finding, problem } from "../../../components/lib/util/finding.ts";
+import { sh } from "../../../components/lib/util/shell.ts";
 import { SERVICE_LABEL } from "../../hosts/containers.ts";
 import { engineRestartAdvice, engineSettingsOf } from "../../hosts/engineSettings.ts";
 import { incompatibleSettingsOn } from "../../hosts/engineVerdicts.ts";
-import { type Advice, type Finding, problem } from "../../hosts/finding.ts";
 import {
   type EngineRulePurpose,
   isolationRulesOfBridge,
@@ -13,7 +14,6 @@ import { formatInterfaceState, type Interface } from "../../hosts/interfaces.ts"
 import type { Network } from "../../hosts/networks.ts";
 import { hasAddress, observe, type VethLink } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
-import { sh } from "../../hosts/shell.ts";
 import { interfaceDown } from "../faults/interfaceDown.ts";
 import { type AttachedContainer, addressRows, type Driver } from "./driver.ts";
 import { endFaults, missingCable, otherEnd } from "./veth.ts";

@@ -1,5 +1,5 @@
+import type { Finding } from "../../../components/lib/util/finding.ts";
 import type { Container } from "../../hosts/containers.ts";
-import type { Finding } from "../../hosts/finding.ts";
 import type { Interface } from "../../hosts/interfaces.ts";
 import type { Network } from "../../hosts/networks.ts";
 import type { VethLink } from "../../hosts/observe.ts";

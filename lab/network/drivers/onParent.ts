@@ -2,13 +2,13 @@ import {
   driverWithArticle,
   type PARENT_DRIVERS,
 } from "../../../components/lib/util/dockerNames.ts";
-import { type Finding, problem } from "../../hosts/finding.ts";
+import { type Finding, problem } from "../../../components/lib/util/finding.ts";
+import { sh } from "../../../components/lib/util/shell.ts";
 import { formatInterface, type Interface } from "../../hosts/interfaces.ts";
 import { netnsExecOfProcess } from "../../hosts/netnsExec.ts";
 import type { Network } from "../../hosts/networks.ts";
 import { observe } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
-import { sh } from "../../hosts/shell.ts";
 import { interfaceDown } from "../faults/interfaceDown.ts";
 import { type AttachedContainer, addressRows, containerRows, type Driver } from "./driver.ts";
 

@@ -1,12 +1,12 @@
+import { portsInWords } from "../../../components/host-path/hostPorts.ts";
+import { problem } from "../../../components/lib/util/finding.ts";
 import { PORTS } from "../../../components/lib/util/ports.ts";
+import { sh } from "../../../components/lib/util/shell.ts";
 import { storeKeys } from "../../hosts/etcd.ts";
-import { problem } from "../../hosts/finding.ts";
-import { portsInWords } from "../../hosts/hostPorts.ts";
 import { interfacesOf } from "../../hosts/interfaces.ts";
 import { observe } from "../../hosts/observe.ts";
 import { netnsExecOfOverlay } from "../../hosts/overlayFacts.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
-import { sh } from "../../hosts/shell.ts";
 import { addressRows, containerRows, type Driver } from "./driver.ts";
 import { missingCable } from "./veth.ts";
 

@@ -1,5 +1,5 @@
+import { type Finding, problem } from "../../../components/lib/util/finding.ts";
 import type { Container } from "../../hosts/containers.ts";
-import { type Finding, problem } from "../../hosts/finding.ts";
 import type { VethLink } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { interfaceDown } from "../faults/interfaceDown.ts";

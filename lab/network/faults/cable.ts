@@ -1,12 +1,12 @@
 import { isInside } from "../../../components/lib/cidr.ts";
+import { distinctFindings, type Finding, problem } from "../../../components/lib/util/finding.ts";
+import { chainedWithAnd, type Shell, sh } from "../../../components/lib/util/shell.ts";
 import type { Container } from "../../hosts/containers.ts";
-import { distinctFindings, type Finding, problem } from "../../hosts/finding.ts";
 import type { Interface } from "../../hosts/interfaces.ts";
 import { netnsExecOfProcess } from "../../hosts/netnsExec.ts";
 import type { Network } from "../../hosts/networks.ts";
 import { hasAddress, observe, type VethLink } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
-import { chainedWithAnd, type Shell, sh } from "../../hosts/shell.ts";
 import { driverOf } from "../drivers/drivers.ts";
 import { endFaults } from "../drivers/veth.ts";
 import { interfaceDown } from "./interfaceDown.ts";

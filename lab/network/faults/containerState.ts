@@ -1,6 +1,6 @@
+import { type Finding, problem } from "../../../components/lib/util/finding.ts";
+import { sh } from "../../../components/lib/util/shell.ts";
 import type { Container } from "../../hosts/containers.ts";
-import { type Finding, problem } from "../../hosts/finding.ts";
-import { sh } from "../../hosts/shell.ts";
 
 export function stoppedFault({ name, details }: Container): Finding {
   if (details.isRestarting) {

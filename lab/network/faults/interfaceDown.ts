@@ -1,9 +1,9 @@
+import { type Finding, problem } from "../../../components/lib/util/finding.ts";
+import { type Shell, sh } from "../../../components/lib/util/shell.ts";
 import type { Container } from "../../hosts/containers.ts";
-import { type Finding, problem } from "../../hosts/finding.ts";
 import type { Interface } from "../../hosts/interfaces.ts";
 import { commandIn, type Netns } from "../../hosts/netns.ts";
 import { netnsExecOfProcess } from "../../hosts/netnsExec.ts";
-import { type Shell, sh } from "../../hosts/shell.ts";
 
 type InContainer = Pick<Container, "name" | "pid">;
 

@@ -1,7 +1,7 @@
-import { type Finding, problem } from "../../hosts/finding.ts";
+import { type Finding, problem } from "../../../components/lib/util/finding.ts";
+import { sh } from "../../../components/lib/util/shell.ts";
 import type { VethLink } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
-import { sh } from "../../hosts/shell.ts";
 
 /**
  * Reports permanent ARP entries in a network namespace; no lab creates such entries. `enter` is the

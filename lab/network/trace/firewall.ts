@@ -1,9 +1,9 @@
+import { DOCKER_ZONE, ownerOfDrop } from "../../../components/firewall/managers.ts";
+import { reachableRulesIn } from "../../../components/firewall/reach.ts";
+import type { Chain, Firewall, Rule } from "../../../components/firewall/rules.ts";
+import type { PacketProperties } from "../../../components/firewall/ways.ts";
 import { withoutPrefix } from "../../../components/lib/cidr.ts";
-import { DOCKER_ZONE, ownerOfDrop } from "../../hosts/firewall/managers.ts";
-import { reachableRulesIn } from "../../hosts/firewall/reach.ts";
 import { firewallIn } from "../../hosts/firewall/read.ts";
-import type { Chain, Firewall, Rule } from "../../hosts/firewall/rules.ts";
-import type { PacketProperties } from "../../hosts/firewall/ways.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { packetsOf } from "./nat.ts";
 import { type Flow, type Hop, type Path, visitsOf } from "./path.ts";

@@ -1,10 +1,10 @@
 import { resolve } from "node:path";
+import type { Facts } from "../../../components/host-script/facts.ts";
 import { elapsed } from "../../../toolchain/step.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { copyProblem, digestOf, formatKeyCounts } from "../../hosts/etcd/keys.ts";
 import { etcdDownload, etcdScript, keysIn } from "../../hosts/etcd/script.ts";
 import { etcdMember } from "../../hosts/etcd.ts";
-import type { Facts } from "../../hosts/facts.ts";
 import { hostNamed } from "../../hosts/sshSessions.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { contextOf, type EnvironmentHost, environmentHost } from "../../verify/findings/context.ts";

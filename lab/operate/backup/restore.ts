@@ -1,9 +1,9 @@
+import type { Facts } from "../../../components/host-script/facts.ts";
 import { counted } from "../../../components/lib/util/lists.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { keysWithOtherValueOrIndex, readableKey, readKeys } from "../../hosts/etcd/keys.ts";
 import { etcdScript, keysIn } from "../../hosts/etcd/script.ts";
 import { engineKeys } from "../../hosts/etcd.ts";
-import type { Facts } from "../../hosts/facts.ts";
 import type { HostSession } from "../../hosts/session.ts";
 import { type EnvironmentContext, environmentHost } from "../../verify/findings/context.ts";
 import { membersOf } from "../../verify/findings/host.ts";

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { LoginShellError, ScriptError, textOf } from "../../../components/host-script/hostShell.ts";
 import { jumpCommand } from "../../../components/host-script/sshOptions.ts";
+import { type Finding, problem } from "../../../components/lib/util/finding.ts";
 import { counted } from "../../../components/lib/util/lists.ts";
 import { quoteIfNeeded } from "../../../components/lib/util/quote.ts";
 import { errorTail, run, TimeoutError } from "../../../components/lib/util/run.ts";
@@ -9,7 +10,6 @@ import { keyFileProblem } from "../../../stacks/settings/keyFile.ts";
 import type { LoginStep } from "../../../stacks/settings/loginAdvice.ts";
 import { agentKeys, agentProblem } from "../../../stacks/settings/userKey.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
-import { type Finding, problem } from "../../hosts/finding.ts";
 import { askOverSsh, withAbsoluteKeyFile } from "../../hosts/overSsh.ts";
 import { readSshBanner, type SshBanner } from "../../hosts/sshBanner.ts";
 

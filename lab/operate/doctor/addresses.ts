@@ -1,14 +1,19 @@
+import {
+  type FactScript,
+  type Facts,
+  readFacts,
+  shellScript,
+} from "../../../components/host-script/facts.ts";
 import { overlap } from "../../../components/lib/cidr.ts";
+import { type Finding, ok, problem, skipped } from "../../../components/lib/util/finding.ts";
 import { type Identity, ownerOf } from "../../../components/lib/util/identity.ts";
+import { operands, type Shell, sh } from "../../../components/lib/util/shell.ts";
 import { hostInterfaces } from "../../../stacks/environment/unlabelled.ts";
 import { publishAddressOn } from "../../../stacks/settings/placement.ts";
 import { type Reservation, reservationsOn } from "../../../stacks/settings/reservations.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 import type { HostName } from "../../../stacks/topology/parts.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
-import { type FactScript, type Facts, readFacts, shellScript } from "../../hosts/facts.ts";
-import { type Finding, ok, problem, skipped } from "../../hosts/finding.ts";
-import { operands, type Shell, sh } from "../../hosts/shell.ts";
 
 const TIMEOUT_MS = 10_000;
 /**

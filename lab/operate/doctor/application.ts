@@ -3,11 +3,11 @@ import { onSite, reviewPlan } from "../../../components/compose/review/review.ts
 import { surveySite } from "../../../components/compose/review/survey.ts";
 import type { Survey } from "../../../components/compose/review/types.ts";
 import { LOCAL_SHELL } from "../../../components/host-script/hostShell.ts";
+import { type Finding, problem, skipped, warning } from "../../../components/lib/util/finding.ts";
 import { causeOf } from "../../../components/lib/util/userError.ts";
 import { applicationHistory } from "../../../stacks/settings/application.ts";
 import type { ExistingResource } from "../../../stacks/settings/lastOutputs.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
-import { type Finding, problem, skipped, warning } from "../../hosts/finding.ts";
 import { shellOn } from "../../hosts/overSsh.ts";
 import type { PlannedHost } from "./host.ts";
 

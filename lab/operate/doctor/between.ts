@@ -5,15 +5,21 @@ import {
   rejectsNewCertificates,
 } from "../../../components/etcd-cluster/clocks.ts";
 import { evenSizeWarning } from "../../../components/etcd-cluster/settings.ts";
+import { guardDrops } from "../../../components/firewall/guard.ts";
+import { managerOf, openPortCommand } from "../../../components/firewall/managers.ts";
+import { readFirewall } from "../../../components/firewall/read.ts";
+import { HOST_PORTS, isClusterLab } from "../../../components/host-path/hostPorts.ts";
+import { type Facts, readFacts, shellScript } from "../../../components/host-script/facts.ts";
+import {
+  type Finding,
+  ok,
+  problem,
+  skipped,
+  warning,
+} from "../../../components/lib/util/finding.ts";
 import { overlayOf } from "../../../stacks/settings/placement.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 import { engineInfo } from "../../hosts/engineInfo.ts";
-import { type Facts, readFacts, shellScript } from "../../hosts/facts.ts";
-import { type Finding, ok, problem, skipped, warning } from "../../hosts/finding.ts";
-import { guardDrops } from "../../hosts/firewall/guard.ts";
-import { managerOf, openPortCommand } from "../../hosts/firewall/managers.ts";
-import { readFirewall } from "../../hosts/firewall/read.ts";
-import { HOST_PORTS, isClusterLab } from "../../hosts/hostPorts.ts";
 import { runOrDiagnoseSsh } from "./access.ts";
 import { findingsOn } from "./finding.ts";
 import type { HostInspection } from "./host.ts";
@@ -30,7 +36,7 @@ const ETHERNET = 1500;
  * hosts' logs cannot be compared and etcd warns about clock drift.
  */
 const CLOCK_SEC = 5;
-const PEERS = new URL("peers.sh", import.meta.url);
+const PEERS = new URL("../../../components/host-path/peers.sh", import.meta.url);
 
 /** The requirements of an environment's labs for the network path between two hosts. */
 export interface PathNeeds {

@@ -1,3 +1,8 @@
+import { isDockerRule } from "../../../components/firewall/foreignRules.ts";
+import { readFirewall } from "../../../components/firewall/read.ts";
+import type { Firewall, Rule } from "../../../components/firewall/rules.ts";
+import type { Facts } from "../../../components/host-script/facts.ts";
+import { type Finding, ok, skipped, warning } from "../../../components/lib/util/finding.ts";
 import { describedLab } from "../../../stacks/labs/index.ts";
 import { labsOn, publishAddressOn } from "../../../stacks/settings/placement.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
@@ -5,11 +10,6 @@ import type { HostName } from "../../../stacks/topology/parts.ts";
 import { EVERY_ADDRESS } from "../../../stacks/values/fields.ts";
 import { engineInfo, majorOf, nonDockerEngineName } from "../../hosts/engineInfo.ts";
 import { readEngineSettings, settingOf } from "../../hosts/engineSettings.ts";
-import type { Facts } from "../../hosts/facts.ts";
-import { type Finding, ok, skipped, warning } from "../../hosts/finding.ts";
-import { isDockerRule } from "../../hosts/firewall/foreignRules.ts";
-import { readFirewall } from "../../hosts/firewall/read.ts";
-import type { Firewall, Rule } from "../../hosts/firewall/rules.ts";
 
 const id = "direct-routing";
 /**

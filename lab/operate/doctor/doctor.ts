@@ -1,3 +1,12 @@
+import { FIREWALL_FACTS } from "../../../components/firewall/read.ts";
+import { type Facts, readFacts, shellScript } from "../../../components/host-script/facts.ts";
+import {
+  type Finding,
+  ok,
+  problem,
+  skipped,
+  warning,
+} from "../../../components/lib/util/finding.ts";
 import { ownerOf } from "../../../components/lib/util/identity.ts";
 import { errorTail, run } from "../../../components/lib/util/run.ts";
 import { vmName } from "../../../stacks/environment/unlabelled.ts";
@@ -15,9 +24,7 @@ import type { HostSettings } from "../../../stacks/values/fields.ts";
 import { imageOrigin } from "../../../toolchain/baseImage.ts";
 import { SETTINGS_FACTS } from "../../hosts/engineSettings.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { type Facts, IMAGE_FACTS, readFacts, shellScript } from "../../hosts/facts.ts";
-import { type Finding, ok, problem, skipped, warning } from "../../hosts/finding.ts";
-import { FIREWALL_FACTS } from "../../hosts/firewall/read.ts";
+import { IMAGE_FACTS } from "../../hosts/facts.ts";
 import { expectedMachines, MACHINE_FACTS, parseMachines } from "../../hosts/machines.ts";
 import {
   checkAgainstState,

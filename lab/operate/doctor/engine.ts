@@ -1,3 +1,12 @@
+import type { Facts } from "../../../components/host-script/facts.ts";
+import {
+  type Finding,
+  ok,
+  problem,
+  skipped,
+  warning,
+} from "../../../components/lib/util/finding.ts";
+import { chainedWithAnd, type Shell, sh } from "../../../components/lib/util/shell.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import { engineRefusal } from "../../../toolchain/engineRefusal.ts";
 import { pulumiHome } from "../../../toolchain/plugins.ts";
@@ -9,9 +18,6 @@ import {
   majorOf,
   nonDockerEngineName,
 } from "../../hosts/engineInfo.ts";
-import type { Facts } from "../../hosts/facts.ts";
-import { type Finding, ok, problem, skipped, warning } from "../../hosts/finding.ts";
-import { chainedWithAnd, type Shell, sh } from "../../hosts/shell.ts";
 import { needEngine, needsOf } from "./needs.ts";
 
 /**

@@ -1,13 +1,24 @@
+import {
+  type FactScript,
+  type Facts,
+  readFacts,
+  shellScript,
+} from "../../../components/host-script/facts.ts";
+import {
+  type Finding,
+  ok,
+  problem,
+  skipped,
+  withHostInFixes,
+} from "../../../components/lib/util/finding.ts";
 import { errorTail } from "../../../components/lib/util/run.ts";
+import { chainedWithAnd, type Shell, sh } from "../../../components/lib/util/shell.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { hostEngine } from "../../../stacks/settings/hostNeeds.ts";
 import { accessToOwnHost } from "../../../stacks/settings/hosts.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { type FactScript, type Facts, readFacts, shellScript } from "../../hosts/facts.ts";
-import { type Finding, ok, problem, skipped, withHostInFixes } from "../../hosts/finding.ts";
 import { runOverSsh, stopSharingSshConnection } from "../../hosts/overSsh.ts";
-import { chainedWithAnd, type Shell, sh } from "../../hosts/shell.ts";
 import { checkSettings } from "../state/checkSettings.ts";
 import { readSettingsFile } from "../state/settingsFile.ts";
 import { installationFacts, isRepairPending } from "./installation.ts";

@@ -1,10 +1,10 @@
+import type { Facts } from "../../../components/host-script/facts.ts";
 import type { EngineSetting } from "../../../components/lib/util/dockerNames.ts";
+import type { Finding } from "../../../components/lib/util/finding.ts";
 import { builtImage } from "../../../stacks/environment/images.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 import { incompatibleSettingsIn } from "../../hosts/engineVerdicts.ts";
-import type { Facts } from "../../hosts/facts.ts";
-import type { Finding } from "../../hosts/finding.ts";
 import { engineSettingsThatBreakLab } from "../../verify/declared/labNeeds.ts";
 import { imagesOf } from "./needs.ts";
 

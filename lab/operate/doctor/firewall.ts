@@ -1,10 +1,14 @@
-import { engineInfo, nonDockerEngineName } from "../../hosts/engineInfo.ts";
 import {
-  type EngineSettings,
-  engineRestartAdvice,
-  readEngineSettings,
-} from "../../hosts/engineSettings.ts";
-import type { Facts } from "../../hosts/facts.ts";
+  ASK_EXPLAIN,
+  dropPolicyFindings,
+  foreignRulesWithEffect,
+  isDockerRule,
+} from "../../../components/firewall/foreignRules.ts";
+import { hasGuard } from "../../../components/firewall/guard.ts";
+import { readFirewall } from "../../../components/firewall/read.ts";
+import type { Backend, Firewall } from "../../../components/firewall/rules.ts";
+import { type PacketProperties, rulePathsIn } from "../../../components/firewall/ways.ts";
+import type { Facts } from "../../../components/host-script/facts.ts";
 import {
   distinctFindings,
   type Finding,
@@ -12,18 +16,14 @@ import {
   problem,
   skipped,
   warning,
-} from "../../hosts/finding.ts";
+} from "../../../components/lib/util/finding.ts";
+import { engineInfo, nonDockerEngineName } from "../../hosts/engineInfo.ts";
 import {
-  ASK_EXPLAIN,
-  dropPolicyFindings,
-  foreignRulesWithEffect,
-  isDockerRule,
-} from "../../hosts/firewall/foreignRules.ts";
-import { hasGuard } from "../../hosts/firewall/guard.ts";
+  type EngineSettings,
+  engineRestartAdvice,
+  readEngineSettings,
+} from "../../hosts/engineSettings.ts";
 import { formatMissingRules, missingRulesOfEngine } from "../../hosts/firewall/needed.ts";
-import { readFirewall } from "../../hosts/firewall/read.ts";
-import type { Backend, Firewall } from "../../hosts/firewall/rules.ts";
-import { type PacketProperties, rulePathsIn } from "../../hosts/firewall/ways.ts";
 import type { Network } from "../../hosts/networks.ts";
 
 const id = "firewall";

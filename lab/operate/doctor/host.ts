@@ -1,8 +1,24 @@
 import { peerVariables } from "../../../components/docker-engine/peers.ts";
 import { engineVariables } from "../../../components/docker-engine/source.ts";
 import { sourceVariables } from "../../../components/etcd-cluster/settings.ts";
+import { FIREWALL_FACTS } from "../../../components/firewall/read.ts";
+import { type ClusterLab, isClusterLab } from "../../../components/host-path/hostPorts.ts";
+import {
+  type FactScript,
+  type Facts,
+  readFacts,
+  shellScript,
+} from "../../../components/host-script/facts.ts";
+import {
+  type Finding,
+  ok,
+  problem,
+  skipped,
+  warning,
+} from "../../../components/lib/util/finding.ts";
 import { ownerOf } from "../../../components/lib/util/identity.ts";
 import { PORTS } from "../../../components/lib/util/ports.ts";
+import { sh } from "../../../components/lib/util/shell.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { hostEngine, peersOf } from "../../../stacks/settings/hostNeeds.ts";
@@ -16,11 +32,6 @@ import {
   certificatesOf,
   judgeCertificates,
 } from "../../hosts/etcd/certificates.ts";
-import { type FactScript, type Facts, readFacts, shellScript } from "../../hosts/facts.ts";
-import { type Finding, ok, problem, skipped, warning } from "../../hosts/finding.ts";
-import { FIREWALL_FACTS } from "../../hosts/firewall/read.ts";
-import { type ClusterLab, isClusterLab } from "../../hosts/hostPorts.ts";
-import { sh } from "../../hosts/shell.ts";
 import { runOrDiagnoseSsh } from "./access.ts";
 import { addressConflictsOf, judgeAddresses, LOOK_SEC, reservationFacts } from "./addresses.ts";
 import { judgeDirectRouting } from "./directRouting.ts";

@@ -1,6 +1,7 @@
+import type { FactScript } from "../../../components/host-script/facts.ts";
 import type { HostRequirements } from "../../../stacks/labs/describe.ts";
 import { describedLab, LAB_NAMES } from "../../../stacks/labs/index.ts";
-import { FACTS_SCRIPT, type FactScript } from "../../hosts/facts.ts";
+import { FACTS_SCRIPT } from "../../hosts/facts.ts";
 
 const modulesAskedOf = ({ modules, without = {} }: HostRequirements) => [
   ...modules,

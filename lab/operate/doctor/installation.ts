@@ -1,6 +1,6 @@
+import type { FactScript, Facts } from "../../../components/host-script/facts.ts";
 import { ownerOf } from "../../../components/lib/util/identity.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
-import type { FactScript, Facts } from "../../hosts/facts.ts";
 
 /** Returns a script that reports whether the next `up` will install or repair a host's engine. */
 export const installationFacts = ({ identity }: Config): FactScript => ({

@@ -1,6 +1,6 @@
+import type { Finding } from "../../../components/lib/util/finding.ts";
 import { hostLoginAdvice, jumpLoginAdvice } from "../../../stacks/settings/loginAdvice.ts";
 import type { HostSettings } from "../../../stacks/values/fields.ts";
-import type { Finding } from "../../hosts/finding.ts";
 import type { LoginFailure, SshRefusal } from "./access.ts";
 
 /** Returns the finding for a failed SSH login, with advice on the settings that the host lacks. */

@@ -1,8 +1,8 @@
 import { createDecipheriv, pbkdf2 } from "node:crypto";
 import { promisify } from "node:util";
+import { type Finding, problem } from "../../../components/lib/util/finding.ts";
 import { readUserFile } from "../../../stacks/settings/userFile.ts";
 import { PASSPHRASE } from "../../../toolchain/environment.ts";
-import { type Finding, problem } from "../../hosts/finding.ts";
 
 // These parameters must match how Pulumi derives a key from a passphrase (PBKDF2) and encrypts with
 // the key (AES-GCM). See sdk/go/common/resource/config/crypt.go in Pulumi's source.

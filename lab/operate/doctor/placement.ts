@@ -1,7 +1,7 @@
+import { type Finding, ok, warning } from "../../../components/lib/util/finding.ts";
 import { nonEmptyOrUndefined } from "../../../components/lib/util/lists.ts";
 import { hostsOf, isLabOnGoneHost } from "../../../stacks/settings/placement.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
-import { type Finding, ok, warning } from "../../hosts/finding.ts";
 import { WORKSTATION_LABEL } from "./finding.ts";
 
 const id = "placement";

@@ -1,6 +1,6 @@
+import { readFacts, shellScript } from "../../../components/host-script/facts.ts";
+import { type Finding, problem } from "../../../components/lib/util/finding.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
-import { readFacts, shellScript } from "../../hosts/facts.ts";
-import { type Finding, problem } from "../../hosts/finding.ts";
 import type { Resource } from "../state/stackExport.ts";
 import { runOrDiagnoseSsh, type SshRefusal } from "./access.ts";
 

@@ -1,6 +1,6 @@
-import type { Facts } from "../../hosts/facts.ts";
-import { type Finding, ok, problem, skipped } from "../../hosts/finding.ts";
-import { chainedWithAnd, runOn, sh } from "../../hosts/shell.ts";
+import type { Facts } from "../../../components/host-script/facts.ts";
+import { type Finding, ok, problem, skipped } from "../../../components/lib/util/finding.ts";
+import { chainedWithAnd, runOn, sh } from "../../../components/lib/util/shell.ts";
 import type { PlannedHost } from "./host.ts";
 
 type Peer = Pick<PlannedHost, "name" | "address">;

@@ -1,11 +1,11 @@
 import { isIPv4 } from "node:net";
+import { FIREWALL_FACTS, readFirewall } from "../../../components/firewall/read.ts";
+import { type Facts, readFacts, shellScript } from "../../../components/host-script/facts.ts";
+import { type Finding, skipped, withHostInFixes } from "../../../components/lib/util/finding.ts";
 import { errorTail } from "../../../components/lib/util/run.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { accessToOwnHost } from "../../../stacks/settings/hosts.ts";
-import { type Facts, readFacts, shellScript } from "../../hosts/facts.ts";
-import { type Finding, skipped, withHostInFixes } from "../../hosts/finding.ts";
 import { isRateLimit, loginLimit } from "../../hosts/firewall/loginLimit.ts";
-import { FIREWALL_FACTS, readFirewall } from "../../hosts/firewall/read.ts";
 import { runOverSsh } from "../../hosts/overSsh.ts";
 import { hostsOfSettings } from "../state/logins.ts";
 

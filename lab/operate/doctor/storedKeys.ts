@@ -1,6 +1,6 @@
+import { type Finding, warning } from "../../../components/lib/util/finding.ts";
 import { quoteIfNeeded } from "../../../components/lib/util/quote.ts";
 import type { OwnHost } from "../../../stacks/settings/hosts.ts";
-import { type Finding, warning } from "../../hosts/finding.ts";
 
 /**
  * Warns about each private SSH key that `up` records in the Pulumi state. A key ends up in the

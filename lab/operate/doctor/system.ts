@@ -1,6 +1,12 @@
+import type { Facts } from "../../../components/host-script/facts.ts";
+import {
+  type Finding,
+  ok,
+  problem,
+  skipped,
+  warning,
+} from "../../../components/lib/util/finding.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
-import type { Facts } from "../../hosts/facts.ts";
-import { type Finding, ok, problem, skipped, warning } from "../../hosts/finding.ts";
 import { judgeFreeSpace } from "./finding.ts";
 import { modulesOf, needEngine, needsOf } from "./needs.ts";
 

@@ -1,12 +1,12 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import * as z from "zod";
+import { shellScript } from "../../../components/host-script/facts.ts";
 import { errorTail } from "../../../components/lib/util/run.ts";
 import { userKeyFile } from "../../../stacks/environment/unlabelled.ts";
 import { PROJECT, PROJECT_NAME } from "../../../toolchain/environment.ts";
 import { SERVICE_LABEL } from "../../hosts/containers.ts";
 import { lacksEngine } from "../../hosts/engineInfo.ts";
-import { shellScript } from "../../hosts/facts.ts";
 import { readNetworks } from "../../hosts/networks.ts";
 import { readJson } from "../../hosts/readJson.ts";
 import type { HostSession } from "../../hosts/session.ts";

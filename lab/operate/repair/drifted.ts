@@ -1,7 +1,7 @@
+import type { Finding } from "../../../components/lib/util/finding.ts";
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
 import { etcdStorageProblems, readEtcdStorage } from "../../hosts/etcd/room.ts";
 import { etcdStopped } from "../../hosts/etcd.ts";
-import type { Finding } from "../../hosts/finding.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
 import { NO_IMAGE, swarmTasks } from "../../hosts/swarm.ts";
 import { swarmMembership } from "../../hosts/swarmMembership.ts";

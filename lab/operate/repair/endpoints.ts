@@ -1,8 +1,8 @@
+import { type FactScript, readFacts, shellScript } from "../../../components/host-script/facts.ts";
+import type { Finding } from "../../../components/lib/util/finding.ts";
 import { errorTail } from "../../../components/lib/util/run.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { type FactScript, readFacts, shellScript } from "../../hosts/facts.ts";
-import type { Finding } from "../../hosts/finding.ts";
 import { runOverSsh } from "../../hosts/overSsh.ts";
 import { hasStore, type Outputs } from "../../verify/declared/outputs.ts";
 import { stepFor } from "./step.ts";

@@ -1,3 +1,4 @@
+import type { Finding } from "../../../components/lib/util/finding.ts";
 import { LabError } from "../../hosts/errors.ts";
 import {
   ETCD_STORAGE_SCRIPT,
@@ -5,7 +6,6 @@ import {
   readEtcdStorage,
 } from "../../hosts/etcd/room.ts";
 import { etcdScript } from "../../hosts/etcd/script.ts";
-import type { Finding } from "../../hosts/finding.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { memberSessions } from "./members.ts";
 

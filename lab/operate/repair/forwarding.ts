@@ -1,5 +1,5 @@
+import type { Finding } from "../../../components/lib/util/finding.ts";
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
-import type { Finding } from "../../hosts/finding.ts";
 import { needsRoot } from "../../hosts/netnsExec.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";

@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { DIGESTS_LABEL } from "../../../components/lib/util/digest.ts";
+import type { Finding } from "../../../components/lib/util/finding.ts";
 import { LabError } from "../../hosts/errors.ts";
-import type { Finding } from "../../hosts/finding.ts";
 import { type Process, terminateProcesses } from "../../hosts/processes.ts";
 import { restore } from "../state/copies.ts";
 import type { Lock } from "../state/locks.ts";

@@ -1,9 +1,9 @@
+import { isClusterLab } from "../../../components/host-path/hostPorts.ts";
+import type { Finding } from "../../../components/lib/util/finding.ts";
 import { LAB_LABEL } from "../../../components/lib/util/identity.ts";
 import { accessToOwnHost } from "../../../stacks/settings/hosts.ts";
 import type { Topology } from "../../../stacks/topology/topology.ts";
 import { LabError } from "../../hosts/errors.ts";
-import type { Finding } from "../../hosts/finding.ts";
-import { isClusterLab } from "../../hosts/hostPorts.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";
 import { environmentOf } from "../../verify/declared/ours.ts";

@@ -1,6 +1,6 @@
+import { type Finding, problem } from "../../../components/lib/util/finding.ts";
 import { etcdStorageProblems, readEtcdStorage } from "../../hosts/etcd/room.ts";
 import { etcdHealthy } from "../../hosts/etcd.ts";
-import { type Finding, problem } from "../../hosts/finding.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { contextOf, environmentHost } from "../../verify/findings/context.ts";
 import { membersOf } from "../../verify/findings/host.ts";

@@ -1,9 +1,9 @@
+import { isClusterLab } from "../../../components/host-path/hostPorts.ts";
+import type { Finding } from "../../../components/lib/util/finding.ts";
 import { errorTail } from "../../../components/lib/util/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { backendFolder } from "../../../toolchain/fileBackend.ts";
 import { LabError } from "../../hosts/errors.ts";
-import type { Finding } from "../../hosts/finding.ts";
-import { isClusterLab } from "../../hosts/hostPorts.ts";
 import {
   expectedMachines,
   type HostMachine,

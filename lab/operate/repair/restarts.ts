@@ -1,3 +1,4 @@
+import type { Finding } from "../../../components/lib/util/finding.ts";
 import { hostId } from "../../../components/lib/util/nodeId.ts";
 import type { TopologyNode } from "../../../stacks/topology/topology.ts";
 import {
@@ -7,7 +8,6 @@ import {
   gossipProblems,
   hasLiveRestore,
 } from "../../hosts/engineSettings.ts";
-import type { Finding } from "../../hosts/finding.ts";
 import { formatMissingRules, missingRulesOfEngine } from "../../hosts/firewall/needed.ts";
 import { firewallOf } from "../../hosts/firewall/read.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";

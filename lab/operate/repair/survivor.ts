@@ -1,6 +1,6 @@
 import { failureTolerance } from "../../../components/etcd-cluster/settings.ts";
+import type { Finding } from "../../../components/lib/util/finding.ts";
 import { LabError } from "../../hosts/errors.ts";
-import type { Finding } from "../../hosts/finding.ts";
 import { hostNamed } from "../../hosts/sshSessions.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { contextOf } from "../../verify/findings/context.ts";

@@ -1,8 +1,8 @@
 import * as z from "zod";
 import { errorTail, run } from "../../../components/lib/util/run.ts";
+import { sh } from "../../../components/lib/util/shell.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { sh } from "../../hosts/shell.ts";
 
 /** The time limit of a `pulumi` command that only queries the state backend. */
 export const BACKEND_TIMEOUT_MS = 60_000;

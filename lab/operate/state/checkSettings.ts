@@ -1,10 +1,10 @@
 import { RunError } from "@pulumi/pulumi/errors.js";
+import { type Finding, problem } from "../../../components/lib/util/finding.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
 import { fitToState } from "../../../stacks/settings/fitToState.ts";
 import type { ExistingResource } from "../../../stacks/settings/lastOutputs.ts";
 import { withPreset } from "../../../stacks/settings/presets.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
-import { type Finding, problem } from "../../hosts/finding.ts";
 import { identityOf } from "../../verify/declared/ours.ts";
 import { SECRET } from "./settingsFile.ts";
 

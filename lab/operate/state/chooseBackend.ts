@@ -3,6 +3,7 @@
 // stack of the given name. PULUMI_BACKEND_URL overrides the choice, and is always set if the user
 // is not logged in.
 import { errorTail, run, TimeoutError } from "../../../components/lib/util/run.ts";
+import { sh } from "../../../components/lib/util/shell.ts";
 import { loadShellEnvironment, PROJECT } from "../../../toolchain/environment.ts";
 import {
   backendFolder,
@@ -12,7 +13,6 @@ import {
   stacksFolder,
 } from "../../../toolchain/fileBackend.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { sh } from "../../hosts/shell.ts";
 import { BACKEND_TIMEOUT_MS, backendUrl } from "./backend.ts";
 import { inspectStateFile } from "./copies.ts";
 import { isOtherProject, projectIn } from "./environments.ts";

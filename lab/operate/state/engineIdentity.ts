@@ -1,14 +1,14 @@
 import { unframed } from "../../../components/host-script/frame.ts";
 import { assignments, readScript } from "../../../components/host-script/scriptText.ts";
 import { DEFAULT_ENGINE } from "../../../components/lib/util/dockerNames.ts";
+import { type Finding, problem } from "../../../components/lib/util/finding.ts";
 import { errorTail, run } from "../../../components/lib/util/run.ts";
+import { sh } from "../../../components/lib/util/shell.ts";
 import { renameProblem } from "../../../stacks/settings/renamed.ts";
 import { backendFolder } from "../../../toolchain/fileBackend.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { type Finding, problem } from "../../hosts/finding.ts";
 import { engineAnswers } from "../../hosts/sessions.ts";
-import { sh } from "../../hosts/shell.ts";
 import { environmentOwnerMark, identityOf } from "../../verify/declared/ours.ts";
 import { backendUrl, isCloud, organizationFix, otherOrganizations } from "./backend.ts";
 import { endDrill } from "./journal.ts";

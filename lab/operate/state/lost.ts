@@ -1,3 +1,4 @@
+import { sh } from "../../../components/lib/util/shell.ts";
 import {
   backendFolder,
   CHECKOUT_BACKEND,
@@ -5,7 +6,6 @@ import {
   type Checkpoint,
 } from "../../../toolchain/fileBackend.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { sh } from "../../hosts/shell.ts";
 import { goodCopies, idsIn, inspectStateFile, type StateFileCondition } from "./copies.ts";
 import { labelledObjects } from "./labelled.ts";
 

@@ -1,8 +1,8 @@
 import { errorTail, run } from "../../../components/lib/util/run.ts";
+import { sh } from "../../../components/lib/util/shell.ts";
 import { backUpStateFiles } from "../../../toolchain/copies.ts";
 import { stream } from "../../../toolchain/run.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { sh } from "../../hosts/shell.ts";
 import { backendUrl, isCloud, organizationFix, otherOrganizations } from "./backend.ts";
 import { prepareForPulumiCommand } from "./engineIdentity.ts";
 import { retainGoneScripts } from "./goneScripts.ts";

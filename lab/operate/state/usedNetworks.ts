@@ -1,8 +1,8 @@
 import { hostId } from "../../../components/lib/util/nodeId.ts";
+import { operands, runOn, sh } from "../../../components/lib/util/shell.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
-import { operands, runOn, sh } from "../../hosts/shell.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { contextOf } from "../../verify/findings/context.ts";
 import { undeclaredAttachmentsOn } from "../../verify/findings/undeclared.ts";

@@ -1,6 +1,6 @@
 import { withoutPrefix } from "../../../components/lib/cidr.ts";
+import { type ShellWords, sh as shell } from "../../../components/lib/util/shell.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { type ShellWords, sh as shell } from "../../hosts/shell.ts";
 import { environmentOwnerMark } from "../../verify/declared/ours.ts";
 import type { EnvironmentContext } from "../../verify/findings/context.ts";
 import { inspectOwnedObject, type OwnedObject } from "./objects.ts";

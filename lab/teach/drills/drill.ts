@@ -1,8 +1,8 @@
 import { readScript } from "../../../components/host-script/scriptText.ts";
+import { distinctFindings, type Finding } from "../../../components/lib/util/finding.ts";
 import { hostId } from "../../../components/lib/util/nodeId.ts";
 import { errorTail } from "../../../components/lib/util/run.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { distinctFindings, type Finding } from "../../hosts/finding.ts";
 import { beginJournal, refuseRunning, runLocked, undoDrill } from "../../operate/state/journal.ts";
 import { selectChecks } from "../../verify/checks/select.ts";
 import { type CheckResult, verify } from "../../verify/checks/verify.ts";

@@ -1,7 +1,12 @@
+import {
+  type Finding,
+  problem,
+  warning,
+  withHostInFixes,
+} from "../../../components/lib/util/finding.ts";
+import { operands, sh } from "../../../components/lib/util/shell.ts";
 import { type Container, hasCompleted } from "../../hosts/containers.ts";
-import { type Finding, problem, warning, withHostInFixes } from "../../hosts/finding.ts";
 import { observe } from "../../hosts/observe.ts";
-import { operands, sh } from "../../hosts/shell.ts";
 import { cableFaults } from "../../network/faults/cable.ts";
 import { pausedFaults, stoppedFault } from "../../network/faults/containerState.ts";
 import { type EnvironmentContext, type EnvironmentHost, upWithRefreshCommand } from "./context.ts";

@@ -1,9 +1,9 @@
+import type { Finding } from "../../../components/lib/util/finding.ts";
 import { objectName } from "../../../components/lib/util/identity.ts";
-import type { Finding } from "../../hosts/finding.ts";
+import { markAsPlaced, type Shell, sh } from "../../../components/lib/util/shell.ts";
 import { expectedMachines, machineNames, readMachines } from "../../hosts/machines.ts";
 import { shellOn } from "../../hosts/overSsh.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
-import { markAsPlaced, type Shell, sh } from "../../hosts/shell.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";
 import { hostIn, type Inventory } from "../../network/inventory.ts";
 import { maxHostSlowness } from "../checks/probe.ts";

@@ -1,8 +1,8 @@
+import { distinctFindings, type Finding, problem } from "../../../components/lib/util/finding.ts";
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
 import { hostOfSource, isHost, type Source } from "../../../stacks/checks/fields.ts";
 import type { Check, CheckOf } from "../../../stacks/checks/kinds.ts";
 import { incompatibleSettingsOn } from "../../hosts/engineVerdicts.ts";
-import { distinctFindings, type Finding, problem } from "../../hosts/finding.ts";
 import { observe } from "../../hosts/observe.ts";
 import type { Diagnosis } from "../../network/diagnosis/reach.ts";
 import { participantsOf } from "../checks/kinds.ts";

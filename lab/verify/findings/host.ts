@@ -1,5 +1,12 @@
 import { failureTolerance } from "../../../components/etcd-cluster/settings.ts";
+import {
+  type Finding,
+  problem,
+  skipped,
+  withHostInFixes,
+} from "../../../components/lib/util/finding.ts";
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
+import { markAsPlaced, runOn, type Shell, sh } from "../../../components/lib/util/shell.ts";
 import { clusterStore, lacksEngine } from "../../hosts/engineInfo.ts";
 import {
   engineRestartAdvice,
@@ -9,9 +16,7 @@ import {
 import { hostCertificates, judgeCertificates } from "../../hosts/etcd/certificates.ts";
 import { etcdStorageProblems, readEtcdStorage } from "../../hosts/etcd/room.ts";
 import { etcdHealthy, etcdStopped, etcdVersion, storedNetwork } from "../../hosts/etcd.ts";
-import { type Finding, problem, skipped, withHostInFixes } from "../../hosts/finding.ts";
 import { ignoreProbeError, ProbeError } from "../../hosts/probeError.ts";
-import { markAsPlaced, runOn, type Shell, sh } from "../../hosts/shell.ts";
 import { hasStore } from "../declared/outputs.ts";
 import {
   type EnvironmentContext,

@@ -1,10 +1,10 @@
+import { type Finding, problem } from "../../../components/lib/util/finding.ts";
+import { sh } from "../../../components/lib/util/shell.ts";
 import type { Container } from "../../hosts/containers.ts";
 import { changeMount, etcFile } from "../../hosts/etc/read.ts";
-import { type Finding, problem } from "../../hosts/finding.ts";
 import { observe } from "../../hosts/observe.ts";
 import { readHosts } from "../../hosts/resolver.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
-import { sh } from "../../hosts/shell.ts";
 
 /**
  * Limits both the number of unexpected /etc/hosts entries that are shown, and the number of names

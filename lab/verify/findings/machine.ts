@@ -1,6 +1,6 @@
-import { type Finding, problem, skipped } from "../../hosts/finding.ts";
+import { type Finding, problem, skipped } from "../../../components/lib/util/finding.ts";
+import { markAsPlaced, sh } from "../../../components/lib/util/shell.ts";
 import type { HostMachine } from "../../hosts/machines.ts";
-import { markAsPlaced, sh } from "../../hosts/shell.ts";
 
 const STATES: Readonly<Record<HostMachine["state"], string>> = {
   running: "is running",

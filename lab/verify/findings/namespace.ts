@@ -1,8 +1,8 @@
-import { type Finding, problem, withHostInFixes } from "../../hosts/finding.ts";
+import { type Finding, problem, withHostInFixes } from "../../../components/lib/util/finding.ts";
+import { sh } from "../../../components/lib/util/shell.ts";
 import type { Interface } from "../../hosts/interfaces.ts";
 import { netnsExec } from "../../hosts/netnsExec.ts";
 import { observe } from "../../hosts/observe.ts";
-import { sh } from "../../hosts/shell.ts";
 import { interfaceDown } from "../../network/faults/interfaceDown.ts";
 import { neighbourFaults } from "../../network/faults/routes.ts";
 import { type EnvironmentContext, type EnvironmentHost, upWithRefreshCommand } from "./context.ts";

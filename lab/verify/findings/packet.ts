@@ -1,13 +1,18 @@
+import { peerFaults } from "../../../components/firewall/peers.ts";
+import { HOST_PORTS, isClusterLab } from "../../../components/host-path/hostPorts.ts";
+import {
+  distinctFindings,
+  type Finding,
+  problem,
+  withHostInFixes,
+} from "../../../components/lib/util/finding.ts";
 import { hostId } from "../../../components/lib/util/nodeId.ts";
-import { distinctFindings, type Finding, problem, withHostInFixes } from "../../hosts/finding.ts";
-import { peerFaults } from "../../hosts/firewall/peers.ts";
-import { HOST_PORTS, isClusterLab } from "../../hosts/hostPorts.ts";
+import { runOn, sh } from "../../../components/lib/util/shell.ts";
 import { listeners } from "../../hosts/listeners.ts";
 import { netnsExecOfProcess } from "../../hosts/netnsExec.ts";
 import { hasAddress, observe } from "../../hosts/observe.ts";
 import { ignoreProbeError, ProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
-import { runOn, sh } from "../../hosts/shell.ts";
 import type { EnvironmentContext } from "./context.ts";
 import { findingsOrSkipped } from "./unseen.ts";
 

@@ -1,6 +1,6 @@
+import { type Finding, problem } from "../../../components/lib/util/finding.ts";
 import { hostId } from "../../../components/lib/util/nodeId.ts";
 import { nameInTopology } from "../../hosts/containers.ts";
-import { type Finding, problem } from "../../hosts/finding.ts";
 import { listeners } from "../../hosts/listeners.ts";
 import { observe } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";

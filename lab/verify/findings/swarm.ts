@@ -1,6 +1,6 @@
-import { type Finding, problem, warning } from "../../hosts/finding.ts";
+import { type Finding, problem, warning } from "../../../components/lib/util/finding.ts";
+import { markAsPlaced, type Shell, sh } from "../../../components/lib/util/shell.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
-import { markAsPlaced, type Shell, sh } from "../../hosts/shell.ts";
 import {
   managersOf,
   missingLabels,

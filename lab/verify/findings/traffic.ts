@@ -1,5 +1,6 @@
 import pMap from "p-map";
 import { isAddress } from "../../../components/lib/cidr.ts";
+import { distinctFindings, type Finding, skipped } from "../../../components/lib/util/finding.ts";
 import { hostId, hostOf, nodeId } from "../../../components/lib/util/nodeId.ts";
 import {
   fromHost,
@@ -9,7 +10,6 @@ import {
   type Target,
 } from "../../../stacks/checks/fields.ts";
 import type { Check } from "../../../stacks/checks/kinds.ts";
-import { distinctFindings, type Finding, skipped } from "../../hosts/finding.ts";
 import { bypassingRules } from "../../network/diagnosis/causes/rules.ts";
 import { lookUp } from "../../network/diagnosis/lookup.ts";
 import { reachName, reachObject } from "../../network/diagnosis/questions.ts";

@@ -1,11 +1,11 @@
+import { type Finding, warning } from "../../../components/lib/util/finding.ts";
 import { stackLabels } from "../../../components/lib/util/identity.ts";
+import { operands, sh } from "../../../components/lib/util/shell.ts";
 import type { Topology } from "../../../stacks/topology/topology.ts";
 import { containersWithLabels } from "../../hosts/containers.ts";
-import { type Finding, warning } from "../../hosts/finding.ts";
 import { filterByLabels } from "../../hosts/labels.ts";
 import { observe } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
-import { operands, sh } from "../../hosts/shell.ts";
 import { environmentOf, identityOf } from "../declared/ours.ts";
 import { expectedContainerOf, missingNetworks } from "./expected.ts";
 

@@ -3,6 +3,11 @@ import {
   ComposeProject,
   type ComposeProjectArgs,
 } from "../../../components/compose/ComposeProject.ts";
+import {
+  type Expectation,
+  expectationsIn,
+  expectedPagesIn,
+} from "../../../components/compose/expect/expectations.ts";
 import { mayBeHttp } from "../../../components/compose/model/services.ts";
 import { ownerLabels } from "../../../components/lib/util/identity.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
@@ -14,7 +19,6 @@ import type { HostName } from "../../topology/parts.ts";
 import { LOCAL } from "../../values/fields.ts";
 import type { LabSettings } from "../index.ts";
 import { checksOfContainer, checksOfExpectation, checksOfPages } from "./checks.ts";
-import { type Expectation, expectationsIn, expectedPagesIn } from "./expectations.ts";
 import { type AppContainer, appContainers, appParts } from "./topology.ts";
 
 /**

@@ -1,9 +1,13 @@
+import {
+  type Expectation,
+  type ExpectedPage,
+  isService,
+} from "../../../components/compose/expect/expectations.ts";
 import type { ComposeModel } from "../../../components/compose/model/types.ts";
 import { fromHost, type ProbedContainer } from "../../checks/fields.ts";
 import type { LabCheck } from "../../checks/schema.ts";
 import type { HostName } from "../../topology/parts.ts";
 import { reachableAddress } from "../../values/publishing.ts";
-import { type Expectation, type ExpectedPage, isService } from "./expectations.ts";
 import type { AppContainer } from "./topology.ts";
 
 /**

@@ -1,8 +1,8 @@
 import * as z from "zod";
-import { LOCAL, text } from "../../values/fields.ts";
-import { expected } from "../../values/words.ts";
+import { expectSetting } from "../../../components/compose/expect/schema.ts";
+import { expected, text } from "../../../components/lib/util/words.ts";
+import { LOCAL } from "../../values/fields.ts";
 import { BRIDGE_LAB_NEEDS, describeSingleHostLab } from "../describe.ts";
-import { expectSetting } from "./expectSetting.ts";
 
 const list = (what: string) => z.array(text(what), expected(`a list such as [${what}]`));
 

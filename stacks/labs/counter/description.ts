@@ -1,5 +1,6 @@
 import * as z from "zod";
-import { LOCAL, network, networkProblems, port, text, withNetwork } from "../../values/fields.ts";
+import { text } from "../../../components/lib/util/words.ts";
+import { LOCAL, network, networkProblems, port, withNetwork } from "../../values/fields.ts";
 import { BRIDGE_LAB_NEEDS, describeSingleHostLab } from "../describe.ts";
 
 export const counter = describeSingleHostLab({

@@ -1,6 +1,6 @@
 import * as z from "zod";
-import { checksums, text } from "../../values/fields.ts";
-import { expected } from "../../values/words.ts";
+import { expected, text } from "../../../components/lib/util/words.ts";
+import { checksums } from "../../values/fields.ts";
 import { describeLab } from "../describe.ts";
 
 /** Settings for installing etcd from a release archive instead of the distribution's package. */

@@ -1,5 +1,6 @@
 import * as z from "zod";
 import { engineSourceProblem } from "../../../components/docker-engine/source.ts";
+import { expected } from "../../../components/lib/util/words.ts";
 import { poolsProblem } from "../../../components/swarm-cluster/settings.ts";
 import { overlayObjects } from "../../checks/overlayNames.ts";
 import {
@@ -10,7 +11,6 @@ import {
   port,
   subnetSchema,
 } from "../../values/fields.ts";
-import { expected } from "../../values/words.ts";
 import { BRIDGE_LAB_NEEDS, describeLab } from "../describe.ts";
 
 const count = (range: ReturnType<typeof expected>) =>

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { chmodSync, copyFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { readFacts } from "../../../lab/hosts/facts.ts";
-import { dropPolicyFindings } from "../../../lab/hosts/firewall/foreignRules.ts";
-import { readFirewall } from "../../../lab/hosts/firewall/read.ts";
+import { dropPolicyFindings } from "../../../components/firewall/foreignRules.ts";
+import { readFirewall } from "../../../components/firewall/read.ts";
+import { readFacts } from "../../../components/host-script/facts.ts";
 import { bundle } from "../../../toolchain/package/bundle.js";
 import { VPN, WITH_CHECKED_ADVICE } from "../../support/explain/advice.ts";
 import { type Cause, NO_TABLE, nft } from "../../support/explain/causes.ts";
@@ -99,7 +99,7 @@ describe("the dockernet command, bundled into one file for copying to a server",
   it("has a doctor fix for a forward chain with a drop policy that allows outbound container traffic but no inbound traffic", async () => {
     const policies = async () =>
       dropPolicyFindings(
-        readFirewall(readFacts(await fixture.sh(". lab/hosts/firewall/read.sh; firewall"))) ??
+        readFirewall(readFacts(await fixture.sh(". components/firewall/read.sh; firewall"))) ??
           assert.fail(),
         {},
       );

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { hostAddress } from "../../../components/lib/cidr.ts";
+import type { Finding } from "../../../components/lib/util/finding.ts";
 import { run } from "../../../components/lib/util/run.ts";
-import type { Finding } from "../../../lab/hosts/finding.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { naming } from "../../support/assertions.ts";
 import {

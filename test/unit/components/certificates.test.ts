@@ -9,6 +9,7 @@ import {
   serialsNotValidYet,
 } from "../../../components/etcd-cluster/certificateText.ts";
 import { BACKDATED_SEC, nowSec } from "../../../components/etcd-cluster/clocks.ts";
+import { readFacts } from "../../../components/host-script/facts.ts";
 import { unframed } from "../../../components/host-script/frame.ts";
 import { assignments, readScript, withVerbs } from "../../../components/host-script/scriptText.ts";
 import {
@@ -16,7 +17,6 @@ import {
   type HostCertificate,
   judgeCertificates,
 } from "../../../lab/hosts/etcd/certificates.ts";
-import { readFacts } from "../../../lab/hosts/facts.ts";
 import { shiftedDate } from "../../support/hosts/wrongClock.ts";
 import { fakePrograms } from "../fakes.ts";
 

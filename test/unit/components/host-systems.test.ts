@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { dirname } from "node:path";
+import { shellScript } from "../../../components/host-script/facts.ts";
 import { unframed } from "../../../components/host-script/frame.ts";
 import { assignments, readScript, withVerbs } from "../../../components/host-script/scriptText.ts";
-import { shellScript } from "../../../lab/hosts/facts.ts";
 import { runOverSsh } from "../../../lab/hosts/overSsh.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 import { fakePrograms, fakeProgramsOnPath } from "../fakes.ts";

@@ -12,8 +12,8 @@ import {
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { hasProbe } from "../../../components/host-script/drift.ts";
+import { shellScript } from "../../../components/host-script/facts.ts";
 import { assignments, readScript, withVerbs } from "../../../components/host-script/scriptText.ts";
-import { shellScript } from "../../../lab/hosts/facts.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { fakePrograms } from "../fakes.ts";
 

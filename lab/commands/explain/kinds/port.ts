@@ -1,7 +1,7 @@
+import { problem } from "../../../../components/lib/util/finding.ts";
 import { hostId, hostOf } from "../../../../components/lib/util/nodeId.ts";
 import { fromHost } from "../../../../stacks/checks/fields.ts";
 import type { TopologyNode } from "../../../../stacks/topology/topology.ts";
-import { problem } from "../../../hosts/finding.ts";
 import { dnatRulesOfPort } from "../../../hosts/firewall/needed.ts";
 import { listeners } from "../../../hosts/listeners.ts";
 import { observe } from "../../../hosts/observe.ts";

@@ -1,7 +1,7 @@
+import { type Finding, problem, withHostInFixes } from "../../../../components/lib/util/finding.ts";
+import { type Shell, sh } from "../../../../components/lib/util/shell.ts";
 import { type Container, networkOwner, sharesContainerNetwork } from "../../../hosts/containers.ts";
-import { type Finding, problem, withHostInFixes } from "../../../hosts/finding.ts";
 import type { ObservedHost } from "../../../hosts/session.ts";
-import { type Shell, sh } from "../../../hosts/shell.ts";
 
 /**
  * Reports a `--network container:OWNER` container whose owner was stopped, restarted or removed.

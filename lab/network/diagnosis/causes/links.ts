@@ -1,10 +1,10 @@
-import { type Finding, problem } from "../../../hosts/finding.ts";
-import { reachableRulesIn } from "../../../hosts/firewall/reach.ts";
+import { reachableRulesIn } from "../../../../components/firewall/reach.ts";
+import { type Finding, problem } from "../../../../components/lib/util/finding.ts";
+import { type Shell, sh } from "../../../../components/lib/util/shell.ts";
 import { firewallIn } from "../../../hosts/firewall/read.ts";
 import { commandIn, readIn, sysctlIn } from "../../../hosts/netns.ts";
 import { VXLAN_BYTES } from "../../../hosts/overlayFacts.ts";
 import { ignoreProbeError } from "../../../hosts/probeError.ts";
-import { type Shell, sh } from "../../../hosts/shell.ts";
 import { bridgePortsIn, fdbIn, neighboursIn } from "../../../hosts/tables.ts";
 import { interfaceDown } from "../../faults/interfaceDown.ts";
 import { firewallTraversalsOf, packetsAt } from "../../trace/firewall.ts";

@@ -1,6 +1,6 @@
+import { type Finding, problem, withHostInFixes } from "../../../../components/lib/util/finding.ts";
+import { sh } from "../../../../components/lib/util/shell.ts";
 import type { Container } from "../../../hosts/containers.ts";
-import { type Finding, problem, withHostInFixes } from "../../../hosts/finding.ts";
-import { sh } from "../../../hosts/shell.ts";
 import type { NamespaceGraph, Nic } from "../../trace/namespaceGraph.ts";
 import type { Hop } from "../../trace/path.ts";
 

@@ -1,11 +1,12 @@
 import { isIPv4 } from "node:net";
+import { rulePathsIn } from "../../../../components/firewall/ways.ts";
 import { isEngineNetwork } from "../../../../components/lib/util/dockerNames.ts";
+import { type Finding, problem, withHostInFixes } from "../../../../components/lib/util/finding.ts";
+import { chainedWithAnd, sh } from "../../../../components/lib/util/shell.ts";
 import { type Container, sharesContainerNetwork } from "../../../hosts/containers.ts";
 import { engineSettingsOf, settingOf } from "../../../hosts/engineSettings.ts";
 import { LabError } from "../../../hosts/errors.ts";
-import { type Finding, problem, withHostInFixes } from "../../../hosts/finding.ts";
 import { firewallIn } from "../../../hosts/firewall/read.ts";
-import { rulePathsIn } from "../../../hosts/firewall/ways.ts";
 import type { Netns } from "../../../hosts/netns.ts";
 import { ignoreProbeError } from "../../../hosts/probeError.ts";
 import {
@@ -14,7 +15,6 @@ import {
   readResolvConf,
   resolverOf,
 } from "../../../hosts/resolver.ts";
-import { chainedWithAnd, sh } from "../../../hosts/shell.ts";
 import { decode } from "../../capture/decode.ts";
 import { startTcpdump } from "../../capture/tcpdump.ts";
 import type { PathEndpoint } from "../../trace/ends.ts";

@@ -1,20 +1,20 @@
 import { distance } from "fastest-levenshtein";
 import { COMPOSE_PROJECT, COMPOSE_SERVICE } from "../../../../components/lib/util/dockerNames.ts";
 import {
+  type Finding,
+  markAsDeliberate,
+  problem,
+  withHostInFixes,
+} from "../../../../components/lib/util/finding.ts";
+import { operands, sh } from "../../../../components/lib/util/shell.ts";
+import {
   type Container,
   nameInTopology,
   sharesContainerNetwork,
 } from "../../../hosts/containers.ts";
 import { changeMount, type EtcFile } from "../../../hosts/etc/read.ts";
-import {
-  type Finding,
-  markAsDeliberate,
-  problem,
-  withHostInFixes,
-} from "../../../hosts/finding.ts";
 import { isVpn } from "../../../hosts/interfaces.ts";
 import { EMBEDDED_DNS, type Resolver } from "../../../hosts/resolver.ts";
-import { operands, sh } from "../../../hosts/shell.ts";
 import { stoppedFault } from "../../faults/containerState.ts";
 import { nearestAddress, type PathEndpoint, sharedNetworks } from "../../trace/ends.ts";
 import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";

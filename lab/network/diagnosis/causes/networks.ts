@@ -1,16 +1,22 @@
 import { COMPOSE_SERVICE } from "../../../../components/lib/util/dockerNames.ts";
-import { nameInTopology, serviceName } from "../../../hosts/containers.ts";
 import {
   type Advice,
   type Finding,
   markAsDeliberate,
   problem,
   withHostInFixes,
-} from "../../../hosts/finding.ts";
+} from "../../../../components/lib/util/finding.ts";
+import {
+  chainedWithAnd,
+  operands,
+  runOn,
+  type Shell,
+  sh,
+} from "../../../../components/lib/util/shell.ts";
+import { nameInTopology, serviceName } from "../../../hosts/containers.ts";
 import { usesParentInterface } from "../../../hosts/interfaces.ts";
 import type { Netns } from "../../../hosts/netns.ts";
 import { keepsContainersApart, type Network } from "../../../hosts/networks.ts";
-import { chainedWithAnd, operands, runOn, type Shell, sh } from "../../../hosts/shell.ts";
 import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 import {
   joinNetworkAdvice,

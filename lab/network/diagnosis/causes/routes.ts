@@ -1,9 +1,9 @@
 import { isInside, networkOf } from "../../../../components/lib/cidr.ts";
-import { type Finding, problem } from "../../../hosts/finding.ts";
+import { type Finding, problem } from "../../../../components/lib/util/finding.ts";
+import { operands, type Shell, sh } from "../../../../components/lib/util/shell.ts";
 import type { Interface } from "../../../hosts/interfaces.ts";
 import { commandIn, type Netns, sysctlIn } from "../../../hosts/netns.ts";
 import type { Route } from "../../../hosts/routeLookup.ts";
-import { operands, type Shell, sh } from "../../../hosts/shell.ts";
 import { routesCovering } from "../../../hosts/tables.ts";
 import { interfaceDown } from "../../faults/interfaceDown.ts";
 import { nearestAddress } from "../../trace/ends.ts";

@@ -1,15 +1,26 @@
-import { type Finding, markAsDeliberate, problem } from "../../../hosts/finding.ts";
-import { allowRepliesCommand, targetsSingleAddress } from "../../../hosts/firewall/admit.ts";
+import {
+  allowRepliesCommand,
+  targetsSingleAddress,
+} from "../../../../components/firewall/admit.ts";
 import {
   foreignRules,
   foreignRulesWithEffect,
   isDockerRule,
-} from "../../../hosts/firewall/foreignRules.ts";
-import { droppedByGuard, isGuardRule } from "../../../hosts/firewall/guard.ts";
-import { hasDockerZone, managerOfRule, ownerOfDrop } from "../../../hosts/firewall/managers.ts";
-import { reachableRulesIn } from "../../../hosts/firewall/reach.ts";
+} from "../../../../components/firewall/foreignRules.ts";
+import { droppedByGuard, isGuardRule } from "../../../../components/firewall/guard.ts";
+import {
+  hasDockerZone,
+  managerOfRule,
+  ownerOfDrop,
+} from "../../../../components/firewall/managers.ts";
+import { reachableRulesIn } from "../../../../components/firewall/reach.ts";
+import type { Chain, Firewall, Rule } from "../../../../components/firewall/rules.ts";
+import {
+  type Finding,
+  markAsDeliberate,
+  problem,
+} from "../../../../components/lib/util/finding.ts";
 import { firewallIn } from "../../../hosts/firewall/read.ts";
-import type { Chain, Firewall, Rule } from "../../../hosts/firewall/rules.ts";
 import { commandIn, type Netns } from "../../../hosts/netns.ts";
 import {
   type BlockingRule,

@@ -1,12 +1,13 @@
 import { isIPv6 } from "node:net";
-import { type Container, publishedPorts } from "../../../hosts/containers.ts";
 import {
   type Advice,
   type Finding,
   markAsDeliberate,
   markAsGuess,
   problem,
-} from "../../../hosts/finding.ts";
+} from "../../../../components/lib/util/finding.ts";
+import { type Shell, sh } from "../../../../components/lib/util/shell.ts";
+import { type Container, publishedPorts } from "../../../hosts/containers.ts";
 import {
   bracketedIpv6,
   listensOnAddress,
@@ -17,7 +18,6 @@ import {
 import type { Netns } from "../../../hosts/netns.ts";
 import { ignoreProbeError } from "../../../hosts/probeError.ts";
 import type { ObservedHost } from "../../../hosts/session.ts";
-import { type Shell, sh } from "../../../hosts/shell.ts";
 import { stoppedFault } from "../../faults/containerState.ts";
 import { nearestAddress } from "../../trace/ends.ts";
 import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";

@@ -1,6 +1,10 @@
 import { isInside, networkOf } from "../../../../components/lib/cidr.ts";
+import {
+  type Finding,
+  markAsDeliberate,
+  problem,
+} from "../../../../components/lib/util/finding.ts";
 import { PRIVATE } from "../../../../components/lib/util/ranges.ts";
-import { type Finding, markAsDeliberate, problem } from "../../../hosts/finding.ts";
 import { firewallIn } from "../../../hosts/firewall/read.ts";
 import { isVpn } from "../../../hosts/interfaces.ts";
 import { type Netns, sysctlIn } from "../../../hosts/netns.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
+import { type Finding, problem, warning } from "../../../../components/lib/util/finding.ts";
 import { findingsBeforeUp, withoutRepeats } from "../../../../lab/commands/terminal/findings.ts";
-import { type Finding, problem, warning } from "../../../../lab/hosts/finding.ts";
 
 const ids = (findings: readonly Finding[]) => findings.map(({ id }) => id);
 

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
+import { dropPolicyFindings, foreignRules } from "../../../../components/firewall/foreignRules.ts";
+import { mayHold, packetsBetween, rulePathsIn } from "../../../../components/firewall/ways.ts";
+import { readFacts } from "../../../../components/host-script/facts.ts";
 import { readEngineSettings } from "../../../../lab/hosts/engineSettings.ts";
-import { readFacts } from "../../../../lab/hosts/facts.ts";
-import { dropPolicyFindings, foreignRules } from "../../../../lab/hosts/firewall/foreignRules.ts";
 import {
   dnatRulesOfPort,
   formatMissingRules,
@@ -10,7 +11,6 @@ import {
   missingRulesOfEngine,
   missingRulesOfNetworks,
 } from "../../../../lab/hosts/firewall/needed.ts";
-import { mayHold, packetsBetween, rulePathsIn } from "../../../../lab/hosts/firewall/ways.ts";
 import {
   bridgeNetwork,
   ENGINES,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import type { Level } from "../../../../lab/hosts/finding.ts";
-import { readIptables } from "../../../../lab/hosts/firewall/iptables.ts";
+import { readIptables } from "../../../../components/firewall/iptables.ts";
+import type { Level } from "../../../../components/lib/util/finding.ts";
 import { loginLimit } from "../../../../lab/hosts/firewall/loginLimit.ts";
 import { UFW_LIMIT } from "../../../support/hosts/ufwLimit.ts";
 

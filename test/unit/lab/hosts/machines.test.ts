@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readFacts } from "../../../../lab/hosts/facts.ts";
+import { readFacts } from "../../../../components/host-script/facts.ts";
 import {
   expectedMachines,
   type HostMachine,

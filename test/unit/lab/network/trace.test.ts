@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
+import { readIptables } from "../../../../components/firewall/iptables.ts";
 import { parseTarget, targetInWords } from "../../../../lab/commands/explain/target.ts";
-import { readIptables } from "../../../../lab/hosts/firewall/iptables.ts";
 import { listensOnAddress, socketsIn } from "../../../../lab/hosts/listeners.ts";
 import { ProbeError } from "../../../../lab/hosts/probeError.ts";
 import { lookUpRoute } from "../../../../lab/hosts/routeLookup.ts";

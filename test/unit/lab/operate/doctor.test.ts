@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { HOST_PORTS } from "../../../../components/host-path/hostPorts.ts";
+import { readFacts } from "../../../../components/host-script/facts.ts";
+import type { Finding } from "../../../../components/lib/util/finding.ts";
 import { hasProblem, report } from "../../../../lab/commands/terminal/findings.ts";
-import { readFacts } from "../../../../lab/hosts/facts.ts";
-import type { Finding } from "../../../../lab/hosts/finding.ts";
-import { HOST_PORTS } from "../../../../lab/hosts/hostPorts.ts";
 import type { Network } from "../../../../lab/hosts/networks.ts";
 import { judgeAddresses } from "../../../../lab/operate/doctor/addresses.ts";
 import {

@@ -4,10 +4,10 @@ import { readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { gunzipSync, gzipSync } from "node:zlib";
+import { readFacts } from "../../../../components/host-script/facts.ts";
 import { copyProblem, digestOf, type EtcdKey, readKeys } from "../../../../lab/hosts/etcd/keys.ts";
 import { etcdStorageProblems, parseEtcdStorage } from "../../../../lab/hosts/etcd/room.ts";
 import { etcdScriptText } from "../../../../lab/hosts/etcd/script.ts";
-import { readFacts } from "../../../../lab/hosts/facts.ts";
 import { openSession } from "../../../../lab/hosts/sessions.ts";
 import {
   packArchive,

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { problem } from "../../../../components/lib/util/finding.ts";
 import { needsRootRows } from "../../../../lab/commands/explain/diagnosis.ts";
 import {
   explanation,
@@ -6,7 +7,6 @@ import {
   mergeExplanations,
 } from "../../../../lab/commands/explain/format.ts";
 import { LabError } from "../../../../lab/hosts/errors.ts";
-import { problem } from "../../../../lab/hosts/finding.ts";
 import { vethPeerNamespaces } from "../../../../lab/hosts/interfaces.ts";
 import { listeners } from "../../../../lab/hosts/listeners.ts";
 import { observe } from "../../../../lab/hosts/observe.ts";

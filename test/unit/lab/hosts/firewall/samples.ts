@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
-import { type Facts, readFacts } from "../../../../../lab/hosts/facts.ts";
-import type { FirewallManager } from "../../../../../lab/hosts/firewall/managers.ts";
-import { readFirewall } from "../../../../../lab/hosts/firewall/read.ts";
-import type { Firewall } from "../../../../../lab/hosts/firewall/rules.ts";
+import type { FirewallManager } from "../../../../../components/firewall/managers.ts";
+import { readFirewall } from "../../../../../components/firewall/read.ts";
+import type { Firewall } from "../../../../../components/firewall/rules.ts";
+import { type Facts, readFacts } from "../../../../../components/host-script/facts.ts";
 import type { Network } from "../../../../../lab/hosts/networks.ts";
 
 /**

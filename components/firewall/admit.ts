@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { chainedWithAnd, type Shell, sh } from "../shell.ts";
+import { chainedWithAnd, type Shell, sh } from "../lib/util/shell.ts";
 import { type ChainOwner, firewallCmd, openPortCommand } from "./managers.ts";
 import { type NftMatch, nftAccept } from "./nftCommands.ts";
 import type { Chain, Rule } from "./rules.ts";

@@ -1,4 +1,4 @@
-import { type Shell, sh } from "../shell.ts";
+import { type Shell, sh } from "../lib/util/shell.ts";
 
 // nft joins its arguments and parses them again, so shell quoting does not protect against a table
 // or chain name such as `a; flush ruleset`. nft's normal syntax cannot quote these names, so

@@ -1,4 +1,4 @@
-import { overlap, parseCidr } from "../../../components/lib/cidr.ts";
+import { overlap, parseCidr } from "../lib/cidr.ts";
 import type { Chain, Condition, Firewall, Rule } from "./rules.ts";
 
 /** A firewall rule, together with the jumps that lead a packet to the rule from a base chain. */

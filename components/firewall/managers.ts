@@ -1,4 +1,4 @@
-import { chainedWithAnd, type Shell, type ShellWords, sh } from "../shell.ts";
+import { chainedWithAnd, type Shell, type ShellWords, sh } from "../lib/util/shell.ts";
 import type { Chain, Firewall, Rule } from "./rules.ts";
 
 /**

@@ -1,4 +1,4 @@
-import { PORTS } from "../../components/lib/util/ports.ts";
+import { PORTS } from "../lib/util/ports.ts";
 
 const SHARED = {
   [`tcp/${PORTS.gossip}`]: "the engines' gossip",

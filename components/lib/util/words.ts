@@ -1,4 +1,4 @@
-import type * as z from "zod";
+import * as z from "zod";
 
 /** Maps each zod type name to the words that error messages use for the type. */
 const TYPES: Readonly<Record<string, string>> = {
@@ -35,3 +35,8 @@ export function valueProblem(issue: z.core.$ZodRawIssue): string {
     return `expected one of ${issue.values.map(String).join(", ")}, got ${got}`;
   return `expected another value, got ${got}`;
 }
+
+/**
+ * Returns the schema of a non-empty string. `what` describes the expected value in error messages.
+ */
+export const text = (what: string) => z.string(expected(what)).min(1, expected(what));

@@ -1,4 +1,4 @@
-import { type Shell, sh } from "../shell.ts";
+import { type Shell, sh } from "../lib/util/shell.ts";
 import type { Chain, Condition, Firewall, Rule } from "./rules.ts";
 
 /** The netfilter hook of each built-in iptables chain (iptables(8)). */

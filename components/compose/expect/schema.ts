@@ -1,6 +1,5 @@
 import * as z from "zod";
-import { text } from "../../values/fields.ts";
-import { expected } from "../../values/words.ts";
+import { expected, text } from "../../lib/util/words.ts";
 
 const A_TARGET = expected("a service or an address with its port, such as db:5432");
 const target = z

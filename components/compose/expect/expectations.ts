@@ -1,14 +1,14 @@
 import { distance } from "fastest-levenshtein";
+import { isAddress } from "../../lib/cidr.ts";
 import {
   isJob,
   networkOwnerOf,
   publishedPortsOf,
   replicasOf,
   runningServices,
-} from "../../../components/compose/model/services.ts";
-import type { ComposeModel } from "../../../components/compose/model/types.ts";
-import { isAddress } from "../../../components/lib/cidr.ts";
-import { type ExpectSetting, portOf } from "./expectSetting.ts";
+} from "../model/services.ts";
+import type { ComposeModel } from "../model/types.ts";
+import { type ExpectSetting, portOf } from "./schema.ts";
 
 // Parses and validates the setting `app.expect`, which lists the ports that each service must be
 // able to reach, or must be blocked from, and the pages that must answer.

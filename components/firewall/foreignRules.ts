@@ -1,5 +1,5 @@
-import { distinctFindings, type Finding, problem } from "../finding.ts";
-import { markAsPlaced, type Shell, sh } from "../shell.ts";
+import { distinctFindings, type Finding, problem } from "../lib/util/finding.ts";
+import { markAsPlaced, type Shell, sh } from "../lib/util/shell.ts";
 import { allowContainersCommand, allowTrafficCommand, targetsSingleAddress } from "./admit.ts";
 import { isGuardRule } from "./guard.ts";
 import { managerOfRule } from "./managers.ts";
@@ -189,7 +189,7 @@ export function foreignRulesWithEffect(
 }
 
 export const ASK_EXPLAIN: Shell = markAsPlaced(
-  sh`if a connection fails, npx lab explain FROM TO:PORT prints a rule that admits only that one`,
+  sh`if a connection fails, npx dockernet explain FROM TO:PORT prints a rule that admits only that one`,
 );
 
 const onlyValue = (values: readonly string[] | undefined): string | undefined =>

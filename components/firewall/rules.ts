@@ -1,4 +1,4 @@
-import type { Shell } from "../shell.ts";
+import type { Shell } from "../lib/util/shell.ts";
 
 /**
  * Where a firewall rule is stored: in the `nft` or `legacy` backend of iptables(8), or natively in

@@ -1,4 +1,4 @@
-import { quoteIfNeeded } from "../../components/lib/util/quote.ts";
+import { quoteIfNeeded } from "./quote.ts";
 
 /**
  * Shell code that is safe to paste, because all values in the code are quoted. Only this module can

@@ -1,4 +1,4 @@
-import { distinctFindings, type Finding, problem } from "../finding.ts";
+import { distinctFindings, type Finding, problem } from "../lib/util/finding.ts";
 import { foreignRulesWithEffect } from "./foreignRules.ts";
 import { droppedByGuard, guardDrops } from "./guard.ts";
 import { managerOf, managerOfRule, openPortCommand } from "./managers.ts";

@@ -1,5 +1,5 @@
-import { type Finding, problem } from "../finding.ts";
-import { markAsPlaced, sh } from "../shell.ts";
+import { type Finding, problem } from "../lib/util/finding.ts";
+import { markAsPlaced, sh } from "../lib/util/shell.ts";
 import { reachableRulesIn } from "./reach.ts";
 import type { Firewall, Rule } from "./rules.ts";
 
