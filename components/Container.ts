@@ -17,8 +17,10 @@ import type { Publish } from "./container/parts.ts";
 import { becomeReady } from "./container/ready.ts";
 import { rechecker } from "./container/recheck.ts";
 import type { Outcome } from "./container/release.ts";
+import { lastLines, SHOWN_OUTPUT_LINES } from "./container/report.ts";
 import { declareContainer } from "./container/resource.ts";
 import { restartIfNeeded } from "./container/restart.ts";
+import { secretsOf } from "./container/secrets.ts";
 import { formerRunOf } from "./container/stopped.ts";
 import { keepVolumes, pullImage } from "./container/volumes.ts";
 import { lifeFromArguments } from "./container/wait.ts";
@@ -123,7 +125,21 @@ export class Container extends pulumi.ComponentResource {
       await valueIfKnown(id);
       const { engine, old } = context;
       const isStarted = !start.wasReady;
-      return { engine, old, life, id: start.id, isStarted, former: former?.found, recheck };
+      const outputSince = async (time: number): Promise<string> => {
+        const ageSec = Math.ceil((Date.now() - time) / 1000);
+        const output = await engine?.logs(start.id ?? "", SHOWN_OUTPUT_LINES, ageSec);
+        return lastLines(output ?? "", await secretsOf(inputs, args));
+      };
+      return {
+        engine,
+        old,
+        life,
+        id: start.id,
+        isStarted,
+        former: former?.found,
+        recheck,
+        outputSince,
+      };
     };
 
     const onceReady = <T>(value: (made: Awaited<typeof children>) => pulumi.Output<T>) =>

@@ -8,6 +8,7 @@ export {
 } from "./cluster-store-engine/ClusterStoreEngine.ts";
 export {
   type ComposeContainer,
+  type ComposeExpectation,
   ComposeProject,
   type ComposeProjectArgs,
 } from "./compose/ComposeProject.ts";

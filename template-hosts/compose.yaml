@@ -3,8 +3,15 @@ services:
     image: ${NGINX_IMAGE:-nginx:1.30-alpine}
     ports: ["${PORT}:80"]
     volumes: ["./nginx.conf:/etc/nginx/nginx.conf:ro"]
+    depends_on: {nginx-test: {condition: service_completed_successfully}}
     networks: [front]
     restart: always
+  # A mistake in nginx.conf fails this job, before the proxy is replaced.
+  nginx-test:
+    image: ${NGINX_IMAGE:-nginx:1.30-alpine}
+    command: [nginx, -t]
+    volumes: ["./nginx.conf:/etc/nginx/nginx.conf:ro"]
+    networks: [front]
   web:
     build:
       context: web

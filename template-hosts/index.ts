@@ -40,6 +40,11 @@ const app = new ComposeProject(
     hosts,
     host: "node1",
     placement: { db: "node2" },
+    expect: [
+      { http: "proxy:80" },
+      { from: "web", reaches: "db:5432" },
+      { from: "proxy", blocked: "db:5432" },
+    ],
   },
   { dependsOn: swarm },
 );

@@ -4,11 +4,12 @@ import { componentOptions } from "../lib/pulumi/childOptions.ts";
 import { ensureCommandProvider } from "../lib/pulumi/commandProvider.ts";
 import { recordedState } from "../lib/pulumi/recorded.ts";
 import { asRefusal, declareChildrenAsync, possibleUrns } from "../lib/pulumi/sdk.ts";
-import type { ComposeProjectArgs } from "./args.ts";
+import type { ComposeExpectation, ComposeProjectArgs } from "./args.ts";
 import { planAndConnect } from "./connect/connect.ts";
 import { ProjectResources } from "./declare/declare.ts";
 import { type ComposeContainer, containerOutputs } from "./declare/outputs.ts";
 import { historyOf } from "./plan/history.ts";
+import { checkExpectations, refuseWrongExpectations } from "./prove/expect/check.ts";
 import { ComposeError, findCompose, HOW_TO_GET_COMPOSE } from "./read/command.ts";
 import { type Project, readProject } from "./read/readProject.ts";
 import { variableTexts } from "./read/variables/inputs.ts";
@@ -16,7 +17,7 @@ import { plainSecretWarnings } from "./read/variables/plainSecrets.ts";
 import { chooseImages } from "./review/images/choose.ts";
 import { preflight } from "./review/preflight.ts";
 
-export type { ComposeContainer, ComposeProjectArgs };
+export type { ComposeContainer, ComposeExpectation, ComposeProjectArgs };
 
 /**
  * The application of a Compose file: a {@link Container} for each replica of a service, a
@@ -29,7 +30,8 @@ export type { ComposeContainer, ComposeProjectArgs };
  * that services mount from the project's folder are copied to the remote host. The values of
  * `environment` and the contents of secrets and configs are encrypted in Pulumi's state.
  *
- * The outputs of a service are known once its container is ready.
+ * The outputs of a service are known once its container is ready. `up` ends with the checks of
+ * `expect`.
  *
  * @example
  * ```ts
@@ -64,6 +66,7 @@ export class ComposeProject extends pulumi.ComponentResource {
 
     const declared = declareChildrenAsync(this, async () => {
       const project = await reading;
+      await refuseWrongExpectations(project.model, args);
       const warnings = [...project.warnings, ...(await plainSecretWarnings(variables))];
       for (const warning of warnings) void pulumi.log.warn(warning, this);
       const history = historyOf(await possibleUrns(this), await recordedState());
@@ -78,8 +81,7 @@ export class ComposeProject extends pulumi.ComponentResource {
     );
     // The outputs already report a project that could not be declared.
     const released = declared.then(
-      ({ release, networks }) =>
-        release.conclude(this, networks).catch((error) => Promise.reject(asRefusal(error, this))),
+      (resources) => conclude(resources).catch((error) => Promise.reject(asRefusal(error, this))),
       () => undefined,
     );
     this.projectName = pulumi.output(Promise.resolve(reading).then(({ model }) => model.name));
@@ -95,6 +97,12 @@ export class ComposeProject extends pulumi.ComponentResource {
       })),
     );
   }
+}
+
+async function conclude(resources: ProjectResources): Promise<void> {
+  const { release, context, networks, paths } = resources;
+  const outcomes = await release.conclude(context.component, networks);
+  if (outcomes) await checkExpectations(resources, paths, outcomes);
 }
 
 function readOrRefuse(

@@ -4,6 +4,45 @@ import type { RemoteEngine } from "../RemoteEngine.ts";
 import type { ComposeHostPaths } from "./plan/types.ts";
 import type { ComposeSource } from "./read/readProject.ts";
 
+/** An entry of `expect`: either `from` with `reaches` or `blocked`, or `http`. */
+export interface ComposeExpectation {
+  /**
+   * The service that connects.
+   * @default - none, as for `http`
+   */
+  readonly from?: string;
+  /**
+   * The TCP port that `from` must reach: `SERVICE:PORT`, or an address or DNS name with a port.
+   * @default - none
+   */
+  readonly reaches?: string;
+  /**
+   * The TCP port that `from` must not reach: `SERVICE:PORT`, or an address with a port.
+   * @default - none
+   */
+  readonly blocked?: string;
+  /**
+   * `SERVICE:PORT` whose published port must answer an HTTP GET. PORT is the container's port.
+   * @default - none
+   */
+  readonly http?: string;
+  /**
+   * The path of the request.
+   * @default "/"
+   */
+  readonly path?: string;
+  /**
+   * The status of the response.
+   * @default 200
+   */
+  readonly status?: number;
+  /**
+   * A text that the response's body must contain.
+   * @default - any body passes
+   */
+  readonly text?: string;
+}
+
 export interface ComposeProjectArgs extends ComposeSource, ComposeHostPaths {
   /**
    * Values for `${NAME}` in the Compose files, which override the shell and `envFiles`. A secret
@@ -25,6 +64,18 @@ export interface ComposeProjectArgs extends ComposeSource, ComposeHostPaths {
    * @default - 60, plus the start period and the retries of the service's health check
    */
   readonly healthTimeoutSec?: number;
+  /**
+   * Which service must reach which port, which must not, and which pages must answer. A failed
+   * expectation fails `up`, and undoes nothing (docs/guides/expectations.md).
+   * @default - none
+   */
+  readonly expect?: readonly ComposeExpectation[];
+  /**
+   * The name or id of an image with BusyBox that each engine has, for the temporary containers that
+   * probe connections and overlays. Docker Desktop needs this argument.
+   * @default - the containers borrow the programs of the engine's host
+   */
+  readonly probeImage?: pulumi.Input<string>;
   /**
    * Further labels for the project's containers and networks.
    * @default - none

@@ -5,6 +5,7 @@ import { quote } from "../lib/util/quote.ts";
 import type { ContainerArgs } from "./args.ts";
 import type { ContainerContext } from "./context.ts";
 import { warnOfOptionalFailure } from "./ready.ts";
+import { withNetworkCause } from "./release.ts";
 import { lastLines } from "./report.ts";
 import { secretsOf } from "./secrets.ts";
 
@@ -32,7 +33,8 @@ export function succeeded(
       return id;
     }
     const rerun = life.isRevived ? "pulumi up" : `pulumi up --replace ${quote(urn)}`;
-    throw refusal(`${problem}\nFix the cause, then run the job again: ${rerun}`, component);
+    const report = await withNetworkCause(problem, args.release);
+    throw refusal(`${report}\nFix the cause, then run the job again: ${rerun}`, component);
   });
   return pulumi.unsecret(checkedId);
 }

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { veto } from "../lib/pulumi/veto.ts";
 import type { ContainerArgs } from "./args.ts";
 import type { ContainerContext } from "./context.ts";
+import { withNetworkCause } from "./release.ts";
 import type { DeclaredContainer } from "./resource.ts";
 import type { Start } from "./restart.ts";
 import { declareContainerStep, recordedStep } from "./steps.ts";
@@ -57,8 +58,9 @@ async function withNote(
   problem: string | undefined,
   { release }: ContainerArgs,
 ): Promise<string | undefined> {
-  const note = problem && (await release?.failureNote());
-  return note ? `${problem}\n${note}` : problem;
+  if (problem === undefined) return undefined;
+  const note = await release?.failureNote();
+  return withNetworkCause(note ? `${problem}\n${note}` : problem, release);
 }
 
 export const warnOfOptionalFailure = (problem: string, component: pulumi.Resource): Promise<void> =>

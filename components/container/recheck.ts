@@ -8,6 +8,7 @@ import type { ContainerArgs } from "./args.ts";
 import type { ContainerContext } from "./context.ts";
 import { isFine, judgeAtAGlance } from "./life.ts";
 import type { Recheck } from "./release.ts";
+import { withNetworkCause } from "./release.ts";
 import type { Start } from "./restart.ts";
 import { declareContainerStep } from "./steps.ts";
 import { startProblem } from "./wait.ts";
@@ -54,8 +55,13 @@ async function recheck(
   }
   // This update may have just mended the cause, such as a stopped database.
   if (verdict !== "dead") await pulumi.log.info(`waiting: the container is ${verdict}`, component);
-  return awaitRecovery(context, args, id);
+  const cause = verdict === "unhealthy" ? await args.release?.networkCause() : undefined;
+  if (cause === undefined) return awaitRecovery(context, args, id);
+  return awaitRecovery(context, { ...args, healthTimeoutSec: CUT_OFF_SEC }, id);
 }
+
+/** How long to wait for a container that is proven to be cut off from a peer. */
+const CUT_OFF_SEC = 10;
 
 async function awaitRecovery(
   context: ContainerContext,
@@ -71,7 +77,7 @@ async function awaitRecovery(
     return { state: "failed" };
   }
   // Unlike an exception, a step blocks no refresh, no destroy and no update with another target.
-  const refusal = veto(`${name} is still ready`, problem);
+  const refusal = veto(`${name} is still ready`, await withNetworkCause(problem, args.release));
   await valueIfKnown(declareContainerStep(context, "failed", local.Command, {}, refusal).urn);
   return { state: "failed" };
 }

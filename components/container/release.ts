@@ -13,6 +13,8 @@ export interface Outcome extends Pick<ContainerContext, "engine" | "old" | "life
   readonly former: InspectedContainer | undefined;
   /** Looks at the container again, and fails the update if the container does not recover. */
   recheck(): Promise<Recheck>;
+  /** Returns the container's last lines since a time of `Date.now()`, without secrets. */
+  outputSince(time: number): Promise<string>;
 }
 
 export interface Recheck {
@@ -26,8 +28,19 @@ export interface ReleaseRole {
   readonly excuse: string | undefined;
   /** Resolves once the container may be declared, with the reason if it must not be replaced. */
   awaitTurn(context: ContainerContext): Promise<string | undefined>;
+  /** Returns the proven faults of the paths to the container's peers on other hosts. */
+  networkCause(): Promise<string | undefined>;
   /** Returns the text that follows the error of a failed start. */
   failureNote(): Promise<string | undefined>;
   /** Resolves to true once no other service can be the reason why the container crashes. */
   hasHealthyDependencies(): Promise<boolean>;
+}
+
+/** Puts a fault of the network before a container's failure, which then is only the consequence. */
+export async function withNetworkCause(
+  problem: string,
+  release: ReleaseRole | undefined,
+): Promise<string> {
+  const cause = await release?.networkCause();
+  return cause === undefined ? problem : `\n${cause}\nResult: ${problem}`;
 }

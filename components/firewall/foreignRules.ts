@@ -13,6 +13,8 @@ import { mayHold, onBridges, type PacketProperties, type RulePath, rulePathsIn }
  */
 const DOCKER_RULE_PATTERNS: Readonly<Record<string, readonly RegExp[]>> = {
   filter: [
+    // An encrypted overlay drops the unencrypted packets with its own VNI.
+    /^-A INPUT -p udp -m udp --dport \d+ -m (u32|bpf) .* -j DROP$/,
     /^-A FORWARD -j DOCKER-(USER|FORWARD|INGRESS|ISOLATION-STAGE-1)$/,
     /^-A FORWARD -o \S+ -j DOCKER$/,
     /^-A FORWARD -o \S+ -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT$/,

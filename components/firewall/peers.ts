@@ -1,9 +1,10 @@
 import { distinctFindings, type Finding, problem } from "../lib/util/finding.ts";
+import { allowTrafficCommand } from "./admit.ts";
 import { foreignRulesWithEffect } from "./foreignRules.ts";
 import { droppedByGuard, guardDrops } from "./guard.ts";
 import { managerOf, managerOfRule, openPortCommand } from "./managers.ts";
 import { reachableRulesIn } from "./reach.ts";
-import type { Firewall } from "./rules.ts";
+import type { Chain, Firewall } from "./rules.ts";
 import type { PacketProperties } from "./ways.ts";
 
 /**
@@ -26,43 +27,66 @@ export interface PeerTraffic {
  * Returns findings for the firewall rules and policies on this host that block a cluster port
  * between this host and a peer, in either direction.
  */
-export function peerFaults(
+export const peerFaults = (firewall: Firewall, traffic: PeerTraffic): Finding[] =>
+  distinctFindings([...incomingFaults(firewall, traffic), ...outgoingFaults(firewall, traffic)]);
+
+const EFFECTS = ["stops", "changes"] as const;
+
+function packetsTo(port: string, source: string, destination: string): PacketProperties {
+  const [protocol = "", number = ""] = port.split("/");
+  return { protocol: [protocol], port: [number], source: [source], destination: [destination] };
+}
+
+export function incomingFaults(
   firewall: Firewall,
   { own, device, peer, port }: PeerTraffic,
 ): Finding[] {
-  const [protocol = "", number = ""] = port.split("/");
-  const kind = { protocol: [protocol], port: [number] };
-  const devices = device === undefined ? undefined : [device];
-  const incoming: PacketProperties = { ...kind, source: [peer], destination: [own], in: devices };
-  const outgoing: PacketProperties = { ...kind, source: [own], destination: [peer], out: devices };
-  const effects = ["stops", "changes"] as const;
+  const packets = {
+    ...packetsTo(port, peer, own),
+    in: device === undefined ? undefined : [device],
+  };
   const manager = managerOf(firewall);
-  const unmanaged = foreignRulesWithEffect(
+  const findings = foreignRulesWithEffect(
     firewall,
-    incoming,
-    effects,
+    packets,
+    EFFECTS,
     ["ingress", "prerouting", "input"],
     (rule) => !managerOfRule(rule),
   );
   const what = `${manager ?? "the firewall's policy"} blocks ${port} from ${peer}`;
-  const findings = [
-    ...unmanaged,
-    ...foreignRulesWithEffect(firewall, outgoing, effects, ["output", "postrouting"]),
-  ];
-  if (isClosed(firewall, incoming))
-    findings.push(problem("firewall-port", what, openPortCommand(manager, port, [peer])));
+  const closed = closedChainOf(firewall, packets);
+  if (closed) {
+    const [protocol = "", number] = port.split("/");
+    const traffic = { protocol, source: peer, destination: own, port: Number(number) };
+    // A rule of iptables does not get a packet past the policy of a native nftables chain.
+    const fix =
+      closed.backend === "nftables" && !manager
+        ? allowTrafficCommand(undefined, closed, traffic)
+        : openPortCommand(manager, port, [peer]);
+    findings.push(problem("firewall-port", what, fix));
+  }
   if (guardDrops(firewall, peer, own, port)) findings.push(droppedByGuard(`${port} from ${peer}`));
-  return distinctFindings(findings);
+  return findings;
+}
+
+export function outgoingFaults(
+  firewall: Firewall,
+  { own, device, peer, port }: PeerTraffic,
+): Finding[] {
+  const packets = {
+    ...packetsTo(port, own, peer),
+    out: device === undefined ? undefined : [device],
+  };
+  return foreignRulesWithEffect(firewall, packets, EFFECTS, ["output", "postrouting"]);
 }
 
 /**
- * True if the incoming packets are dropped by an input chain's policy, or by a rule of ufw or
- * firewalld.
+ * Returns the input chain that drops the packets by its policy, or by a rule of ufw or firewalld.
  */
-const isClosed = (firewall: Firewall, packets: PacketProperties): boolean =>
+const closedChainOf = (firewall: Firewall, packets: PacketProperties): Chain | undefined =>
   firewall.chains
     .filter(({ hook }) => hook === "input")
-    .some((chain) => {
+    .find((chain) => {
       const { rules, isOpenEnded } = reachableRulesIn(firewall, chain, packets);
       const reached = [...rules];
       // Assume that the port is open if a conditional ACCEPT rule may match. A condition that

@@ -1,9 +1,15 @@
 import { PORTS } from "../lib/util/ports.ts";
 
+export const USES = {
+  managers: "the swarm's managers",
+  gossip: "the engines' gossip",
+  vxlan: "VXLAN",
+} as const;
+
 const SHARED = {
-  [`tcp/${PORTS.gossip}`]: "the engines' gossip",
-  [`udp/${PORTS.gossip}`]: "the engines' gossip",
-  [`udp/${PORTS.vxlan}`]: "VXLAN",
+  [`tcp/${PORTS.gossip}`]: USES.gossip,
+  [`udp/${PORTS.gossip}`]: USES.gossip,
+  [`udp/${PORTS.vxlan}`]: USES.vxlan,
 };
 
 const ETCD = {
@@ -18,7 +24,7 @@ const ETCD = {
 export const HOST_PORTS = {
   etcd: ETCD,
   overlay: { ...ETCD, ...SHARED },
-  swarm: { [`tcp/${PORTS.managers}`]: "the swarm's managers", ...SHARED },
+  swarm: { [`tcp/${PORTS.managers}`]: USES.managers, ...SHARED },
 } as const;
 
 /** The name of a lab that spans several hosts, which need open ports to communicate. */

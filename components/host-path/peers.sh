@@ -1,8 +1,8 @@
 # shellcheck shell=sh
 # The verb `peers` probes the network path from this host to the other hosts, and prints a line
-# `ADDRESS KEY VALUE` for each probe.
+# `ADDRESS KEY VALUE` for each probe. testPath.ts calls the single probes. Nothing is changed.
 #
-# Variables:
+# Variables of `peers`:
 #   PEERS     the addresses of the other hosts
 #   PORTS     the ports to probe, such as tcp/2379 and udp/4789
 #   SIZE      the MTU of this host's interface
@@ -55,6 +55,18 @@ source_address() {
       [ "$socket" != "socket:[$inode]" ] || printf "%s source %d.%d.%d.%d\n" "$0" "0x${hex:6:2}" "0x${hex:4:2}" "0x${hex:2:2}" "0x${hex:0:2}"
     done <<<"$(cat /proc/net/udp)"' "$1" 2>/dev/null
 }
+
+# send_datagrams ADDRESS PORT COUNT: each datagram gets a new socket, so that an ICMP error does not
+# hold back the next datagram.
+send_datagrams() {
+  # shellcheck disable=SC2016 # variables of the shell that is started
+  bash --norc -c 'for ((n = 0; n < $2; n++)); do exec 3<>"/dev/udp/$0/$1" || exit; echo >&3; done; echo "$0 sent $n"' "$@" 2>/dev/null
+}
+
+# arrivals: prints how many UDP datagrams have passed this host's firewall, to open or closed ports.
+arrivals() { awk '$1 == "Udp:" && $2 ~ /^[0-9]/ { printf "arrivals %.0f\n", $2 + $3 + $4 }' /proc/net/snmp; }
+
+device_with() { ip -o -4 address show to "$1" 2>/dev/null | awk '{ print "device", $2; exit }'; }
 
 peers() {
   for peer in ${PEERS-}; do

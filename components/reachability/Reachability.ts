@@ -5,7 +5,8 @@ import { ensureCommandProvider } from "../lib/pulumi/commandProvider.ts";
 import { declareChildrenAsync, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { packagedImage } from "../packagedImage.ts";
 import { ServiceImage } from "../ServiceImage.ts";
-import { declareProbe, type Inputs, judge, planProbe } from "./probeStep.ts";
+import { type Inputs, judge, planProbe } from "./plan.ts";
+import { declareProbe } from "./probeStep.ts";
 
 export interface ReachabilityArgs {
   /**

@@ -1,4 +1,5 @@
 import { readScriptWithoutComments } from "../host-script/scriptText.ts";
+import { stripControlCharacters } from "../lib/util/controlCharacters.ts";
 import { quote } from "../lib/util/quote.ts";
 
 // The TCP probe that the component `Reachability` and the checks of labs share. This file does not
@@ -40,6 +41,9 @@ export const connectCommand = (label: string, endpoints: readonly Endpoint[]): s
   ...endpoints.flatMap(({ address, port }) => [address, String(port)]),
 ];
 
+/** The id of an image, or an almost empty image that gets its programs from `mounts`. */
+export type ProbeImage = string | { readonly name: string; readonly mounts: readonly string[] };
+
 /**
  * Wraps a command so that it runs in a temporary container of `image`, in the network namespace
  * `network` (`host` or `container:ID`). The probed container then needs no shell, and the user
@@ -47,14 +51,15 @@ export const connectCommand = (label: string, endpoints: readonly Endpoint[]): s
  */
 export const inNetworkOf = (
   network: string,
-  image: string,
+  image: ProbeImage,
   [program = "", ...args]: readonly string[],
-  privileges: readonly string[] = ["--user=65534"],
+  options: readonly string[] = ["--user=65534"],
 ): string[] => [
   ...["docker", "run", "--rm", `--network=${network}`, "--pull=never", "--no-healthcheck"],
-  ...["--read-only", "--cap-drop=ALL", "--security-opt=no-new-privileges", ...privileges],
+  ...["--read-only", "--cap-drop=ALL", "--security-opt=no-new-privileges", ...options],
   `--entrypoint=${program}`,
-  ...["--", image, ...args],
+  ...(typeof image === "string" ? ["--", image] : [...image.mounts, "--", image.name]),
+  ...args,
 ];
 
 /**
@@ -65,7 +70,7 @@ export const inNetworkOf = (
  */
 export function connectIfRouted(
   network: string,
-  image: string,
+  image: ProbeImage,
   label: string,
   endpoint: Endpoint,
 ): string[] {
@@ -84,7 +89,7 @@ export function connectIfRouted(
   return ["sh", "-c", script.join("\n")];
 }
 
-const outputPrefix = (label: string, { address, port }: Endpoint): string =>
+export const outputPrefix = (label: string, { address, port }: Endpoint): string =>
   `<dockernet:tcp> ${label} ${address} ${port} `;
 
 /**
@@ -97,7 +102,13 @@ export function outcomeIn(printed: string, label: string, endpoint: Endpoint): O
   const reported = lines.find((line) => line.startsWith(prefix))?.slice(prefix.length);
   const outcome = OUTCOMES.find((each) => each === reported);
   if (outcome) return outcome;
-  const lastError = lines.findLast((line) => line !== "" && !line.startsWith("<dockernet:"));
-  const reason = reported?.replace(/^failed /, "") ?? lastError;
-  throw new ProbeFailure(`the probe could not run: ${reason || "it printed nothing"}`);
+  const reason = reported?.replace(/^failed /, "") || lastErrorIn(printed);
+  throw new ProbeFailure(`the probe could not run: ${reason}`);
 }
+
+/** Returns the last line of a probe's output that is neither a result nor docker's pointer to its help. */
+export const lastErrorIn = (printed: string): string =>
+  printed
+    .split("\n")
+    .map(stripControlCharacters)
+    .findLast((line) => !/^(<dockernet:|(See|Run) 'docker |$)/.test(line)) ?? "it printed nothing";

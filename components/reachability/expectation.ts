@@ -1,15 +1,13 @@
-import { quoteIfNeeded } from "../lib/util/quote.ts";
 import {
   connectCommand,
   connectIfRouted,
   type Endpoint,
   inNetworkOf,
-  type Outcome,
-  outcomeIn,
+  type ProbeImage,
 } from "./connect.ts";
 
-// Chooses the connections that show whether a container reaches a port of another container, and
-// judges their outcomes. This file does not import Pulumi.
+// Chooses the connections that show whether a container reaches a port of another container.
+// This file does not import Pulumi.
 
 export type ExpectedReachability = "open" | "blocked";
 
@@ -43,13 +41,15 @@ export interface ReachabilityQuestion {
    * loopback.
    */
   readonly isOnHost: boolean;
+  /** The DNS name by which the sender must reach an open port, besides an address. */
+  readonly name?: string | undefined;
 }
 
 /**
  * An address and port at which to try the target container: its address on `network` or, if
  * `network` is undefined, a port that it publishes on its host.
  */
-interface Route extends Endpoint {
+export interface Route extends Endpoint {
   readonly network?: string;
 }
 
@@ -67,10 +67,29 @@ export const isHiddenFromHost = (
   options[`${BRIDGE_OPTION}.gateway_mode_ipv4`] === "isolated" ||
   options[`${BRIDGE_OPTION}.inhibit_ipv4`] === "true";
 
+export interface TargetNetwork {
+  readonly name: string;
+  readonly driver: string;
+  readonly options: Readonly<Record<string, string>>;
+}
+
+/** Sorts the target's networks for a sender on the target's host, or on another host. */
+export function networksToTry(
+  networks: readonly TargetNetwork[],
+  isSameHost: boolean,
+): Pick<ReachabilityQuestion, "visibleNetworks" | "hiddenNetworks"> {
+  const visible = networks.filter(({ driver }) => isSameHost || driver === "overlay");
+  const hidden = networks.filter(({ driver, options }) => isHiddenFromHost(driver, options));
+  return {
+    visibleNetworks: visible.map(({ name }) => name),
+    hiddenNetworks: hidden.map(({ name }) => name),
+  };
+}
+
 /** The labels that tell the sender's probe and the target's probe apart in the output. */
 export const PROBES = { sender: "sender", target: "target" } as const;
 
-const LOOPBACK = "127.0.0.1";
+export const LOOPBACK = "127.0.0.1";
 
 /**
  * Returns the endpoints at which the target container connects to itself, to verify that it
@@ -105,6 +124,12 @@ export function routesOf({
   return [...overNetworks, ...throughHost];
 }
 
+/** Applications connect by name, so an open port must be reachable by the target's name too. */
+export const namedEndpoints = (
+  { name, port }: ReachabilityQuestion,
+  expected: ExpectedReachability,
+): Endpoint[] => (expected === "open" && name !== undefined ? [{ address: name, port }] : []);
+
 /**
  * Returns the commands that try a TCP connection to each of the target's addresses from the sending
  * container's network namespace. The commands run on the sender's host.
@@ -113,7 +138,7 @@ export function senderCommands(
   { from, hiddenNetworks }: ReachabilityQuestion,
   routes: readonly Route[],
   senderId: string,
-  image: string,
+  image: ProbeImage,
 ): string[][] {
   const namespace = `container:${senderId}`;
   const mayLeaveHost = ({ network = "" }: Route): boolean =>
@@ -124,122 +149,4 @@ export function senderCommands(
     .map((route) => connectIfRouted(namespace, image, PROBES.sender, route));
   const safeCommand = inNetworkOf(namespace, image, connectCommand(PROBES.sender, safeRoutes));
   return [safeCommand, ...guardedCommands];
-}
-
-/** The reason why a connection is not open or not blocked as expected, with a fix. */
-export interface Violation {
-  readonly id:
-    | "listener-missing"
-    | "listener-address"
-    | "leak-network"
-    | "leak-route"
-    | "leak-published"
-    | "no-shared-network"
-    | "packet-lost";
-  readonly what: string;
-  /**
-   * If the violation is `leak-network`, the network that connects the two containers although they
-   * should not reach each other.
-   */
-  readonly network?: string;
-  readonly fix: string;
-}
-
-const shown = ({ address, port }: Endpoint): string => `${address}:${port}`;
-
-/**
- * Returns the ways in which the TCP probes' output contradicts the expectation that the connection
- * is open or blocked. Throws a ProbeFailure if a probe could not run.
- */
-export function violationsOf(
-  question: ReachabilityQuestion,
-  expected: ExpectedReachability,
-  printed: string,
-): Violation[] {
-  const notListening = listenerViolation(question, printed);
-  if (notListening) return [notListening];
-  const tried = routesOf(question).map((route) => ({
-    ...route,
-    outcome: outcomeIn(printed, PROBES.sender, route),
-  }));
-  const open = tried.filter(({ outcome }) => outcome === "open");
-  if (expected === "blocked") return leaks(question, open);
-  return open.length > 0 ? [] : [unreachableViolation(question, tried)];
-}
-
-function listenerViolation(
-  { to, port }: ReachabilityQuestion,
-  printed: string,
-): Violation | undefined {
-  const listening = ownEndpoints({ to, port }).filter(
-    (endpoint) => outcomeIn(printed, PROBES.target, endpoint) === "open",
-  );
-  if (listening.some(({ address }) => address !== LOOPBACK)) return undefined;
-  if (listening.length > 0) {
-    const what = `${to.name} listens on port ${port} only on its loopback, so no other container could reach that port`;
-    return {
-      id: "listener-address",
-      what,
-      fix: `make ${to.name} listen on 0.0.0.0, or remove the expectation`,
-    };
-  }
-  const what = `nothing listens on port ${port} of ${to.name}, so the probe proves nothing`;
-  return {
-    id: "listener-missing",
-    what,
-    fix: `correct the port, or see why the service does not listen: docker logs ${quoteIfNeeded(to.name)}`,
-  };
-}
-
-function leaks({ from, to }: ReachabilityQuestion, open: readonly Route[]): Violation[] {
-  const overNetworks = open.filter(({ network }) => network !== undefined);
-  const shared = overNetworks.filter(({ network = "" }) => network in from.addresses);
-  const found = shared.map(
-    ({ network = "", ...endpoint }): Violation => ({
-      id: "leak-network",
-      what: `${from.name} reaches ${to.name} at ${shown(endpoint)}, because both are on the network ${network}`,
-      network,
-      fix: `take one of the two containers off that network: in its declaration, or with docker network disconnect if it was connected by hand`,
-    }),
-  );
-  // If the containers share a network, the target also responds at its other addresses through that
-  // network. Do not report those addresses as a second isolation leak.
-  const routed = shared.length === 0 ? overNetworks[0] : undefined;
-  if (routed) {
-    found.push({
-      id: "leak-route",
-      what: `${from.name} reaches ${to.name} at ${shown(routed)}, although they share no network`,
-      fix: `see which route or rule lets the packets pass: npx dockernet explain ${quoteIfNeeded(from.name)} ${quoteIfNeeded(shown(routed))}`,
-    });
-  }
-  const published = open.find(({ network }) => network === undefined);
-  if (published) {
-    found.push({
-      id: "leak-published",
-      what: `${from.name} reaches ${to.name} through the published port ${shown(published)}`,
-      fix: `do not publish that port of ${to.name}, or publish the port on 127.0.0.1`,
-    });
-  }
-  return found;
-}
-
-function unreachableViolation(
-  { from, to, port }: ReachabilityQuestion,
-  tried: readonly (Route & { readonly outcome: Outcome })[],
-): Violation {
-  const shared = tried.find(({ network = "" }) => network in from.addresses);
-  if (shared) {
-    return {
-      id: "packet-lost",
-      what: `${from.name} does not reach ${to.name}, although both are on the network ${shared.network}: ${shown(shared)} is ${shared.outcome}`,
-      fix: `find the cause as root on the engine's host: npx dockernet explain ${quoteIfNeeded(from.name)} ${quoteIfNeeded(`${to.name}:${port}`)}`,
-    };
-  }
-  const networksOf = ({ addresses }: ContainerEndpoint) =>
-    Object.keys(addresses).join(", ") || "no network";
-  return {
-    id: "no-shared-network",
-    what: `${from.name} does not reach ${to.name}: ${from.name} is on ${networksOf(from)}, and ${to.name} on ${networksOf(to)}`,
-    fix: "put both containers on one network",
-  };
 }

@@ -1,10 +1,6 @@
 import type { Engine } from "../lib/pulumi/engine.ts";
 import type { InspectedContainer } from "../lib/util/inspected.ts";
-import {
-  type ContainerEndpoint,
-  isHiddenFromHost,
-  type ReachabilityQuestion,
-} from "./expectation.ts";
+import { type ContainerEndpoint, networksToTry, type ReachabilityQuestion } from "./expectation.ts";
 
 /**
  * Thrown if a reachability probe's sending or target container is missing, is stopped or has no
@@ -13,8 +9,8 @@ import {
 export class EndProblem extends Error {}
 
 /**
- * The question whether one container reaches a port of another container on the same engine. The
- * TCP probes run in the network namespaces of the containers `senderId` and `targetId`.
+ * The question whether one container reaches a port of another container. The TCP probes run
+ * in the network namespaces of the containers `senderId` and `targetId`.
  */
 export interface AskedOnEngine extends ReachabilityQuestion {
   readonly senderId: string;
@@ -32,34 +28,71 @@ export async function askEngine(
   port: number,
 ): Promise<AskedOnEngine> {
   const [sender, target] = await Promise.all([
-    withNetworkOwner(engine, "from", from),
-    withNetworkOwner(engine, "to", to),
+    readEnd(engine, "from", from),
+    readEnd(engine, "to", to),
   ]);
-  const targetEnd = endOf(target);
-  if (Object.keys(targetEnd.addresses).length === 0) {
+  return questionBetween(sender, target, port);
+}
+
+/** The running sender or target of a probe. */
+export interface End {
+  readonly engine: Engine;
+  readonly id: string;
+  readonly endpoint: ContainerEndpoint;
+  /** True if the container has the network namespace of its host. */
+  readonly isOnHost: boolean;
+}
+
+/** Throws an EndProblem, which names `argument`, if the container is missing or stopped. */
+export async function readEnd(engine: Engine, argument: string, name: string): Promise<End> {
+  const joined = await withNetworkOwner(engine, argument, name);
+  const isOnHost = joined.owner.HostConfig.NetworkMode === "host";
+  return { engine, id: joined.container.Id, endpoint: endOf(joined), isOnHost };
+}
+
+export async function questionBetween(
+  sender: End,
+  target: End,
+  port: number,
+): Promise<AskedOnEngine> {
+  const names = Object.keys(target.endpoint.addresses);
+  if (names.length === 0) {
     throw new EndProblem(
-      `to: ${targetEnd.name} has no address of its own. Put the container on a network`,
+      `to: ${target.endpoint.name} has no address of its own. Put the container on a network`,
     );
   }
-  const senderEnd = endOf(sender);
-  const isOnHost = sender.owner.HostConfig.NetworkMode === "host";
-  const targetNetworks = Object.keys(targetEnd.addresses);
-  const hiddenNetworks = (await engine.inspectNetworks(targetNetworks))
-    .filter(({ Driver, Options }) => isHiddenFromHost(Driver, Options ?? {}))
-    .map(({ Name }) => Name);
+  const networks = (await target.engine.inspectNetworks(names)).map(
+    ({ Name, Driver, Options }) => ({
+      name: Name,
+      driver: Driver,
+      options: Options ?? {},
+    }),
+  );
+  const isSameHost = sender.engine === target.engine;
   return {
-    senderId: sender.container.Id,
-    targetId: target.container.Id,
-    from: senderEnd,
-    to: targetEnd,
+    senderId: sender.id,
+    targetId: target.id,
+    from: sender.endpoint,
+    to: target.endpoint,
     port,
-    visibleNetworks: targetNetworks,
-    hiddenNetworks,
-    hostAddresses: isOnHost
-      ? ["127.0.0.1"]
-      : await engine.bridgeGateways(Object.keys(senderEnd.addresses)),
-    isOnHost,
+    ...networksToTry(networks, isSameHost),
+    hostAddresses: await (isSameHost ? ownHostAddresses(sender) : otherHostAddresses(target)),
+    isOnHost: isSameHost && sender.isOnHost,
   };
+}
+
+const ownHostAddresses = async ({ engine, endpoint, isOnHost }: End): Promise<string[]> =>
+  isOnHost ? ["127.0.0.1"] : engine.bridgeGateways(Object.keys(endpoint.addresses));
+
+/** Returns where other hosts may reach a container's published ports. */
+async function otherHostAddresses({ engine, endpoint }: End): Promise<string[]> {
+  if (endpoint.published.length === 0) return [];
+  const { NodeAddr = "" } = await engine.swarm();
+  const sshAddress = engine.shell.sshHost?.replace(/:\d+$/, "") ?? "";
+  // A port that is forwarded to the workstation's loopback means nothing on another host.
+  return [...new Set([NodeAddr, sshAddress])].filter(
+    (each) => !/^(127\.|localhost$|::1$|$)/.test(each),
+  );
 }
 
 interface Joined {

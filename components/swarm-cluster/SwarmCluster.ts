@@ -12,6 +12,7 @@ import { ownerOf } from "../lib/util/identity.ts";
 import { PORTS } from "../lib/util/ports.ts";
 import { PortGuard } from "../port-guard/PortGuard.ts";
 import { checkAddresses } from "./checkAddresses.ts";
+import { checkJoin } from "./checkJoin.ts";
 import { noteDeclaredNode } from "./declaredNodes.ts";
 import {
   dataPortProblem,
@@ -212,11 +213,17 @@ export class SwarmCluster extends pulumi.ComponentResource {
     );
     const printed = (word: string) => created.apply((text) => wordAfter(text, word));
     const cluster = pulumi.unsecret(printed("cluster"));
-    const join = { JOIN: first.address, CLUSTER: cluster, TOKEN: pulumi.secret(printed("token")) };
+    const joinVariables = (member: SwarmNode) => {
+      const join = { node: member, manager: first, clusterId: cluster, dataPort: port };
+      const token = gated(printed("token"), checkJoin(this, name, join));
+      return { JOIN: first.address, CLUSTER: cluster, TOKEN: pulumi.secret(token) };
+    };
     const ids = nodes.map((member) =>
       member === first
         ? pulumi.unsecret(printed("node"))
-        : node(member, join, `node ${SWARM_ID}`).apply((text) => wordAfter(text, "node")),
+        : node(member, joinVariables(member), `node ${SWARM_ID}`).apply((text) =>
+            wordAfter(text, "node"),
+          ),
     );
     const roles = new HostScript(
       `${name}-roles`,

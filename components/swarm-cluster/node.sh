@@ -165,8 +165,12 @@ join() {
   said=$(printf '{"ListenAddr":"0.0.0.0:%s","AdvertiseAddr":"%s","DataPathAddr":"%s","RemoteAddrs":["%s:%s"],"JoinToken":"%s"}' \
     "$MANAGER_PORT" "$ADDRESS" "$DATA_ADDRESS" "$JOIN" "$MANAGER_PORT" "${TOKEN:?}" |
     request 90 swarm/join) || :
-  [ "$(echo "$said" | tail -n 1)" = "status 200" ] ||
-    refuse "it could not join the swarm of $JOIN: $(echo "$said" | head -n 1 | cut -c 1-300)"
+  [ "$(echo "$said" | tail -n 1)" != "status 200" ] || return 0
+  case $said in
+  *Timeout* | *"connection error"*) advice=". Every firewall must allow tcp/$MANAGER_PORT from $ADDRESS to $JOIN" ;;
+  *) advice= ;;
+  esac
+  refuse "it could not join the swarm of $JOIN: $(echo "$said" | head -n 1 | cut -c 1-300)$advice"
 }
 
 # copy_data TO: copies the manager's swarm data to the folder TO while the engine is running. This

@@ -1,12 +1,12 @@
 import { resolve } from "node:path";
 import { RunError } from "@pulumi/pulumi/errors.js";
 import { unknownServiceProblems } from "../../components/compose/connect/names.ts";
-import { expectationProblems } from "../../components/compose/expect/expectations.ts";
 import { whyOverlay } from "../../components/compose/plan/acrossHosts.ts";
 import { type History, historyOf } from "../../components/compose/plan/history.ts";
 import { planProject } from "../../components/compose/plan/plan.ts";
 import { PROJECT_TYPE } from "../../components/compose/plan/resourceNames.ts";
 import type { ComposePlan, Site } from "../../components/compose/plan/types.ts";
+import { expectationProblems } from "../../components/compose/prove/expect/problems.ts";
 import {
   ComposeError,
   findCompose,

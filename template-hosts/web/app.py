@@ -15,6 +15,8 @@ def count_visits(is_visit):
 
 
 def application(request, start_response):
-    count = count_visits(is_visit=request["PATH_INFO"] == "/")
+    # Every `pulumi up` requests the page, because of `expect` in index.ts.
+    is_check = request.get("HTTP_USER_AGENT") == "dockernet-check"
+    count = count_visits(is_visit=request["PATH_INFO"] == "/" and not is_check)
     start_response("200 OK", [("Content-Type", "text/plain")])
     return [f"Hello! This page has been seen {count} times.\n".encode()]

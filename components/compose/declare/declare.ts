@@ -15,6 +15,8 @@ import type { Dependency } from "../model/types.ts";
 import { recordOf } from "../plan/record.ts";
 import { hostSuffix } from "../plan/resourceNames.ts";
 import type { ComposePlan, PlannedNetwork, PlannedService } from "../plan/types.ts";
+import { proveOverlay } from "../prove/overlay/prove.ts";
+import { PathTests } from "../prove/pathTests.ts";
 import { fillMarks } from "../read/variables/inputs.ts";
 import { type DeclaredNetwork, type DeclaredNetworks, Release } from "../release/release.ts";
 import { takesTurns } from "../release/turns.ts";
@@ -48,10 +50,11 @@ export class ProjectResources {
   readonly networks: DeclaredNetworks;
   readonly release: Release;
   readonly connected: ConnectedPlan;
+  readonly context: ProjectContext;
+  readonly paths: PathTests;
 
   private readonly component: pulumi.Resource;
   private readonly name: string;
-  private readonly context: ProjectContext;
   private readonly plan: ComposePlan;
   private readonly imageOf: ReturnType<typeof projectImages>;
   /** Resolves to the record once all images are on their engines. */
@@ -71,7 +74,8 @@ export class ProjectResources {
     this.name = name;
     this.connected = connected;
     this.plan = connected.plan;
-    this.release = new Release(this.plan, this.containers);
+    this.paths = new PathTests(this);
+    this.release = new Release(this.plan, this.containers, this.paths);
     const record = this.declareRecord(opts?.dependsOn);
     this.imageOf = projectImages(component, name, connected, images, record);
     this.groundwork = valueIfKnown(this.plan.services.map(this.imageOf)).then(() => record);
@@ -116,7 +120,14 @@ export class ProjectResources {
     if (driver === "overlay") {
       const { swarm } = this.connected;
       if (!swarm) throw new Error(`the network ${key} is on several hosts, which have no swarm`);
-      return declareOverlay(this.context, network, swarm, this.optionsOn());
+      const { networkName, networkId } = declareOverlay(
+        this.context,
+        network,
+        swarm,
+        this.optionsOn(),
+      );
+      const proof = proveOverlay(this, this.paths, network, networkId);
+      return { networkName: gated(networkName, proof), networkId };
     }
     const connection = this.connected.connectionTo(hosts[0]);
     const args = networkArgs(network, connection.labels);

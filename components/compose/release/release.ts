@@ -6,17 +6,17 @@ import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { forTerminal } from "../../lib/util/controlCharacters.ts";
 import { causeOf } from "../../lib/util/userError.ts";
 import type { ComposePlan, PlannedService } from "../plan/types.ts";
+import type { PathTests } from "../prove/pathTests.ts";
 import { changedAddressWarnings } from "./addresses.ts";
 import { excuseOf, isSurelyHealthy, possibleDependenciesOf } from "./dependencies.ts";
 import { takeLastLook } from "./lastLook.ts";
 import { type Outage, outageOf } from "./outages.ts";
+import type { Outcomes } from "./outcomes.ts";
 import { Rollout } from "./rollout.ts";
 import { takesTurns } from "./turns.ts";
 
 /** The project's containers, keyed by service name and then by container name. */
 type Containers = ReadonlyMap<string, ReadonlyMap<string, Container>>;
-/** Keyed by service name. */
-type Outcomes = ReadonlyMap<string, readonly Outcome[]>;
 
 export interface DeclaredNetwork {
   readonly networkName: pulumi.Input<string>;
@@ -30,9 +30,11 @@ export type DeclaredNetworks = ReadonlyMap<string, DeclaredNetwork>;
 export class Release {
   private readonly plan: ComposePlan;
   private readonly containers: Containers;
+  private readonly paths: PathTests;
 
   /** `containers` may be filled later, while the project is being declared. */
-  constructor(plan: ComposePlan, containers: Containers) {
+  constructor(plan: ComposePlan, containers: Containers, paths: PathTests) {
+    this.paths = paths;
     this.plan = plan;
     this.containers = containers;
   }
@@ -47,26 +49,38 @@ export class Release {
       excuse: excuseOf(this.plan.project.model, service),
       awaitTurn: async (context) => rollout?.awaitTurn(replica, context),
       failureNote: async () => rollout?.failureNote(replica),
+      networkCause: () => this.paths.causeAround([service.name]),
       hasHealthyDependencies: () => this.hasHealthyDependencies(service.name),
     });
   }
 
-  /** Ends an update or its preview, once all containers are ready or have failed. */
-  async conclude(component: pulumi.Resource, networks: DeclaredNetworks): Promise<void> {
+  /**
+   * Ends a release or its preview, once all containers are ready or have failed. Returns undefined
+   * if a container has failed.
+   */
+  async conclude(
+    component: pulumi.Resource,
+    networks: DeclaredNetworks,
+  ): Promise<Outcomes | undefined> {
     // The outputs of a failed container report its error.
     const entries = this.plan.services.map(
       async ({ name }) => [name, await this.outcomesOf(name).catch(() => [])] as const,
     );
     const outcomes: Outcomes = new Map(await Promise.all(entries));
-    if (pulumi.runtime.isDryRun()) return this.announceOutages(component, outcomes, networks);
+    const hasFailed = [...outcomes.values()].some(({ length }) => length === 0);
+    if (pulumi.runtime.isDryRun()) {
+      await this.announceOutages(component, outcomes, networks);
+      return hasFailed ? undefined : outcomes;
+    }
 
     const warn = async (warnings: readonly string[]): Promise<void> => {
       for (const warning of warnings) await pulumi.log.warn(forTerminal(warning), component);
     };
     // A changed address may be the reason why the last look fails.
     await warn(await this.addressWarnings(outcomes));
-    const hasFailed = [...outcomes.values()].some(({ length }) => length === 0);
-    if (!hasFailed) await warn(await takeLastLook([...outcomes.values()].flat()));
+    if (hasFailed) return undefined;
+    await warn(await takeLastLook([...outcomes.values()].flat()));
+    return outcomes;
   }
 
   private async addressWarnings(outcomes: Outcomes): Promise<string[]> {

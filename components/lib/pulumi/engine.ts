@@ -183,8 +183,9 @@ export class Engine {
    * Returns the last lines of a container's stdout and stderr. The Docker provider's `getLogs` is
    * not used, because it fails on lines of certain lengths.
    */
-  logs(id: string, lines: number): Promise<string> {
-    return this.read(["sh", "-c", `docker logs --tail ${lines} ${quote(id)} 2>&1`]);
+  logs(id: string, lines: number, lastSec?: number): Promise<string> {
+    const since = lastSec === undefined ? "" : `--since ${lastSec}s `;
+    return this.read(["sh", "-c", `docker logs ${since}--tail ${lines} ${quote(id)} 2>&1`]);
   }
 
   private async existing<T>(kind: ObjectKind, names: readonly string[]): Promise<readonly T[]> {

@@ -25,6 +25,16 @@ export interface EngineShell extends HostShell {
   readonly sshHost?: string;
 }
 
+/** Returns the hosts of the shells that use SSH, as ssh(1) takes them. */
+export function sshDestinationsOf(shells: readonly EngineShell[]): string[] {
+  const destinations = shells.flatMap(({ login, sshHost }) => {
+    const port = sshHost?.split(":").at(-1);
+    if (login === undefined || port === "22") return login ?? [];
+    return `ssh://${login.replace(/[^@]*:[^@]*$/, "[$&]")}:${port}`;
+  });
+  return [...new Set(destinations)];
+}
+
 /**
  * The Docker provider's settings that select an engine, each mapped to the environment variable
  * that supplies the setting's default.

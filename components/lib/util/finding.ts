@@ -1,3 +1,4 @@
+import { stripControlCharacters } from "./controlCharacters.ts";
 import { isShell, type Shell, sh } from "./shell.ts";
 
 /**
@@ -134,3 +135,15 @@ export const withHostInFixes = (on: string | undefined, findings: readonly Findi
     if (on === undefined || !each.fix || each.isPlaced) return each;
     return { ...each, fix: [sh`on ${on}:`, each.fix].join(" "), isPlaced: true };
   });
+
+/** Formats findings for an error of `pulumi up`. */
+export function findingsInWords(findings: readonly Finding[]): string {
+  const lines: string[] = [];
+  for (const { what, why, caution, fix } of findings) {
+    lines.push(`Cause: ${what}`);
+    if (why) lines.push(`Why: ${why}`);
+    if (fix) lines.push(`Fix: ${fix}`);
+    if (caution) lines.push(`Caution: ${caution}`);
+  }
+  return lines.map(stripControlCharacters).join("\n");
+}

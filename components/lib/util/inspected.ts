@@ -90,6 +90,8 @@ export interface InspectedNetwork {
   readonly Driver: string;
   readonly Options: Readonly<Record<string, string>> | null;
   readonly Internal: boolean;
+  /** The endpoints on this engine, by container id. An overlay also has an endpoint `lb-NAME`. */
+  readonly Containers?: Readonly<Record<string, { readonly Name: string }>> | null;
   readonly IPAM: {
     readonly Config: readonly { readonly Subnet: string; readonly Gateway?: string }[] | null;
   };
@@ -104,9 +106,10 @@ export const joinedContainerIds = ({ HostConfig }: InspectedContainer): string[]
 /** The part `Swarm` of `docker info`. */
 export interface SwarmMembership {
   readonly LocalNodeState: string;
+  readonly NodeAddr?: string;
   /** True on a manager. */
   readonly ControlAvailable?: boolean;
   readonly RemoteManagers?: readonly { readonly NodeID: string }[] | null;
   /** Only a manager with a quorum knows the swarm's id. */
-  readonly Cluster?: { readonly ID: string };
+  readonly Cluster?: { readonly ID: string; readonly DataPathPort?: number };
 }

@@ -6,8 +6,10 @@ import {
 } from "../../../components/etcd-cluster/clocks.ts";
 import { evenSizeWarning } from "../../../components/etcd-cluster/settings.ts";
 import { guardDrops } from "../../../components/firewall/guard.ts";
-import { managerOf, openPortCommand } from "../../../components/firewall/managers.ts";
+import { managerOf } from "../../../components/firewall/managers.ts";
 import { readFirewall } from "../../../components/firewall/read.ts";
+import { answersAbout, PEERS_SCRIPT } from "../../../components/host-path/answers.ts";
+import { silentPortFinding } from "../../../components/host-path/findings.ts";
 import { HOST_PORTS, isClusterLab } from "../../../components/host-path/hostPorts.ts";
 import { type Facts, readFacts, shellScript } from "../../../components/host-script/facts.ts";
 import {
@@ -24,7 +26,7 @@ import { runOrDiagnoseSsh } from "./access.ts";
 import { findingsOn } from "./finding.ts";
 import type { HostInspection } from "./host.ts";
 import { clusterSettings, needEngine } from "./needs.ts";
-import { judgeSourceAddress, sourceAddressTo } from "./sourceAddress.ts";
+import { judgeSourceAddress } from "./sourceAddress.ts";
 
 /** A host whose SSH login succeeded. */
 type Known = HostInspection & { readonly facts: Facts };
@@ -36,7 +38,6 @@ const ETHERNET = 1500;
  * hosts' logs cannot be compared and etcd warns about clock drift.
  */
 const CLOCK_SEC = 5;
-const PEERS = new URL("../../../components/host-path/peers.sh", import.meta.url);
 
 /** The requirements of an environment's labs for the network path between two hosts. */
 export interface PathNeeds {
@@ -169,7 +170,7 @@ async function lookAtPeers(
   };
   const entered = await runOrDiagnoseSsh(
     host.access,
-    shellScript([{ script: PEERS, variables, call: "peers" }]),
+    shellScript([{ script: PEERS_SCRIPT, variables, call: "peers" }]),
   );
   if ("refused" in entered) return findingsOn(host.name, [entered.refused]);
   const answers = readFacts(entered.printed);
@@ -196,15 +197,10 @@ export function judgePeer(
   to: Known,
   { ports, overlay }: PathNeeds,
 ): Finding[] {
-  const said = new Map(
-    answers.all(to.host.address).map((line) => line.split(" ") as [string, string]),
-  );
+  const said = answersAbout(answers, to.host.address);
   // A firewall rule must allow the real source address of the packets, which may differ from the
   // host's address in the settings.
-  const sources = new Set([
-    from.host.address,
-    sourceAddressTo(answers, to.host) ?? from.host.address,
-  ]);
+  const sources = new Set([from.host.address, said.get("source") ?? from.host.address]);
   return [
     judgePathMtu(from, to.host.name, said.get("whole"), overlay),
     ...judgePorts([...sources], to, said, ports),
@@ -278,15 +274,7 @@ function judgePorts(
     const isTcp = port.startsWith("tcp");
     if (!isTcp && inUse)
       return ok(id, `${subject} is in use; lab verify proves that packets get there`);
-    const what = `${subject} is silent: ${manager ?? "a firewall"} drops or rejects its traffic`;
-    const caveat = manager
-      ? ""
-      : "; an iptables rule lasts until the next boot, " +
-        "and cloud providers have their own firewalls";
-    const report = isTcp ? problem : warning;
-    return report(id, what, {
-      why: `the hosts must reach each other on this port${caveat}`,
-      fix: `on ${name}: ${openPortCommand(manager, port, sources)}`,
-    });
+    const finding = silentPortFinding(name, { port, use }, sources, manager);
+    return isTcp ? finding : { ...finding, level: "warning" };
   });
 }

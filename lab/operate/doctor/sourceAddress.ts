@@ -1,19 +1,10 @@
+import { answersAbout } from "../../../components/host-path/answers.ts";
+import { sourceRouteFinding } from "../../../components/host-path/findings.ts";
 import type { Facts } from "../../../components/host-script/facts.ts";
 import { type Finding, ok, problem, skipped } from "../../../components/lib/util/finding.ts";
-import { chainedWithAnd, runOn, sh } from "../../../components/lib/util/shell.ts";
 import type { PlannedHost } from "./host.ts";
 
 type Peer = Pick<PlannedHost, "name" | "address">;
-
-/**
- * Returns the source address that a host uses to reach a peer, from the output of peers.sh. Returns
- * undefined if the probe found no address.
- */
-export const sourceAddressTo = (answers: Facts, peer: Peer): string | undefined =>
-  answers
-    .all(peer.address)
-    .find((line) => line.startsWith("source "))
-    ?.split(" ")[1];
 
 /**
  * Checks that a host connects to its peers from the `address` in its settings. If an interface has
@@ -28,7 +19,10 @@ export function judgeSourceAddress(
   // Skip the source address check if no interface of the host has the configured address, which
   // another finding reports.
   if (facts.get("check.member.address")) return [];
-  const routes = peers.map((peer) => ({ peer, source: sourceAddressTo(answers, peer) }));
+  const routes = peers.map((peer) => ({
+    peer,
+    source: answersAbout(answers, peer.address).get("source"),
+  }));
   const wrong = routes.filter(({ source }) => source !== undefined && source !== host.address);
   if (wrong.length === 0) {
     const isKnown = routes.every(({ source }) => source !== undefined);
@@ -56,17 +50,6 @@ export function judgeSourceAddress(
       }),
     ];
   }
-  const commands = wrong.map(
-    ({ peer }) =>
-      sh`ip route replace $(ip -o route get ${peer.address} | sed 's/ src .*//') src ${host.address}`,
-  );
-  const lasting =
-    "the routes of the fix last until the next boot, " +
-    "so also add them to the host's network configuration";
-  return [
-    problem(id, what, {
-      why: `${why}; ${lasting}`,
-      fix: String(runOn(host.name, chainedWithAnd(commands))),
-    }),
-  ];
+  const misled = wrong.map(({ peer }) => peer);
+  return [sourceRouteFinding(host, misled, { what, why })];
 }

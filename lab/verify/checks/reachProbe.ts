@@ -8,15 +8,19 @@ import {
 } from "../../../components/reachability/connect.ts";
 import {
   type ContainerEndpoint,
-  isHiddenFromHost,
+  namedEndpoints,
+  networksToTry,
   ownEndpoints,
   PROBES,
   type ReachabilityQuestion,
   routesOf,
   senderCommands,
+} from "../../../components/reachability/expectation.ts";
+import {
+  outsideViolationsOf,
   type Violation,
   violationsOf,
-} from "../../../components/reachability/expectation.ts";
+} from "../../../components/reachability/violations.ts";
 import type { ProbedContainer } from "../../../stacks/checks/fields.ts";
 import type { CheckOf } from "../../../stacks/checks/kinds.ts";
 import { LOCAL } from "../../../stacks/values/fields.ts";
@@ -93,13 +97,10 @@ async function probeService(
   sessions: HostSessions,
   connect: Connect,
 ): Promise<Verdict> {
-  const { from, port, expect, name } = check;
+  const { from, expect } = check;
   const [sender, target] = await Promise.all([joined(sessions, from), joined(sessions, to)]);
   const question = await questionOf(check, to, sender, target, sessions);
-  // The user's application connects to the target container by DNS name, so a port that should be
-  // open must be reachable by that name as well as by IP address.
-  const byName = expect === "open" && name !== undefined ? [{ address: name, port }] : [];
-  const endpoints = [...byName, ...routesOf(question)];
+  const endpoints = [...namedEndpoints(question, expect), ...routesOf(question)];
   const image = probeImage(check, from.on);
   const commands = senderCommands(question, endpoints, sender.container.id, image);
   const outputs = await Promise.all([
@@ -107,12 +108,8 @@ async function probeService(
     ...commands.map((command) => runProbe(sessions(from.on), command)),
   ]);
   const printed = outputs.join("\n");
-  const breaches = violationsOf(question, expect, printed);
   return {
-    breaches:
-      breaches.length > 0
-        ? breaches
-        : byName.flatMap((endpoint) => unreached(from, endpoint, printed)),
+    breaches: violationsOf(question, expect, printed),
     tried:
       outcomesOf(endpoints, printed) ||
       "the target has no address that is valid on the sender's host",
@@ -132,44 +129,13 @@ async function probeOutside(
   const endpoint = { address, port };
   const { id } = await requireRunningContainer(sessions(from.on), from.container);
   const printed = await connect(from.on, `container:${id}`, PROBES.sender, [endpoint]);
-  const tried = outcomesOf([endpoint], printed);
-  if (expect === "open") return { breaches: unreached(from, endpoint, printed), tried };
-
-  const shown = `${address}:${port}`;
-  if (outcomeIn(printed, PROBES.sender, endpoint) === "open") {
-    const fix = `put ${from.container} on internal networks only, or drop its packets in the chain DOCKER-USER`;
-    return {
-      breaches: [{ id: "leak-route", what: `${from.container} reaches ${shown}`, fix }],
-      tried,
-    };
-  }
-  // A failed connection proves a block only if the target listens at all. No probe can run inside
-  // an external target to confirm that, so connect from the sending container's host instead.
-  const ofHost = outcomeIn(
-    await connect(from.on, "host", PROBES.target, [endpoint]),
-    PROBES.target,
-    endpoint,
-  );
-  if (ofHost === "open") return { breaches: [], tried };
-  const what = `${shown} is ${ofHost} for the host of ${from.container} too, so the probe proves nothing`;
+  const needsHost = expect === "blocked" && outcomeIn(printed, PROBES.sender, endpoint) !== "open";
+  const ofHost = needsHost ? await connect(from.on, "host", PROBES.target, [endpoint]) : "";
+  const question = { from: from.container, endpoint };
   return {
-    breaches: [
-      { id: "listener-missing", what, fix: "name an address and a port that the host reaches" },
-    ],
-    tried,
+    breaches: outsideViolationsOf(question, expect, `${printed}\n${ofHost}`),
+    tried: outcomesOf([endpoint], printed),
   };
-}
-
-function unreached(
-  { container }: ProbedContainer,
-  endpoint: Endpoint,
-  printed: string,
-): Violation[] {
-  const outcome = outcomeIn(printed, PROBES.sender, endpoint);
-  if (outcome === "open") return [];
-  const reason = outcome === "unknown" ? "the name does not resolve" : `the port is ${outcome}`;
-  const what = `${container} does not reach ${endpoint.address}:${endpoint.port}: ${reason}`;
-  return [{ id: "packet-lost", what, fix: "npx lab explain names the cause" }];
 }
 
 const outcomesOf = (endpoints: readonly Endpoint[], printed: string): string =>
@@ -206,7 +172,7 @@ const endOf = ({ container, owner }: Joined): ContainerEndpoint => ({
 });
 
 async function questionOf(
-  { from, port, targetHost }: ReachCheck,
+  { from, port, targetHost, name }: ReachCheck,
   to: ProbedContainer,
   sender: Joined,
   target: Joined,
@@ -217,27 +183,28 @@ async function questionOf(
   if (targetNetworks.length === 0)
     throw new ProbeError(`the container ${to.container} has no address`);
   const networks = await sessions(to.on).networks();
-  const hiddenNetworks = targetNetworks.filter((name) => {
-    const network = networks.get(name);
-    return network !== undefined && isHiddenFromHost(network.driver, network.options);
-  });
-  const ends = { from: endOf(sender), to: targetEnd, port, hiddenNetworks };
-  if (from.on !== to.on) {
-    const visibleNetworks = targetNetworks.filter(
-      (name) => networks.get(name)?.driver === "overlay",
-    );
+  const described = targetNetworks.map(
+    (each) => networks.get(each) ?? { name: each, driver: "", options: {} },
+  );
+  const isSameHost = from.on === to.on;
+  const ends = {
+    from: endOf(sender),
+    to: targetEnd,
+    port,
+    name,
+    ...networksToTry(described, isSameHost),
+  };
+  if (!isSameHost)
     return {
       ...ends,
-      visibleNetworks,
       hostAddresses: targetHost === undefined ? [] : [targetHost],
       isOnHost: false,
     };
-  }
   const isOnHost = sender.owner.details.networkMode === "host";
   const hostAddresses = isOnHost
     ? ["127.0.0.1"]
     : await bridgeGateways(sessions(from.on), ends.from);
-  return { ...ends, visibleNetworks: targetNetworks, hostAddresses, isOnHost };
+  return { ...ends, hostAddresses, isOnHost };
 }
 
 /**

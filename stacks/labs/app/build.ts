@@ -3,12 +3,12 @@ import {
   ComposeProject,
   type ComposeProjectArgs,
 } from "../../../components/compose/ComposeProject.ts";
+import { mayBeHttp } from "../../../components/compose/model/services.ts";
 import {
   type Expectation,
   expectationsIn,
   expectedPagesIn,
-} from "../../../components/compose/expect/expectations.ts";
-import { mayBeHttp } from "../../../components/compose/model/services.ts";
+} from "../../../components/compose/prove/expect/expectations.ts";
 import { ownerLabels } from "../../../components/lib/util/identity.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
 import type { Directions } from "../../environment/directions.ts";
@@ -42,6 +42,8 @@ export function buildApp(
         plan.secretVariables.includes(name) ? pulumi.secret(value) : value,
       ]),
     ),
+    // `lab verify` runs the lab's expectations, as checks.
+    expect: undefined,
     labels: ownerLabels(shared.identity, "app"),
   };
   new ComposeProject("app", args, { parent: lab, dependsOn: shared.reservation });

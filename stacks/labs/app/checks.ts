@@ -1,9 +1,10 @@
+import type { ComposeModel } from "../../../components/compose/model/types.ts";
 import {
   type Expectation,
   type ExpectedPage,
   isService,
-} from "../../../components/compose/expect/expectations.ts";
-import type { ComposeModel } from "../../../components/compose/model/types.ts";
+} from "../../../components/compose/prove/expect/expectations.ts";
+import { patternOf } from "../../../components/reachability/pages.ts";
 import { fromHost, type ProbedContainer } from "../../checks/fields.ts";
 import type { LabCheck } from "../../checks/schema.ts";
 import type { HostName } from "../../topology/parts.ts";
@@ -90,7 +91,7 @@ export const checksOfPages = (
           isPublished: true,
           path,
           status,
-          expect: text.replaceAll(/[$()*+.?[\\\]^{|}]/g, "\\$&"),
+          expect: patternOf(text),
         }),
       ),
   );

@@ -15,8 +15,8 @@ import {
   type ReachabilityQuestion,
   routesOf,
   senderCommands,
-  violationsOf,
 } from "../../../components/reachability/expectation.ts";
+import { violationsOf } from "../../../components/reachability/violations.ts";
 
 const QUESTION = {
   from: { name: "proxy", addresses: { front: "172.30.1.2" }, published: [] },

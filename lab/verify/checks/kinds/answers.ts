@@ -1,9 +1,10 @@
 import { setTimeout } from "node:timers/promises";
+import { STARTING_MS } from "../../../../components/reachability/pages.ts";
 import { fromHost } from "../../../../stacks/checks/fields.ts";
 import { ProbeError } from "../../../hosts/probeError.ts";
 import { COMMAND_NOT_RUN_CODES, runFrom } from "../from.ts";
 import { checkKind } from "../kind.ts";
-import { publishedPortOf, STARTING_MS } from "../publishedPort.ts";
+import { publishedPortOf } from "../publishedPort.ts";
 
 const CONNECT_SEC = 3;
 

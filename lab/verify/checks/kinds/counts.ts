@@ -1,6 +1,7 @@
 import { setTimeout } from "node:timers/promises";
+import { PAGE_TIMEOUT_SEC } from "../../../../components/reachability/pages.ts";
 import { PATIENCE_SEC } from "../../../hosts/ping.ts";
-import { fetchPages, PAGE_TIMEOUT_SEC } from "../fetchPages.ts";
+import { fetchPages } from "../fetchPages.ts";
 import { addressOf } from "../from.ts";
 import { checkKind } from "../kind.ts";
 

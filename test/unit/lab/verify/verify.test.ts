@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { createServer, type RequestListener, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
+import { PAGE_TIMEOUT_SEC } from "../../../../components/reachability/pages.ts";
 import { resultJson, resultTable } from "../../../../lab/commands/terminal/results.ts";
 import { hostSessions } from "../../../../lab/hosts/sshSessions.ts";
-import { PAGE_TIMEOUT_SEC } from "../../../../lab/verify/checks/fetchPages.ts";
 import { probe as probeOn, TIMEOUT_SEC } from "../../../../lab/verify/checks/probe.ts";
 import { verify } from "../../../../lab/verify/checks/verify.ts";
 import type { Check } from "../../../../stacks/checks/kinds.ts";

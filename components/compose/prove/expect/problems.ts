@@ -1,68 +1,53 @@
 import { distance } from "fastest-levenshtein";
-import { isAddress } from "../../lib/cidr.ts";
+import * as z from "zod";
+import { isAddress } from "../../../lib/cidr.ts";
+import { valueProblem } from "../../../lib/util/words.ts";
 import {
   isJob,
   networkOwnerOf,
   publishedPortsOf,
   replicasOf,
   runningServices,
-} from "../model/services.ts";
-import type { ComposeModel } from "../model/types.ts";
-import { type ExpectSetting, portOf } from "./schema.ts";
-
-// Parses and validates the setting `app.expect`, which lists the ports that each service must be
-// able to reach, or must be blocked from, and the pages that must answer.
+} from "../../model/services.ts";
+import type { ComposeModel } from "../../model/types.ts";
+import {
+  type Expectation,
+  type ExpectedPage,
+  type ExpectSetting,
+  expectationsIn,
+  expectedPagesIn,
+  isService,
+} from "./expectations.ts";
+import { expectSetting } from "./schema.ts";
 
 /**
- * The maximum number of checks that `app.expect` may produce. The number is limited because each
+ * The maximum number of checks that `expect` may produce. The number is limited because each
  * check starts two temporary containers.
  */
 const MOST_CHECKS = 200;
 
-export interface Expectation {
-  /** The entry's place in the settings, such as `expect[0]`. */
-  readonly key: string;
-  readonly from: string;
-  /**
-   * The key that the `app.expect` entry uses: `reaches` if the connection must succeed, or
-   * `blocked` if the connection must fail.
-   */
-  readonly verb: "reaches" | "blocked";
-  /** The connection's target: a service name, an IPv4 address or a DNS name. */
-  readonly to: string;
-  readonly port: number;
+/**
+ * Returns the errors in the argument `expect`. A service may have no replica, because moving or
+ * restoring data takes an update without the database.
+ */
+export function argumentProblems(model: ComposeModel, given: unknown): string[] {
+  const { data, error } = expectSetting.safeParse(given, { error: typeProblem });
+  if (error)
+    return error.issues.map(
+      ({ path, message }) => `${z.core.toDotPath(["expect", ...path])}: ${message}`,
+    );
+  const services = Object.entries(model.services).map(([name, service]) => [
+    name,
+    { ...service, scale: replicasOf(service) || 1 },
+  ]);
+  return expectationProblems({ ...model, services: Object.fromEntries(services) }, data);
 }
 
-export const expectationsIn = (setting: ExpectSetting): Expectation[] =>
-  setting.flatMap(({ from, reaches, blocked = "" }, index) => {
-    if (from === undefined) return [];
-    const value = reaches ?? blocked;
-    const [to = ""] = value.split(":");
-    const verb = reaches === undefined ? "blocked" : "reaches";
-    return { key: `expect[${index}]`, from, verb, to, port: portOf(value) };
-  });
-
-export interface ExpectedPage {
-  readonly key: string;
-  readonly service: string;
-  readonly port: number;
-  readonly path: string;
-  readonly status: number;
-  readonly text: string;
-}
-
-export const expectedPagesIn = (setting: ExpectSetting): ExpectedPage[] =>
-  setting.flatMap(({ http, path = "/", status = 200, text = "" }, index) => {
-    if (http === undefined) return [];
-    const [service = ""] = http.split(":");
-    return { key: `expect[${index}]`, service, port: portOf(http), path, status, text };
-  });
-
-export const isService = ({ services }: ComposeModel, name: string): boolean =>
-  Object.hasOwn(services, name);
+const typeProblem = (issue: z.core.$ZodRawIssue): string =>
+  issue.code === "unrecognized_keys" ? `unknown key ${issue.keys.join(", ")}` : valueProblem(issue);
 
 /**
- * Returns an error message for each entry of `app.expect` that cannot be checked. Each message
+ * Returns an error message for each entry of `expect` that cannot be checked. Each message
  * starts with the key of the offending setting.
  */
 export function expectationProblems(model: ComposeModel, setting: ExpectSetting): string[] {
@@ -138,7 +123,7 @@ function typingDistance(typed: string, name: string): number {
 }
 
 function targetProblem(model: ComposeModel, { verb, to }: Expectation): string | undefined {
-  // Treat an `app.expect` target without a dot as the name of a Compose service, so that a
+  // Treat an `expect` target without a dot as the name of a Compose service, so that a
   // misspelled service is reported as an error and never probed as an external host.
   if (!isService(model, to) && to.includes(".")) {
     if (isAddress(to)) return undefined;

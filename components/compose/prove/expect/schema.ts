@@ -1,5 +1,6 @@
 import * as z from "zod";
-import { expected, text } from "../../lib/util/words.ts";
+import { expected, text } from "../../../lib/util/words.ts";
+import { portOf } from "./expectations.ts";
 
 const A_TARGET = expected("a service or an address with its port, such as db:5432");
 const target = z
@@ -10,8 +11,6 @@ const target = z
     expected("a port from 1 to 65535"),
   )
   .optional();
-
-export const portOf = (value: string): number => Number(value.split(":")[1]);
 
 const A_PATH = expected("a percent-encoded path such as /healthz");
 const A_STATUS = expected("a status from 200 to 599");
@@ -61,5 +60,3 @@ export const expectSetting = z
   )
   .default([])
   .describe("Which service must reach which TCP port, which must not, and which pages must answer");
-
-export type ExpectSetting = z.output<typeof expectSetting>;

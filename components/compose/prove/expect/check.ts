@@ -1,0 +1,84 @@
+import * as pulumi from "@pulumi/pulumi";
+import { failInStep } from "../../../lib/pulumi/failingStep.ts";
+import { connection } from "../../../lib/pulumi/sdk.ts";
+import { forTerminal } from "../../../lib/util/controlCharacters.ts";
+import type { ComposeProjectArgs } from "../../args.ts";
+import type { ComposeModel } from "../../model/types.ts";
+import { throwIfComposeProblems } from "../../read/readProject.ts";
+import type { Outcomes } from "../../release/outcomes.ts";
+import type { PathTests } from "../pathTests.ts";
+import type { Surroundings } from "../surroundings.ts";
+import { checkConnection } from "./connections.ts";
+import { expectationsIn, expectedPagesIn, isService } from "./expectations.ts";
+import { checkPage } from "./pages.ts";
+
+/** Throws a ComposeError if an expectation is malformed, or does not fit the project. */
+export async function refuseWrongExpectations(
+  model: ComposeModel,
+  { expect }: ComposeProjectArgs,
+): Promise<void> {
+  if (expect === undefined) return;
+  // Other programs do not pay for loading the schema.
+  const { argumentProblems } = await import("./problems.ts");
+  throwIfComposeProblems(argumentProblems(model, expect));
+}
+
+interface Failure {
+  readonly text: string;
+  /** Left out if the path between the hosts is at fault. */
+  readonly clues?: string | undefined;
+}
+
+/** Ends an update with the checks of `expect`. A preview only lists the probes that will run. */
+export async function checkExpectations(
+  surroundings: Surroundings,
+  paths: PathTests,
+  outcomes: Outcomes,
+): Promise<void> {
+  if (!connection()) return;
+  const { component, name, args } = surroundings.context;
+  const { plan } = surroundings.connected;
+  const connections = expectationsIn(args.expect ?? []);
+  const pages = expectedPagesIn(args.expect ?? []);
+  const named = [
+    ...connections.flatMap(({ from, to }) => [from, to]),
+    ...pages.map(({ service }) => service),
+  ];
+  const absent = [...new Set(named)].filter((service) => isAbsent(surroundings, service));
+  if (absent.length > 0) {
+    const warning = `expect: no container of ${absent.join(", ")} runs, so its connections and all pages are not checked`;
+    await pulumi.log.warn(warning, component);
+  }
+
+  const checks = connections
+    .filter(({ from, to }) => !absent.includes(from) && !absent.includes(to))
+    .map(async (each): Promise<Failure | undefined> => {
+      const failure = await checkConnection(surroundings, outcomes, each);
+      const title = `${each.key} {from: ${each.from}, ${each.verb}: ${each.to}:${each.port}}`;
+      return failure === undefined ? undefined : { text: `${title}: ${failure}` };
+    });
+  for (const page of pulumi.runtime.isDryRun() || absent.length > 0 ? [] : pages) {
+    const title = `${page.key} {http: ${page.service}:${page.port}}`;
+    const check = checkPage(surroundings, outcomes, page);
+    checks.push(
+      check.then(
+        (failure) => failure && { text: `${title}: ${failure.what}`, clues: failure.clues },
+      ),
+    );
+  }
+  const failures = (await Promise.all(checks)).filter((failure) => failure !== undefined);
+  if (failures.length === 0) return;
+
+  // A page may depend on any service behind its server.
+  const cause = await paths.causeAround(plan.services.map((service) => service.name));
+  const details = failures.flatMap(({ text, clues }) => (clues && !cause ? [text, clues] : text));
+  const reason = forTerminal([cause ?? [], details].flat().join("\n"));
+  await failInStep(component, `${name}-expect`, `${name} meets its expectations`, `\n${reason}`);
+}
+
+/** Moving or restoring data takes an update without a replica of the database, which must succeed. */
+function isAbsent({ connected: { plan, connectionTo } }: Surroundings, name: string): boolean {
+  if (!isService(plan.project.model, name)) return false;
+  const service = plan.services.find((each) => each.name === name);
+  return !service || connectionTo(service.site.host).ssh?.gone === true;
+}

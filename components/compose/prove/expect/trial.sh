@@ -1,0 +1,30 @@
+# shellcheck shell=sh
+# Runs the containers of a connection probe on one engine.
+#
+# Variables: that of borrow.sh, and
+#   SLOWNESS  the factor for time limits
+# shellcheck source=components/host-script/path.sh
+. ../../../host-script/path.sh
+# shellcheck source=components/compose/prove/borrow.sh
+. ../borrow.sh
+
+# A service without a health check may still be starting.
+end=$(($(date +%s) + 8 * ${SLOWNESS:?}))
+
+# probe KEY AWAITED COMMAND...: repeats the command until its output has a line of the text AWAITED,
+# which may be empty. Prints the last output, with KEY before each line.
+probe() {
+  key=$1 awaited=$2
+  shift 2
+  while said=$(timeout "$((60 * SLOWNESS))" "$@" 2>&1); do
+    if printf '%s\n' "$said" | grep -qF -e "$awaited" || [ "$(date +%s)" -ge "$end" ]; then break; fi
+    sleep 0.5
+  done
+  printf '%s\n' "$said" | sed "s/^/$key /"
+}
+
+trap remove_image EXIT
+trap 'exit 1' HUP INT TERM
+# End any line of the login shell.
+echo
+make_image || exit

@@ -1,0 +1,141 @@
+import { readScriptWithoutComments } from "../../../host-script/scriptText.ts";
+import type { Engine } from "../../../lib/pulumi/engine.ts";
+import { quote } from "../../../lib/util/quote.ts";
+import {
+  connectCommand,
+  type Endpoint,
+  inNetworkOf,
+  outputPrefix,
+  type ProbeImage,
+} from "../../../reachability/connect.ts";
+import {
+  type ExpectedReachability,
+  LOOPBACK,
+  namedEndpoints,
+  ownEndpoints,
+  PROBES,
+  routesOf,
+  senderCommands,
+} from "../../../reachability/expectation.ts";
+import type { AskedOnEngine } from "../../../reachability/question.ts";
+import {
+  type ExplainCommand,
+  type OutsideQuestion,
+  outsideViolationsOf,
+  type Violation,
+  violationsOf,
+} from "../../../reachability/violations.ts";
+import { hereDocument, preambleFor, shellCodeOf } from "../scripts.ts";
+
+// Turns one expectation into one script for all its pairs of containers, and reads the output.
+
+const TRIAL = readScriptWithoutComments(new URL("trial.sh", import.meta.url));
+const PARALLEL_CONTAINERS = 6;
+
+export type Pair = AskedOnEngine | (OutsideQuestion & { readonly senderId: string });
+
+export interface Trial {
+  readonly expected: ExpectedReachability;
+  readonly pairs: readonly Pair[];
+}
+
+/** The keys that tell the output of one container from that of the others. */
+const senderKey = (index: number): string => `@${index}`;
+const targetKey = (pair: Pair): string =>
+  "to" in pair ? `@${pair.targetId.slice(0, 12)}` : "@host";
+
+function probeLine(
+  key: string,
+  command: readonly string[],
+  label: string,
+  awaited: readonly Endpoint[],
+): string {
+  const lines = awaited.map((endpoint) => `${outputPrefix(label, endpoint)}open`);
+  return `probe ${[key, lines.join("\n"), ...command].map(quote).join(" ")} &`;
+}
+
+/** Returns the probes that show whether the target listens at all. */
+function targetLines({ expected, pairs }: Trial, image: ProbeImage): string[] {
+  const lines = pairs.flatMap((pair) => {
+    const isService = "to" in pair;
+    if (!isService && expected === "open") return [];
+    const endpoints = isService ? ownEndpoints(pair) : [pair.endpoint];
+    const network = isService ? `container:${pair.targetId}` : "host";
+    const command = inNetworkOf(network, image, connectCommand(PROBES.target, endpoints));
+    const awaited = endpoints.filter(({ address }) => address !== LOOPBACK);
+    return probeLine(targetKey(pair), command, PROBES.target, awaited);
+  });
+  return [...new Set(lines)];
+}
+
+const senderLines = ({ expected, pairs }: Trial, image: ProbeImage): string[] =>
+  pairs.flatMap((pair, index) => {
+    const line = (command: readonly string[], awaited: readonly Endpoint[] = []): string =>
+      probeLine(senderKey(index), command, PROBES.sender, awaited);
+    if (!("to" in pair)) {
+      const connect = connectCommand(PROBES.sender, [pair.endpoint]);
+      return line(inNetworkOf(`container:${pair.senderId}`, image, connect));
+    }
+    const named = namedEndpoints(pair, expected);
+    const [direct = [], ...guarded] = senderCommands(
+      pair,
+      [...named, ...routesOf(pair)],
+      pair.senderId,
+      image,
+    );
+    return [line(direct, named), ...guarded.map((command) => line(command))];
+  });
+
+const inBatches = (lines: readonly string[]): string[] => [
+  ...lines.map((line, index) => ((index + 1) % PARALLEL_CONTAINERS === 0 ? `${line} wait` : line)),
+  "wait",
+];
+
+/** The target goes first, because the sender's failure proves nothing before the target listens. */
+export function trialScript(
+  trial: Trial,
+  sender: Engine,
+  target: Engine,
+  image: ProbeImage,
+): string[] {
+  const on = (engine: Engine, lines: readonly string[]): string =>
+    `${shellCodeOf(engine)} ${hereDocument([...preambleFor(engine, image), TRIAL, ...lines])}`;
+  const ofTarget = inBatches(targetLines(trial, image));
+  const ofSender = inBatches(senderLines(trial, image));
+  const record = `${RECORD}${JSON.stringify(trial)}`;
+  if (sender === target) return [record, on(sender, [...ofTarget, ...ofSender])];
+  return [record, on(target, ofTarget), on(sender, ofSender)];
+}
+
+/** A later update judges the output again, when the containers may have other addresses. */
+const RECORD = "# trial ";
+
+export function trialIn(script: string): Trial | undefined {
+  const line = script.split("\n").find((each) => each.startsWith(RECORD));
+  return line === undefined ? undefined : JSON.parse(line.slice(RECORD.length));
+}
+
+export interface FailedPair {
+  readonly pair: Pair;
+  readonly violations: readonly Violation[];
+}
+
+/** Throws a ProbeFailure if a probe could not run. */
+export function failedPairsOf(
+  { expected, pairs }: Trial,
+  printed: string,
+  explain?: ExplainCommand,
+): FailedPair[] {
+  const lines = printed.split("\n");
+  const errors = lines.filter((line) => !line.startsWith("@"));
+  const outputOf = (key: string): string[] =>
+    lines.filter((line) => line.startsWith(`${key} `)).map((line) => line.slice(key.length + 1));
+  return pairs.flatMap((pair, index) => {
+    const own = [...errors, ...outputOf(targetKey(pair)), ...outputOf(senderKey(index))].join("\n");
+    const violations =
+      "to" in pair
+        ? violationsOf(pair, expected, own, explain)
+        : outsideViolationsOf(pair, expected, own, explain);
+    return violations.length > 0 ? { pair, violations } : [];
+  });
+}

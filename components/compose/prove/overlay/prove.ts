@@ -1,0 +1,103 @@
+import * as pulumi from "@pulumi/pulumi";
+import { isGone } from "../../../host-script/host.ts";
+import type { Engine } from "../../../lib/pulumi/engine.ts";
+import { failInStep } from "../../../lib/pulumi/failingStep.ts";
+import { connection, valueIfKnown } from "../../../lib/pulumi/sdk.ts";
+import { digest } from "../../../lib/util/digest.ts";
+import { lastErrorIn } from "../../../reachability/connect.ts";
+import { lastProbeOf } from "../../../reachability/probeStep.ts";
+import { sshHostNamed } from "../../connect/names.ts";
+import type { PlannedNetwork } from "../../plan/types.ts";
+import { isEncrypted } from "../../read/networkValues.ts";
+import type { PathTests } from "../pathTests.ts";
+import {
+  announceProbeStep,
+  hasProbed,
+  keepProbeStep,
+  PROBE_IMAGE_ADVICE,
+  probeImageOf,
+  runProbeStep,
+  temporaryName,
+} from "../scripts.ts";
+import { engineOn, type Surroundings } from "../surroundings.ts";
+import { overlayScript, type PairResult, pairResultsIn } from "./script.ts";
+
+/**
+ * Resolves once an overlay has carried packets between each pair of its hosts, and otherwise fails
+ * the update. An overlay that has passed before, or that is in use on all its hosts, is not probed.
+ */
+export async function proveOverlay(
+  surroundings: Surroundings,
+  paths: PathTests,
+  network: PlannedNetwork,
+  id: pulumi.Output<string>,
+): Promise<void> {
+  if (!connection()) return;
+  const { context } = surroundings;
+  const { component, args } = context;
+  const step = `${context.name}-${network.resource}`;
+  const last = await lastProbeOf(component, `-${network.resource}`);
+  const keep = (): void => keepProbeStep(component, step, last);
+  const isPreview = pulumi.runtime.isDryRun();
+
+  const hosts = network.hosts
+    .map(String)
+    .filter((host) => !isGone(sshHostNamed(args, host)))
+    .sort();
+  if (hosts.length < 2) return keep();
+  const hostKeys = hosts.map((host) => sshHostNamed(args, host).connection.hostKey);
+  const known = await valueIfKnown({ id, hosts, hostKeys });
+  if (!known?.id) return isPreview ? announceProbeStep(component, step) : keep();
+  const subject = digest(known);
+  const hasCarried = pairResultsIn(last?.stdout ?? "", hosts).every(
+    ({ fate }) => fate === "carried",
+  );
+  if (hasProbed(last, subject) && hasCarried) return keep();
+
+  const engines = await Promise.all(hosts.map((host) => engineOn(surroundings, host)));
+  if (!engines.every((engine) => engine !== undefined))
+    return isPreview ? announceProbeStep(component, step) : keep();
+  // The review has already reported an engine that does not answer.
+  const uses = engines.map((engine) => isInUse(engine, known.id).catch(() => isPreview));
+  if ((await Promise.all(uses)).every(Boolean)) return keep();
+  if (isPreview) return announceProbeStep(component, step);
+
+  const image = await probeImageOf(context, temporaryName(known.id));
+  const lines = overlayScript(engines, known.id, image);
+  const printed = await runProbeStep(component, step, { engines, subject, lines, last });
+  if (printed === undefined) return;
+  const results = pairResultsIn(printed, hosts);
+  const failures = await Promise.all(results.map((result) => failureOf(paths, network, result)));
+  const failure = failures.filter(Boolean).join("\n");
+  if (failure) return failInStep(component, step, `${network.name} carries packets`, failure);
+  if (results.some(({ fate }) => fate === undefined)) {
+    const reason = `the overlay ${network.name} is unproven, because its probe could not run`;
+    await pulumi.log.warn(
+      `${reason}: ${lastErrorIn(printed)}\nFix: ${PROBE_IMAGE_ADVICE}`,
+      component,
+    );
+  }
+}
+
+async function isInUse(engine: Engine, id: string): Promise<boolean> {
+  const [network] = await engine.inspectNetworks([id]);
+  return Object.entries(network?.Containers ?? {}).some(
+    ([key, { Name }]) => !key.startsWith("lb-") && !Name.startsWith(temporaryName(id)),
+  );
+}
+
+async function failureOf(
+  paths: PathTests,
+  { declared }: PlannedNetwork,
+  { pair, fate }: PairResult,
+): Promise<string | undefined> {
+  if (fate === "carried") return undefined;
+  if (fate === undefined) return paths.causeBetween([pair], "cannot attach");
+  const symptom = fate === "lost" && isEncrypted(declared) ? "lost encrypted" : fate;
+  const cause =
+    (await paths.causeBetween([pair], symptom)) ??
+    "Cause: unknown; no port between the hosts was found to be closed\n" +
+      "Fix: read journalctl --unit docker on both hosts, and run pulumi up again";
+  const packets = fate === "lost" ? "packets" : "large packets";
+  return `the overlay carries no ${packets} between ${pair.join(" and ")}\n${cause}`;
+}

@@ -1,0 +1,63 @@
+# shellcheck shell=sh
+# Runs on one host of an overlay. A station is a temporary container on that overlay.
+#
+# Variables: that of borrow.sh, and
+#   STATION   the container's name
+#   NETWORK   the overlay's id
+#   SLOWNESS  the factor for time limits
+# The caller defines `run_station`, and `connect ADDRESS`, which runs connect.sh in the station.
+# shellcheck source=components/host-script/path.sh
+. ../../../host-script/path.sh
+# shellcheck source=components/compose/prove/borrow.sh
+. ../borrow.sh
+# shellcheck source=components/swarm-cluster/await.sh
+. ../../../swarm-cluster/await.sh
+
+engine() { timeout "$((30 * ${SLOWNESS:?}))" docker "$@"; }
+remove_container() { engine rm --force "${STATION:?}" >/dev/null 2>&1; }
+
+start() {
+  remove_container
+  make_image && run_station >/dev/null &&
+    engine inspect --format '<dockernet:address> {{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' "$STATION"
+}
+
+# Nothing listens in a station, so a refused connection proves that packets pass both ways.
+is_answered() {
+  said=$(connect "$1" 2>&1)
+  [ "${said##* }" = refused ]
+}
+
+pings() { engine exec "$STATION" ping -c 1 -W "$SLOWNESS" -s "$2" "$1" >/dev/null 2>&1; }
+
+# A lost large ping proves something only if small pings are answered.
+loses_large_packets() {
+  mtu=$(engine exec "$STATION" cat /sys/class/net/eth0/mtu) || return
+  for _ in 1 2 3; do
+    if pings "$1" "$((mtu - 28))" || ! pings "$1" 56; then return 1; fi
+  done
+}
+
+# try PAIR ADDRESS: the engines need a moment to tell each other about a new container.
+try() {
+  if ! await "$((8 * SLOWNESS))" is_answered "$2"; then
+    case $said in
+    *" silent" | *" unreachable") echo "<dockernet:overlay> $1 lost" ;;
+    *) echo "$said" | sed 's/^<dockernet:.* failed //' ;;
+    esac
+  elif loses_large_packets "$2"; then
+    echo "<dockernet:overlay> $1 large lost"
+  else
+    echo "<dockernet:overlay> $1 carried"
+  fi
+}
+
+# An engine dismantles an overlay after its last container, and a service that starts meanwhile
+# fails to attach. The last endpoint to go is the engine's own.
+is_settled() { [ "$(engine network inspect --format '{{len .Containers}}' "${NETWORK:?}" 2>/dev/null)" != 1 ]; }
+
+finish() {
+  remove_container
+  remove_image
+  await "$((3 * SLOWNESS))" is_settled
+}

@@ -1,0 +1,89 @@
+import * as pulumi from "@pulumi/pulumi";
+import { LOCAL_SHELL, stdinShellCommand } from "../../host-script/hostShell.ts";
+import { assignments, LOCAL_PREAMBLE } from "../../host-script/scriptText.ts";
+import type { Engine } from "../../lib/pulumi/engine.ts";
+import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
+import { digest } from "../../lib/util/digest.ts";
+import { quote } from "../../lib/util/quote.ts";
+import type { ProbeImage } from "../../reachability/connect.ts";
+import { declareProbe, type LastProbe } from "../../reachability/probeStep.ts";
+import type { ProjectContext } from "../connect/types.ts";
+
+// A probe of a Compose project may need several engines at once. So its step runs on the
+// workstation, and sends a script to each engine.
+
+export const PROBE_IMAGE_ADVICE =
+  "if the host's programs cannot run in a container, as with Docker Desktop, " +
+  'run docker pull busybox on each engine, and set probeImage: "busybox"';
+
+const MOUNTS = ["/usr", "/bin", "/lib"].map(
+  (folder) => `--mount=type=bind,source=${folder},target=${folder},readonly`,
+);
+
+/** The name is the same at each attempt, so a probe removes what a killed probe has left. */
+export const temporaryName = (purpose: unknown): string => `dockernet-probe-${digest(purpose)}`;
+
+export async function probeImageOf({ args }: ProjectContext, name: string): Promise<ProbeImage> {
+  return (await valueIfKnown(args.probeImage)) ?? { name, mounts: MOUNTS };
+}
+
+/** Returns the start of a script for an engine, with the variable of borrow.sh. */
+export const preambleFor = ({ shell }: Engine, image: ProbeImage): string[] => [
+  shell.login === undefined ? LOCAL_PREAMBLE : "",
+  assignments({
+    BORROWED: typeof image === "string" ? "" : image.name,
+    SLOWNESS: String(Math.ceil(shell.slowness ?? 1)),
+  }),
+];
+
+/** Returns shell code that runs the script on its standard input where docker reaches the engine. */
+export function shellCodeOf({ shell }: Engine): string {
+  const exports = Object.entries(shell.environment).map(
+    ([name, value]) => `export ${name}=${quote(value)}; `,
+  );
+  return `(${exports.join("")}exec ${stdinShellCommand(shell).map(quote).join(" ")}) 2>&1`;
+}
+
+/** Quoting a script that has quoted scripts inside would bloat the Pulumi state. */
+export const hereDocument = (lines: readonly string[]): string =>
+  ["<<'END OF SCRIPT'", "{", ...lines, "} </dev/null", "END OF SCRIPT"].join("\n");
+
+interface StepScript {
+  readonly engines: readonly Engine[];
+  /** A digest of everything whose change calls for a new probe. */
+  readonly subject: string;
+  readonly lines: readonly string[];
+  readonly last: LastProbe | undefined;
+}
+
+export const hasProbed = (last: LastProbe | undefined, subject: string): boolean =>
+  last?.stdin?.startsWith(`# ${subject}\n`) === true;
+
+/** Runs a probe step, and returns the output. Returns undefined if Pulumi skips the step. */
+export function runProbeStep(
+  component: pulumi.Resource,
+  name: string,
+  { engines, subject, lines, last }: StepScript,
+): Promise<string | undefined> {
+  const isSecret = engines.some(({ shell }) => shell.isSecret);
+  const shell = { ...LOCAL_SHELL, environment: {}, isSecret: false };
+  const text = [`# ${subject}`, ...lines, "exit 0", ""].join("\n");
+  const script = isSecret ? pulumi.secret(text) : text;
+  return valueIfKnown(
+    declareProbe(component, name, { action: "probe", shell, script, last }).stdout,
+  );
+}
+
+/** Declares a probe step that does not run. */
+export function keepProbeStep(
+  component: pulumi.Resource,
+  name: string,
+  last: LastProbe | undefined,
+): void {
+  if (last) declareProbe(component, name, { action: "keep" });
+}
+
+/** Lists a probe step in a preview, which sends nothing. */
+export function announceProbeStep(component: pulumi.Resource, name: string): void {
+  declareProbe(component, name, { action: "probe later" });
+}
