@@ -6,6 +6,7 @@ import { interruption } from "../toolchain/interruption.ts";
 import { setUp } from "../toolchain/machine.ts";
 import { main } from "../toolchain/main.ts";
 import { SetupError } from "../toolchain/step.ts";
+import { checks } from "./checks.ts";
 import { type BenchmarkRun, report } from "./compare.ts";
 import { containers } from "./containers.ts";
 import { deploy } from "./deploy/deploy.ts";
@@ -31,6 +32,7 @@ const BENCHMARKS: Readonly<Record<string, (run: BenchmarkRun) => Promise<string>
   compose: (run) => containerTables(run, [40]),
   deploy,
   releases,
+  checks,
   overlay: async (run) => report("The overlay lab", await overlay(run)),
   traces: async (run) => report("Stack traces in the program", await traces(run)),
   probes: async (run) => report("Probes for drift", await probes(run)),

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { nftDeleteRule } from "./nftCommands.ts";
-import type { Chain, Condition, Firewall, Rule } from "./rules.ts";
+import type { Chain, Condition, Rule } from "./rules.ts";
 
 const Named = z.object({ family: z.string(), table: z.string(), name: z.string() });
 const Expression = z.record(z.string(), z.unknown());
@@ -43,14 +43,21 @@ const VERDICTS = [
 
 type Sets = ReadonlyMap<string, readonly unknown[]>;
 
-/**
- * Parses the output of `nft -j list ruleset` (libnftables-json(5)) into chains and rules. Skips the
- * tables in `known`, which the caller has already read from iptables-save.
- */
-export function readNftables(
-  json: string,
-  known: readonly string[],
-): Pick<Firewall, "chains" | "rules"> {
+/** One rule as nft lists the rule. */
+export interface NativeRule {
+  readonly table: string;
+  readonly chain: string;
+  /** A rule for each verdict. */
+  readonly branches: readonly Rule[];
+  /** True if iptables-save would silently drop or change a part of the rule. */
+  readonly isBeyondIptables: boolean;
+}
+
+/** Parses the output of `nft -j list ruleset` (libnftables-json(5)) into chains and rules. */
+export function readNftables(json: string): {
+  readonly chains: Chain[];
+  readonly rules: NativeRule[];
+} {
   const tableOf = ({ family, table }: { readonly family: string; readonly table: string }) =>
     `${family} ${table}`;
   const backend = "nftables" as const;
@@ -61,14 +68,13 @@ export function readNftables(
       if (each) sets.set(`${tableOf(each)} @${each.name}`, each.elem ?? []);
     }
   }
-  const wanted = (each: { readonly family: string; readonly table: string }) =>
-    !NON_IPV4_FAMILIES.includes(each.family) && !known.includes(tableOf(each));
+  const wanted = ({ family }: { readonly family: string }) => !NON_IPV4_FAMILIES.includes(family);
   const chains = listed.flatMap(({ chain }): Chain[] => {
     if (!chain || !wanted(chain)) return [];
     const { name, hook, prio, policy } = chain;
     return [{ backend, table: tableOf(chain), name, hook, prio, policy: policy?.toUpperCase() }];
   });
-  const rules = listed.flatMap(({ rule }): Rule[] => {
+  const rules = listed.flatMap(({ rule }): NativeRule[] => {
     if (!rule || !wanted(rule)) return [];
     const table = tableOf(rule);
     const text = [rule.chain, ...rule.expr.map(formatNft)].join(" ");
@@ -80,7 +86,7 @@ export function readNftables(
         : !("limit" in each || "quota" in each || "xt" in each),
     );
     const counter = Counter.safeParse(rule.expr.find((each) => "counter" in each)?.counter).data;
-    return branches(rule.expr, table, sets).map((branch) => ({
+    const verdicts = branches(rule.expr, table, sets).map((branch) => ({
       backend,
       table,
       chain: rule.chain,
@@ -91,6 +97,8 @@ export function readNftables(
       ...counter,
       ...branch,
     }));
+    const isBeyondIptables = rule.expr.some(isNativeOnly);
+    return [{ table, chain: rule.chain, branches: verdicts, isBeyondIptables }];
   });
   return { chains, rules };
 }
@@ -111,7 +119,8 @@ function branches(expr: readonly z.infer<typeof Expression>[], table: string, se
     if (!Array.isArray(pair)) return [];
     const entryConditions = conditionOf({ op: "==", left: key, right: pair[0] }, table, sets);
     const target = targetOf(Expression.parse(pair[1]));
-    return [{ conditions: [...conditions, ...entryConditions], target }];
+    const doubt = entryConditions.length === 0 && { isExact: false };
+    return [{ conditions: [...conditions, ...entryConditions], target, ...doubt }];
   });
 }
 
@@ -130,6 +139,19 @@ function targetOf(expression: z.infer<typeof Expression>): string {
 }
 
 const Match = z.object({ op: z.string(), left: Expression, right: z.unknown() });
+const EQUALITIES = ["==", "!=", "in"];
+
+/** True for a verdict map, a set, and a range or comparison of anything but ports. */
+function isNativeOnly(expression: z.infer<typeof Expression>): boolean {
+  if ("vmap" in expression) return true;
+  const { data } = Match.safeParse(expression.match);
+  if (!data) return false;
+  const { op, left, right } = data;
+  const [kind] = Object.keys(Expression.safeParse(right).data ?? {});
+  if (kind === "set" || formatNft(right).startsWith("@")) return true;
+  return (kind === "range" || !EQUALITIES.includes(op)) && !formatNft(left).endsWith("port");
+}
+
 const KEYS: Readonly<Record<string, Condition["of"]>> = {
   "meta iifname": "in",
   "meta iif": "in",
@@ -153,7 +175,7 @@ function conditionOf(match: unknown, table: string, sets: Sets): Condition[] {
   // firewalld accepts traffic to published ports with `ct status dnat`. iptables treats DNAT as a
   // connection state, so convert the match to a state condition.
   const of = key === "ct status" && data?.right === "dnat" ? "state" : KEYS[key];
-  if (!data || of === undefined) return [];
+  if (!data || of === undefined || !EQUALITIES.includes(data.op)) return [];
   const not = data.op === "!=";
   const values = elements(data.right, table, sets).map(formatNft);
   const protocol = /^(tcp|udp) dport$/.exec(key)?.[1];
@@ -187,7 +209,7 @@ function formatNft(part: unknown): string {
   const fields = (isObject ? value : {}) as Record<string, unknown>;
   switch (kind) {
     case "match":
-      return [fields.left, fields.op === "!=" ? "!=" : "", fields.right]
+      return [fields.left, fields.op === "==" || fields.op === "in" ? "" : fields.op, fields.right]
         .map(formatNft)
         .filter(Boolean)
         .join(" ");
@@ -202,6 +224,8 @@ function formatNft(part: unknown): string {
       return Array.isArray(value) ? value.map(formatNft).join("-") : "";
     case "set":
       return `{ ${formatNft(value)} }`;
+    case "concat":
+      return Array.isArray(value) ? value.map(formatNft).join(" . ") : "";
     case "elem":
       return formatNft(fields.val);
     case "fib":

@@ -10,7 +10,10 @@ firewall() {
   [ "$(id -u)" -eq 0 ] || return 0
   echo "iptables $(iptables --version 2>/dev/null || echo none)"
   if command -v iptables-nft-save >/dev/null; then
-    iptables-nft-save --counters 2>/dev/null | sed 's/^/rules.nft /'
+    # iptables gives up in the middle of a table at some native rules. nft then lists all tables.
+    if rules=$(iptables-nft-save --counters 2>/dev/null) || ! command -v nft >/dev/null; then
+      printf '%s\n' "$rules" | sed 's/^/rules.nft /'
+    fi
   fi
   if command -v iptables-legacy-save >/dev/null && grep -qs . /proc/net/ip_tables_names; then
     iptables-legacy-save --counters 2>/dev/null | sed 's/^/rules.legacy /'

@@ -1,4 +1,4 @@
-import { overlap, parseCidr } from "../lib/cidr.ts";
+import { parseCidr } from "../lib/cidr.ts";
 import type { Chain, Condition, Firewall, Rule } from "./rules.ts";
 
 /** A firewall rule, together with the jumps that lead a packet to the rule from a base chain. */
@@ -133,8 +133,14 @@ export const mustHold = (conditions: readonly Condition[], packets: PacketProper
 function covers(of: Condition["of"], value: string, known: string): boolean {
   if (of === "port") return /^\d/.test(value) && fits(of, value, known);
   if (of !== "source" && of !== "destination") return fits(of, value, known);
-  const prefix = (block: string) => Number(block.split("/")[1] ?? 32);
-  return /^[\d.]+(\/\d+)?$/.test(value) && prefix(value) <= prefix(known) && fits(of, value, known);
+  const whole = spanOf(value);
+  const part = spanOf(known);
+  return (
+    whole !== undefined &&
+    part !== undefined &&
+    whole.first <= part.first &&
+    part.last <= whole.last
+  );
 }
 
 function fits(of: Condition["of"], value: string, known: string): boolean {
@@ -153,14 +159,23 @@ function fits(of: Condition["of"], value: string, known: string): boolean {
   return value.toLowerCase() === known.toLowerCase();
 }
 
-/** True if two subnets or addresses overlap, or if either of the two cannot be parsed. */
+/** True if two sets of addresses overlap, or if either of the two cannot be parsed. */
 function sharesAddress(a: string, b: string): boolean {
-  const toCidr = (address: string): string => (address.includes("/") ? address : `${address}/32`);
-  const one = toCidr(a);
-  const other = toCidr(b);
+  const one = spanOf(a);
+  const other = spanOf(b);
+  return !one || !other || (one.first <= other.last && other.first <= one.last);
+}
+
+/** Parses an address, a subnet, or a range such as `10.0.0.1-10.0.0.9`. */
+function spanOf(text: string): { readonly first: bigint; readonly last: bigint } | undefined {
+  const [low = "", high = low] = text.split("-");
+  const blockOf = (address: string) => parseCidr(address.includes("/") ? address : `${address}/32`);
   try {
-    return parseCidr(one) && overlap(one, other);
+    return {
+      first: blockOf(low).startAddress().bigInt(),
+      last: blockOf(high).endAddress().bigInt(),
+    };
   } catch {
-    return true;
+    return undefined;
   }
 }

@@ -29,6 +29,7 @@ const Printed = z.array(
         info_data: z
           .object({
             id: z.int().optional().catch(undefined),
+            port: z.int().optional().catch(undefined),
             mode: z.string().optional().catch(undefined),
           })
           .optional(),
@@ -81,6 +82,8 @@ export interface Link {
   readonly mtu: number | undefined;
   /** The network identifier (VNI) of a VXLAN interface (RFC 7348). */
   readonly vni: number | undefined;
+  /** The UDP port to which a VXLAN interface sends. */
+  readonly tunnelPort?: number | undefined;
   /** The mode of a macvlan or ipvlan interface, such as `bridge` or `l2` (ip-link(8)). */
   readonly mode: string | undefined;
   /**
@@ -132,6 +135,7 @@ export function parseInterfaces(json: string, command = "ip address"): Interface
         mac: found.address,
         mtu: found.mtu,
         vni: linkinfo?.info_kind === "vxlan" ? linkinfo.info_data?.id : undefined,
+        ...(linkinfo?.info_kind === "vxlan" && { tunnelPort: linkinfo.info_data?.port }),
         mode: usesParentInterface(linkinfo?.info_kind) ? linkinfo?.info_data?.mode : undefined,
         rx: found.stats64?.rx.packets,
         tx: found.stats64?.tx.packets,

@@ -21,9 +21,10 @@ export const netnsExecOfProcess = (pid: number): string[] => [
 
 /**
  * True if the current user is not root on the host, and so cannot enter namespaces or list firewall
- * rules. Always false for a remote host, because commands over SSH run as root.
+ * rules.
  */
-export const needsRoot = ({ local }: HostSession): boolean => local && process.getuid?.() !== 0;
+export const needsRoot = ({ local, isUnprivileged = false }: HostSession): boolean =>
+  local ? process.getuid?.() !== 0 : isUnprivileged;
 
 /**
  * Returns the command prefix that runs a local command in a container's network namespace, or

@@ -1,5 +1,6 @@
 import type { HostShell } from "../../components/host-script/hostShell.ts";
 import type { Finding } from "../../components/lib/util/finding.ts";
+import { logIn, parseDestination, type SshLogin } from "../hosts/ownSsh.ts";
 import type { ObservedHost } from "../hosts/session.ts";
 import { localHostSession } from "../hosts/sessions.ts";
 
@@ -8,7 +9,7 @@ import { localHostSession } from "../hosts/sessions.ts";
 
 /** The hosts that a traced packet may pass through, and how to reach them. */
 export interface Inventory {
-  /** The host on which the `lab` command is running. */
+  /** The host on which the command is running, or the first host of the option `--host`. */
   readonly here: ObservedHost;
   /**
    * The hosts through which packets can be traced. If the host that runs the `lab` command is among
@@ -85,6 +86,34 @@ export function localInventory(): Inventory {
     declarations: undefined,
   };
 }
+
+/** Returns an inventory of the hosts that the user's `ssh` reaches at the given destinations. */
+export async function remoteInventory(texts: readonly string[]): Promise<Inventory> {
+  const destinations = texts.map(parseDestination);
+  const logins = new Map<string | undefined, SshLogin>();
+  const hosts: ObservedHost[] = [];
+  // One login at a time, because ssh may ask the user.
+  for (const destination of destinations) {
+    const { address, port } = destination;
+    const name = port === "" || port === "22" ? address : `${address}:${port}`;
+    if (logins.has(name)) continue;
+    const login = await logIn(name, destination);
+    logins.set(name, login);
+    hosts.push({ name, on: name, session: login.session });
+  }
+  const [here] = hosts;
+  if (!here) throw new RangeError("expected at least one host");
+  return { here, hosts, slowness: 1, sshTo: (on) => logins.get(on), declarations: undefined };
+}
+
+/**
+ * Returns the hosts on which to look for a container that a sender on `own` means, nearest first.
+ * The caller in an environment has found both ends already.
+ */
+export const hostsToSearch = (
+  { hosts, declarations }: Inventory,
+  own: ObservedHost,
+): ObservedHost[] => (declarations ? [own] : [...new Set([own, ...hosts])]);
 
 /** Returns the host with the given name, or the local host if no host has that name. */
 export const hostIn = <Host extends ObservedHost>(

@@ -2,7 +2,6 @@ import type { Command } from "commander";
 import { LabError } from "../../hosts/errors.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
 import type { CaptureTarget } from "../../network/capture/taps.ts";
-import { localInventory } from "../../network/inventory.ts";
 import { findNamed } from "../../network/trace/named.ts";
 import { requireEngine } from "../../operate/state/engineIdentity.ts";
 import { environments } from "../../operate/state/environments.ts";
@@ -10,6 +9,7 @@ import { readOutputs } from "../../operate/state/outputs.ts";
 import { contextOf, type EnvironmentContext } from "../../verify/findings/context.ts";
 import { inventoryOf } from "../../verify/findings/inventory.ts";
 import { findNode } from "../explain/explain.ts";
+import { chosenInventory } from "../terminal/hostOption.ts";
 import { captureCommandWithOptions, type Options, run } from "./run.ts";
 import { captureStandalone } from "./standalone.ts";
 
@@ -32,12 +32,13 @@ async function captureNamed(
   other: string | undefined,
   options: Options,
 ): Promise<void> {
-  const mayBeObject = other === undefined && !environments().includes(first);
-  if (
-    mayBeObject &&
-    (object === undefined || (await ignoreProbeError(findNamed(localInventory().here, first))))
-  )
-    return captureStandalone(first, object, options);
+  const { host } = options;
+  if (host && other !== undefined) throw new LabError("--host takes objects, and no environment");
+  if (other === undefined && (host || !environments().includes(first))) {
+    const inventory = await chosenInventory(options);
+    if (host || object === undefined || (await ignoreProbeError(findNamed(inventory, first))))
+      return captureStandalone(inventory, first, object, options);
+  }
   if (object === undefined)
     throw new LabError(
       `name an object of environment ${first}; npx lab inspect ${first} lists them`,

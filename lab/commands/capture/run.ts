@@ -24,10 +24,11 @@ import {
 } from "../../network/trace/ends.ts";
 import { namespaceGraphOf } from "../../network/trace/namespaceGraph.ts";
 import { describePathEnding, type Path } from "../../network/trace/path.ts";
+import { type HostOption, hostOption } from "../terminal/hostOption.ts";
 import { wholeNumber } from "../terminal/numbers.ts";
 import { reportOf, reportText } from "../terminal/packets.ts";
 
-export interface Options {
+export interface Options extends HostOption {
   readonly filter?: string;
   readonly count?: number;
   readonly seconds?: number;
@@ -56,7 +57,8 @@ export const captureCommandWithOptions = (): Command =>
     .addOption(new Option("--ping", "send one ping to the other end, then stop").conflicts("run"))
     .option("--run <command>", "run a shell command on this host, then stop")
     .option("--pcap <file>", "also write a pcapng file, for Wireshark and lab graph")
-    .option("--json", "print a line of JSON for each packet");
+    .option("--json", "print a line of JSON for each packet")
+    .addOption(hostOption());
 
 export async function run(
   inventory: Inventory,

@@ -3,12 +3,13 @@ import { LabError } from "../../hosts/errors.ts";
 import { requireEngine } from "../../operate/state/engineIdentity.ts";
 import { environments } from "../../operate/state/environments.ts";
 import { readOutputs } from "../../operate/state/outputs.ts";
+import { chosenInventory, type HostOption, hostOption } from "../terminal/hostOption.ts";
 import { wholeNumber } from "../terminal/numbers.ts";
 import { explain, explainBetweenObjects } from "./explain.ts";
 import { type Explanation, print } from "./format.ts";
 import { explainStandalone, FROM, TO } from "./standalone.ts";
 
-interface Options {
+interface Options extends HostOption {
   readonly port?: number;
   readonly json?: true;
 }
@@ -37,21 +38,26 @@ export const explainCommand = (): Command =>
       wholeNumber(1, 65_535),
     )
     .option("--json", "print JSON, with faults and fixes as a list")
-    .action(
-      async (first: string, object: string, other: string | undefined, { port, json }: Options) => {
-        print(await explainArguments(first, object, other, port), json);
-      },
-    );
+    .addOption(hostOption())
+    .action(async (first: string, object: string, other: string | undefined, options: Options) => {
+      print(await explainArguments(first, object, other, options), options.json);
+    });
 
 async function explainArguments(
   first: string,
   object: string,
   other: string | undefined,
-  port: number | undefined,
+  options: Options,
 ): Promise<Explanation> {
-  const mayBeSender = other === undefined && !environments().includes(first);
-  const standalone = mayBeSender ? await explainStandalone(first, object, port) : undefined;
+  const { port, host } = options;
+  if (host && other !== undefined)
+    throw new LabError("--host takes FROM and TO, and no environment");
+  const mayBeSender =
+    other === undefined && (host !== undefined || !environments().includes(first));
+  const standalone =
+    mayBeSender && (await explainStandalone(await chosenInventory(options), first, object, port));
   if (standalone) return standalone;
+  if (host) throw new LabError(`there is no container or namespace ${first}`);
   const outputs = await readOutputs(first).catch((error) => {
     if (mayBeSender && error instanceof LabError)
       throw new LabError(`there is no container or namespace ${first}, and ${error.message}`);

@@ -1,8 +1,8 @@
 import { isIPv4 } from "node:net";
 import { Command } from "commander";
-import { skipped } from "../../../components/lib/util/finding.ts";
+import { skipped, withHostInFixes } from "../../../components/lib/util/finding.ts";
 import { hostId, nodeId } from "../../../components/lib/util/nodeId.ts";
-import { sh } from "../../../components/lib/util/shell.ts";
+import { type Shell, sh } from "../../../components/lib/util/shell.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { needsRoot } from "../../hosts/netnsExec.ts";
 import { observe } from "../../hosts/observe.ts";
@@ -14,10 +14,11 @@ import { reachObject } from "../../network/diagnosis/questions.ts";
 import { type Diagnosis, mergeDiagnoses, notProbed } from "../../network/diagnosis/reach.ts";
 import { reachAsClient } from "../../network/diagnosis/throughProxy.ts";
 import { stoppedFault } from "../../network/faults/containerState.ts";
-import { type Inventory, localInventory } from "../../network/inventory.ts";
+import type { Inventory } from "../../network/inventory.ts";
 import { pathEndpointOf } from "../../network/trace/ends.ts";
 import { findNamed, type NamedEndpoint } from "../../network/trace/named.ts";
 import { namespaceGraphOf } from "../../network/trace/namespaceGraph.ts";
+import { chosenInventory, type HostOption, hostOption } from "../terminal/hostOption.ts";
 import { explainDiagnosis } from "./diagnosis.ts";
 import { type Explanation, print } from "./format.ts";
 import { parseTarget, type RequestedTarget, targetInWords } from "./target.ts";
@@ -38,23 +39,24 @@ export const standaloneExplain = (): Command =>
     .argument("<from>", FROM)
     .argument("<to>", TO)
     .option("--json", "print JSON, with faults and fixes as a list")
-    .action(async (from: string, to: string, { json }: { readonly json?: true }) => {
-      const result = await explainStandalone(from, to);
+    .addOption(hostOption())
+    .action(async (from: string, to: string, options: HostOption & { readonly json?: true }) => {
+      const result = await explainStandalone(await chosenInventory(options), from, to);
       if (!result) throw new LabError(`there is no container or namespace ${from}`);
-      print(result, json);
+      print(result, options.json);
     });
 
 /**
- * Traces packets from `sender` to `target` on this machine, without needing a Pulumi stack. Returns
- * undefined if `sender` is not a container, a namespace, the host or an IPv4 address.
+ * Traces packets from `sender` to `target`, without needing a Pulumi stack. Returns undefined if
+ * `sender` is not a container, a namespace, the host or an IPv4 address.
  */
 export async function explainStandalone(
+  inventory: Inventory,
   sender: string,
   target: string,
   port?: number,
 ): Promise<Explanation | undefined> {
-  const inventory = localInventory();
-  const from = await findNamed(inventory.here, sender);
+  const from = await findNamed(inventory, sender);
   if (!from && !isIPv4(sender)) return undefined;
   const wanted = parseTarget(target, port);
   const found = from
@@ -63,11 +65,7 @@ export async function explainStandalone(
         notProbed,
       );
 
-  // When suggesting that the user rerun `explain` with sudo, give the full paths of Node.js and of
-  // this program, because sudo replaces PATH.
-  const sudo = needsRoot(inventory.here.session)
-    ? sh`sudo ${process.argv.slice(0, 2)} explain ${sender} ${targetInWords(wanted)}`
-    : undefined;
+  const advice = adviceToSeeAll(inventory, found, [sender, targetInWords(wanted)]);
   const isInconclusive = found.faults.length === 0 && found.unsent !== undefined;
   const rest = isInconclusive
     ? {
@@ -75,13 +73,34 @@ export async function explainStandalone(
           skipped(
             "unseen",
             "the settings show no cause, and the path could not be inspected",
-            sudo,
+            advice,
           ),
         ],
       }
-    : { rows: sudo ? [["to see all", String(sudo)]] : [] };
+    : { rows: advice ? [["to see all", String(advice)]] : [] };
   const name = from?.container?.name ?? (sender === "host" ? inventory.here.name : sender);
-  return explainDiagnosis(inventory, name, targetInWords(wanted), mergeDiagnoses(found, rest));
+  // A cause on another host than the sender's has already named that host.
+  const placed = { ...found, faults: withHostInFixes(from?.host.on, found.faults) };
+  return explainDiagnosis(inventory, name, targetInWords(wanted), mergeDiagnoses(placed, rest));
+}
+
+function adviceToSeeAll(
+  { here, hosts }: Inventory,
+  { paths }: Diagnosis,
+  words: readonly string[],
+): Shell | undefined {
+  // Give the full paths of Node.js and of this program, because sudo replaces PATH.
+  if (here.session.local)
+    return needsRoot(here.session)
+      ? sh`sudo ${process.argv.slice(0, 2)} explain ${words}`
+      : undefined;
+  const limited = hosts.filter(({ session }) => needsRoot(session)).map(({ name }) => name);
+  if (limited.length > 0)
+    return sh`log in to ${limited} as root, or as a user with sudo and no password`;
+  const last = paths.find(({ ending }) => ending === "leaves")?.hops.at(-1);
+  return last?.isTunnelled
+    ? sh`add --host for the host that has the address ${last.flow.destination}`
+    : undefined;
 }
 
 /**
@@ -93,11 +112,11 @@ async function diagnose(
   from: NamedEndpoint,
   wanted: RequestedTarget,
 ): Promise<Diagnosis> {
-  const { container } = from;
-  const stale = container ? await staleNamespaceFaults(inventory.here, container) : [];
+  const { container, host } = from;
+  const stale = container ? await staleNamespaceFaults(host, container) : [];
   if (stale.length > 0) return mergeDiagnoses({ faults: stale });
   const configured = async () =>
-    container || from.id === hostId(undefined)
+    container || from.id === hostId(host.on)
       ? configuredFaults(inventory, from, wanted.name, wanted)
       : [];
   if (container && !container.running) {
@@ -112,7 +131,7 @@ async function diagnose(
 
   // Probe packets give unreliable results if this command runs without root, or if the sender is a
   // crash-looping container, which may exit during a probe.
-  const isReliable = !needsRoot(inventory.here.session) && !container?.details.restarts;
+  const isReliable = !needsRoot(host.session) && !container?.details.restarts;
   if (isReliable) return probe(inventory, from, wanted);
   const probed = await probe(inventory, from, wanted).catch(notProbed);
   const isSettled = probed.unsent === undefined && probed.faults.length === 0;
@@ -122,11 +141,11 @@ async function diagnose(
 
 async function probe(
   inventory: Inventory,
-  { id }: NamedEndpoint,
+  { id, host }: NamedEndpoint,
   { name, ...service }: RequestedTarget,
 ): Promise<Diagnosis> {
   const graph = namespaceGraphOf(inventory);
-  const seen = observe(inventory.here.session);
+  const seen = observe(host.session);
   const [from, namespaces, containers] = await Promise.all([
     pathEndpointOf(graph, id),
     seen.namespaces(),
@@ -136,7 +155,7 @@ async function probe(
   if (name !== "host" && !isNamespace) return reachAsClient(graph, from, name, service);
   const to = await pathEndpointOf(
     graph,
-    name === "host" ? hostId(undefined) : nodeId("namespace", name, undefined),
+    name === "host" ? hostId(host.on) : nodeId("namespace", name, host.on),
   );
   return reachObject(graph, from, to, service);
 }

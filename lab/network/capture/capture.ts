@@ -47,7 +47,7 @@ export async function capture(
       // interfaces and appear to be lost.
       if (isOpen)
         journeys.add(
-          { place, frame, packet: decode(frame.bytes, frame.linkType) },
+          { place, frame, packet: decode(frame.bytes, frame.linkType, place.tunnelPort) },
           performance.now(),
         );
     }),

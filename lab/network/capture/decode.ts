@@ -37,9 +37,16 @@ const TCP_FLAGS = ["FIN", "SYN", "RST", "PSH", "ACK"];
  * Decodes a captured frame. A frame that is truncated, or is neither ARP nor IPv4, gets the
  * protocol `other`.
  */
-export function decode(frame: Buffer, linkType = ETHERNET): Packet {
+export function decode(
+  frame: Buffer,
+  linkType = ETHERNET,
+  tunnelPort: number = PORTS.vxlan,
+): Packet {
   try {
-    return (linkType === ETHERNET ? ethernet(frame) : ipv4(frame)) ?? other(frame);
+    return (
+      (linkType === ETHERNET ? ethernet(frame, tunnelPort) : ipv4(frame, tunnelPort)) ??
+      other(frame)
+    );
   } catch (error) {
     if (error instanceof RangeError) return other(frame);
     throw error;
@@ -59,10 +66,10 @@ const other = (frame: Buffer): Packet => ({
   key: frame.toString("hex", 0, 96),
 });
 
-function ethernet(frame: Buffer): Packet | undefined {
+function ethernet(frame: Buffer, tunnelPort: number): Packet | undefined {
   const type = frame.readUInt16BE(12);
   const body = frame.subarray(14);
-  if (type === 0x0800) return ipv4(body);
+  if (type === 0x0800) return ipv4(body, tunnelPort);
   if (type !== 0x0806) return undefined;
   const from = addressAt(body, 14);
   const to = addressAt(body, 24);
@@ -77,7 +84,7 @@ function ethernet(frame: Buffer): Packet | undefined {
   };
 }
 
-function ipv4(bytes: Buffer): Packet | undefined {
+function ipv4(bytes: Buffer, tunnelPort: number): Packet | undefined {
   if (bytes.readUInt8(0) >> 4 !== 4) return undefined;
   const from = addressAt(bytes, 12);
   const to = addressAt(bytes, 16);
@@ -112,7 +119,7 @@ function ipv4(bytes: Buffer): Packet | undefined {
   }
   if (protocolNumber !== 17)
     return packet("other", `IP protocol ${protocolNumber}, ${body.length} bytes`);
-  if (body.readUInt16BE(2) !== PORTS.vxlan)
+  if (body.readUInt16BE(2) !== tunnelPort)
     return packet("UDP", `UDP, ${body.length - 8} bytes`, body.toString("hex", 8, 24));
   return {
     ...decode(body.subarray(16)),

@@ -30,6 +30,8 @@ export interface Tap extends CapturePoint {
   readonly interface: Interface;
   /** A pcap-filter(7) expression that limits the capture to the relevant packets. */
   readonly filter?: string | undefined;
+  /** The UDP port, if the packets are inside VXLAN here, where no filter would match them. */
+  readonly tunnelPort?: number | undefined;
   /** True to capture only packet headers and not put the interface into promiscuous mode. */
   readonly isBrief?: boolean;
 }
@@ -58,8 +60,6 @@ export interface CaptureTarget {
     readonly parent?: string;
   };
 }
-
-export const VXLAN_CAPTURE_FILTER = `udp port ${PORTS.vxlan}`;
 
 /**
  * Returns a tcpdump capture point for each interface of one object in the topology, such as a
@@ -107,7 +107,7 @@ export async function tapsAlong(
         on: netns.host.on,
         enter: netns.enter,
         interface: device,
-        filter: isTunnelled ? VXLAN_CAPTURE_FILTER : undefined,
+        tunnelPort: isTunnelled ? hop.flow.port : undefined,
       },
     ];
   });
@@ -192,8 +192,8 @@ async function netnsExecOf(
   inventory: Inventory,
   { id, kind, name, facts }: CaptureTarget,
 ): Promise<readonly string[]> {
-  const { session } = hostIn(inventory, hostOf(id));
-  if (needsRoot(session)) throw new LabError("capturing on this host needs root");
+  const { session, on = "this host" } = hostIn(inventory, hostOf(id));
+  if (needsRoot(session)) throw new LabError(`capturing on ${on} needs root`);
   if (kind === "namespace") return netnsExec(name);
   if (facts.driver === "overlay")
     return (await netnsExecOfOverlay(session, (await requireNetwork(session, name)).id)) ?? [];
@@ -204,7 +204,7 @@ async function netnsExecOf(
     : netnsExecOfProcess(container.pid);
   if (!enter)
     throw new LabError(
-      `${name} runs on the engine of another machine; run the capture on that machine`,
+      `${name} runs on the engine of another machine; name that machine with --host`,
     );
   return enter;
 }

@@ -6,7 +6,7 @@ import { quote } from "../../../components/lib/util/quote.ts";
 import { LabError } from "../../hosts/errors.ts";
 import type { SshRoute } from "../inventory.ts";
 import { type Frame, framesIn } from "./pcap.ts";
-import { type Tap, VXLAN_CAPTURE_FILTER } from "./taps.ts";
+import type { Tap } from "./taps.ts";
 
 const SCRIPT = readScript(new URL("tcpdump.sh", import.meta.url));
 /** The interval between the heartbeats that keep tcpdump running. */
@@ -39,9 +39,9 @@ export function startTcpdump(
   // 22 too, because the configured SSH port may be forwarded to port 22.
   const ownTraffic = ssh && !tap.isBrief && `not tcp port 22 and not tcp port ${ssh.port}`;
   const filters =
-    tap.filter === VXLAN_CAPTURE_FILTER
-      ? [VXLAN_CAPTURE_FILTER]
-      : [tap.filter, filter, ownTraffic].filter(Boolean);
+    tap.tunnelPort === undefined
+      ? [tap.filter, filter, ownTraffic].filter(Boolean)
+      : [`udp port ${tap.tunnelPort}`];
   const options = tap.isBrief
     ? ["--no-promiscuous-mode", "-s", "256", "-B", "256"]
     : ["-B", "16384"];

@@ -1,16 +1,16 @@
 import { isIPv4 } from "node:net";
 import pMap from "p-map";
-import { problem, withHostInFixes } from "../../../components/lib/util/finding.ts";
+import { type Finding, problem, withHostInFixes } from "../../../components/lib/util/finding.ts";
 import { sh } from "../../../components/lib/util/shell.ts";
-import type { Container } from "../../hosts/containers.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
-import type { ObservedHost } from "../../hosts/session.ts";
 import { pausedFaults } from "../faults/containerState.ts";
+import { containersAt, hostOfContainer } from "../trace/containers.ts";
 import type { PathEndpoint } from "../trace/ends.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import { trace } from "../trace/trace.ts";
 import { ambiguousName } from "./causes/names.ts";
+import { connectAdvice } from "./causes/targets.ts";
 import { forwardedTraffic } from "./causes/tunnels.ts";
 import { reachIpv6, routedIpv6, withoutIpv6 } from "./ipv6.ts";
 import { type Diagnosis, mergeDiagnoses, reach, type Target } from "./reach.ts";
@@ -33,13 +33,14 @@ export async function reachAddresses(
   const six =
     service.protocol === "udp" && four.length > 0 ? [] : await routedIpv6(from.netns, addresses);
   if (four.length + six.length === 0) return withoutIpv6(from.netns, name);
-  const owners = await containersAt(host, addresses);
+  const owners = await containersAt(graph, host, addresses);
   const ambiguous = ambiguousName(from, name, owners);
   if (ambiguous.length > 0) return mergeDiagnoses({ faults: ambiguous });
 
   const probe = async (address: string): Promise<Diagnosis> => {
-    const [owner] = await containersAt(host, [address]);
-    const netns = owner && (await ignoreProbeError(graph.ofContainer(host, owner)));
+    const [owner] = await containersAt(graph, host, [address]);
+    const home = owner && (await hostOfContainer(graph, host, owner));
+    const netns = home && (await ignoreProbeError(graph.ofContainer(home, owner)));
     // Linux sends packets for 0.0.0.0 to the loopback, so probe 127.0.0.1 instead.
     if (isIPv4(address))
       return reachTarget(graph, from.netns, {
@@ -129,34 +130,18 @@ function ofBothFamilies(
   const what =
     `${name} resolves to an IPv6 address first, and not every client ` +
     `falls back to IPv4, which works: ${ofSix.what}`;
-  return mergeDiagnoses(both, {
-    faults: [
-      problem(
-        "ipv6-first",
-        what,
-        name === "localhost" && port ? sh`connect to 127.0.0.1:${port}` : ofSix.fix,
-      ),
-    ],
-  });
-}
-
-export async function containersAt(
-  { session }: ObservedHost,
-  wanted: readonly string[],
-): Promise<Container[]> {
-  const all = [...((await ignoreProbeError(session.containers()))?.values() ?? [])];
-  return all.filter(
-    ({ addresses, details, running }) =>
-      running &&
-      [...Object.values(addresses), ...details.ipv6].some((each) => wanted.includes(each)),
-  );
+  const fault =
+    name === "localhost" && port
+      ? problem("ipv6-first", what, connectAdvice(sh`127.0.0.1:${port}`))
+      : { ...problem("ipv6-first", what, ofSix.fix), isPlaced: ofSix.isPlaced };
+  return mergeDiagnoses(both, { faults: [fault] });
 }
 
 /**
  * Reports the paused containers in a namespace. Probes cannot detect a pause, because the kernel
  * still responds to pings and TCP handshakes.
  */
-export const diagnosePausedContainers = (netns: Netns | undefined): Partial<Diagnosis> => ({
+export const diagnosePausedContainers = (netns: Netns | undefined): { faults: Finding[] } => ({
   faults:
     netns?.kind === "container"
       ? withHostInFixes(netns.host.on, netns.containers.flatMap(pausedFaults))

@@ -1,17 +1,19 @@
 import { isIP } from "node:net";
 import type { Finding } from "../../../components/lib/util/finding.ts";
+import { withHostInFixes } from "../../../components/lib/util/finding.ts";
 import type { Container } from "../../hosts/containers.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { hasAddress } from "../../hosts/observe.ts";
-import { pausedFaults, stoppedFault } from "../faults/containerState.ts";
+import { stoppedFault } from "../faults/containerState.ts";
 import type { Inventory } from "../inventory.ts";
+import { containersAt, hostOfContainer } from "../trace/containers.ts";
 import { nearestAddress, type PathEndpoint } from "../trace/ends.ts";
 import type { NamedEndpoint } from "../trace/named.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import { isLoopback } from "../trace/path.ts";
 import { RecordedNamespaceGraph } from "../trace/recordedNamespaceGraph.ts";
 import { proxiedFlow } from "../trace/trace.ts";
-import { containersAt } from "./addresses.ts";
+import { diagnosePausedContainers } from "./addresses.ts";
 import {
   DOCKER_HOST_ALIAS,
   hostNameMissing,
@@ -31,17 +33,19 @@ import { flowOf, type TargetService } from "./service.ts";
  */
 export async function configuredFaults(
   inventory: Inventory,
-  { id, container }: NamedEndpoint,
+  { id, container, host }: NamedEndpoint,
   name: string,
   service: TargetService,
 ): Promise<Finding[]> {
   const graph = new RecordedNamespaceGraph(inventory);
-  const { root } = await graph.hostNamespaces(inventory.here);
+  const { root } = await graph.hostNamespaces(host);
   const netns = container ? await graph.ofContainer(root.host, container) : root;
   const from: PathEndpoint = { id, name: container?.name ?? root.name, netns, container };
   const owner = netns.kind === "container" ? netns.containers[0] : container;
   const target = (owner && listedAs(owner, name)) ?? name;
   const arrive = (to: Netns, address?: string) => arrivalFaults(graph, netns, to, address, service);
+  const netnsOf = async (other: Container) =>
+    graph.ofContainer(await hostOfContainer(graph, host, other), other);
 
   if (target === "localhost") {
     const found = await arrive(netns, "127.0.0.1");
@@ -53,9 +57,9 @@ export async function configuredFaults(
     return arrive(root, (await root.host.session.networks()).get("bridge")?.gateway);
   if (root.interfaces.some((each) => hasAddress(each, target))) return arrive(root, target);
   if (isIP(target)) {
-    const [holder] = await containersAt(root.host, [target]);
+    const [holder] = await containersAt(graph, root.host, [target]);
     return holder
-      ? arrive(await graph.ofContainer(root.host, holder), target)
+      ? arrive(await netnsOf(holder), target)
       : networkIsolationFaults(graph, netns, undefined);
   }
   // If the container mounts a custom /etc/hosts or /etc/resolv.conf, any name may resolve, so
@@ -66,20 +70,21 @@ export async function configuredFaults(
     return hostNameMissing(graph, from, container, undefined);
 
   const linked = owner?.details.links.get(target);
-  const meant = await likeliestContainerNamed(from, linked ?? target);
-  if (meant && !meant.running) return [stoppedFault(meant)];
+  const meant = await likeliestContainerNamed(graph, from, linked ?? target);
+  if (meant && !meant.running)
+    return withHostInFixes((await hostOfContainer(graph, host, meant)).on, [stoppedFault(meant)]);
   if (meant) {
     return firstFindingsOf(
       () =>
         container && !linked && meant !== container
           ? unresolvedContainerFaults(graph, from, target, meant)
           : [],
-      async () => arrive(await graph.ofContainer(root.host, meant)),
+      async () => arrive(await netnsOf(meant)),
     );
   }
   // No container has the target's name, but an external name server may still resolve it. So report
   // the name as unknown only if it looks like a misspelled container name.
-  const unknown = await unknownName(from, target);
+  const unknown = await unknownName(graph, from, target);
   return unknown.fix && !target.includes(".")
     ? [unknown]
     : networkIsolationFaults(graph, netns, undefined);
@@ -112,7 +117,7 @@ async function arrivalFaults(
       flow: proxied.flow,
     });
   return firstFindingsOf(
-    () => (at.kind === "container" ? at.containers.flatMap(pausedFaults) : []),
+    () => diagnosePausedContainers(at).faults,
     () => socketCauses(graph, from, { at, flow }),
   );
 }

@@ -122,7 +122,7 @@ function startWatching({ inventory }: NamespaceGraph, hops: readonly Hop[], { fl
       inventory.sshTo(tap.on),
       `arp or (${filter})`,
       ({ bytes, linkType }) => {
-        const packet = decode(bytes, linkType);
+        const packet = decode(bytes, linkType, isTunnelled ? hop.flow.port : undefined);
         if (isProbe(packet, bytes.length)) sightings.get(device)?.push(packet);
       },
     );

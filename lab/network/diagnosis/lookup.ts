@@ -15,6 +15,8 @@ import {
   wrongNameServerFaults,
 } from "./causes/names.ts";
 import { networkIsolationFaults } from "./causes/networks.ts";
+import { unreadableFileFaults } from "./causes/permissions.ts";
+import { connectAdvice } from "./causes/targets.ts";
 import { probeTimeoutSecOf } from "./experiment.ts";
 import { firstFindingsOf } from "./firstOf.ts";
 import { dnsProbe, type ProbeAnswer } from "./probes.ts";
@@ -54,6 +56,11 @@ export async function lookUp(
     addresses: more.faults?.length ? [] : addresses,
   });
   const listed = addressesInHosts(resolver.hosts.text, name);
+  const denied = await unreadableFileFaults(
+    from,
+    listed.length > 0 ? resolver.hosts : resolver.settings,
+  );
+  if (denied.length > 0) return { ...mergeDiagnoses({ faults: denied }), addresses: [] };
   if (listed.length > 0) return known(listed, ", by /etc/hosts");
 
   const ask = (wanted: string, patienceSec: number) =>
@@ -61,7 +68,7 @@ export async function lookUp(
       bothFamilies(from, server, each, patienceSec),
     );
   const { container } = from;
-  const meant = container && (await likeliestContainerNamed(from, name));
+  const meant = container && (await likeliestContainerNamed(graph, from, name));
   const answer = await ask(name, probeTimeoutSecOf(graph));
   const { addresses = [], name: found = name } = answer;
   const ownResolver = meant
@@ -75,14 +82,14 @@ export async function lookUp(
       `with ndots:${resolver.ndots}, ${from.name} finds ${found} in ` +
       `its search domains before ${name}, which is ${alone.join(", ")}`;
     const isHidden = alone.length > 0 && !alone.some((each) => addresses.includes(each));
-    const faults = isHidden ? [problem("name-search", what, sh`connect to ${name}.`)] : [];
+    const faults = isHidden ? [problem("name-search", what, connectAdvice(sh`${name}.`))] : [];
     return known(addresses, `, as ${found}`, {
       faults,
       untested: [`whether ${found} is the machine that you mean`],
     });
   }
 
-  const unknown = await unknownName(from, name);
+  const unknown = await unknownName(graph, from, name);
   const failed = (why: Partial<Diagnosis>): ResolvedName => ({
     ...mergeDiagnoses({ rows: [["name", `${name} does not resolve in ${from.name}`]] }, why),
     addresses: [],

@@ -1,8 +1,9 @@
 import { isIPv4 } from "node:net";
-import { problem } from "../../../components/lib/util/finding.ts";
+import { problem, withHostInFixes } from "../../../components/lib/util/finding.ts";
 import { sh } from "../../../components/lib/util/shell.ts";
-import { publishedPorts } from "../../hosts/containers.ts";
+import { type Container, publishedPorts } from "../../hosts/containers.ts";
 import { LabError } from "../../hosts/errors.ts";
+import type { Netns } from "../../hosts/netns.ts";
 import { hasAddress } from "../../hosts/observe.ts";
 import { lookUpRoute } from "../../hosts/routeLookup.ts";
 import { stoppedFault } from "../faults/containerState.ts";
@@ -25,7 +26,28 @@ export async function reachFromOutside(
   name: string,
   service: TargetService,
 ): Promise<Diagnosis> {
-  const { root } = await graph.hostNamespaces(graph.inventory.here);
+  const { inventory } = graph;
+  const addressed = isIPv4(name) && !isLoopback(name) ? await graph.hostAt(name) : undefined;
+  const named = addressed ? undefined : await findNamed(inventory, name);
+  const root = addressed ?? (await graph.hostNamespaces(named?.host ?? inventory.here)).root;
+  const found = await arriveAt(graph, root, source, {
+    ...service,
+    name,
+    container: named?.container,
+  });
+  return { ...found, faults: withHostInFixes(root.host.on, found.faults) };
+}
+
+async function arriveAt(
+  graph: NamespaceGraph,
+  root: Netns,
+  source: string,
+  {
+    name,
+    container,
+    ...service
+  }: TargetService & { readonly name: string; readonly container: Container | undefined },
+): Promise<Diagnosis> {
   const route = await lookUpRoute(root, source);
   if ("error" in route)
     return mergeDiagnoses({
@@ -50,7 +72,6 @@ export async function reachFromOutside(
 
   const isOwn =
     isIPv4(name) && !isLoopback(name) && root.interfaces.some((each) => hasAddress(each, name));
-  const container = isOwn ? undefined : (await findNamed(root.host, name))?.container;
   if (!isOwn && !container && name !== "host")
     throw new LabError(
       "from another machine, the target must be host, one of the host's " +

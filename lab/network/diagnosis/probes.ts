@@ -1,4 +1,5 @@
 import { decode, encode, RECURSION_DESIRED } from "dns-packet";
+import { serviceUserOptions } from "../../hosts/etc/readers.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { ECHO_BYTES, pingAnswer, pingCommand } from "../../hosts/ping.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
@@ -63,12 +64,28 @@ async function bySocket(
   // sockets. A slow ~/.bashrc could use up the probe's timeout.
   const bash = ["bash", "--norc", "-c", script, ...args];
   const timed = ["sh", "-c", 'timeout "$@" 2>&1; echo " $?"', "sh", String(patienceSec), ...bash];
-  const { text } = await from.host.session.outcome([...from.enter, ...timed]);
+  const { text } = await from.host.session.outcome([...(await enterAsSender(from)), ...timed]);
   const [, printed = "", code] = /^(.*?)\s*(?<!\S)(\d+)$/s.exec(text) ?? [];
   if (code === "0") return printed;
   if (code === "124") return SILENCE;
   if (code !== "1") throw notSent("probe", from, printed || text);
   return { ok: false, result: /refused/i.test(printed) ? "refused" : "unreachable" };
+}
+
+/**
+ * Firewall rules and routing rules may depend on a socket's user. In a namespace of several
+ * containers the sender is unknown, so the probe stays root's.
+ */
+async function enterAsSender({
+  host,
+  kind,
+  inode,
+  enter,
+  containers,
+}: Netns): Promise<readonly string[]> {
+  const [only, second] = containers;
+  if (kind !== "container" || inode === undefined || !only || second) return enter;
+  return [...enter, ...(await serviceUserOptions(host.session, only))];
 }
 
 export const tcpProbe = (destination: string, port: number, isProxied?: boolean): Probe => ({

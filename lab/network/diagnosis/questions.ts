@@ -5,6 +5,7 @@ import { sh } from "../../../components/lib/util/shell.ts";
 import { nameInTopology, SERVICE_LABEL } from "../../hosts/containers.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
 import { stoppedFault } from "../faults/containerState.ts";
+import { containersAt } from "../trace/containers.ts";
 import {
   destinationBetween,
   type PathEndpoint,
@@ -12,12 +13,7 @@ import {
   sharedNetworks,
 } from "../trace/ends.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
-import {
-  containersAt,
-  diagnosePausedContainers,
-  reachAddresses,
-  reachTarget,
-} from "./addresses.ts";
+import { diagnosePausedContainers, reachAddresses, reachTarget } from "./addresses.ts";
 import { likeliestContainerNamed, unresolvedContainerFaults } from "./causes/names.ts";
 import { networkIsolationFaults } from "./causes/networks.ts";
 import { firstFindingsOf } from "./firstOf.ts";
@@ -87,7 +83,7 @@ export async function reachName(
   const meant =
     from.container || name === "localhost"
       ? undefined
-      : await ignoreProbeError(likeliestContainerNamed(from, name));
+      : await ignoreProbeError(likeliestContainerNamed(graph, from, name));
   if (meant && !meant.running) return mergeDiagnoses({ faults: [stoppedFault(meant)] });
   if (meant)
     return reachObject(
@@ -119,10 +115,10 @@ async function shadowedName(
   name: string,
   addresses: readonly string[],
 ): Promise<Finding[]> {
-  const meant = from.container && (await likeliestContainerNamed(from, name));
+  const meant = from.container && (await likeliestContainerNamed(graph, from, name));
   if (!meant?.running || meant === from.container || meant.details.networkMode === "host")
     return [];
-  if ((await containersAt(from.netns.host, addresses)).length > 0) return [];
+  if ((await containersAt(graph, from.netns.host, addresses)).length > 0) return [];
   const what =
     `in ${from.name}, ${name} is ${addresses.join(", ")}, ` +
     `which is not the container ${meant.name}`;

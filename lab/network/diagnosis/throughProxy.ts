@@ -79,8 +79,8 @@ async function reachThrough(
 ): Promise<Diagnosis> {
   const isBehindProxy =
     isOwnMachine(name) ||
-    ((await likeliestContainerNamed(from, name)) &&
-      !(await likeliestContainerNamed(from, proxy.name)));
+    ((await likeliestContainerNamed(graph, from, name)) &&
+      !(await likeliestContainerNamed(graph, from, proxy.name)));
   if (isBehindProxy) {
     const what = `${detour(from, proxy, name)}, where that name is unknown or means another machine`;
     const fix = sh`create ${from.name} again with ${name} in no_proxy and NO_PROXY`;

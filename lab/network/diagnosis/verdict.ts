@@ -7,6 +7,7 @@ import { driverOf } from "../drivers/drivers.ts";
 import { cableFaults } from "../faults/cable.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import { describePathEnding, type Path } from "../trace/path.ts";
+import { lostBetweenHosts } from "./causes/betweenHosts.ts";
 import { missingEngineRuleFaults, missingNatFaults } from "./causes/engineRules.ts";
 import {
   blockingSettings,
@@ -80,6 +81,7 @@ export function causesOfFailedProbe(
     () => wrongArpOrFdbFaults(hops),
     ...(loss?.around ?? hops).map((hop) => () => blockingSettings(hop)),
     () => ignoredPings(request),
+    () => lostBetweenHosts(graph, paths),
     () => (tried.answer.result === "silence" ? otherNatSource(request) : []),
     () => [problem("packet-lost", whereLost(tried))],
   );
@@ -143,5 +145,5 @@ async function wiringFaults(graph: NamespaceGraph, places: readonly Netns[]): Pr
 async function driverFaults(host: ObservedHost, name: string): Promise<Finding[]> {
   const network = (await ignoreProbeError(observe(host.session).networks()))?.get(name);
   const findings = network && driverOf(network).findings?.(host, network);
-  return (await ignoreProbeError(Promise.resolve(findings))) ?? [];
+  return withHostInFixes(host.on, (await ignoreProbeError(Promise.resolve(findings))) ?? []);
 }

@@ -3,6 +3,7 @@ import type { Interface } from "../../hosts/interfaces.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { hasAddress } from "../../hosts/observe.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
+import type { ObservedHost } from "../../hosts/session.ts";
 import { fdbIn, neighboursIn } from "../../hosts/tables.ts";
 import { type NamespaceGraph, type Nic, nicNamed, nicsOf } from "./namespaceGraph.ts";
 import type { Flow, Hop, Path } from "./path.ts";
@@ -39,7 +40,7 @@ export async function followLink(
   trace: Tracer,
 ): Promise<Segment> {
   const { host } = start.netns;
-  await graph.readContainers(host, ({ addresses }) => Object.values(addresses).includes(nextHop));
+  await readOwnersOf(graph, host, nextHop);
   const segment = await spread(graph, start, flow, nextHop, trace);
   // A container may have an IP address that the engine did not assign. If no interface with the
   // next hop's address was found, read the interfaces of all containers and search again.
@@ -49,6 +50,9 @@ export async function followLink(
     ? spread(graph, start, flow, nextHop, trace)
     : segment;
 }
+
+const readOwnersOf = (graph: NamespaceGraph, host: ObservedHost, address: string) =>
+  graph.readContainers(host, ({ addresses }) => Object.values(addresses).includes(address));
 
 type Tracer = (from: Netns, flow: Flow) => Promise<Path>;
 
@@ -152,7 +156,7 @@ function spread(
 
   /**
    * Follows a frame that leaves through an interface whose other end is unknown, such as a host's
-   * network card. The network between an environment's hosts cannot be inspected, so if one of the
+   * network card. The network between hosts cannot be inspected, so if one of the
    * hosts has the destination address, the path continues on that host.
    */
   async function outOfSight({ netns }: Nic): Promise<Segment> {
@@ -160,7 +164,9 @@ function spread(
       netns.kind === "host" && netns.inode !== undefined
         ? await graph.hostAt(flow.destination)
         : undefined;
-    const nic = far && nicsOf(far).find(({ device }) => hasAddress(device, flow.destination));
+    // Without root, the namespaces behind that host's interface are hidden.
+    if (far?.inode === undefined) return { hops: [], ending: "leaves" };
+    const nic = nicsOf(far).find(({ device }) => hasAddress(device, flow.destination));
     return nic ? deliver(nic) : { hops: [], ending: "leaves" };
   }
 
@@ -185,9 +191,11 @@ function spread(
     // namespace. The UDP socket stays behind, so the outer packet starts on the host.
     const underlay =
       netns.kind === "network" ? (await graph.hostNamespaces(netns.host)).root : netns;
-    const outer = await trace(underlay, { protocol: "udp", destination, port: PORTS.vxlan });
+    const port = device.link.tunnelPort ?? PORTS.vxlan;
+    const outer = await trace(underlay, { protocol: "udp", destination, port });
     const hops = [entry, ...outer.hops.map((each) => ({ ...each, isTunnelled: true }))];
     if (outer.ending !== "delivered") return { hops, ending: "leaves", outer };
+    await readOwnersOf(graph, outer.at.host, nextHop);
     const exit = (await graph.nicsOn(outer.at.host)).find(
       (each) =>
         each.device !== device &&

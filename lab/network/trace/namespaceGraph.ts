@@ -42,7 +42,7 @@ export function namespaceGraphOf(inventory: Inventory): NamespaceGraph {
 export class NamespaceGraph {
   readonly inventory: Inventory;
   readonly #namespacesByHost = new Map<ObservedHost, Promise<HostNamespaces>>();
-  readonly #entered = new Map<string, Promise<Netns>>();
+  readonly #enteredByHost = new Map<ObservedHost, Map<string, Promise<Netns>>>();
 
   constructor(inventory: Inventory) {
     this.inventory = inventory;
@@ -63,7 +63,7 @@ export class NamespaceGraph {
       containers.some(({ id }) => id === container.id),
     );
     if (listed) return this.asHost(await this.#withInterfaces(listed));
-    return this.#enter(container.id, () => netnsByExec(host, container));
+    return this.#enter(host, container.id, () => netnsByExec(host, container));
   }
 
   /**
@@ -105,18 +105,26 @@ export class NamespaceGraph {
     return host ? (await this.hostNamespaces(host)).root : netns;
   }
 
-  /** Returns the root namespace of the host whose declared address is `address`. */
+  /** Returns the root namespace of the host that other hosts reach at `address`. */
   async hostAt(address: string): Promise<Netns | undefined> {
-    const host = this.inventory.hosts.find(
-      (each) => this.inventory.declarations?.addressOf(each.on) === address,
+    const { hosts, declarations } = this.inventory;
+    if (declarations) {
+      const host = hosts.find(({ on }) => declarations.addressOf(on) === address);
+      return host && (await this.hostNamespaces(host)).root;
+    }
+    const all = await Promise.all(hosts.map((host) => this.hostNamespaces(host)));
+    // The addresses of Docker's bridges mean nothing on another host.
+    const owner = all.find(({ root, networks }) =>
+      root.interfaces.some(
+        (device) =>
+          hasAddress(device, address) && !networks.some(({ bridge }) => bridge === device.name),
+      ),
     );
-    return host && (await this.hostNamespaces(host)).root;
+    return owner?.root;
   }
 
   async nicsOn(host: ObservedHost): Promise<Nic[]> {
-    const entered = await Promise.allSettled(
-      host === this.inventory.here ? this.#entered.values() : [],
-    );
+    const entered = await Promise.allSettled(this.#enteredByHost.get(host)?.values() ?? []);
     const more = entered.filter((each) => each.status === "fulfilled").map((each) => each.value);
     return [...(await this.hostNamespaces(host)).all, ...more].flatMap(nicsOf);
   }
@@ -153,15 +161,17 @@ export class NamespaceGraph {
   async #withInterfaces(netns: Netns): Promise<Netns> {
     const { host, enter, name, inode = name, interfaces } = netns;
     if (interfaces.length > 0) return netns;
-    return this.#enter(inode, async () => ({
+    return this.#enter(host, inode, async () => ({
       ...netns,
       interfaces: await interfacesOf(host.session, enter, name),
     }));
   }
 
-  #enter(key: string, read: () => Promise<Netns>): Promise<Netns> {
-    const netns = this.#entered.get(key) ?? read();
-    this.#entered.set(key, netns);
+  #enter(host: ObservedHost, key: string, read: () => Promise<Netns>): Promise<Netns> {
+    const entered = this.#enteredByHost.get(host) ?? new Map<string, Promise<Netns>>();
+    this.#enteredByHost.set(host, entered);
+    const netns = entered.get(key) ?? read();
+    entered.set(key, netns);
     return netns;
   }
 

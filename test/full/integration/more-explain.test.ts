@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { CAUSES } from "../../support/explain/causes.ts";
+import { CAUSES, NO_USER_RULES } from "../../support/explain/causes.ts";
 import { buildFixture, type Fixture, fixtureIn } from "../../support/explain/fixture.ts";
 import { itExplainsAndFixes } from "../../support/explain/mending.ts";
 import { SURPRISES } from "../../support/explain/surprises.ts";
@@ -29,6 +29,20 @@ describe("lab explain FROM TO[:PORT], in the cases that the gate does not run", 
 
   for (const cause of CAUSES.filter(({ isInGate }) => !isInGate))
     itExplainsAndFixes(() => fixture, cause);
+
+  it("blames a native rule with an address set in a table of iptables only for the addresses in the set", async () => {
+    await fixture.sh(`nft 'add set ip filter banned { type ipv4_addr; elements = { 192.0.2.77 } }'
+      nft 'insert rule ip filter DOCKER-USER ip saddr @banned drop'`);
+    try {
+      await fixture.isHealthy("192.0.2.78 host:15432");
+      const { title, fix = "" } = await fixture.finds("192.0.2.77 host:15432", "firewall-rule");
+      assert.match(title, /@banned/);
+      await fixture.sh(fix);
+      await fixture.isHealthy("192.0.2.77 host:15432");
+    } finally {
+      await fixture.sh(`${NO_USER_RULES}; nft delete set ip filter banned`);
+    }
+  });
 
   it("reads a bind-mounted file as the container sees it, ignores a symlink at its source, and suggests no overwrite", async () => {
     const folder = scratchFolder();

@@ -71,6 +71,33 @@ export const CAUSES: readonly Cause[] = [
     ask: "one 172.30.1.11",
     finds: "network-unshared",
   },
+  ...Object.entries({
+    "only root can read resolv.conf": "chmod 600 /etc/resolv.conf",
+    "only root can enter /etc": "chmod 700 /etc",
+    "only root can read the name's entry in /etc/hosts":
+      "echo 172.30.1.11 db >>/etc/hosts; chmod 640 /etc/hosts; : >/etc/resolv.conf",
+  }).map(([what, script]) => ({
+    what: `${what}, and the service runs as another user`,
+    breaks: `start one front - --user 1000:1000; docker exec --user 0 one sh -ec '${script}'`,
+    ask: "one db:5432",
+    finds: "name-permission",
+    client: "docker exec one nc -w 2 db 5432 -e true",
+  })),
+  {
+    what: "root without capabilities cannot read resolv.conf",
+    breaks: `start one front - --cap-drop ALL; file=$(docker inspect -f {{.ResolvConfPath}} one); chown 5:5 $file; chmod 600 $file`,
+    ask: "one db:5432",
+    finds: "name-permission",
+    client: "docker exec one nc -w 2 db 5432 -e true",
+  },
+  {
+    what: "a rule drops only the packets of the service's user",
+    breaks: `start one front - --user 1000:1000
+      nsenter --net --target $(docker inspect -f {{.State.Pid}} one) ${nft("output", "meta skuid 1000 tcp dport 5432 counter drop")}`,
+    ask: "one db:5432",
+    finds: "firewall-rule",
+    client: "docker exec one nc -w 2 db 5432 -e true",
+  },
   {
     what: "container names do not resolve on the default bridge",
     isInGate: true,

@@ -7,6 +7,8 @@ import { explainCommandFrom, type Surroundings } from "../surroundings.ts";
 // A status such as 502 names no cause, but the services have usually logged the cause.
 
 const MOST_OUTPUTS = 3;
+/** The check has repeated its request, so more lines would only repeat the error. */
+const MOST_LINES = 4;
 
 interface FailedRequest {
   readonly service: PlannedService;
@@ -39,13 +41,17 @@ export async function pageClues(
   const onePerService = [...new Map(talkative.map((each) => [each.service, each])).values()];
   const lines = onePerService
     .slice(0, MOST_OUTPUTS)
-    .map(({ container, output }) => `Output of ${container}:\n${output}`);
+    .map(
+      ({ container, output }) =>
+        `Output of ${container}:\n${output.split("\n").slice(-MOST_LINES).join("\n")}`,
+    );
 
   const explain = await explainCommandFrom(surroundings, service.site.host);
   const backEnd = backEndIn(server.output, peers);
   const command = backEnd
     ? explain(server.container, backEnd)
     : explain("host", `${server.container}:${port}`);
+  if (backEnd) lines.push(`Likely cause: ${service.name} gets no page from ${backEnd}`);
   lines.push("Fix: correct or revert the change, and run pulumi up", `Explain: ${command}`);
   return lines.join("\n");
 }

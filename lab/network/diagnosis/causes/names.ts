@@ -16,12 +16,13 @@ import { changeMount, type EtcFile } from "../../../hosts/etc/read.ts";
 import { isVpn } from "../../../hosts/interfaces.ts";
 import { EMBEDDED_DNS, type Resolver } from "../../../hosts/resolver.ts";
 import { stoppedFault } from "../../faults/containerState.ts";
+import { containersAround, hostOfContainer } from "../../trace/containers.ts";
 import { nearestAddress, type PathEndpoint, sharedNetworks } from "../../trace/ends.ts";
 import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 import { useDockerDnsAdvice } from "../exposingFixes.ts";
 import { staleNamespaceFaults } from "./joined.ts";
 import { networkIsolationFaults, sharedNetworkAdvice } from "./networks.ts";
-import { targetFor } from "./targets.ts";
+import { connectAdvice, targetFor } from "./targets.ts";
 
 export const DOCKER_HOST_ALIAS = "host.docker.internal";
 
@@ -42,10 +43,14 @@ const namesFor = (container: Container): string[] => [
  * `db`, so the sender's project wins, then an exact container name, then a running container.
  */
 export async function likeliestContainerNamed(
+  graph: NamespaceGraph,
   { netns, container }: PathEndpoint,
   name: string,
 ): Promise<Container | undefined> {
-  const all = [...(await netns.host.session.containers()).values()];
+  // Only a container can reach the containers of another host, through an overlay.
+  const all = container
+    ? await containersAround(graph, netns.host)
+    : [...(await netns.host.session.containers()).values()];
   const rank = (each: Container) => {
     const isSameProject = each.labels[COMPOSE_PROJECT] === container?.labels[COMPOSE_PROJECT];
     return 4 * Number(isSameProject) + 2 * Number(each.name === name) + Number(each.running);
@@ -128,7 +133,7 @@ export async function unresolvedContainerFaults(
   name: string,
   meant: Container,
 ): Promise<Finding[]> {
-  const { host } = from.netns;
+  const host = await hostOfContainer(graph, from.netns.host, meant);
   if (!meant.running) return withHostInFixes(host.on, [stoppedFault(meant)]);
   const stale = await staleNamespaceFaults(host, meant);
   if (stale.length > 0) return stale;
@@ -138,7 +143,7 @@ export async function unresolvedContainerFaults(
     const what = `${meant.name} uses the network of ${owner.name}, so it has no DNS name of its own`;
     const target = to === from.netns ? "127.0.0.1" : await targetFor(graph, from.netns, to);
     const advice = target
-      ? sh`connect to ${target}`
+      ? connectAdvice(sh`${target}`)
       : await sharedNetworkAdvice(graph, from.netns, to, { target: name });
     return [problem("name-unknown", what, advice)];
   }
@@ -147,7 +152,7 @@ export async function unresolvedContainerFaults(
       `${from.netns.kind === "host" ? from.name : meant.name} ` +
       "is on the network host, which has no container names";
     const address = await nearestAddress(graph, from.netns, to);
-    return [problem("name-unknown", what, address && sh`connect to ${address}`)];
+    return [problem("name-unknown", what, address && connectAdvice(sh`${address}`))];
   }
   const shared = await sharedNetworks(graph, from.netns, to);
   if (shared.length === 0) return networkIsolationFaults(graph, from.netns, to, { target: name });
@@ -183,13 +188,14 @@ export async function unresolvedContainerFaults(
  * the sender's networks.
  */
 export async function unknownName(
+  graph: NamespaceGraph,
   { name: sender, netns }: PathEndpoint,
   name: string,
 ): Promise<Finding> {
   const networks = Object.keys(netns.containers[0]?.addresses ?? {}).filter(
     (each) => each !== "bridge",
   );
-  const all = networks.length > 0 ? [...(await netns.host.session.containers()).values()] : [];
+  const all = networks.length > 0 ? await containersAround(graph, netns.host) : [];
   const known = all.flatMap((each) =>
     networks.flatMap((network) =>
       each.addresses[network] ? [...(each.details.aliases[network] ?? []), each.name] : [],
@@ -201,7 +207,7 @@ export async function unknownName(
   return problem(
     "name-unknown",
     `${sender} does not know the name ${name}`,
-    near && sh`connect to ${near}`,
+    near && connectAdvice(sh`${near}`),
   );
 }
 
@@ -227,7 +233,7 @@ export function ambiguousName(
     problem(
       "name-ambiguous",
       what,
-      own ? sh`connect to ${own.name}` : sh`use the name of one of these containers`,
+      own ? connectAdvice(sh`${own.name}`) : sh`use the name of one of these containers`,
     ),
   ];
 }

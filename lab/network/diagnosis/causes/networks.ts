@@ -8,6 +8,7 @@ import {
 } from "../../../../components/lib/util/finding.ts";
 import {
   chainedWithAnd,
+  markAsPlaced,
   operands,
   runOn,
   type Shell,
@@ -24,7 +25,7 @@ import {
   outsideAccessAdvice,
 } from "../exposingFixes.ts";
 import { proxyOf } from "../proxy.ts";
-import { dnsNameOnNetwork, networksBetween, targetFor } from "./targets.ts";
+import { connectAdvice, dnsNameOnNetwork, networksBetween, targetFor } from "./targets.ts";
 
 // Finds the Docker network settings that explain a failed connection. In these cases nothing is
 // broken: the kernel blocks the packets because the networks' settings require that.
@@ -138,7 +139,11 @@ async function networkToShare(
       advice: joinNetworkAdvice(on(to, await connect(senderNetwork.name, to, theirs))),
     };
   if (from.host !== to.host) {
-    return { advice: joinNetworkAdvice(sh`connect both to an overlay network, or publish a port`) };
+    return {
+      advice: joinNetworkAdvice(
+        markAsPlaced(sh`connect both to an overlay network, or publish a port`),
+      ),
+    };
   }
   const name = `${from.name}-${to.name}`;
   const options = [own, theirs].some(isSealed) ? ["--internal"] : [];
@@ -224,7 +229,9 @@ async function addressElsewhere(
     `${asked.target} is the address of ${to.name} on ${network}, ` +
     `${obstacle}; the two share ${shared}`;
   const target = await targetFor(graph, from, to);
-  return [problem("address-unshared", what, target && sh`connect to ${withPort(target, asked)}`)];
+  return [
+    problem("address-unshared", what, target && connectAdvice(sh`${withPort(target, asked)}`)),
+  ];
 }
 
 async function keptInside(

@@ -5,6 +5,7 @@ import {
   markAsDeliberate,
   markAsGuess,
   problem,
+  withHostInFixes,
 } from "../../../../components/lib/util/finding.ts";
 import { type Shell, sh } from "../../../../components/lib/util/shell.ts";
 import { type Container, publishedPorts } from "../../../hosts/containers.ts";
@@ -25,7 +26,7 @@ import { type Flow, isLoopback, type Path } from "../../trace/path.ts";
 import { listenAddressAdvice, publishPortAdvice } from "../exposingFixes.ts";
 import { firstFindingsOf } from "../firstOf.ts";
 import { staleNamespaceFaultsOfJoiners } from "./joined.ts";
-import { targetFor } from "./targets.ts";
+import { connectAdvice, targetFor } from "./targets.ts";
 
 /** Returns the listening sockets of a network namespace, or undefined if they cannot be read. */
 async function socketsOf(
@@ -74,7 +75,7 @@ export async function socketCauses(
     all?.filter((each) => listensOnAddress(each, destination)).map((each) => each.port) ?? [];
   if (!all || open.includes(port)) return [];
   const owner = at.kind === "container" ? at.containers[0] : undefined;
-  return firstFindingsOf(
+  const faults = await firstFindingsOf(
     () => (at.kind === "host" ? publishedOtherwise(at, flow) : []),
     () =>
       all
@@ -91,6 +92,7 @@ export async function socketCauses(
     async () =>
       !seen || owner?.running === false ? [] : [await nobodyListens(graph, from, arrival, open)],
   );
+  return withHostInFixes(at.host.on, faults);
 }
 
 function boundElsewhere(at: Netns, { owner, address, port }: Socket, destination: string): Finding {
@@ -154,7 +156,7 @@ async function otherProtocol(
     return [problem("port-protocol", `${what}, the protocol of its published port`, advice)];
   }
   const target = await directTarget(graph, from, arrival);
-  return [problem("listener-protocol", what, sh`connect to ${target}:${port}/${other}`)];
+  return [problem("listener-protocol", what, connectAdvice(sh`${target}:${port}/${other}`))];
 }
 
 async function nobodyListens(
@@ -175,7 +177,7 @@ async function nobodyListens(
   const using = (inside: number) =>
     published
       ? publishPortAdvice(container, { ...published, inside, protocol })
-      : sh`connect to ${target}:${inside}${protocol === "udp" ? "/udp" : []}`;
+      : connectAdvice(sh`${target}:${inside}${protocol === "udp" ? "/udp" : []}`);
   const mapped = publishedPorts(container, protocol).find(
     (each) => each.port === port && open.includes(each.inside),
   );
@@ -220,7 +222,7 @@ async function localhost(
   const { port = 0, protocol } = flow;
   const fault = (owner: string, target: string | undefined, inside = port) => {
     const what = `localhost in ${from.name} is that container itself, and port ${port} belongs to ${owner}`;
-    return [problem("localhost", what, target && sh`connect to ${target}:${inside}`)];
+    return [problem("localhost", what, target && connectAdvice(sh`${target}:${inside}`))];
   };
   const shared = ({ addresses }: Container) =>
     Object.keys(own.addresses).filter((network) => addresses[network]);
@@ -263,7 +265,7 @@ async function publishedOtherwise(
           .length > 0;
       const fix = listens
         ? publishPortAdvice(container, { ...other, protocol })
-        : sh`connect to ${destination}:${port}/${otherThan(protocol)}`;
+        : connectAdvice(sh`${destination}:${port}/${otherThan(protocol)}`);
       return [problem("port-protocol", what, fix)];
     }
   }
@@ -328,7 +330,7 @@ export async function unpublishedListenerFaults(
     `nothing serves port ${port} of ${host.name}; ` +
     `port ${port} is open in ${names}, but not published as that port`;
   const advice = other
-    ? sh`connect to ${destination}:${other.port}`
+    ? connectAdvice(sh`${destination}:${other.port}`)
     : publishPortAdvice(container, { address: destination, port, inside: port, protocol });
   return [problem("port-unpublished", what, advice)];
 }

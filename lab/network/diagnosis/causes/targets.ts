@@ -1,3 +1,4 @@
+import { markAsPlaced, type Shell, sh } from "../../../../components/lib/util/shell.ts";
 import { type Container, nameInTopology, serviceName } from "../../../hosts/containers.ts";
 import type { Netns } from "../../../hosts/netns.ts";
 import { keepsContainersApart, type Network } from "../../../hosts/networks.ts";
@@ -5,6 +6,9 @@ import { sharedNetworks } from "../../trace/ends.ts";
 import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 
 // Chooses the name or address to suggest in fixes of the form "connect to TARGET".
+
+/** The fix is a change to the client's settings, and not a command for a host. */
+export const connectAdvice = (target: Shell): Shell => markAsPlaced(sh`connect to ${target}`);
 
 /**
  * Returns the networks that two containers share. `open` networks let containers communicate;

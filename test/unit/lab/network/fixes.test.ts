@@ -87,8 +87,7 @@ const PRODUCERS: Readonly<Record<string, (text: string) => Case | Promise<Case>>
     const rule = { family: "inet", table: `;${text}`, chain: text, handle: 4 };
     const [read] = readNftables(
       JSON.stringify({ nftables: [{ rule: { ...rule, expr: [] } }] }),
-      [],
-    ).rules;
+    ).rules.flatMap(({ branches }) => branches);
     return [
       read?.removal ?? "",
       ["nft", "-j", JSON.stringify({ nftables: [{ delete: { rule } }] })],
@@ -105,7 +104,6 @@ const PRODUCERS: Readonly<Record<string, (text: string) => Case | Promise<Case>>
     };
     const read = readNftables(
       JSON.stringify({ nftables: [{ chain: { ...chain, policy: "drop" } }] }),
-      [],
     );
     const appended = (match: object) => {
       const rule = {
@@ -117,7 +115,7 @@ const PRODUCERS: Readonly<Record<string, (text: string) => Case | Promise<Case>>
       return ["nft", "-j", JSON.stringify({ nftables: [{ add: { rule } }] })];
     };
     return [
-      fixOf(dropPolicyFindings({ ...read, hasNftables: true }, {})),
+      fixOf(dropPolicyFindings({ ...read, rules: [], hasNftables: true }, {})),
       ...["docker*", "br-*"].map((right) =>
         appended({ op: "==", left: { meta: { key: "iifname" } }, right }),
       ),

@@ -1,0 +1,47 @@
+import { encryptionGuess } from "../../../../components/host-path/findings.ts";
+import { USES } from "../../../../components/host-path/hostPorts.ts";
+import { type PathEnd, portFaults } from "../../../../components/host-path/testPath.ts";
+import type { Finding } from "../../../../components/lib/util/finding.ts";
+import { hasAddress } from "../../../hosts/observe.ts";
+import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
+import type { Hop, Path } from "../../trace/path.ts";
+
+/** Reports a tunnel whose packets leave one host and do not arrive at the next. Needs no tcpdump. */
+export async function lostBetweenHosts(
+  graph: NamespaceGraph,
+  paths: readonly Path[],
+): Promise<Finding[]> {
+  const crossings = paths.flatMap((path) => crossingOf(path) ?? []);
+  const found = crossings.map(({ from, to, port }) =>
+    portFaults(from, to, { port, use: USES.vxlan }),
+  );
+  const faults = (await Promise.all(found)).flat();
+  const [first] = crossings;
+  if (faults.length > 0 || !first) return faults;
+  const network = await graph.networkOf(first.tunnel);
+  return network && "encrypted" in network.options ? [encryptionGuess(first.from, first.to)] : [];
+}
+
+interface Crossing {
+  readonly tunnel: Hop;
+  readonly from: PathEnd;
+  readonly to: PathEnd;
+  readonly port: string;
+}
+
+function crossingOf({ hops }: Path): Crossing | undefined {
+  const tunnel = hops.find(({ device }) => device.kind === "vxlan");
+  const out = hops.find(({ isTunnelled }) => isTunnelled);
+  const arrival = hops.findLast(({ isTunnelled }) => isTunnelled);
+  if (!tunnel || !out || arrival?.direction !== "in" || out.netns.host === arrival.netns.host)
+    return undefined;
+  const { source = "", destination, port } = out.flow;
+  if (!arrival.netns.interfaces.some((device) => hasAddress(device, destination))) return undefined;
+  return { tunnel, from: endAt(out, source), to: endAt(arrival, destination), port: `udp/${port}` };
+}
+
+const endAt = ({ netns: { host, enter } }: Hop, address: string): PathEnd => ({
+  name: host.name,
+  address,
+  run: (script) => host.session.runOrUndefined([...enter, "sh", "-c", script]),
+});

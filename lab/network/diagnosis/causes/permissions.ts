@@ -1,0 +1,32 @@
+import { type Finding, problem, withHostInFixes } from "../../../../components/lib/util/finding.ts";
+import { sh } from "../../../../components/lib/util/shell.ts";
+import { changeMount, type EtcFile } from "../../../hosts/etc/read.ts";
+import { denialOf } from "../../../hosts/etc/readers.ts";
+import type { PathEndpoint } from "../../trace/ends.ts";
+
+/** Reports a file for name resolution that root can read, but the sender's own process cannot. */
+export async function unreadableFileFaults(
+  { name, netns: { host }, container }: PathEndpoint,
+  file: EtcFile,
+): Promise<Finding[]> {
+  const denial = container && (await denialOf(host.session, container, file.name));
+  if (!denial) return [];
+  const user =
+    denial.uid === undefined ? `the user of ${name}` : `the user ${denial.uid} in ${name}`;
+  const what = `${user} may not read ${denial.path}, which the lookup of the name needs`;
+  const report = (details: Parameters<typeof problem>[2]): Finding[] =>
+    withHostInFixes(host.on, [problem("name-permission", what, details)]);
+  if (denial.path === "/etc") {
+    return report({
+      fix: sh`docker exec --user 0 ${container.name} chmod a+x /etc`,
+      caution: `the change lasts until ${name} is replaced, so also correct its image`,
+    });
+  }
+  if (file.copy === undefined)
+    return report(changeMount(file, container, sh`let every user read the file, with chmod a+r`));
+  return report({
+    fix: sh`chmod a+r ${file.copy}`,
+    caution:
+      "if the mode comes back at a start, check the container's entrypoint, and the umask and the default ACLs of the engine",
+  });
+}
