@@ -6,7 +6,7 @@ import type { ObservedHost } from "../../hosts/session.ts";
 import { driverOf } from "../drivers/drivers.ts";
 import { cableFaults } from "../faults/cable.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
-import { describePathEnding, type Path } from "../trace/path.ts";
+import { describePathEnding, flowInWords, type Path } from "../trace/path.ts";
 import { lostBetweenHosts } from "./causes/betweenHosts.ts";
 import { missingEngineRuleFaults, missingNatFaults } from "./causes/engineRules.ts";
 import {
@@ -110,6 +110,12 @@ export const causesOfMisroutedPath = (
   );
 
 function whereLost({ loss, request, answer, probe }: TracedProbe): string {
+  const last = request.hops.at(-1);
+  if (request.ending === "leaves" && last?.isTunnelled && !loss?.next)
+    return (
+      `${probe.label} to ${probe.flow.destination} fails (${answer.result}): the path leaves ` +
+      `${last.netns.name} as VXLAN, so firewalls must allow ${flowInWords(last.flow)}, and back`
+    );
   if (request.ending === "leaves" && loss && !loss.next)
     return `${describePathEnding(request)}, and ${probe.label} fails beyond that interface (${answer.result})`;
   return loss

@@ -160,6 +160,7 @@ describe("a project from the template, on two bare hosts behind NAT", function (
   it("runs the other commands of the page", async () => {
     assert.match(await inShop(block("docker logs")), /gunicorn.*Python 3/s);
     assert.match(await inShop(`echo 'id; exit' | ${block("ssh -tt")}`), /nobody/);
+    assert.match(await inShop(block("dockernet explain")), /node2 eth0/);
     await inShop(`sed -i s/Hello/Welcome/ web/app.py\n${block("git commit")}`);
     assert.match(await page(production), /Welcome/);
     await inShop(block("git revert"));

@@ -68,11 +68,11 @@ describe("a project from the template, whose network or release is broken", func
     await closeInCloud("-p tcp --dport 2377");
     await closeInCloud("-p udp --dport 4789");
     const join = await failedUp();
-    naming("node1", "node2", "tcp/2377")(join);
+    naming("tcp/2377", "node1", "node2")(join);
     await follow(join);
 
     const overlay = await failedUp();
-    naming("node1", "node2", "udp/4789")(overlay);
+    naming("udp/4789", "node1", "node2")(overlay);
     assert.doesNotMatch(
       String(await onBoth("docker ps --all --format {{.Names}}; docker images 'dockernet-*'")),
       /-web-|-db-|probe/,

@@ -78,7 +78,7 @@ describe("the argument expect of a ComposeProject on one engine", function () {
     naming("warning", "db")(await shop.up());
     write();
     shop.args = { expect: EXPECT, probeImage: "missing" };
-    naming("probeImage", "missing")(await shop.failure());
+    naming("missing", "probeImage")(await shop.failure());
     shop.args = { expect: EXPECT, probeImage: image };
     await shop.up();
   });

@@ -62,8 +62,8 @@ describe("the test of the path between two hosts", () => {
     it(`names both hosts and no command if ${port} is lost between the hosts`, async () => {
       const [fault, ...others] = await faultsOf(port, { arrived: 7 });
       assert.deepEqual([fault?.id, fault?.caution, others], ["peer-port", undefined, []]);
-      naming("node1", "node2", port)({ message: fault?.what ?? "" });
-      naming(SENDER, RECEIVER, port)({ message: fault?.fix ?? "" });
+      naming(port, "node1", "node2")({ message: fault?.what ?? "" });
+      naming(port, SENDER, RECEIVER)({ message: fault?.fix ?? "" });
       assert.doesNotMatch(fault?.fix ?? "", /iptables/);
     });
 
