@@ -5,7 +5,7 @@ import { quote } from "../lib/util/quote.ts";
 import type { ContainerArgs } from "./args.ts";
 import type { ContainerContext } from "./context.ts";
 import { warnOfOptionalFailure } from "./ready.ts";
-import { withNetworkCause } from "./release.ts";
+import { afterCause } from "./release.ts";
 import { lastLines } from "./report.ts";
 import { secretsOf } from "./secrets.ts";
 
@@ -33,7 +33,7 @@ export function succeeded(
       return id;
     }
     const rerun = life.isRevived ? "pulumi up" : `pulumi up --replace ${quote(urn)}`;
-    const report = await withNetworkCause(problem, args.release);
+    const report = afterCause(await args.release?.networkCause(), problem);
     throw refusal(`${report}\nFix the cause, then run the job again: ${rerun}`, component);
   });
   return pulumi.unsecret(checkedId);

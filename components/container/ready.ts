@@ -3,7 +3,6 @@ import * as pulumi from "@pulumi/pulumi";
 import { veto } from "../lib/pulumi/veto.ts";
 import type { ContainerArgs } from "./args.ts";
 import type { ContainerContext } from "./context.ts";
-import { withNetworkCause } from "./release.ts";
 import type { DeclaredContainer } from "./resource.ts";
 import type { Start } from "./restart.ts";
 import { declareContainerStep, recordedStep } from "./steps.ts";
@@ -58,9 +57,8 @@ async function withNote(
   problem: string | undefined,
   { release }: ContainerArgs,
 ): Promise<string | undefined> {
-  if (problem === undefined) return undefined;
-  const note = await release?.failureNote();
-  return withNetworkCause(note ? `${problem}\n${note}` : problem, release);
+  const note = problem && (await release?.failureNote());
+  return note ? `${problem}\n${note}` : problem;
 }
 
 export const warnOfOptionalFailure = (problem: string, component: pulumi.Resource): Promise<void> =>

@@ -8,7 +8,6 @@ import type { ContainerArgs } from "./args.ts";
 import type { ContainerContext } from "./context.ts";
 import { isFine, judgeAtAGlance } from "./life.ts";
 import type { Recheck } from "./release.ts";
-import { withNetworkCause } from "./release.ts";
 import type { Start } from "./restart.ts";
 import { declareContainerStep } from "./steps.ts";
 import { startProblem } from "./wait.ts";
@@ -77,7 +76,7 @@ async function awaitRecovery(
     return { state: "failed" };
   }
   // Unlike an exception, a step blocks no refresh, no destroy and no update with another target.
-  const refusal = veto(`${name} is still ready`, await withNetworkCause(problem, args.release));
+  const refusal = veto(`${name} is still ready`, problem);
   await valueIfKnown(declareContainerStep(context, "failed", local.Command, {}, refusal).urn);
   return { state: "failed" };
 }

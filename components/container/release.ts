@@ -37,10 +37,7 @@ export interface ReleaseRole {
 }
 
 /** Puts a fault of the network before a container's failure, which then is only the consequence. */
-export async function withNetworkCause(
-  problem: string,
-  release: ReleaseRole | undefined,
-): Promise<string> {
-  const cause = await release?.networkCause();
-  return cause === undefined ? problem : `\n${cause}\nResult: ${problem}`;
-}
+export const afterCause = (cause: string | undefined, problem: string): string =>
+  cause === undefined
+    ? problem
+    : `the path to another host is blocked\n${cause}\nResult: ${problem}`;

@@ -33,14 +33,14 @@ export interface Advice {
  * Returns the error message for a container that did not become ready: the last output of the
  * container and its health check, and the likely cause.
  */
-export function startReport(start: FailedStart, advice: Advice): string {
+export function startReport(start: FailedStart, advice: Advice | undefined): string {
   const { found, output, exited, secrets = [] } = start;
   const shown = (text: string): string => {
     const tail = lastLines(text, secrets);
     return tail === "" ? " none" : `\n${tail}`;
   };
   const probe = found.State.Health?.Log?.at(-1);
-  const hint = advice.likelyCause(start);
+  const hint = advice?.likelyCause(start);
   const when = start.hasBeenReady ? "after it had been ready" : "before it was ready";
   const code =
     found.State.Status === "running" ? "repeatedly" : `with code ${found.State.ExitCode}`;

@@ -8,6 +8,7 @@ import type { ContainerContext } from "./context.ts";
 import { crashLoopDetector } from "./crashLoop.ts";
 import { retryTimeSec } from "./healthProbes.ts";
 import { isFine, judge, type Life } from "./life.ts";
+import { afterCause } from "./release.ts";
 import { SHOWN_OUTPUT_LINES, startReport } from "./report.ts";
 import { secretsOf } from "./secrets.ts";
 
@@ -57,13 +58,16 @@ export async function startProblem(
   const { stayUpSec = STAY_UP_SEC, advice = adviceOnArguments(args) } = args;
   const limitSec = await timeLimitSec(args);
   const end = Date.now() + 1000 * limitSec;
-  const report = async (found: InspectedContainer, expiredLimitSec?: number) => {
+  const report = async (found: InspectedContainer, expiredLimitSec?: number, cause?: string) => {
     // Reading the logs can fail, because some logging drivers store no logs.
     const output = await engine.logs(id, SHOWN_OUTPUT_LINES).catch(() => undefined);
     const secrets = await secretsOf(inputs, args);
     const exited = found.State.Status !== "running" || (found.RestartCount > 0 && !hasBeenReady);
-    return startReport({ found, output, secrets, exited, hasBeenReady, expiredLimitSec }, advice);
+    const start = { found, output, secrets, exited, hasBeenReady, expiredLimitSec };
+    return afterCause(cause, startReport(start, cause === undefined ? advice : undefined));
   };
+  const finalReport = async (found: InspectedContainer, expiredLimitSec?: number) =>
+    report(found, expiredLimitSec, await args.release?.networkCause());
   let runningSince = Date.now();
   let restartCount = 0;
   // At a first deploy, a service may be waiting for something outside of its project.
@@ -86,12 +90,12 @@ export async function startProblem(
     const verdict = judge(life, found, { isSteady });
     if (isFine(verdict)) return undefined;
     if (verdict === "lacks check") return advice.missingCheck;
-    if (verdict === "dead" || isCrashLoop(found.RestartCount)) return report(found);
+    if (verdict === "dead" || isCrashLoop(found.RestartCount)) return finalReport(found);
     // The engine ends the state `starting` after the health check's retries, whose number may come
     // from the image.
     const isEngineTiming = verdict === "starting" && found.RestartCount === 0;
     const hasLimit = verdict !== "working" && !(isEngineTiming && life.awaitsFirstResult);
-    if (hasLimit && now >= end) return report(found, limitSec);
+    if (hasLimit && now >= end) return finalReport(found, limitSec);
     // Warn at the container's first restart. Join the report into one line, because Pulumi shows
     // only the first line of a message until the update ends.
     if (restartCount === 0 && found.RestartCount > 0)

@@ -21,7 +21,7 @@ export interface PathEnd extends NamedAddress {
 }
 
 /** Far more datagrams than the engines' gossip sends during a probe. */
-const DATAGRAMS = 200;
+const DATAGRAMS = 100;
 
 async function ask(end: PathEnd, call: Shell, ...more: readonly FactScript[]): Promise<Facts> {
   const script = shellScript([{ script: PEERS_SCRIPT, call: `${call} || :` }, ...more]);

@@ -7,7 +7,6 @@ import { readScript } from "../../host-script/scriptText.ts";
 import { isAddress } from "../../lib/cidr.ts";
 import { type Finding, problem } from "../../lib/util/finding.ts";
 import { PORTS } from "../../lib/util/ports.ts";
-import { membershipOf } from "../connect/ask.ts";
 import { sshHostNamed } from "../connect/names.ts";
 import { engineOn, type Surroundings } from "./surroundings.ts";
 
@@ -16,8 +15,11 @@ import { engineOn, type Surroundings } from "./surroundings.ts";
 const ADDRESSES = readScript(new URL("pathEnd.sh", import.meta.url));
 const TIMEOUT_MS = 20_000;
 
-/** What is known about the overlay between two hosts. */
-export type Symptom = "suspected" | "cannot attach" | "lost" | "lost encrypted" | "large lost";
+/**
+ * Why a path is tested: an overlay is about to use the path, a service has failed, or an overlay has
+ * lost packets although no port was found to be closed.
+ */
+export type Occasion = "new overlay" | "failed service" | "lost" | "lost encrypted" | "large lost";
 
 /** A node at the address for the swarm's own traffic, and at the address for VXLAN. */
 interface Node {
@@ -29,36 +31,47 @@ interface Node {
 export async function faultsBetween(
   surroundings: Surroundings,
   hosts: readonly [string, string],
-  symptom: Symptom,
+  occasion: Occasion,
 ): Promise<Finding[]> {
-  const [first, second, dataPort] = await Promise.all([
-    nodeOf(surroundings, hosts[0]),
-    nodeOf(surroundings, hosts[1]),
+  const [first, second] = await Promise.all(hosts.map((host) => nodeOf(surroundings, host)));
+  if (!first || !second) return [];
+  if (occasion === "large lost") return mtuFaults(first.data, second.data);
+  if (occasion === "lost" || occasion === "lost encrypted") {
+    const faults = await bothWays(first.data, second.data, sourceFaults);
+    return faults.length > 0 || occasion === "lost"
+      ? faults
+      : [encryptionGuess(first.data, second.data)];
+  }
+  const found = await Promise.all([
+    udpFaults(surroundings, first, second),
+    testPort(first.control, second.control, `tcp/${PORTS.gossip}`, USES.gossip),
+    // A container needs a manager only to join an overlay.
+    occasion === "new overlay" ? managerFaults(surroundings, [first, second]) : [],
+  ]);
+  return found.flat();
+}
+
+const bothWays = async (
+  first: PathEnd,
+  second: PathEnd,
+  test: (from: PathEnd, to: PathEnd) => Promise<Finding[]>,
+): Promise<Finding[]> => (await Promise.all([test(first, second), test(second, first)])).flat();
+
+const testPort = (first: PathEnd, second: PathEnd, port: string, use: string): Promise<Finding[]> =>
+  bothWays(first, second, (from, to) => portFaults(from, to, { port, use }));
+
+/** Tests one port at a time, because a kernel counts the datagrams of all ports together. */
+async function udpFaults(
+  surroundings: Surroundings,
+  first: Node,
+  second: Node,
+): Promise<Finding[]> {
+  const [ofGossip, dataPort] = await Promise.all([
+    testPort(first.control, second.control, `udp/${PORTS.gossip}`, USES.gossip),
     dataPortOf(surroundings),
   ]);
-  if (!first || !second) return [];
-  if (symptom === "cannot attach") return managerFaults(surroundings, [first, second]);
-  if (symptom === "large lost") return mtuFaults(first.data, second.data);
-
-  const bothWays = async (
-    kind: keyof Node,
-    test: (from: PathEnd, to: PathEnd) => Promise<Finding[]>,
-  ) =>
-    (await Promise.all([test(first[kind], second[kind]), test(second[kind], first[kind])])).flat();
-  const testPort = (kind: keyof Node, port: string, use: string) =>
-    bothWays(kind, (from, to) => portFaults(from, to, { port, use }));
-  const found = await Promise.all([
-    dataPort === undefined ? [] : testPort("data", `udp/${dataPort}`, USES.vxlan),
-    testPort("control", `tcp/${PORTS.gossip}`, USES.gossip),
-  ]);
-  const faults = found.flat();
-  if (symptom === "suspected" && faults.length === 0) return [];
-  // An engine logs each datagram of this probe, so a mere suspicion is not worth the probe.
-  faults.push(...(await testPort("control", `udp/${PORTS.gossip}`, USES.gossip)));
-  if (faults.length === 0) faults.push(...(await bothWays("data", sourceFaults)));
-  if (faults.length === 0 && symptom === "lost encrypted")
-    faults.push(encryptionGuess(first.data, second.data));
-  return faults;
+  if (dataPort === undefined) return ofGossip;
+  return [...(await testPort(first.data, second.data, `udp/${dataPort}`, USES.vxlan)), ...ofGossip];
 }
 
 async function nodeOf(surroundings: Surroundings, name: string): Promise<Node | undefined> {
@@ -83,12 +96,11 @@ async function runnerOn(surroundings: Surroundings, name: string): Promise<PathE
   return (script) => runScript(shell, script, { timeoutMs }).then(textOf, () => undefined);
 }
 
-async function dataPortOf({ context, connected }: Surroundings): Promise<number | undefined> {
-  if (!connected.swarm) return undefined;
-  const manager = sshHostNamed(context.args, connected.swarm.manager);
-  const answer = await membershipOf(context.component, manager);
-  if (answer instanceof Error || !answer?.Cluster) return undefined;
-  return answer.Cluster.DataPathPort || PORTS.vxlan;
+async function dataPortOf(surroundings: Surroundings): Promise<number | undefined> {
+  const { swarm } = surroundings.connected;
+  const run = swarm && (await runnerOn(surroundings, swarm.manager));
+  const printed = (await run?.("docker info --format {{.Swarm.Cluster.DataPathPort}}")) ?? "";
+  return /^\d+$/.test(printed) ? Number(printed) || PORTS.vxlan : undefined;
 }
 
 async function managerFaults(

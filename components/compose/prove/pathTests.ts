@@ -1,8 +1,10 @@
+import * as pulumi from "@pulumi/pulumi";
+import { forTerminal } from "../../lib/util/controlCharacters.ts";
 import { distinctFindings, type Finding, findingsInWords } from "../../lib/util/finding.ts";
 import { causeOf } from "../../lib/util/userError.ts";
 import { networkKeysOf, networkOwnerOf } from "../model/services.ts";
 import type { ComposePlan, PlannedService } from "../plan/types.ts";
-import type { Symptom } from "./hostPaths.ts";
+import type { Occasion } from "./hostPaths.ts";
 import type { Surroundings } from "./surroundings.ts";
 
 export type HostPair = readonly [string, string];
@@ -32,7 +34,7 @@ export function hostPairsOf(plan: ComposePlan, names: readonly string[]): HostPa
   return [...pairs.values()];
 }
 
-/** Tests the paths between a project's hosts, once something has failed. */
+/** Tests the paths between a project's hosts, and remembers the faults for the rest of the update. */
 export class PathTests {
   private readonly surroundings: Surroundings;
   private readonly results = new Map<string, Promise<Finding[]>>();
@@ -45,33 +47,35 @@ export class PathTests {
   /** Returns the proven faults between the services and their peers on other hosts, as text. */
   causeAround(services: readonly string[]): Promise<string | undefined> {
     const { plan, swarm } = this.surroundings.connected;
-    return this.causeBetween(swarm ? hostPairsOf(plan, services) : [], "suspected");
+    return this.causeBetween(swarm ? hostPairsOf(plan, services) : [], "failed service");
   }
 
-  async causeBetween(pairs: readonly HostPair[], symptom: Symptom): Promise<string | undefined> {
+  async causeBetween(pairs: readonly HostPair[], occasion: Occasion): Promise<string | undefined> {
     try {
-      const found = await Promise.all(pairs.map((pair) => this.faultsOf(pair, symptom)));
+      const found = await Promise.all(pairs.map((pair) => this.faultsOf(pair, occasion)));
       return findingsInWords(distinctFindings(found.flat())) || undefined;
     } catch (error) {
-      // The failure that has prompted the test matters more than this error.
-      return `The path between the hosts could not be tested: ${causeOf(error)}`;
+      // This error must not replace the failure that has prompted the test.
+      const warning = `the path between the hosts could not be tested: ${causeOf(error)}`;
+      await pulumi.log.warn(forTerminal(warning), this.surroundings.context.component);
+      return undefined;
     }
   }
 
   /** The tests take turns, because the datagrams of one test would hide the losses of another. */
-  private faultsOf(pair: HostPair, symptom: Symptom): Promise<Finding[]> {
-    const key = `${pair} ${symptom}`;
+  private faultsOf(pair: HostPair, occasion: Occasion): Promise<Finding[]> {
+    const key = `${pair} ${occasion}`;
     const known = this.results.get(key);
     if (known) return known;
     const result = this.latest.then(async () => {
       // Most runs do not need the parsers of firewall rules, which are slow to load.
       const { faultsBetween } = await import("./hostPaths.ts");
-      const faults = await faultsBetween(this.surroundings, pair, symptom);
+      const faults = await faultsBetween(this.surroundings, pair, occasion);
       if (faults.length === 0) this.results.delete(key);
       return faults;
     });
     this.results.set(key, result);
-    this.latest = result;
+    this.latest = Promise.allSettled([result]);
     return result;
   }
 }

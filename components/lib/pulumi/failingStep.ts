@@ -1,5 +1,5 @@
 import { local } from "@pulumi/command";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { commandOptions } from "./commandProvider.ts";
 import { valueIfKnown } from "./sdk.ts";
 import { veto } from "./veto.ts";
@@ -16,4 +16,6 @@ export async function failInStep(
 ): Promise<void> {
   const options = { ...commandOptions(parent), parent, ...veto(condition, reason) };
   await valueIfKnown(new local.Command(`${name}-failed`, {}, options).urn);
+  // Pulumi has skipped the step, and the user must still learn of the failure.
+  await pulumi.log.warn(`the check that ${condition} has failed: ${reason}`, parent);
 }

@@ -111,5 +111,5 @@ export interface SwarmMembership {
   readonly ControlAvailable?: boolean;
   readonly RemoteManagers?: readonly { readonly NodeID: string }[] | null;
   /** Only a manager with a quorum knows the swarm's id. */
-  readonly Cluster?: { readonly ID: string; readonly DataPathPort?: number };
+  readonly Cluster?: { readonly ID: string };
 }

@@ -111,7 +111,8 @@ export const causesOfMisroutedPath = (
 
 function whereLost({ loss, request, answer, probe }: TracedProbe): string {
   const last = request.hops.at(-1);
-  if (request.ending === "leaves" && last?.isTunnelled && !loss?.next)
+  const vanishes = request.ending === "leaves" && answer.result === "silence" && !loss?.next;
+  if (vanishes && last?.isTunnelled)
     return (
       `${probe.label} to ${probe.flow.destination} fails (${answer.result}): the path leaves ` +
       `${last.netns.name} as VXLAN, so firewalls must allow ${flowInWords(last.flow)}, and back`

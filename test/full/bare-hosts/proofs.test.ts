@@ -67,12 +67,13 @@ describe("a project from the template, whose network or release is broken", func
   it("names a blocked join, then a blocked overlay before any service is on it, and deploys after the fixes", async () => {
     await closeInCloud("-p tcp --dport 2377");
     await closeInCloud("-p udp --dport 4789");
+    for (const protocol of ["tcp", "udp"]) await closeInCloud(`-p ${protocol} --dport 7946`);
     const join = await failedUp();
     naming("tcp/2377", "node1", "node2")(join);
     await follow(join);
 
     const overlay = await failedUp();
-    naming("udp/4789", "node1", "node2")(overlay);
+    naming("udp/4789", "node1", "node2", "udp/7946", "tcp/7946")(overlay);
     assert.doesNotMatch(
       String(await onBoth("docker ps --all --format {{.Names}}; docker images 'dockernet-*'")),
       /-web-|-db-|probe/,
@@ -85,7 +86,7 @@ describe("a project from the template, whose network or release is broken", func
   it("puts a firewall that appears later first, as explain does without tcpdump", async () => {
     await closeInCloud("-p udp --dport 4789");
     const failure = await failedUp();
-    assert.match(failure.message, /failed:\s+Cause: udp\/4789/);
+    assert.match(failure.message, /failed:.*\s+Cause: udp\/4789/);
     assert.deepEqual(await idsOf(`${EXPLAIN} web db:5432`), ["peer-port", "peer-port"]);
     await follow(failure);
     assert.deepEqual(await idsOf(`${EXPLAIN} web db:5432`), []);

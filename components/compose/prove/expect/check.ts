@@ -10,7 +10,7 @@ import type { PathTests } from "../pathTests.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { checkConnection } from "./connections.ts";
 import { expectationsIn, expectedPagesIn, isService } from "./expectations.ts";
-import { checkPage } from "./pages.ts";
+import { checkPage, type Failure } from "./pages.ts";
 
 /** Throws a ComposeError if an expectation is malformed, or does not fit the project. */
 export async function refuseWrongExpectations(
@@ -21,12 +21,6 @@ export async function refuseWrongExpectations(
   // Other programs do not pay for loading the schema.
   const { argumentProblems } = await import("./problems.ts");
   throwIfComposeProblems(argumentProblems(model, expect));
-}
-
-interface Failure {
-  readonly text: string;
-  /** Left out if the path between the hosts is at fault. */
-  readonly clues?: string | undefined;
 }
 
 /** Ends an update with the checks of `expect`. A preview only lists the probes that will run. */
@@ -55,15 +49,13 @@ export async function checkExpectations(
     .map(async (each): Promise<Failure | undefined> => {
       const failure = await checkConnection(surroundings, outcomes, each);
       const title = `${each.key} {from: ${each.from}, ${each.verb}: ${each.to}:${each.port}}`;
-      return failure === undefined ? undefined : { text: `${title}: ${failure}` };
+      return failure === undefined ? undefined : { what: `${title}: ${failure}` };
     });
   for (const page of pulumi.runtime.isDryRun() || absent.length > 0 ? [] : pages) {
     const title = `${page.key} {http: ${page.service}:${page.port}}`;
     const check = checkPage(surroundings, outcomes, page);
     checks.push(
-      check.then(
-        (failure) => failure && { text: `${title}: ${failure.what}`, clues: failure.clues },
-      ),
+      check.then((failure) => failure && { ...failure, what: `${title}: ${failure.what}` }),
     );
   }
   const failures = (await Promise.all(checks)).filter((failure) => failure !== undefined);
@@ -71,8 +63,12 @@ export async function checkExpectations(
 
   // A page may depend on any service behind its server.
   const cause = await paths.causeAround(plan.services.map((service) => service.name));
-  const details = failures.flatMap(({ text, clues }) => (clues && !cause ? [text, clues] : text));
-  const reason = forTerminal([cause ?? [], details].flat().join("\n"));
+  const lines = cause === undefined ? [] : [cause];
+  for (const { what, evidence = [], advice = [] } of failures) {
+    lines.push(what, ...evidence);
+    if (cause === undefined) lines.push(...advice);
+  }
+  const reason = forTerminal(lines.join("\n"));
   await failInStep(component, `${name}-expect`, `${name} meets its expectations`, `\n${reason}`);
 }
 

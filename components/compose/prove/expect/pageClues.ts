@@ -25,11 +25,18 @@ interface Witness {
   readonly output: string;
 }
 
+export interface Clues {
+  /** What the services have printed, and the command that follows the packets. */
+  readonly evidence: readonly string[];
+  /** Does not apply if the path between the hosts is at fault. */
+  readonly advice: readonly string[];
+}
+
 export async function pageClues(
   surroundings: Surroundings,
   outcomes: Outcomes,
   { service, replica, port, began }: FailedRequest,
-): Promise<string> {
+): Promise<Clues> {
   const server = await witnessOf(service.name, replica, began);
   const peers: Witness[] = [];
   for (const { name, life } of peersOf(surroundings.connected.plan, service.name)) {
@@ -51,9 +58,9 @@ export async function pageClues(
   const command = backEnd
     ? explain(server.container, backEnd)
     : explain("host", `${server.container}:${port}`);
-  if (backEnd) lines.push(`Likely cause: ${service.name} gets no page from ${backEnd}`);
-  lines.push("Fix: correct or revert the change, and run pulumi up", `Explain: ${command}`);
-  return lines.join("\n");
+  const advice = backEnd ? [`Likely cause: ${service.name} gets no page from ${backEnd}`] : [];
+  advice.push("Fix: correct or revert the change, and run pulumi up");
+  return { evidence: [...lines, `Explain: ${command}`], advice };
 }
 
 /** The clues are optional, so an engine's error must not replace the failure of the page. */

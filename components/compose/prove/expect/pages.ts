@@ -19,12 +19,10 @@ import type { PlannedService } from "../../plan/types.ts";
 import type { Outcomes } from "../../release/outcomes.ts";
 import type { Surroundings } from "../surroundings.ts";
 import type { ExpectedPage } from "./expectations.ts";
-import { pageClues } from "./pageClues.ts";
+import { type Clues, pageClues } from "./pageClues.ts";
 
-export interface PageFailure {
+export interface Failure extends Partial<Clues> {
   readonly what: string;
-  /** What the services have printed, and what to do next. */
-  readonly clues?: string;
 }
 
 /** Requests a page from each replica of its service, and returns the first failure. Only reads. */
@@ -32,7 +30,7 @@ export async function checkPage(
   surroundings: Surroundings,
   outcomes: Outcomes,
   page: ExpectedPage,
-): Promise<PageFailure | undefined> {
+): Promise<Failure | undefined> {
   const service = surroundings.connected.plan.services.find(({ name }) => name === page.service);
   if (!service) return undefined;
   for (const replica of outcomes.get(service.name) ?? []) {
@@ -41,7 +39,7 @@ export async function checkPage(
       const what = await pageProblem(surroundings, service, replica, page);
       if (what === undefined) continue;
       const failed = { service, replica, port: page.port, began };
-      return { what, clues: await pageClues(surroundings, outcomes, failed) };
+      return { what, ...(await pageClues(surroundings, outcomes, failed)) };
     } catch (error) {
       return { what: `no request was sent: ${causeOf(error)}` };
     }

@@ -20,7 +20,7 @@ import {
   temporaryName,
 } from "../scripts.ts";
 import { engineOn, type Surroundings } from "../surroundings.ts";
-import { overlayScript, type PairResult, pairResultsIn } from "./script.ts";
+import { overlayScript, type PairResult, pairResultsIn, pairsOf } from "./script.ts";
 
 /**
  * Resolves once an overlay has carried packets between each pair of its hosts, and otherwise fails
@@ -62,14 +62,21 @@ export async function proveOverlay(
   if ((await Promise.all(uses)).every(Boolean)) return keep();
   if (isPreview) return announceProbeStep(component, step);
 
+  const fail = (reason: string): Promise<void> =>
+    failInStep(component, step, `${network.name} carries packets`, reason);
+  // A container would wait long for a closed port, and would then not know which port is closed.
+  const blocked = await paths.causeBetween(pairsOf(hosts), "new overlay");
+  if (blocked !== undefined) {
+    keep();
+    return fail(`the path between the hosts is blocked\n${blocked}`);
+  }
   const image = await probeImageOf(context, temporaryName(known.id));
   const lines = overlayScript(engines, known.id, image);
   const printed = await runProbeStep(component, step, { engines, subject, lines, last });
   if (printed === undefined) return;
   const results = pairResultsIn(printed, hosts);
   const failures = await Promise.all(results.map((result) => failureOf(paths, network, result)));
-  const failure = failures.filter(Boolean).join("\n");
-  if (failure) return failInStep(component, step, `${network.name} carries packets`, failure);
+  if (failures.some(Boolean)) return fail(failures.filter(Boolean).join("\n"));
   if (results.some(({ fate }) => fate === undefined)) {
     const reason = `the overlay ${network.name} is unproven, because its probe could not run`;
     await pulumi.log.warn(
@@ -91,13 +98,13 @@ async function failureOf(
   { declared }: PlannedNetwork,
   { pair, fate }: PairResult,
 ): Promise<string | undefined> {
-  if (fate === "carried") return undefined;
-  if (fate === undefined) return paths.causeBetween([pair], "cannot attach");
-  const symptom = fate === "lost" && isEncrypted(declared) ? "lost encrypted" : fate;
+  if (fate === "carried" || fate === undefined) return undefined;
+  const occasion = fate === "lost" && isEncrypted(declared) ? "lost encrypted" : fate;
   const cause =
-    (await paths.causeBetween([pair], symptom)) ??
+    (await paths.causeBetween([pair], occasion)) ??
     "Cause: unknown; no port between the hosts was found to be closed\n" +
-      "Fix: read journalctl --unit docker on both hosts, and run pulumi up again";
+      "Fix: check that every firewall allows VXLAN (udp/4789, or your dataPort), " +
+      "and read journalctl --unit docker on both hosts";
   const packets = fate === "lost" ? "packets" : "large packets";
   return `the overlay carries no ${packets} between ${pair.join(" and ")}\n${cause}`;
 }

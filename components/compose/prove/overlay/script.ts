@@ -9,7 +9,7 @@ const STATION = readScriptWithoutComments(new URL("station.sh", import.meta.url)
 const STATIONS = readScriptWithoutComments(new URL("stations.sh", import.meta.url));
 
 /** The station of a killed update ends by itself, and so does not keep the overlay from being removed. */
-const LIFE_SEC_PER_HOST = 40;
+const LIFE_SEC_PER_HOST = 90;
 const DISCARD_PORT = 9;
 
 const shellLine = (words: readonly string[]): string => words.map(quote).join(" ");
@@ -51,13 +51,17 @@ export interface PairResult {
   readonly fate: (typeof FATES)[number] | undefined;
 }
 
+export const pairsOf = (hosts: readonly string[]): HostPair[] =>
+  hosts.flatMap((later, index) =>
+    hosts.slice(0, index).map((earlier) => [earlier, later] as const),
+  );
+
 /** Reads the output of {@link overlayScript}. `hosts` are in the order of the engines. */
 export const pairResultsIn = (printed: string, hosts: readonly string[]): PairResult[] =>
-  hosts.flatMap((later, laterIndex) =>
-    hosts.slice(0, laterIndex).map((earlier, index) => ({
-      pair: [earlier, later] as const,
-      fate: FATES.find((fate) =>
-        printed.includes(`<dockernet:overlay> ${index}-${laterIndex} ${fate}`),
-      ),
-    })),
-  );
+  pairsOf(hosts).map((pair) => {
+    const numbers = pair.map((host) => hosts.indexOf(host)).join("-");
+    return {
+      pair,
+      fate: FATES.find((fate) => printed.includes(`<dockernet:overlay> ${numbers} ${fate}`)),
+    };
+  });

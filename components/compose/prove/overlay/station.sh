@@ -18,8 +18,16 @@ remove_container() { engine rm --force "${STATION:?}" >/dev/null 2>&1; }
 
 start() {
   remove_container
-  make_image && run_station >/dev/null &&
-    engine inspect --format '<dockernet:address> {{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' "$STATION"
+  make_image || return
+  # A busy engine can lose a race as it joins an overlay.
+  for _ in 1 2 3; do
+    if said=$(run_station 2>&1); then
+      engine inspect --format '<dockernet:address> {{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' "$STATION"
+      return
+    fi
+    case $said in *"attaching to network failed"* | *"network "*" not found"*) remove_container ;; *) break ;; esac
+  done
+  echo "$said"
 }
 
 # Nothing listens in a station, so a refused connection proves that packets pass both ways.
@@ -38,9 +46,14 @@ loses_large_packets() {
   done
 }
 
-# try PAIR ADDRESS: the engines need a moment to tell each other about a new container.
+# The host itself answers ARP for a station of which the other engine has told by gossip.
+is_announced() { is_answered "$1" || ! engine exec "$STATION" cat /proc/net/arp | grep -q "^$1 .* 0x0 "; }
+
+# try PAIR ADDRESS
 try() {
-  if ! await "$((8 * SLOWNESS))" is_answered "$2"; then
+  # After a firewall has been opened, the engines need up to a minute to find each other.
+  await "$((70 * SLOWNESS))" is_announced "$2"
+  if ! await "$((5 * SLOWNESS))" is_answered "$2"; then
     case $said in
     *" silent" | *" unreachable") echo "<dockernet:overlay> $1 lost" ;;
     *) echo "$said" | sed 's/^<dockernet:.* failed //' ;;
