@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { LOCAL_SHELL, stdinShellCommand } from "../../host-script/hostShell.ts";
 import { assignments, LOCAL_PREAMBLE } from "../../host-script/scriptText.ts";
 import type { Engine } from "../../lib/pulumi/engine.ts";
+import { runCountOf } from "../../lib/pulumi/onDemand.ts";
 import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { digest } from "../../lib/util/digest.ts";
 import { quote } from "../../lib/util/quote.ts";
@@ -60,7 +61,7 @@ export const hasProbed = (last: LastProbe | undefined, subject: string): boolean
   last?.stdin?.startsWith(`# ${subject}\n`) === true;
 
 /** Runs a probe step, and returns the output. Returns undefined if Pulumi skips the step. */
-export function runProbeStep(
+export async function runProbeStep(
   component: pulumi.Resource,
   name: string,
   { engines, subject, lines, last }: StepScript,
@@ -69,9 +70,10 @@ export function runProbeStep(
   const shell = { ...LOCAL_SHELL, environment: {}, isSecret: false };
   const text = [`# ${subject}`, ...lines, "exit 0", ""].join("\n");
   const script = isSecret ? pulumi.secret(text) : text;
-  return valueIfKnown(
-    declareProbe(component, name, { action: "probe", shell, script, last }).stdout,
-  );
+  const step = declareProbe(component, name, { action: "probe", shell, script, last });
+  const result = await valueIfKnown({ create: step.create, stdout: step.stdout });
+  // A skipped step still has the output of its last run.
+  return runCountOf(result) > runCountOf(last) ? result?.stdout : undefined;
 }
 
 /** Declares a probe step that does not run. */
