@@ -39,7 +39,7 @@ export async function checkJoin(
   const faults = await portFaults(await pathEndOf(node), await pathEndOf(manager), needed);
   if (faults.length === 0) return;
   const others = `tcp/${PORTS.gossip}, udp/${PORTS.gossip} and udp/${await valueIfKnown(dataPort)}`;
-  const reason = `${findingsInWords(faults)}\nAlso needed, in both directions: ${others}`;
+  const reason = `the path to the manager is blocked\n${findingsInWords(faults)}\nAlso needed, in both directions: ${others}`;
   await failInStep(cluster, `${step}-join`, `${node.nodeName} can join the swarm`, reason);
 }
 

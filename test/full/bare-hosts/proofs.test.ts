@@ -69,7 +69,7 @@ describe("a project from the template, whose network or release is broken", func
     await closeInCloud("-p udp --dport 4789");
     for (const protocol of ["tcp", "udp"]) await closeInCloud(`-p ${protocol} --dport 7946`);
     const join = await failedUp();
-    naming("tcp/2377", "node1", "node2")(join);
+    naming("tcp/2377", "node2", "node1")(join);
     await follow(join);
 
     const overlay = await failedUp();
