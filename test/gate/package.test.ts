@@ -1,17 +1,14 @@
 import assert from "node:assert/strict";
-import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
-import { defaultPort, defaultSubnet } from "../../components/lib/util/identity.ts";
+import { defaultSubnet } from "../../components/lib/util/identity.ts";
 import { run } from "../../components/lib/util/run.ts";
-import { runOrUndefined } from "../../toolchain/run.ts";
-import { naming } from "../support/assertions.ts";
-import { type ExampleProgram, sourceHere, writeExamples } from "../support/package/examples.ts";
-import { templateFromTarball, writeModule, writeProject } from "../support/package/installed.ts";
+import { sourceHere } from "../support/package/examples.ts";
+import { writeProject } from "../support/package/installed.ts";
+import { packageUserOfSuite } from "../support/package/user.ts";
 import { unchanged } from "../support/stacks/previews.ts";
-import { type TestStack, testStack } from "../support/stacks/stack.ts";
+import type { TestStack } from "../support/stacks/stack.ts";
 import { pathWithoutGnu } from "../support/withoutGnu.ts";
-import { objectsNamedLike, scratchFolder, uniqueName } from "../support/workshop.ts";
 
 /**
  * A Pulumi program that runs nginx with a published port. It reads machine-specific values from
@@ -34,48 +31,8 @@ new Container("web", {
 
 describe("a user's program that uses the npm package", function () {
   this.timeout(600_000);
-  const name = uniqueName("test");
-  const identity = { project: "package", stack: name };
-  const port = defaultPort(identity, 0);
-  let scratch: string;
-  let module: string;
-  let project: string;
-  let env: Record<string, string>;
-
-  before(async () => {
-    scratch = scratchFolder();
-    module = join(scratch, "module");
-    project = join(scratch, "project");
-    env = {
-      PULUMI_BACKEND_URL: `file://${scratch}`,
-      PULUMI_CONFIG_PASSPHRASE: "test",
-      NAME: name,
-      SUBNET: defaultSubnet(identity, 0),
-      PORT: String(port),
-      SOURCE: JSON.stringify(await sourceHere("nginx")),
-    };
-    await templateFromTarball(project, name);
-    writeModule(module);
-    symlinkSync(join(project, "node_modules"), join(module, "node_modules"));
-  });
-
-  /** Returns the Docker objects and network namespaces of this test that still exist. */
-  const left = async () => {
-    const namespaces = (await run("ip", ["netns", "list"]))
-      .split("\n")
-      .filter((each) => each.includes(name));
-    return [...(await objectsNamedLike(name)), ...namespaces];
-  };
-  const stackIn = async (
-    workDir: string,
-    stackName: string,
-    more: Record<string, string> = {},
-  ): Promise<TestStack> =>
-    testStack(
-      await LocalWorkspace.createStack({ stackName, workDir }, { envVars: { ...env, ...more } }),
-    );
-  const fetched = (at: number) =>
-    run("curl", ["-fsS", "--noproxy", "*", `http://127.0.0.1:${at}/`]);
+  const { name, identity, port, module, project, env, left, stackIn, fetched } =
+    packageUserOfSuite();
 
   it("includes an executable provider whose schema fixes the Python package name as pulumi_dockernet", async () => {
     const printed = await run(
@@ -137,58 +94,6 @@ describe("a user's program that uses the npm package", function () {
       await stack.up();
       assert.match(await fetched(port), /I have been seen 1 times/);
       await unchanged({ stack });
-    });
-  });
-
-  describe("assembled from the TypeScript examples in the reference docs", () => {
-    let stack: TestStack;
-    let examples: ExampleProgram;
-    const links = async () => {
-      const all: { ifname: string }[] = JSON.parse(await run("ip", ["-j", "link", "show"]));
-      return all.map(({ ifname }) => ifname).filter((each) => each === examples.made);
-    };
-
-    before(async () => {
-      const workDir = join(module, "examples");
-      examples = await writeExamples(workDir, join(module, "node_modules", "dockernet"), identity);
-      const peer = `${examples.parent.slice(0, 14)}p`;
-      await run("ip", ["link", "add", examples.parent, "type", "veth", "peer", "name", peer]);
-      writeProject(workDir, "index.ts");
-      stack = await stackIn(workDir, `${name}-examples`);
-    });
-    after(async () => {
-      await stack.destroy();
-      await runOrUndefined("ip", ["link", "delete", examples.parent]);
-      assert.deepEqual([await left(), await links()], [[], []]);
-    });
-
-    it("creates each component, and a second preview shows no change", async () => {
-      await stack.up();
-      const { resources } = (await stack.exportStack()).deployment as {
-        readonly resources: { readonly type: string }[];
-      };
-      const types = new Set(resources.map(({ type }) => type));
-      // HostScript is not a component resource, so its type is not in the state.
-      const classes = examples.components.filter((component) => component !== "HostScript");
-      assert.deepEqual(
-        classes.filter((component) => !types.has(`dockernet:index:${component}`)),
-        [],
-      );
-      assert.match(await fetched(examples.web), /Welcome to nginx!/);
-      assert.match(await fetched(examples.hits), /I have been seen 1 times/);
-      assert.deepEqual(await links(), [examples.made]);
-      await unchanged({ stack });
-    });
-
-    it("fails the update when the proxy joins the database's network and so breaks the declared isolation", async () => {
-      const file = join(module, "examples", "store.yaml");
-      const store = JSON.parse(readFileSync(file, "utf8"));
-      store.services.proxy.networks.push("back");
-      writeFileSync(file, JSON.stringify(store));
-      await assert.rejects(stack.up(), (error: Error) => {
-        assert.doesNotMatch(error.message, /error serializing|probeStep/);
-        return naming("store-proxy-1 reaches", "store-db-1", "store_back")(error);
-      });
     });
   });
 });
