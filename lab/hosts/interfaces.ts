@@ -135,7 +135,7 @@ export function parseInterfaces(json: string, command = "ip address"): Interface
         mac: found.address,
         mtu: found.mtu,
         vni: linkinfo?.info_kind === "vxlan" ? linkinfo.info_data?.id : undefined,
-        ...(linkinfo?.info_kind === "vxlan" && { tunnelPort: linkinfo.info_data?.port }),
+        tunnelPort: linkinfo?.info_kind === "vxlan" ? linkinfo.info_data?.port : undefined,
         mode: usesParentInterface(linkinfo?.info_kind) ? linkinfo?.info_data?.mode : undefined,
         rx: found.stats64?.rx.packets,
         tx: found.stats64?.tx.packets,

@@ -83,8 +83,9 @@ async function enterAsSender({
   enter,
   containers,
 }: Netns): Promise<readonly string[]> {
+  if (kind !== "container" || inode === undefined) return enter;
   const [only, second] = containers;
-  if (kind !== "container" || inode === undefined || !only || second) return enter;
+  if (!only || second) return enter;
   return [...enter, ...(await serviceUserOptions(host.session, only))];
 }
 

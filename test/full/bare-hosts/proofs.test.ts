@@ -146,12 +146,10 @@ describe("a project from the template, whose network or release is broken", func
     const capture = "npx dockernet capture --host node1 --host node2 web db --ping --filter icmp";
     naming("tcpdump")({ message: (await owner.tries(capture)).printed });
     await onBoth("apt-get update && apt-get install -y --no-install-recommends tcpdump");
-    naming(
-      "echo reply",
-      "node1 eth0",
-      "node2 eth0",
-      "shop-production-db-1",
-    )({ message: await owner.runs(capture) });
+    assert.match(
+      await owner.runs(capture),
+      /echo request.*node1 eth0.*node2 eth0.*db-1.*echo reply/s,
+    );
   });
 
   it("names the MTU of a path that loses large packets, and destroys a stack whose checks would fail", async () => {

@@ -115,7 +115,7 @@ describe("parsing the output of docker and ip", () => {
       flags,
       address: "4a:f6:00:00:00:01",
       mtu: 1450,
-      linkinfo: { info_kind: "vxlan", info_data: { id: 257 } },
+      linkinfo: { info_kind: "vxlan", info_data: { id: 257, port: 7777 } },
       stats64: { rx: { packets: 3 }, tx: { packets: 5 } },
     };
     const vlan = { ...vxlan, ifname: "v", linkinfo: { info_kind: "vlan", info_data: { id: 12 } } };
@@ -133,6 +133,7 @@ describe("parsing the output of docker and ip", () => {
       mac: "4a:f6:00:00:00:01",
       mtu: 1450,
       vni: 257,
+      tunnelPort: 7777,
       mode: undefined,
       rx: 3,
       tx: 5,
