@@ -64,6 +64,11 @@ function sharingProblems(one: PlannedService, other: PlannedService): string[] {
     .map(({ kind, value, source }) =>
       kind === "volume" ? `the volume ${value}` : `the path ${source}, which is not :ro in both`,
     );
+  for (const { projectPath } of one.binds) {
+    const isSocket = projectPath?.endsWith(".sock");
+    if (isSocket && other.binds.some((bind) => bind.projectPath === projectPath))
+      shared.push(`the socket ${projectPath}`);
+  }
   for (const key of NAMESPACE_KEYS) {
     if (
       joinedService(one.declared[key]) === other.name ||

@@ -24,13 +24,17 @@ export function formerServicesOf(history: History): FormerService[] {
 }
 
 function servicesOfContainers({ containers }: History): FormerService[] {
-  return [...containers.values()].flatMap(({ labels, binds }) => {
+  return [...containers.values()].flatMap(({ labels, binds, mounts }) => {
     const labelled = (key: string) => labels.find(({ label }) => label === key)?.value;
     const name = labelled(COMPOSE_SERVICE);
     const stores = binds.flatMap(({ volumeName, hostPath, readOnly }): StoreId[] => {
       if (volumeName) return [{ kind: "volume", value: volumeName }];
       return hostPath && !readOnly ? [{ kind: "folder", value: hostPath }] : [];
     });
+    for (const { type, source, readOnly } of mounts) {
+      if (source && type === "volume") stores.push({ kind: "volume", value: source });
+      if (source && type === "bind" && !readOnly) stores.push({ kind: "folder", value: source });
+    }
     return name === undefined ? [] : { name, machine: labelled(MACHINE_LABEL), stores };
   });
 }

@@ -33,6 +33,12 @@ interface RecordedContainer {
   readonly hasBeenReady: boolean;
   readonly anonymousVolumes: readonly AnonymousVolume[];
   readonly binds: readonly RecordedMount[];
+  /** The mounts with options such as `nocopy`, which the provider takes in another input. */
+  readonly mounts: readonly {
+    readonly type: string;
+    readonly source?: string;
+    readonly readOnly?: boolean;
+  }[];
   readonly labels: readonly { readonly label: string; readonly value: string }[];
 }
 
@@ -93,11 +99,12 @@ export function historyOf(urns: readonly string[], state: readonly Stored[]): Hi
     // A refresh drops a container that was removed by hand from the state, but keeps its steps.
     const child = (type: string, suffix = "") =>
       byUrn.get(childUrn(urn, type, nameIn(urn) + suffix));
-    const { volumes: binds, labels } = child(CONTAINER_TYPE)?.outputs ?? {};
+    const { volumes: binds, mounts, labels } = child(CONTAINER_TYPE)?.outputs ?? {};
     containers.set(resource, {
       hasBeenReady: child(COMMAND_TYPE, "-ready") !== undefined,
       anonymousVolumes: JSON.parse(variableOf(child(COMMAND_TYPE, "-volumes"), "VOLUMES") ?? "[]"),
       binds: Array.isArray(binds) ? binds : [],
+      mounts: Array.isArray(mounts) ? mounts : [],
       labels: Array.isArray(labels) ? labels : [],
     });
   }

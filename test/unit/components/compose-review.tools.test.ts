@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { Project } from "../../../components/compose/read/readProject.ts";
+import { MACHINE_LABEL } from "../../../components/lib/util/identity.ts";
 import { causeOf } from "../../../components/lib/util/userError.ts";
 import { naming } from "../../support/assertions.ts";
 import {
@@ -508,6 +509,26 @@ describe("the review of a Compose plan", function () {
       const project = shop({ db, web: mounting("/var/log:/log", "./data:/data") });
       for (const before of [shop({ db }), project])
         assertAccepted(reviewOf(project, { ...setting, ...deployed(before, setting) }));
+    });
+
+    it("refuses to move a nocopy volume whose service a failed update has dropped from the record", () => {
+      const labels = [
+        { label: "com.docker.compose.service", value: "db" },
+        { label: MACHINE_LABEL, value: "node2" },
+      ];
+      const outputs = { labels, mounts: [{ type: "volume", source: "shop_data" }] };
+      const survivor = deployed(shop({ db: {} }), { placement })
+        .state.filter(({ urn }) => urn.endsWith("-db-1-node2"))
+        .map(({ urn }) => ({ urn, outputs }));
+      const state = [...deployed(shop({ web: {} }), { placement }).state, ...survivor];
+      assertRefused(reviewOf(shop({ postgres: DATA }), { state, placement }), "moved", "shop_data");
+    });
+
+    it("refuses a socket of the project's folder on two hosts, but not each host's own socket", () => {
+      const sharing = (mount: string) =>
+        planOf(shop({ db: mounting(mount), web: mounting(mount) }), { placement });
+      assert.throws(() => sharing("./db.sock:/db.sock"), naming("db.sock"));
+      assert.doesNotThrow(() => sharing("/run/docker.sock:/docker.sock"));
     });
 
     it("refuses two keys of one volume on two hosts from the first update on", () => {
