@@ -50,6 +50,15 @@ export async function portFaults(
   return [lostPacketsFinding(sender, receiver, needed)];
 }
 
+export async function portFaultsBothWays(
+  first: PathEnd,
+  second: PathEnd,
+  needed: NeededPort,
+): Promise<Finding[]> {
+  const found = [portFaults(first, second, needed), portFaults(second, first, needed)];
+  return (await Promise.all(found)).flat();
+}
+
 /** A refusal may come from a firewall rule, and also from an engine that is restarting. */
 type Fate = "lost" | "refused" | "unproven";
 

@@ -1,6 +1,12 @@
 import { encryptionGuess, hostInWords, sourceRouteFinding } from "../../host-path/findings.ts";
 import { USES } from "../../host-path/hostPorts.ts";
-import { type PathEnd, pathMtuOf, portFaults, sourceAddressOf } from "../../host-path/testPath.ts";
+import {
+  type PathEnd,
+  pathMtuOf,
+  portFaults,
+  portFaultsBothWays,
+  sourceAddressOf,
+} from "../../host-path/testPath.ts";
 import { askHost } from "../../host-script/ask.ts";
 import { runScript, textOf } from "../../host-script/hostShell.ts";
 import { readScript } from "../../host-script/scriptText.ts";
@@ -37,28 +43,25 @@ export async function faultsBetween(
   if (!first || !second) return [];
   if (occasion === "large lost") return mtuFaults(first.data, second.data);
   if (occasion === "lost" || occasion === "lost encrypted") {
-    const faults = await bothWays(first.data, second.data, sourceFaults);
+    const faults = [
+      ...(await sourceFaults(first.data, second.data)),
+      ...(await sourceFaults(second.data, first.data)),
+    ];
     return faults.length > 0 || occasion === "lost"
       ? faults
       : [encryptionGuess(first.data, second.data)];
   }
   const found = await Promise.all([
     udpFaults(surroundings, first, second),
-    testPort(first.control, second.control, `tcp/${PORTS.gossip}`, USES.gossip),
+    portFaultsBothWays(first.control, second.control, {
+      port: `tcp/${PORTS.gossip}`,
+      use: USES.gossip,
+    }),
     // A container needs a manager only to join an overlay.
     occasion === "new overlay" ? managerFaults(surroundings, [first, second]) : [],
   ]);
   return found.flat();
 }
-
-const bothWays = async (
-  first: PathEnd,
-  second: PathEnd,
-  test: (from: PathEnd, to: PathEnd) => Promise<Finding[]>,
-): Promise<Finding[]> => (await Promise.all([test(first, second), test(second, first)])).flat();
-
-const testPort = (first: PathEnd, second: PathEnd, port: string, use: string): Promise<Finding[]> =>
-  bothWays(first, second, (from, to) => portFaults(from, to, { port, use }));
 
 /** Tests one port at a time, because a kernel counts the datagrams of all ports together. */
 async function udpFaults(
@@ -67,11 +70,20 @@ async function udpFaults(
   second: Node,
 ): Promise<Finding[]> {
   const [ofGossip, dataPort] = await Promise.all([
-    testPort(first.control, second.control, `udp/${PORTS.gossip}`, USES.gossip),
+    portFaultsBothWays(first.control, second.control, {
+      port: `udp/${PORTS.gossip}`,
+      use: USES.gossip,
+    }),
     dataPortOf(surroundings),
   ]);
   if (dataPort === undefined) return ofGossip;
-  return [...(await testPort(first.data, second.data, `udp/${dataPort}`, USES.vxlan)), ...ofGossip];
+  return [
+    ...(await portFaultsBothWays(first.data, second.data, {
+      port: `udp/${dataPort}`,
+      use: USES.vxlan,
+    })),
+    ...ofGossip,
+  ];
 }
 
 async function nodeOf(surroundings: Surroundings, name: string): Promise<Node | undefined> {

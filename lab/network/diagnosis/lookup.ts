@@ -3,8 +3,10 @@ import { type Finding, problem } from "../../../components/lib/util/finding.ts";
 import { sh } from "../../../components/lib/util/shell.ts";
 import { changeMount } from "../../hosts/etc/read.ts";
 import { addressesInHosts, EMBEDDED_DNS, type Resolver, resolverOf } from "../../hosts/resolver.ts";
+import { hostOfContainer } from "../trace/containers.ts";
 import type { PathEndpoint } from "../trace/ends.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
+import { gossipFaults } from "./causes/betweenHosts.ts";
 import { flushedDnsRules, staleNameServer } from "./causes/nameServers.ts";
 import {
   DOCKER_HOST_ALIAS,
@@ -43,7 +45,8 @@ export async function lookUp(
   from: PathEndpoint,
   name: string,
 ): Promise<ResolvedName> {
-  const resolver = await resolverOf(from.netns.host.session, from.container);
+  const { host } = from.netns;
+  const resolver = await resolverOf(host.session, from.container);
   const known = (
     addresses: readonly string[],
     how = "",
@@ -103,6 +106,7 @@ export async function lookUp(
     () => (answer.ok ? [] : flushedDnsRules(graph, from, resolver)),
     () => (meant ? unresolvedContainerFaults(graph, from, name, meant) : []),
     () => (meant ? wrongNameServerFaults(from, resolver) : []),
+    async () => (meant ? gossipFaults(host, await hostOfContainer(graph, host, meant)) : []),
     () => (answer.addresses ? stale() : []),
     () => (answer.addresses || (unknown.fix && !meant) ? [unknown] : []),
     () => (meant ? [] : networkIsolationFaults(graph, from.netns, undefined)),

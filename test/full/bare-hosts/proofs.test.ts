@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { run } from "../../../components/lib/util/run.ts";
-import { naming } from "../../support/assertions.ts";
+import { eventually, naming } from "../../support/assertions.ts";
 import { visit } from "../../support/hosts/application.ts";
 import { bareHostsOfSuite } from "../../support/hosts/bareHosts.ts";
 import { makeTeam } from "../../support/hosts/colleague.ts";
@@ -140,6 +140,19 @@ describe("a project from the template, whose network or release is broken", func
       await follow({ message: fault?.fix ?? "" });
     }
     assert.deepEqual(await packages(), before);
+  });
+
+  it("explains a name that has vanished because the gossip is blocked", async () => {
+    for (const protocol of ["tcp", "udp"]) await closeInCloud(`-p ${protocol} --dport 7946`);
+    const finds = (ids: string[]) =>
+      eventually(
+        async () => assert.deepEqual(await idsOf(`${EXPLAIN} web db:5432`), ids),
+        180_000,
+        2_000,
+      );
+    await finds(Array(4).fill("peer-port"));
+    await follow({ message: (await owner.tries(`${EXPLAIN} web db:5432`)).printed });
+    await finds([]);
   });
 
   it("captures a ping on both hosts once they have tcpdump", async () => {

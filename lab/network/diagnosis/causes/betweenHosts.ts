@@ -1,8 +1,16 @@
 import { encryptionGuess } from "../../../../components/host-path/findings.ts";
 import { USES } from "../../../../components/host-path/hostPorts.ts";
-import { type PathEnd, portFaults } from "../../../../components/host-path/testPath.ts";
+import {
+  type PathEnd,
+  portFaults,
+  portFaultsBothWays,
+} from "../../../../components/host-path/testPath.ts";
+import { isAddress } from "../../../../components/lib/cidr.ts";
 import type { Finding } from "../../../../components/lib/util/finding.ts";
+import { PORTS } from "../../../../components/lib/util/ports.ts";
+import type { Netns } from "../../../hosts/netns.ts";
 import { hasAddress } from "../../../hosts/observe.ts";
+import type { ObservedHost } from "../../../hosts/session.ts";
 import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 import type { Hop, Path } from "../../trace/path.ts";
 
@@ -22,6 +30,27 @@ export async function lostBetweenHosts(
   return network && "encrypted" in network.options ? [encryptionGuess(first.from, first.to)] : [];
 }
 
+/** Reports a closed gossip port. Without gossip, an engine forgets the containers of the other host. */
+export async function gossipFaults(own: ObservedHost, other: ObservedHost): Promise<Finding[]> {
+  if (own === other) return [];
+  const [first, second] = await Promise.all([own, other].map(swarmEndOf));
+  if (!first || !second) return [];
+  const found = ["tcp", "udp"].map((protocol) =>
+    portFaultsBothWays(first, second, { port: `${protocol}/${PORTS.gossip}`, use: USES.gossip }),
+  );
+  return (await Promise.all(found)).flat();
+}
+
+async function swarmEndOf(host: ObservedHost): Promise<PathEnd | undefined> {
+  const address = await host.session.readOrUndefined([
+    "docker",
+    "info",
+    "--format",
+    "{{.Swarm.NodeAddr}}",
+  ]);
+  return address && isAddress(address) ? endAt({ host, enter: [] }, address) : undefined;
+}
+
 interface Crossing {
   readonly tunnel: Hop;
   readonly from: PathEnd;
@@ -37,10 +66,15 @@ function crossingOf({ hops }: Path): Crossing | undefined {
     return undefined;
   const { source = "", destination, port } = out.flow;
   if (!arrival.netns.interfaces.some((device) => hasAddress(device, destination))) return undefined;
-  return { tunnel, from: endAt(out, source), to: endAt(arrival, destination), port: `udp/${port}` };
+  return {
+    tunnel,
+    from: endAt(out.netns, source),
+    to: endAt(arrival.netns, destination),
+    port: `udp/${port}`,
+  };
 }
 
-const endAt = ({ netns: { host, enter } }: Hop, address: string): PathEnd => ({
+const endAt = ({ host, enter }: Pick<Netns, "host" | "enter">, address: string): PathEnd => ({
   name: host.name,
   address,
   run: (script) => host.session.runOrUndefined([...enter, "sh", "-c", script]),
