@@ -99,6 +99,14 @@ describe("the argument expect of a ComposeProject on one engine", function () {
     );
   });
 
+  it("warns once that a page is checked before a dropped service is removed", async () => {
+    shop.args = { expect: EXPECT.slice(0, 1) };
+    write({ profiles: ["unused"] });
+    assert.match((await shop.up()).message, /warning: expect: .* db\b/);
+    assert.doesNotMatch((await shop.up()).message, /warning/);
+    write();
+  });
+
   it("fails an otherwise unchanged up for a wrong page, but no preview, refresh or destroy", async () => {
     shop.args = { expect: EXPECT };
     await shop.exec("proxy", "echo sorry >/index.html");

@@ -4,6 +4,7 @@ import { connection } from "../../../lib/pulumi/sdk.ts";
 import { forTerminal } from "../../../lib/util/controlCharacters.ts";
 import type { ComposeProjectArgs } from "../../args.ts";
 import type { ComposeModel } from "../../model/types.ts";
+import { servicesOfContainers } from "../../plan/formerServices.ts";
 import { throwIfComposeProblems } from "../../read/readProject.ts";
 import type { Outcomes } from "../../release/outcomes.ts";
 import type { PathTests } from "../pathTests.ts";
@@ -51,7 +52,9 @@ export async function checkExpectations(
       const title = `${each.key} {from: ${each.from}, ${each.verb}: ${each.to}:${each.port}}`;
       return failure === undefined ? undefined : { what: `${title}: ${failure}` };
     });
-  for (const page of pulumi.runtime.isDryRun() || absent.length > 0 ? [] : pages) {
+  const requested = pulumi.runtime.isDryRun() || absent.length > 0 ? [] : pages;
+  if (requested.length > 0) await warnOfDroppedServices(surroundings);
+  for (const page of requested) {
     const title = `${page.key} {http: ${page.service}:${page.port}}`;
     const check = checkPage(surroundings, outcomes, page);
     checks.push(
@@ -70,6 +73,18 @@ export async function checkExpectations(
   }
   const reason = forTerminal(lines.join("\n"));
   await failInStep(component, `${name}-expect`, `${name} meets its expectations`, `\n${reason}`);
+}
+
+/** Pulumi deletes only after the program has ended, so a dropped service may still serve a page. */
+async function warnOfDroppedServices({ context, connected }: Surroundings): Promise<void> {
+  const dropped = servicesOfContainers(context.history)
+    .map(({ name }) => name)
+    .filter((name) => !connected.plan.services.some((service) => service.name === name));
+  if (dropped.length === 0) return;
+  const warning =
+    `expect: the pages are checked before Pulumi removes ${[...new Set(dropped)].join(", ")}. ` +
+    "Run pulumi up once more to check the pages without those containers";
+  await pulumi.log.warn(forTerminal(warning), context.component);
 }
 
 /** Moving or restoring data takes an update without a replica of the database, which must succeed. */
