@@ -21,8 +21,16 @@ const COMPOSED: Record<string, string> = {
   "overlay-subnet": "*-subnet",
 };
 
+/** The sources that create findings. */
+const SOURCES = [
+  "lab/*.ts",
+  "components/firewall/*.ts",
+  "components/host-path/*.ts",
+  "components/reachability/*.ts",
+];
+
 const sourceAt = (...commit: string[]) =>
-  run("git", ["grep", "-h", "", ...commit, "--", "lab/*.ts"], { cwd: PROJECT });
+  run("git", ["grep", "-h", "", ...commit, "--", ...SOURCES], { cwd: PROJECT });
 
 const creationsIn = (source: string) =>
   [...source.matchAll(CREATION)].map(([, level, id = ""]) => ({
