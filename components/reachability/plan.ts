@@ -14,11 +14,14 @@ import {
   routesOf,
   senderCommands,
 } from "./expectation.ts";
-import { lastProbeOf, type NoProbeRun, PROBE_LIMIT_SEC, type ProbeRun } from "./probeStep.ts";
+import { lastProbeOf, type NoProbeRun, type ProbeRun } from "./probeStep.ts";
 import { type AskedOnEngine, askEngine, EndProblem } from "./question.ts";
 import { type ExplainCommand, explainCommandOn, violationsOf } from "./violations.ts";
 
 // Decides whether the probe step of a `Reachability` runs in this update, and judges its output.
+
+/** The time limit for one temporary container. */
+const PROBE_LIMIT_SEC = 60;
 
 export interface Inputs {
   readonly from: string;

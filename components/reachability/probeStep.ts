@@ -10,9 +10,6 @@ import { possibleUrns, unknown } from "../lib/pulumi/sdk.ts";
 // A probe step is a command resource that only sends packets, and prints what has become of them.
 // The program judges that output.
 
-/** The time limit for one temporary container. */
-export const PROBE_LIMIT_SEC = 60;
-
 export type LastProbe = RecordedResource<{ create: string; stdin: string; stdout: string }>;
 
 /** Looks up the step `COMPONENT<infix>-probe` in the Pulumi state. */

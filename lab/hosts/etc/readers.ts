@@ -4,7 +4,7 @@ import { factsOn } from "../facts.ts";
 import type { HostSession } from "../session.ts";
 import type { EtcName } from "./read.ts";
 
-// A diagnosis runs as root, and so gets past much that stops the processes of a container.
+// A diagnosis runs as root, and so misses the file modes and firewall rules that stop other users.
 
 const SCRIPT = new URL("readers.sh", import.meta.url);
 

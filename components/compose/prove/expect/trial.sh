@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Runs the containers of a connection probe on one engine.
 #
-# Variables: that of borrow.sh, and
+# Variables: BORROWED (see borrow.sh), and
 #   SLOWNESS  the factor for time limits
 # shellcheck source=components/host-script/path.sh
 . ../../../host-script/path.sh
@@ -11,8 +11,8 @@
 # A service without a health check may still be starting.
 end=$(($(date +%s) + 8 * ${SLOWNESS:?}))
 
-# probe KEY AWAITED COMMAND...: repeats the command until its output has a line of the text AWAITED,
-# which may be empty. Prints the last output, with KEY before each line.
+# probe KEY AWAITED COMMAND...: repeats the command until its output has any line of AWAITED. With
+# an empty AWAITED, the command runs once. Prints the last output, with KEY before each line.
 probe() {
   key=$1 awaited=$2
   shift 2
@@ -25,6 +25,6 @@ probe() {
 
 trap remove_image EXIT
 trap 'exit 1' HUP INT TERM
-# End any line of the login shell.
+# A login shell may print text without a line end, which would hide the first KEY.
 echo
 make_image || exit

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Runs on one host of an overlay. A station is a temporary container on that overlay.
 #
-# Variables: that of borrow.sh, and
+# Variables: BORROWED (see borrow.sh), and
 #   STATION   the container's name
 #   NETWORK   the overlay's id
 #   SLOWNESS  the factor for time limits
@@ -46,7 +46,7 @@ loses_large_packets() {
   done
 }
 
-# The host itself answers ARP for a station of which the other engine has told by gossip.
+# ARP for a remote station succeeds once gossip has announced the station, even if VXLAN is blocked.
 is_announced() { is_answered "$1" || ! engine exec "$STATION" cat /proc/net/arp | grep -q "^$1 .* 0x0 "; }
 
 # try PAIR ADDRESS
