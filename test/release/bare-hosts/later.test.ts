@@ -28,10 +28,11 @@ describe("the life cycle of the overlay lab on two Debian 13 hosts with an MTU o
   const mtu = () => hosts().on("h1", "docker exec test12 cat /sys/class/net/eth0/mtu");
   after(() => rmSync(backupsFolder(lab().name), { recursive: true, force: true }));
 
-  it("lab doctor names the host on which ping is not installed", async () => {
+  it("lab doctor accepts a host without ping, which up will install", async () => {
     settle();
     const [found] = (await pair.doctor()).filter(({ id, on }) => id === "mtu" && on === "h1");
-    assert.match(found?.what ?? "", /^ping is not installed on h1\b/);
+    assert.equal(found?.level, "ok");
+    assert.match(found.what, /\bping\b/);
   });
 
   it("npm start installs no engine from an archive with a wrong checksum, and ends with the error", async () => {
