@@ -8,6 +8,7 @@ import {
   containerContextOf,
   FORMER_TYPES,
 } from "./container/context.ts";
+import { reportGoneHost } from "./container/goneHost.ts";
 import { containerInputs } from "./container/inputs.ts";
 import { succeeded } from "./container/job.ts";
 import { refuseMissing, warnIfPruned } from "./container/missing.ts";
@@ -179,6 +180,7 @@ async function declareSteps(
   await warnIfPruned(context);
   const former = await formerRunOf(context, args);
   const declared = await declareContainer(context, args, volumes, former);
+  await reportGoneHost(context, declared.container);
   await refuseMissing(context, declared.container);
   const start = await restartIfNeeded(context, args, declared, former);
   announceStart(declared.container);

@@ -1,13 +1,18 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import type { SshHost } from "./host-script/HostScript.ts";
-import { recordedMachineOfEngine, refuseIfSameMachine } from "./host-script/identity.ts";
+import { recordedMachineOfEngine } from "./host-script/identity.ts";
 import { sshOptionsOf } from "./host-script/sshOptionsOf.ts";
 import { childOptions, componentOptions } from "./lib/pulumi/childOptions.ts";
 import { engineChainKey, lastInChain } from "./lib/pulumi/dependencyChain.ts";
 import { providerHosts } from "./lib/pulumi/engineShell.ts";
 import { gated } from "./lib/pulumi/gated.ts";
 import { valueIfKnown } from "./lib/pulumi/sdk.ts";
+import {
+  allMachinesAccepted,
+  refuseChangedMachine,
+  refuseMistakenIdentity,
+} from "./machines/refusals.ts";
 
 export interface RemoteEngineArgs {
   /**
@@ -58,7 +63,7 @@ export class RemoteEngine extends pulumi.ComponentResource {
     // Encode the user name for the URL, because the name of a domain user contains a backslash.
     const user = pulumi.output(connection.user ?? "root").apply(encodeURI);
     const machine = identity ?? args.address ?? connection.host;
-    const address = gated(connection.host, refuseNewAddress(this, name, args));
+    const address = gated(connection.host, checkMachine(this, name, args));
 
     this.provider = new docker.Provider(
       name,
@@ -90,14 +95,20 @@ export class RemoteEngine extends pulumi.ComponentResource {
   }
 }
 
-/** Throws if only a new SSH address would make the engine's machine count as another machine. */
-async function refuseNewAddress(
+async function checkMachine(
   engine: RemoteEngine,
   name: string,
   { host, address = host.connection.host }: RemoteEngineArgs,
 ): Promise<void> {
-  if (host.identity !== undefined || host.resource) return;
-  if ((await valueIfKnown(address)) !== (await valueIfKnown(host.connection.host))) return;
-  const recorded = await recordedMachineOfEngine(name, engine);
-  if (recorded) await refuseIfSameMachine(host, recorded);
+  const ofProvider = host.resource ? undefined : await recordedMachineOfEngine(name, engine);
+  if (ofProvider) {
+    // A program cannot read the provider's former replacement trigger.
+    const isKnownByAddress =
+      host.identity === undefined &&
+      (await valueIfKnown(address)) === (await valueIfKnown(host.connection.host));
+    const recorded = { ...ofProvider, identity: isKnownByAddress ? ofProvider.address : undefined };
+    await refuseMistakenIdentity(host, recorded);
+    await refuseChangedMachine(host, recorded);
+  }
+  await allMachinesAccepted();
 }

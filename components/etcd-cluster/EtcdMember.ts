@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
+import { labRecoverCommand } from "../lib/pulumi/commandLines.ts";
 import type { EtcdMemberPlace, EtcdSettings } from "./args.ts";
 import type { IssuedCertificate } from "./certificates.ts";
 import type { Roster } from "./rosterRules.ts";
@@ -91,6 +92,7 @@ export class EtcdMember extends pulumi.ComponentResource {
           FLAGS: pulumi.output(args.flags ?? {}).apply(formatEtcdFlags),
           SUPERVISOR: args.supervisor ?? "systemd",
           OWNER: args.owner ?? "",
+          LAB_RECOVER: labRecoverCommand(),
           CA: issued?.caCertificate ?? "",
           CERTIFICATE: issued?.certificate ?? "",
           KEY: issued?.key ?? "",

@@ -75,9 +75,9 @@ export interface EtcdClusterArgs extends EtcdSettings {
   /**
    * The cluster's 1 to 7 members. Changing the list adds, removes or replaces members of the
    * running cluster one at a time, while a quorum stays healthy; the data and the token are kept. A
-   * member whose host was lost rejoins if the other members have a quorum. Without a quorum, the
-   * update fails and changes nothing (see `continueFrom`). The cluster ends up empty only if Pulumi
-   * replaces the disks of all members at once.
+   * member whose host was lost rejoins after `dockernet recover --lost`, if the other members have
+   * a quorum. Without a quorum, the update fails and changes nothing (see `continueFrom`). The
+   * cluster ends up empty only if Pulumi replaces the disks of all members at once.
    */
   readonly members: readonly EtcdClusterMember[];
   /**

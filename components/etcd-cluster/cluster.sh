@@ -23,9 +23,9 @@ ctl() {
 }
 
 # continuing MEMBER: prints advice on recovering the cluster from MEMBER after the quorum is
-# permanently lost. If OWNER is set, the advice includes a `lab recover` command.
+# permanently lost. Only a lab sets LAB_RECOVER, to its command.
 continuing() {
-  echo "if hosts have lost their data for good, continue from one that has it: ${OWNER:+npx lab recover ${OWNER#*/} --from $1, or in your own program }continueFrom of EtcdCluster"
+  echo "if hosts have lost their data for good, continue from one that has it: ${LAB_RECOVER:+$LAB_RECOVER --from $1, or in your own program }give EtcdCluster continueFrom: \"$1\""
 }
 
 # reason OUTPUT: prints the error message in etcdctl's OUTPUT, without etcdctl's log lines.

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { HostScript } from "../host-script/HostScript.ts";
 import { recordedVariables } from "../host-script/lastRun.ts";
+import { labRecoverCommand } from "../lib/pulumi/commandLines.ts";
 import { recordedAs } from "../lib/pulumi/recorded.ts";
 import type { EtcdMember } from "./EtcdMember.ts";
 import { type Membership, machineOf } from "./roster.ts";
@@ -38,6 +39,7 @@ export function waitForQuorum(
         TOKEN: token,
         SUPERVISOR: cluster.supervisor,
         OWNER: cluster.owner,
+        LAB_RECOVER: labRecoverCommand(),
         TIMEOUT: String(quorumTimeoutSec),
         ...rerunTriggers,
       },

@@ -1,8 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { isGone } from "../host-script/host.ts";
 import { checked } from "../lib/pulumi/checked.ts";
+import { gated } from "../lib/pulumi/gated.ts";
 import { urlVariable } from "../lib/pulumi/urlVariable.ts";
 import { PORTS } from "../lib/util/ports.ts";
+import { refuseDeadEtcdLeavers } from "../machines/leavers.ts";
 import type { EtcdClusterArgs, EtcdClusterMember } from "./args.ts";
 import {
   etcdClusterSizeProblem,
@@ -61,7 +63,11 @@ export function validateCluster(
     throw new pulumi.ResourceError(problem ?? "expected at least one member", component, true);
 
   const places = members.map((member) => placeOf(member, tls));
-  const identities = checked(component, places, membersProblem);
+  const accepted = refuseDeadEtcdLeavers(
+    name,
+    members.map(({ memberName }) => memberName),
+  );
+  const identities = gated(checked(component, places, membersProblem), accepted);
   return {
     component,
     name,

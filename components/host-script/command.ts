@@ -2,9 +2,14 @@ import { local, remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { firstReleaseParentUrn } from "../compat/firstRelease.ts";
 import { refusal } from "../lib/pulumi/sdk.ts";
+import {
+  allMachinesAccepted,
+  refuseChangedMachine,
+  refuseMistakenIdentity,
+} from "../machines/refusals.ts";
 import { dialLimits } from "./dialLimits.ts";
 import type { Host, JumpHost, PinnedConnection, SshHost } from "./host.ts";
-import { refuseMistakenIdentity } from "./identity.ts";
+import { machineOfRun } from "./identity.ts";
 import { stableTriggers } from "./lastRun.ts";
 import { LOCAL_PREAMBLE } from "./scriptText.ts";
 import { loginProblem } from "./sshOptions.ts";
@@ -47,7 +52,7 @@ export function declareCommand(
   const { host, resourceName } = step;
   const inputs = inputsOf(step, repairs);
   const options = pulumi.mergeOptions(opts, optionsOf(step, Object.keys(inputs), opts?.parent));
-  const all = { ...inputs, triggers: triggersOf(step) };
+  const all = { ...inputs, triggers: checkMachine(step, options).then(() => triggersOf(step)) };
   if (host.kind === "local") return new local.Command(resourceName, all, options);
   return remoteCommand(resourceName, host, all, options);
 }
@@ -69,9 +74,18 @@ function inputsOf({ args, host, stdin, hasExisted }: Step, repairs: Promise<numb
   };
 }
 
+async function checkMachine(
+  { host, lastRun, isIdle }: Step,
+  { retainOnDelete }: pulumi.CustomResourceOptions,
+): Promise<void> {
+  const recorded = machineOfRun(await lastRun);
+  await refuseMistakenIdentity(host, recorded);
+  if (!isIdle && !retainOnDelete) await refuseChangedMachine(host, recorded);
+  await allMachinesAccepted();
+}
+
 /** Returns the command resource's triggers: the values whose change replaces the resource. */
 async function triggersOf({ args, host, lastRun }: Step): Promise<unknown[]> {
-  await refuseMistakenIdentity(host, await lastRun);
   const { identity = [], variables = {} } = args;
   const identifying = [...hostIdentity(host), ...identity.map((key) => variables[key] ?? "")];
   return stableTriggers(await lastRun, identifying, identity, variables);

@@ -74,8 +74,9 @@ export interface SshHost {
    */
   readonly disk?: pulumi.Input<string>;
   /**
-   * True if the host no longer exists. No connection is opened, and the host's resources can be
-   * deleted from the Pulumi state. Run `pulumi up` with this setting before `pulumi destroy`.
+   * True if the host no longer exists. No connection is opened, and the host's scripts can be
+   * deleted from the Pulumi state. Run `pulumi up` with this setting before `pulumi destroy`. A
+   * host with containers needs `dockernet recover --lost` instead.
    * @default false
    */
   readonly gone?: boolean;

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { pulumiProgram } from "../lib/pulumi/commandLines.ts";
 import { refusal } from "../lib/pulumi/sdk.ts";
 import { quote } from "../lib/util/quote.ts";
 import type { Command } from "./command.ts";
@@ -54,6 +55,6 @@ function scriptNotRunMessage(host: string | undefined, printed: string, urn: str
     `${name}: the command on ${where} succeeded without running its script; ` +
     `it printed ${excerpt}. ` +
     "A login shell that exits (~/.bashrc) or a forced command causes this: remove it, " +
-    `then run the script again: npx pulumi up --replace ${quote(urn)}`
+    `then run the script again: ${pulumiProgram()} up --replace ${quote(urn)}`
   );
 }

@@ -1,7 +1,7 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
+import type { EngineShell } from "../host-script/providerShell.ts";
 import { commandOptions } from "../lib/pulumi/commandProvider.ts";
-import type { EngineShell } from "../lib/pulumi/engineShell.ts";
 import { gated } from "../lib/pulumi/gated.ts";
 import { IDLE, runCountOf } from "../lib/pulumi/onDemand.ts";
 import { type RecordedResource, recordedChild } from "../lib/pulumi/recorded.ts";

@@ -10,10 +10,12 @@ import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { ownerOf } from "../lib/util/identity.ts";
 import { PORTS } from "../lib/util/ports.ts";
+import { refuseDeadSwarmLeavers } from "../machines/leavers.ts";
 import { PortGuard } from "../port-guard/PortGuard.ts";
-import { checkAddresses } from "./checkAddresses.ts";
+import { checkAddresses, waitsForOthers } from "./checkAddresses.ts";
 import { checkJoin } from "./checkJoin.ts";
-import { noteDeclaredNode } from "./declaredNodes.ts";
+import { noteDeclaredNode, noteIndependentSwarm } from "./declaredNodes.ts";
+import { refuseRemovedNodes } from "./removedNodes.ts";
 import {
   dataPortProblem,
   managersWarning,
@@ -37,8 +39,8 @@ export interface SwarmClusterArgs {
    * The nodes of the swarm: 1 to 7 managers and any number of workers. The first manager creates
    * the swarm, and the other nodes join through that manager. Changing the list adds, promotes,
    * demotes, drains or removes nodes of the running swarm, and a node is drained before it is
-   * removed. A node whose host was lost joins again, as long as the first manager has a quorum. If
-   * the lost host is the first manager's, list another manager first. A node whose host is marked
+   * removed. A node whose host was lost joins again after `dockernet recover --lost`. If the lost
+   * host is the first of several managers, list another manager first. A node whose host is marked
    * `gone` is removed from the swarm. A node that a person has joined stays.
    */
   readonly nodes: readonly SwarmNode[];
@@ -134,7 +136,15 @@ export class SwarmCluster extends pulumi.ComponentResource {
     const { nodes, readyTimeoutSec = 60 } = args;
     for (const { host } of nodes) noteDeclaredNode(host);
     const validPlaces = checked(this, nodes.map(placeOf), swarmProblem);
-    const accepted = valueIfKnown(validPlaces).then(() => checkAddresses(this, name, nodes, opts));
+    if (!waitsForOthers(nodes, opts ?? {})) noteIndependentSwarm(this);
+    const accepted = valueIfKnown(validPlaces).then(async () => {
+      await refuseDeadSwarmLeavers(
+        name,
+        nodes.map(({ nodeName }) => nodeName),
+      );
+      await checkAddresses(this, name, nodes, opts);
+      await refuseRemovedNodes(this, name, nodes);
+    });
     const places = gated(validPlaces, accepted);
     const addresses = places.apply((known) =>
       known.flatMap(({ address, dataAddress }) => [address, dataAddress ?? []].flat()),

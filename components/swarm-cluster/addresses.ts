@@ -107,7 +107,7 @@ function wayOfMove(nodes: readonly SurveyedNode[]): string[] {
 }
 
 /** Until an engine restarts, its containers stay attached to the former overlays. */
-const leaveStep = ({ nodeName }: SurveyedNode): string =>
+export const leaveStep = ({ nodeName }: Pick<SurveyedNode, "nodeName">): string =>
   `  on ${nodeName}, as root: docker swarm leave --force && systemctl restart docker`;
 
 /** Pulumi deletes the former overlays through the login in the state, and has no command to change it. */

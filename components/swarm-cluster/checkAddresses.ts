@@ -2,12 +2,13 @@ import * as pulumi from "@pulumi/pulumi";
 import { installsOnlyEngine } from "../docker-engine/DockerEngine.ts";
 import { askHost } from "../host-script/ask.ts";
 import { type Host, isGone } from "../host-script/host.ts";
-import { refuseMistakenIdentity } from "../host-script/identity.ts";
+import { machineOfRun } from "../host-script/identity.ts";
 import { lastRunOf, resourceNameOf } from "../host-script/lastRun.ts";
 import { parseAssignments, readScript } from "../host-script/scriptText.ts";
 import { keyOf } from "../host-script/sshOptions.ts";
 import { isPlain } from "../lib/pulumi/checked.ts";
 import { refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { refuseMistakenIdentity } from "../machines/refusals.ts";
 import {
   changedAddressProblem,
   isSamePair,
@@ -37,7 +38,7 @@ export async function checkAddresses(
 
   const missing = surveyed.flatMap((node) => missingAddressProblem(node) ?? []);
   if (missing.length > 0) {
-    if (!mayGetAddressesLater(nodes, opts)) throw refusal(missing.join("\n"));
+    if (!waitsForOthers(nodes, opts)) throw refusal(missing.join("\n"));
     if (pulumi.runtime.isDryRun()) await pulumi.log.warn(missing.join("\n"), cluster);
   }
   const changed = changedAddressProblem(surveyed);
@@ -54,7 +55,7 @@ async function survey(
   const declared = await valueIfKnown({ nodeName, role, address, dataAddress });
   if (!declared) return undefined;
   const last = await lastRunOf(resourceNameOf(`${name}-${nodeName}`, host), host, cluster);
-  await refuseMistakenIdentity(host, last);
+  await refuseMistakenIdentity(host, machineOfRun(last));
   const { ADDRESS, DATA_ADDRESS } = parseAssignments(last?.stdin ?? "");
   const recorded = ADDRESS ? { address: ADDRESS, dataAddress: DATA_ADDRESS ?? ADDRESS } : undefined;
   if (recorded && isSamePair(recorded, declared)) return declared;
@@ -70,8 +71,8 @@ async function survey(
   return { ...declared, answer, recorded, sshMove };
 }
 
-/** True if the swarm waits for a resource that might add an address, such as a VPN's script. */
-function mayGetAddressesLater(
+/** True if the swarm waits for a resource that might change a host's network, as a VPN does. */
+export function waitsForOthers(
   nodes: readonly Node[],
   { parent, dependsOn = [] }: pulumi.ComponentResourceOptions,
 ): boolean {

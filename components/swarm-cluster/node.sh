@@ -276,8 +276,9 @@ await_swarm() {
     case $state in
     active | inactive) return ;;
     locked | error) stuck ;;
-    *) sleep 1 ;;
+    pending) if is_elsewhere; then return; fi ;;
     esac
+    sleep 1
   done
   is_elsewhere || no_majority
 }

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { markProgramAsLab } from "../../components/lib/pulumi/commandLines.ts";
 import type { Check } from "../checks/kinds.ts";
 import { placeCheckOnHost } from "../checks/onHost.ts";
 import { checksOf, type LabOutputs } from "../checks/schema.ts";
@@ -106,6 +107,7 @@ export interface Outputs extends Directions {
 
 /** Builds the configured labs and merges their outputs. */
 export function buildLabs(config: Config): Outputs {
+  markProgramAsLab();
   for (const warning of publicAddressWarnings(config)) pulumi.log.warn(warning);
   const shared = createSharedResources(config);
   const built = buildAll(config, shared);

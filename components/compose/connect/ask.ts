@@ -21,9 +21,15 @@ async function shellOn(host: SshHost) {
   return { ...shell, environment: {}, isSecret: false, isRemote: true, slowness: login.slowness };
 }
 
-export async function membershipOf(component: pulumi.Resource, host: SshHost): Promise<Answer> {
+export async function engineOnHost(
+  component: pulumi.Resource,
+  host: SshHost,
+): Promise<Engine | undefined> {
   const shell = await shellOn(host);
-  if (!shell) return undefined;
-  const engine = new Engine(shell, await providerEnvironment(component));
-  return engine.swarm().catch((error) => new Error(causeOf(error)));
+  return shell && new Engine(shell, await providerEnvironment(component));
+}
+
+export async function membershipOf(component: pulumi.Resource, host: SshHost): Promise<Answer> {
+  const engine = await engineOnHost(component, host);
+  return engine?.swarm().catch((error) => new Error(causeOf(error)));
 }

@@ -1,8 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { SshHost } from "../../host-script/host.ts";
+import type { EngineShell } from "../../host-script/providerShell.ts";
 import { childOptions } from "../../lib/pulumi/childOptions.ts";
 import { engineOf } from "../../lib/pulumi/engine.ts";
-import { dockerProviderOf, type EngineShell, providerHosts } from "../../lib/pulumi/engineShell.ts";
+import { dockerProviderOf, providerHosts } from "../../lib/pulumi/engineShell.ts";
 import { unknown, valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { MACHINE_LABEL, machineId } from "../../lib/util/identity.ts";
 import { abridged } from "../../lib/util/lists.ts";
@@ -10,10 +11,10 @@ import { RemoteEngine } from "../../RemoteEngine.ts";
 import { planProject } from "../plan/plan.ts";
 import type { ComposePlan, Site } from "../plan/types.ts";
 import { type Project, throwIfComposeProblems } from "../read/readProject.ts";
-import { renameAndMoveProblems } from "../review/moves.ts";
+import { leaveOutAbsentHosts } from "./absentHosts.ts";
 import { membershipOf } from "./ask.ts";
+import { checkFormerMachines } from "./formerMachines.ts";
 import { givenEngineOf, hostOfService, placementProblems, sshHostNamed } from "./names.ts";
-import { addressOfOtherMachine } from "./otherMachine.ts";
 import { mayBePreparedLater } from "./preview.ts";
 import { findSwarm } from "./swarm.ts";
 import type { ConnectedPlan, Connection, ProjectContext } from "./types.ts";
@@ -91,25 +92,14 @@ async function onHosts(context: ProjectContext, project: Project): Promise<Conne
   const { args, history } = context;
   const publishAddress = await publicValue(args.publishAddress ?? DEFAULT_PUBLISH_ADDRESS);
   const machines = new Map<string, string>();
-  const otherMachines = new Map<string, string>();
-  for (const host of Object.keys(args.hosts ?? {})) {
+  for (const host of Object.keys(args.hosts ?? {}))
     machines.set(host, await machineOf(context, host));
-    const address = await addressOfOtherMachine(context, host);
-    if (address !== undefined) otherMachines.set(host, machineId(host, address));
-  }
-  const planOn = (ids: ReadonlyMap<string, string>): ComposePlan => {
-    const siteOf = (service: string): Site => {
-      const host = hostOfService(args, service);
-      return { host, machine: ids.get(host), access: "ssh", publishAddress };
-    };
-    return planProject(project, siteOf, args, history);
+  const siteOf = (service: string): Site => {
+    const host = hostOfService(args, service);
+    return { host, machine: machines.get(host), access: "ssh", publishAddress };
   };
-  // A fixed identity must not hide that a service would leave its data on the former machine.
-  if (otherMachines.size > 0) {
-    const moved = planOn(new Map([...machines, ...otherMachines]));
-    throwIfComposeProblems(renameAndMoveProblems(moved, history));
-  }
-  const plan = planOn(machines);
+  const plan = planProject(project, siteOf, args, history);
+  await checkFormerMachines(context, plan);
 
   const entries = plan.sites.map(
     async (site) => [site.host, await connect(context, site)] as const,
@@ -120,7 +110,9 @@ async function onHosts(context: ProjectContext, project: Project): Promise<Conne
     if (!connection) throw new Error(`the plan has no service on ${host}`);
     return connection;
   };
-  return { plan, connectionTo, swarm: await findSwarm(context, plan) };
+  const gone = Object.keys(args.hosts ?? {}).filter((host) => sshHostNamed(args, host).gone);
+  const absentHosts = [...gone, ...(await leaveOutAbsentHosts(context, { plan, connectionTo }))];
+  return { plan, connectionTo, absentHosts, swarm: await findSwarm(context, plan, absentHosts) };
 }
 
 const recordedMachineOf = ({ history }: ProjectContext, name: string): string | undefined =>

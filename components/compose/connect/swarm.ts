@@ -12,12 +12,13 @@ import type { ProjectContext } from "./types.ts";
 export async function findSwarm(
   context: ProjectContext,
   { networks }: ComposePlan,
+  absentHosts: readonly string[],
 ): Promise<SwarmAccess | undefined> {
   const { component, args, history } = context;
   const overlays = networks.filter(({ driver }) => driver === "overlay");
   if (overlays.length === 0) return undefined;
   await valueIfKnown(args.clusterId);
-  const alive = Object.entries(args.hosts ?? {}).filter(([, { gone }]) => !gone);
+  const alive = Object.entries(args.hosts ?? {}).filter(([name]) => !absentHosts.includes(name));
   const answers = alive.map(
     async ([name, host]) => [name, await membershipOf(component, host)] as const,
   );

@@ -37,6 +37,8 @@ export interface Connection {
 export interface ConnectedPlan {
   readonly plan: ComposePlan;
   connectionTo(host: string | undefined): Connection;
+  /** The hosts that are `gone`, or that do not answer and are left out by `--target`. */
+  readonly absentHosts?: readonly string[];
   /** Undefined if the plan has no overlay. */
   readonly swarm?: SwarmAccess | undefined;
 }

@@ -75,7 +75,7 @@ export class ProjectResources {
     this.connected = connected;
     this.plan = connected.plan;
     this.paths = new PathTests(this);
-    this.release = new Release(this.plan, this.containers, this.paths);
+    this.release = new Release(connected, this.containers, this.paths);
     const record = this.declareRecord(opts?.dependsOn);
     this.imageOf = projectImages(component, name, connected, images, record);
     this.groundwork = valueIfKnown(this.plan.services.map(this.imageOf)).then(() => record);

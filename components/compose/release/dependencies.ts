@@ -32,9 +32,18 @@ export async function isSurelyHealthy({ engine, id, isStarted, life }: Outcome):
   return verdict === "serving" && (found?.State.Health !== undefined || !isStarted);
 }
 
-/** Returns the reason, if any, why an update succeeds although the service is no longer ready. */
-export function excuseOf(model: ComposeModel, { name, life }: PlannedService): string | undefined {
+/**
+ * Returns the reason, if any, why an update succeeds although the service is no longer ready.
+ * `cutOff` are the services on the hosts that the update leaves out.
+ */
+export function excuseOf(
+  model: ComposeModel,
+  { name, life }: PlannedService,
+  cutOff: readonly string[] = [],
+): string | undefined {
   if (life.isOptional) return "its dependents have required: false";
+  const missing = possibleDependenciesOf(model, name).find((other) => cutOff.includes(other));
+  if (missing !== undefined) return `the host of ${missing} is away`;
   // Moving or restoring data takes an update without the database.
   const absent = allDependenciesOf(model, name).find(
     (other) => replicasOf(model.services[other] ?? {}) === 0,

@@ -5,6 +5,7 @@ import { gated } from "../../lib/pulumi/gated.ts";
 import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { forTerminal } from "../../lib/util/controlCharacters.ts";
 import { causeOf } from "../../lib/util/userError.ts";
+import type { ConnectedPlan } from "../connect/types.ts";
 import type { ComposePlan, PlannedService } from "../plan/types.ts";
 import type { PathTests } from "../prove/pathTests.ts";
 import { changedAddressWarnings } from "./addresses.ts";
@@ -31,11 +32,15 @@ export class Release {
   private readonly plan: ComposePlan;
   private readonly containers: Containers;
   private readonly paths: PathTests;
+  private readonly cutOff: readonly string[];
 
   /** `containers` may be filled later, while the project is being declared. */
-  constructor(plan: ComposePlan, containers: Containers, paths: PathTests) {
+  constructor({ plan, absentHosts = [] }: ConnectedPlan, containers: Containers, paths: PathTests) {
     this.paths = paths;
     this.plan = plan;
+    this.cutOff = plan.services
+      .filter(({ site }) => absentHosts.includes(site.host ?? ""))
+      .map(({ name }) => name);
     this.containers = containers;
   }
 
@@ -46,7 +51,7 @@ export class Release {
   ): (replica: string) => ReleaseRole {
     const rollout = this.rolloutOf(service, prepared);
     return (replica) => ({
-      excuse: excuseOf(this.plan.project.model, service),
+      excuse: excuseOf(this.plan.project.model, service, this.cutOff),
       awaitTurn: async (context) => rollout?.awaitTurn(replica, context),
       failureNote: async () => rollout?.failureNote(replica),
       networkCause: () => this.paths.causeAround([service.name]),

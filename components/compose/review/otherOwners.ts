@@ -17,6 +17,8 @@ interface Owner {
   readonly name: string;
   /** A further way out, for this kind of owner. */
   readonly alternative?: string;
+  /** True if the owner has the name of this stack, whose state lacks the object. */
+  readonly isNamesake?: boolean;
 }
 
 interface ForeignObject {
@@ -36,6 +38,7 @@ export function otherOwnerProblems(context: RuleInput): Problem[] {
     byOwner.set(object.owner.name, { owner: object.owner, taken: [...earlier, ...taken] });
   }
   return [...byOwner.values()].map(({ owner, taken }) => {
+    if (owner.isNamesake) return namesakeProblem(context, taken);
     const fixes = abridged(taken.map((holding) => fixFor(context, holding)));
     const lines = [
       `${owner.name} already has ${abridged(taken.map(describeAsset))}.`,
@@ -44,6 +47,17 @@ export function otherOwnerProblems(context: RuleInput): Problem[] {
     if (owner.alternative) lines.push(owner.alternative);
     return { id: "taken", message: lines.join("\n") };
   });
+}
+
+/** Another project name would start with empty volumes, and the volumes are in nobody's way. */
+function namesakeProblem({ ownStack }: RuleInput, taken: readonly Holding[]): Problem {
+  const objects = abridged(taken.filter((holding) => !isData(holding)).map(describeAsset));
+  const lines = [
+    `a stack named ${ownStack?.name}, like this stack, has ${objects || "a container"}, which this state lacks.`,
+    "First check with pulumi whoami -v that you use the right backend.",
+    ...(ownStack?.recovery ?? []),
+  ];
+  return { id: "taken", message: lines.join("\n") };
 }
 
 /**
@@ -90,7 +104,7 @@ function foreignObjects(context: RuleInput): ForeignObject[] {
 }
 
 function markedOwner(
-  { history }: RuleInput,
+  { history, ownStack }: RuleInput,
   id: string,
   labels: Readonly<Record<string, string>>,
 ): Owner | undefined {
@@ -105,12 +119,7 @@ function markedOwner(
   }
   const stack = ownerInLabels(labels);
   if (stack === undefined) return undefined;
-  return {
-    name: `the stack ${stack}`,
-    alternative:
-      `If this stack is ${stack}, its state lacks these objects: ` +
-      "see docs/guides/from-compose.md#objects-of-another-owner",
-  };
+  return { name: `the stack ${stack}`, isNamesake: stack === ownStack?.name };
 }
 
 function ownerOfContainer(context: RuleInput, { Id, Name, Config }: InspectedContainer): Owner {

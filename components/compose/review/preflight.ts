@@ -1,6 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { EngineShell } from "../../host-script/providerShell.ts";
+import { isLab, labRecoverCommand, recoverCommand } from "../../lib/pulumi/commandLines.ts";
 import { engineOf } from "../../lib/pulumi/engine.ts";
+import { sshDestinationsOf } from "../../lib/pulumi/engineShell.ts";
+import { ownIdentity } from "../../lib/pulumi/ownLabels.ts";
 import { reportUnknown } from "../../lib/pulumi/probing.ts";
+import { ownerOf } from "../../lib/util/identity.ts";
 import { causeOf } from "../../lib/util/userError.ts";
 import type { ConnectedPlan } from "../connect/types.ts";
 import type { History } from "../plan/history.ts";
@@ -21,10 +26,12 @@ export async function preflight(
   history: History,
 ): Promise<void> {
   const surveys = new Map<PlannedSite, Survey>();
+  const shells: EngineShell[] = [];
   const survey = async (site: PlannedSite): Promise<void> => {
     const { options, ssh } = connectionTo(site.host);
     const engine = await engineOf(component, options.provider);
     if (!engine) return;
+    shells.push(engine.shell);
     try {
       surveys.set(site, await surveySite({ plan, site, history }, engine, ssh?.sudo));
     } catch (error) {
@@ -38,8 +45,21 @@ export async function preflight(
   };
   await Promise.all(plan.sites.map(survey));
 
-  const { problems, warnings, notes } = reviewPlan(plan, history, surveys);
+  const ownStack = { name: ownerOf(ownIdentity()), recovery: recoveryAdvice(shells) };
+  const { problems, warnings, notes } = reviewPlan(plan, history, surveys, ownStack);
   for (const note of notes) await pulumi.log.info(note, component);
   for (const warning of warnings) await pulumi.log.warn(warning, component);
   throwIfComposeProblems(problems.map(({ message }) => message));
+}
+
+function recoveryAdvice(shells: readonly EngineShell[]): string[] {
+  if (isLab()) return [`Then run: ${labRecoverCommand()}`];
+  const destinations = shells.some(({ isSecret }) => isSecret)
+    ? ["HOST"]
+    : sshDestinationsOf(shells);
+  const hosts = destinations.sort().flatMap((each) => ["--host", each]);
+  return [
+    `If a run was killed, run: ${recoverCommand()}`,
+    `If the state is lost, run: ${recoverCommand("--unrecorded", ...hosts)}`,
+  ];
 }

@@ -8,7 +8,7 @@ import { renameAndMoveProblems } from "./moves.ts";
 import { movingInProblems } from "./movingIn.ts";
 import { otherOwnerProblems } from "./otherOwners.ts";
 import { requirementProblems } from "./requirements.ts";
-import type { Problem, Review, RuleInput, Survey } from "./types.ts";
+import type { OwnStack, Problem, Review, RuleInput, Survey } from "./types.ts";
 
 /**
  * Compares a plan with the last update and with the engines. The doctor, the preview and `up` all
@@ -18,6 +18,7 @@ export function reviewPlan(
   plan: ComposePlan,
   history: History,
   surveys: ReadonlyMap<PlannedSite, Survey>,
+  ownStack: OwnStack,
 ): Review {
   const problems = renameAndMoveProblems(plan, history).map(
     (message): Problem => ({ id: "moved", message: forTerminal(message) }),
@@ -29,7 +30,7 @@ export function reviewPlan(
   );
   const notes: string[] = [];
   for (const site of plan.sites) {
-    const context = { plan, site, history, facts: surveys.get(site) };
+    const context = { plan, site, history, facts: surveys.get(site), ownStack };
     const placed = (message: string) => onSite(site, message);
     problems.push(
       ...siteProblems(context).map((each) => ({ ...each, message: placed(each.message) })),

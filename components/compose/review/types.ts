@@ -48,6 +48,14 @@ export interface RuleInput {
   readonly history: History;
   /** Undefined if the engine cannot be asked yet. */
   readonly facts: Survey | undefined;
+  readonly ownStack?: OwnStack | undefined;
+}
+
+export interface OwnStack {
+  /** `PROJECT/STACK` */
+  readonly name: string;
+  /** The lines of advice for objects that carry this name, but are not in the state. */
+  readonly recovery: readonly string[];
 }
 
 /** Each problem stops the update before any change. */

@@ -1,6 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { runCommand } from "../../host-script/hostShell.ts";
+import type { EngineShell } from "../../host-script/providerShell.ts";
 import { hostAddress } from "../cidr.ts";
 import { forTerminal } from "../util/controlCharacters.ts";
 import { GWBRIDGE } from "../util/dockerNames.ts";
@@ -15,12 +16,7 @@ import type {
 import { inspectObjects, type ObjectKind } from "../util/inspectObjects.ts";
 import { quote } from "../util/quote.ts";
 import { type CommandFailure, TimeoutError } from "../util/run.ts";
-import {
-  dockerProviderOf,
-  type EngineShell,
-  engineShellOf,
-  providerEnvironment,
-} from "./engineShell.ts";
+import { dockerProviderOf, engineShellOf, providerEnvironment } from "./engineShell.ts";
 import { FIRST_RESPONSE_TIMEOUT_MS, probeRunState } from "./probing.ts";
 import { connection, perRun } from "./sdk.ts";
 
@@ -213,6 +209,11 @@ export class Engine {
 }
 
 const engines = perRun(() => new Map<unknown, Promise<Engine | undefined>>());
+
+/** Makes the rest of this run treat an engine like the engine of a host that is gone. */
+export function leaveEngineOut(provider: pulumi.ProviderResource | undefined): void {
+  engines().set(provider, Promise.resolve(undefined));
+}
 
 /**
  * Returns the Docker engine that a component's provider uses. Returns undefined under Pulumi's

@@ -1,7 +1,7 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { commandOptions } from "./commandProvider.ts";
-import { valueIfKnown } from "./sdk.ts";
+import { refusal, valueIfKnown } from "./sdk.ts";
 import { veto } from "./veto.ts";
 
 /**
@@ -18,4 +18,21 @@ export async function failInStep(
   await valueIfKnown(new local.Command(`${name}-failed`, {}, options).urn);
   // Pulumi has skipped the step, and the user must still learn of the failure.
   await pulumi.log.warn(`the check that ${condition} has failed: ${reason}`, parent);
+}
+
+/**
+ * Fails a preview or an update with `reason`, unless `--target` skips the step `name`. Unlike
+ * {@link failInStep}, this registers no hook, on which the source-built language host would fail
+ * even if the step is skipped.
+ */
+export async function failUnlessSkipped(
+  parent: pulumi.Resource,
+  name: string,
+  reason: string,
+): Promise<void> {
+  const inputs = { create: "cat; false", stdin: reason, logging: "none" as const };
+  const step = new local.Command(name, inputs, { ...commandOptions(parent), parent });
+  const echoed = await valueIfKnown(step.stdin);
+  // A preview runs no command. But the provider echoes the inputs, unless Pulumi skips the step.
+  if (echoed && pulumi.runtime.isDryRun()) throw refusal(reason, parent);
 }

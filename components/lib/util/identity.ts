@@ -99,3 +99,8 @@ export const MACHINE_LABEL = "dockernet.host";
  */
 export const machineId = (host: string, firstAddress?: string): string =>
   firstAddress === undefined ? host : `${host}@${firstAddress}`;
+
+export function parseMachineId(id: string): { readonly host: string; readonly identity?: string } {
+  const [host = "", identity] = id.split(/@(.*)/s);
+  return { host, identity };
+}

@@ -4,6 +4,7 @@ import { surveySite } from "../../../components/compose/review/survey.ts";
 import type { Survey } from "../../../components/compose/review/types.ts";
 import { LOCAL_SHELL } from "../../../components/host-script/hostShell.ts";
 import { type Finding, problem, skipped, warning } from "../../../components/lib/util/finding.ts";
+import { ownerOf } from "../../../components/lib/util/identity.ts";
 import { causeOf } from "../../../components/lib/util/userError.ts";
 import { applicationHistory } from "../../../stacks/settings/application.ts";
 import type { ExistingResource } from "../../../stacks/settings/lastOutputs.ts";
@@ -13,7 +14,7 @@ import type { PlannedHost } from "./host.ts";
 
 /** Reviews the plan of the lab `app` as `up` does. `hosts` are the hosts that can be asked. */
 export async function inspectApplication(
-  { application: plan }: Config,
+  { application: plan, identity }: Config,
   hosts: readonly PlannedHost[],
   state: readonly ExistingResource[],
 ): Promise<Finding[]> {
@@ -41,7 +42,11 @@ export async function inspectApplication(
   };
   await Promise.all(plan.sites.map(survey));
 
-  const { problems, warnings } = reviewPlan(plan, history, surveys);
+  const ownStack = {
+    name: ownerOf(identity),
+    recovery: [`Then run: npx lab recover ${identity.stack}`],
+  };
+  const { problems, warnings } = reviewPlan(plan, history, surveys, ownStack);
   return [
     ...problems.map(({ id, message }) => problem(`app-${id}`, message)),
     ...warnings.map((message) => warning("app-data", message)),

@@ -161,6 +161,10 @@ describe("a project from the template of 1.2.0, on hosts with a public and a pri
     await owner.runs(`pulumi config set node2Address ${hosts().sshAddress(name)}
       pulumi config set node2PrivateAddress ${address}
       pulumi config set --plaintext node2HostKey ${quote(hostKey)}`);
-    naming("services.db", "shop-production_data")({ message: await refusal() });
+    naming(
+      hosts().sshAddress(name),
+      hosts().sshAddress("h2"),
+      "--lost node2",
+    )({ message: await refusal() });
   });
 });

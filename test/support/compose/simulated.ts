@@ -19,6 +19,7 @@ import { childUrn } from "../../../components/lib/util/urn.ts";
 
 export const MANAGED = "/var/lib/dockernet/compose/shop/files";
 export const ANONYMOUS = "ab".repeat(32);
+export const OWN_STACK = { name: "own/stack", recovery: ["RECOVER"] };
 const COMMAND = "command:local:Command";
 const urnOf = (component: string) =>
   `urn:pulumi:dev::site::dockernet:index:ComposeProject::${component}`;
@@ -68,7 +69,7 @@ export function reviewOf(project: Project, setting: Setting = {}) {
   const surveys = new Map(
     facts && plan.sites.map((site) => [site, { ...partOn(site, facts), files }]),
   );
-  const { problems, warnings, notes } = reviewPlan(plan, historyIn(setting), surveys);
+  const { problems, warnings, notes } = reviewPlan(plan, historyIn(setting), surveys, OWN_STACK);
   const message = problems.map((problem) => problem.message).join("\n");
   return { ids: problems.map(({ id }) => id), message, warnings, notes };
 }

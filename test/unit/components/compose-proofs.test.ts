@@ -6,7 +6,8 @@ import { argumentProblems } from "../../../components/compose/prove/expect/probl
 import { failedPairsOf } from "../../../components/compose/prove/expect/trial.ts";
 import { pairResultsIn } from "../../../components/compose/prove/overlay/script.ts";
 import { hostPairsOf } from "../../../components/compose/prove/pathTests.ts";
-import { type EngineShell, sshDestinationsOf } from "../../../components/lib/pulumi/engineShell.ts";
+import type { EngineShell } from "../../../components/host-script/providerShell.ts";
+import { sshDestinationsOf } from "../../../components/lib/pulumi/engineShell.ts";
 import { ProbeFailure } from "../../../components/reachability/connect.ts";
 import { parseDestination } from "../../../lab/hosts/ownSsh.ts";
 

@@ -17,6 +17,7 @@ import {
   ANONYMOUS,
   deployed,
   MANAGED,
+  OWN_STACK,
   planOf,
   reviewOf,
   type Setting,
@@ -254,6 +255,12 @@ describe("the review of a Compose plan", function () {
       "dockernet/production": { "dockernet.project": "dockernet", "dockernet.stack": "production" },
       "another stack": { "dockernet.digests": "" },
     };
+    it("advises a recovery for the stack's own name, and names neither projectName nor the volume", () => {
+      const { facts } = deployed(shop({ db: DATA }), {}, { "dockernet.creator": OWN_STACK.name });
+      const review = reviewOf(shop({ db: DATA }), { facts });
+      assertRefused(review, "taken", "shop-db-1", "whoami", ...OWN_STACK.recovery);
+      assert.doesNotMatch(review.message, /projectName|volume/);
+    });
     for (const [owner, labels] of Object.entries(OWNERS)) {
       it(`names the owner ${owner}, advises projectName, and advises no removal`, () => {
         const { facts } = deployed(shop({ db: DATA }), {}, labels);

@@ -45,6 +45,7 @@ function failure(
     SUPERVISOR: supervisor,
     TIMEOUT: "0",
     OWNER: "dockernet/vms",
+    LAB_RECOVER: "npx lab recover vms",
   };
   const { status, stderr } = sh(etcdScriptText(QUORUM, noQuorum, variables));
   assert.equal(status, 1, stderr);

@@ -88,8 +88,12 @@ async function warnOfDroppedServices({ context, connected }: Surroundings): Prom
 }
 
 /** Moving or restoring data takes an update without a replica of the database, which must succeed. */
-function isAbsent({ connected: { plan, connectionTo } }: Surroundings, name: string): boolean {
+function isAbsent(
+  { connected: { plan, connectionTo, absentHosts } }: Surroundings,
+  name: string,
+): boolean {
   if (!isService(plan.project.model, name)) return false;
   const service = plan.services.find((each) => each.name === name);
-  return !service || connectionTo(service.site.host).ssh?.gone === true;
+  if (!service || absentHosts?.includes(service.site.host ?? "")) return true;
+  return connectionTo(service.site.host).ssh?.gone === true;
 }

@@ -1,0 +1,23 @@
+import type * as docker from "@pulumi/docker";
+import * as pulumi from "@pulumi/pulumi";
+import { isLab, recoverCommand } from "../lib/pulumi/commandLines.ts";
+import { dockerProviderOf, providerHosts } from "../lib/pulumi/engineShell.ts";
+import { valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { refuseInPreviewIfReplaced } from "../lib/pulumi/veto.ts";
+import type { ContainerContext } from "./context.ts";
+
+/** The Docker provider dials even a host that is `gone` to delete a container. */
+export async function reportGoneHost(
+  { component, old }: ContainerContext,
+  container: docker.Container,
+): Promise<void> {
+  const provider = dockerProviderOf(component);
+  const host = provider && providerHosts.get(provider);
+  if (!old || !host?.gone || isLab()) return;
+  const hostName = (await valueIfKnown(host.connection.host)) ?? "HOST";
+  const reason =
+    `the host of ${old.name} is gone, so Pulumi can neither replace nor delete the container. ` +
+    `To forget that machine, run: ${recoverCommand("--lost", hostName)}`;
+  await refuseInPreviewIfReplaced(container, reason);
+  await pulumi.log.warn(reason, component);
+}

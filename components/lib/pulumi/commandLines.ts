@@ -1,0 +1,36 @@
+import * as pulumi from "@pulumi/pulumi";
+import { quoteIfNeeded } from "../util/quote.ts";
+import { connection, perRun } from "./sdk.ts";
+
+// The commands that messages suggest. Only the labs' checkout has `npx lab` and `npx pulumi`:
+// anywhere else, npx would download and run a stranger's package of that name.
+
+const program = perRun(() => ({ isLab: false }));
+
+export function markProgramAsLab(): void {
+  program().isLab = true;
+}
+
+export const isLab = (): boolean => program().isLab;
+
+function stackName(): string {
+  // Pulumi's mocks have no organization.
+  const organization = connection() ? pulumi.getOrganization() : "organization";
+  const stack = pulumi.getStack();
+  return organization === "organization" ? stack : `${organization}/${stack}`;
+}
+
+const onOwnStack = (command: string, words: readonly string[]): string =>
+  [command, ...["--stack", stackName(), ...words].map(quoteIfNeeded)].join(" ");
+
+export const pulumiProgram = (): string => (isLab() ? "npx pulumi" : "pulumi");
+
+export const upCommand = (...words: readonly string[]): string =>
+  onOwnStack(`${pulumiProgram()} up`, words);
+
+export const recoverCommand = (...words: readonly string[]): string =>
+  onOwnStack("npx dockernet recover", words);
+
+/** Returns an empty string outside of a lab. */
+export const labRecoverCommand = (): string =>
+  isLab() ? `npx lab recover ${quoteIfNeeded(pulumi.getStack())}` : "";

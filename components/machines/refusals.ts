@@ -1,0 +1,124 @@
+import { setImmediate } from "node:timers/promises";
+import * as pulumi from "@pulumi/pulumi";
+import { askHost } from "../host-script/ask.ts";
+import type { Host, SshHost } from "../host-script/host.ts";
+import { identityProblem } from "../host-script/identity.ts";
+import { readScript } from "../host-script/scriptText.ts";
+import { keyOf } from "../host-script/sshOptions.ts";
+import { isPlain } from "../lib/pulumi/checked.ts";
+import { isLab, recoverCommand } from "../lib/pulumi/commandLines.ts";
+import { recordedState } from "../lib/pulumi/recorded.ts";
+import { connection, perRun, refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { forTerminal } from "../lib/util/controlCharacters.ts";
+import { isAway, knock } from "./knock.ts";
+import { endpointOf, type Machine, nameOfMachine } from "./recorded.ts";
+import { expectedTraces, showsTrace } from "./traces.ts";
+
+// Stops an update that would take a new machine for the recorded machine, or delete from a dead
+// machine. Labs are exempt, because their wrapper of `pulumi` adapts the state to the hosts.
+
+const TRACES = readScript(new URL("traces.sh", import.meta.url));
+
+/** All resources of a host share a check and its error object, which Pulumi prints once. */
+const checks = perRun(() => new Map<string, Promise<void>>());
+
+function checkOnce(key: string, findProblem: () => Promise<string | undefined>): Promise<void> {
+  const check =
+    checks().get(key) ??
+    findProblem().then((problem) => {
+      if (problem !== undefined) throw refusal(forTerminal(problem));
+    });
+  checks().set(key, check);
+  return check;
+}
+
+/**
+ * Resolves once all checks that have begun have passed, so that a refusal of one host also keeps
+ * the other hosts unchanged. A check begins only when its login is known, and so cannot deadlock.
+ */
+export async function allMachinesAccepted(): Promise<void> {
+  if (!connection()) return;
+  await recordedState();
+  await setImmediate();
+  await Promise.all(checks().values());
+}
+
+export const ifLostAdvice = (name: string): string =>
+  `If that machine is lost for good, run: ${recoverCommand("--lost", name)}`;
+
+/** Throws if a machine from which Pulumi is about to delete does not answer. */
+export function refuseIfDead(machine: Machine): Promise<void> {
+  return checkOnce(`dead ${endpointOf(machine)} ${machine.hostKey}`, async () => {
+    if (isLab()) return undefined;
+    const response = await knock(machine);
+    if (!isAway(response)) return undefined;
+    const name = nameOfMachine(machine, await recordedState());
+    return (
+      `this update would delete from the former machine of ${name}, which does not answer: ` +
+      `${response.reason}\nStart that machine. ${ifLostAdvice(name)}`
+    );
+  });
+}
+
+/** Throws if the recorded machine would count as another machine. */
+export async function refuseMistakenIdentity(
+  host: Host,
+  recorded: Machine | undefined,
+): Promise<void> {
+  if (!isComparable(host) || !recorded?.hostKey || recorded.identity === undefined) return;
+  const { host: address, hostKey } = host.connection;
+  const now = await valueIfKnown({ address, hostKey, identity: host.identity });
+  const problem = now && identityProblem(recorded, now);
+  if (problem) await checkOnce(problem, async () => problem);
+}
+
+const isComparable = (host: Host): host is SshHost =>
+  host.kind === "ssh" && !host.resource && !host.gone;
+
+/** Throws if a resource cannot get from its recorded machine to its declared host. */
+export async function refuseChangedMachine(
+  host: Host,
+  recorded: Machine | undefined,
+): Promise<void> {
+  if (!isComparable(host) || !recorded?.hostKey || isLab()) return;
+  const now = await valueIfKnown({ ...host.connection, jump: host.jump, slowness: host.slowness });
+  if (!now || keyOf(now) === recorded.hostKey) return;
+  const { identity } = recorded;
+  if (identity !== undefined && identity !== (host.identity ?? now.host)) {
+    // This very update may have replaced a cloud's instance, after deleting what was on it.
+    const mayBeJustReplaced = !isPlain(host.connection.host) && !pulumi.runtime.isDryRun();
+    return mayBeJustReplaced ? undefined : refuseIfDead(recorded);
+  }
+  // Without the recorded identity, a living former machine may be the start of a regular move.
+  if (identity === undefined && !isAway(await knock(recorded))) return;
+  await checkOnce(`other ${recorded.hostKey} ${keyOf(now)}`, () =>
+    otherMachineProblem(host, now.host, recorded),
+  );
+}
+
+async function otherMachineProblem(
+  host: SshHost,
+  address: string,
+  recorded: Machine,
+): Promise<string | undefined> {
+  const state = await recordedState();
+  const expected = expectedTraces(recorded, state);
+  if (expected.length === 0) return undefined;
+  const isSame = showsTrace((await askHost(host, TRACES)) ?? "", expected);
+  if (isSame === true) return undefined;
+
+  const name = nameOfMachine(recorded, state);
+  if (isSame instanceof Error)
+    return (
+      `${name} has a new host key, and ${address} cannot show that it is the recorded machine: ` +
+      `${isSame.message}\n${ifLostAdvice(name)}`
+    );
+  const fact = `${name} is another machine now: ${address} has a new host key, and nothing of this stack`;
+  if ((await knock(recorded)).kind !== "answers")
+    return `${fact}\nTo forget the former machine, run: ${recoverCommand("--lost", name)}`;
+  return (
+    `${fact}\nThe former machine still answers at ${recorded.address}. To move, add the new machine ` +
+    "as a further host. Or back the data up, turn the former machine off, and run: " +
+    recoverCommand("--lost", name)
+  );
+}
