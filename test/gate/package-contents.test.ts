@@ -157,7 +157,7 @@ describe("the npm package", function () {
   it("provides a working dockernet command", async () => {
     assert.match(
       await run(join(installed.unpacked, manifest.bin.dockernet), ["--help"]),
-      /^ +explain .*^ +capture /ms,
+      /^ +explain .*^ +capture .*^ +recover /ms,
     );
   });
 

@@ -12,6 +12,8 @@ export interface PulumiCloud {
   readonly stacks: Set<string>;
   /** The names of the users whose access tokens the mock accepts. */
   readonly users: Set<string>;
+  /** The stacks on which an update is in progress. */
+  readonly updating: Set<string>;
   close(): void;
 }
 
@@ -26,6 +28,7 @@ const failure = (code: number): Answer => [code, { code, message: `status ${code
 export async function servePulumiCloud(organization: string): Promise<PulumiCloud> {
   const stacks = new Set<string>();
   const users = new Set<string>();
+  const updating = new Set<string>();
 
   async function answer(request: IncomingMessage): Promise<Answer> {
     const user = request.headers.authorization?.replace("token ", "") ?? "";
@@ -47,6 +50,13 @@ export async function servePulumiCloud(organization: string): Promise<PulumiClou
     const stack = `${owner}/${project}/${name}`;
     if (!visible.includes(stack)) return failure(404);
     if (part === "export") return [200, { version: 3, deployment: {} }];
+    if (part === "updates") {
+      const result = updating.has(stack) ? "in-progress" : "succeeded";
+      return [
+        200,
+        { updates: [{ kind: "update", result, startTime: Math.round(Date.now() / 1000) }] },
+      ];
+    }
     return part === undefined ? [200, summaryOf(stack)] : failure(404);
   }
 
@@ -56,7 +66,7 @@ export async function servePulumiCloud(organization: string): Promise<PulumiClou
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const { port } = server.address() as AddressInfo;
-  return { url: `http://127.0.0.1:${port}`, stacks, users, close: () => server.close() };
+  return { url: `http://127.0.0.1:${port}`, stacks, users, updating, close: () => server.close() };
 }
 
 function summaryOf(stack: string): object {

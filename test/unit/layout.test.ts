@@ -18,7 +18,7 @@ function importsOf(file: string, loaded = false): string[] {
 }
 
 /** The folders of lab/, lowest layer first. A folder may import only from earlier folders. */
-const LAYERS = ["hosts", "network", "verify", "operate", "teach", "commands"];
+const LAYERS = ["hosts", "network", "recovery", "verify", "operate", "teach", "commands"];
 /** The subcommand files that may import from another subcommand's folder, each with its reason. */
 const EXCEPTIONS: Readonly<Record<string, string>> = {
   "lab/commands/capture/command.ts": "takes the names that explain takes",
@@ -116,6 +116,17 @@ describe("the layout of the sources", () => {
       reached.filter((file) => /^(stacks|toolchain|lab\/(verify|operate|teach))\//.test(file)),
       [],
     );
+  });
+
+  it("lets the package's components suggest npx lab and npx pulumi only through commandLines.ts", () => {
+    const sources = reachedFrom(["components/index.ts"]);
+    const scripts = [...new Set(sources.map(dirname))].flatMap((folder) =>
+      globSync(`${folder}/*.sh`, { cwd: PROJECT }),
+    );
+    const suggests = (file: string) => /^(?! *(\*|\/\/|#)).*npx (lab|pulumi)/m.test(textOf(file));
+    assert.deepEqual([...sources, ...scripts].filter(suggests), [
+      "components/lib/pulumi/commandLines.ts",
+    ]);
   });
 
   it("keeps Pulumi out of components/lib/util, and only cidr.ts directly in components/lib", () => {

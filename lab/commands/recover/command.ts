@@ -6,6 +6,7 @@ import { askToProceed } from "../terminal/confirm.ts";
 import { jsonOf } from "../terminal/json.ts";
 import { resultTable, tally } from "../terminal/results.ts";
 import { type RecoveryResult, recover } from "./run.ts";
+import { listed, numbered } from "./steps.ts";
 
 interface Options {
   readonly yes?: true;
@@ -70,15 +71,8 @@ function planText(environment: string, { steps, first, foreign, checks }: Repair
   }
   if (steps.length === 0)
     return `Environment ${environment}: ${checks} checks pass, nothing to recover`;
-  const lines = steps.map((step, index) => listed(`${index + 1}. `, step));
+  const lines = numbered(steps);
   return [`Environment ${environment}, repair plan:`, ...lines, ...foreignText(foreign)].join("\n");
-}
-
-function listed(bullet: string, { what, caution, fix }: Finding): string {
-  const lines = [what];
-  if (caution) lines.push(`Caution: ${caution}`);
-  lines.push(`Fix: ${fix}`);
-  return bullet + lines.join(`\n${" ".repeat(bullet.length)}`);
 }
 
 const planJson = (environment: string, { steps, first, foreign }: RepairPlan): string =>

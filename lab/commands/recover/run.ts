@@ -12,6 +12,7 @@ import type { CheckResult } from "../../verify/checks/verify.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { foreignObjectFindings } from "../../verify/findings/foreign.ts";
 import { verifyWithProgress } from "../terminal/progress.ts";
+import { carryOut } from "./steps.ts";
 
 /** The pause before failed checks are run again, in milliseconds. */
 const RETRY_PAUSE_MS = 10_000;
@@ -50,11 +51,7 @@ export async function recover(
   steps: readonly Finding[],
   newNodes = false,
 ): Promise<RecoveryResult> {
-  for (const [index, { fix, repair }] of steps.entries()) {
-    if (!repair) continue;
-    console.log(`\n${index + 1}. ${fix}`);
-    await repair();
-  }
+  await carryOut(steps);
   let last = await runChecks(environment);
   const end = async () => ({
     results: last.results,

@@ -9,10 +9,12 @@ import { engineSettingProblem } from "../../../stacks/settings/engineSetting.ts"
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { backendFolder } from "../../../toolchain/fileBackend.ts";
 import { type Process, visibleProcesses } from "../../hosts/processes.ts";
-import { backendUrl, isCloud } from "../state/backend.ts";
+import { type Lock, lockHolder } from "../../recovery/locks.ts";
+import { isCloud } from "../../recovery/stack.ts";
+import { backendUrl } from "../state/backend.ts";
 import { engineProblem, isEngineOrStateMismatch } from "../state/engineIdentity.ts";
 import { settingsOf } from "../state/environments.ts";
-import { type Lock, lockHolder, readLocks } from "../state/locks.ts";
+import { readLocks } from "../state/locks.ts";
 import { readSettingsFile } from "../state/settingsFile.ts";
 import { parseStackConfig, stackConfigArguments, valuesIn } from "../state/stackConfig.ts";
 import {

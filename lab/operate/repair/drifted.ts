@@ -5,6 +5,7 @@ import { etcdStopped } from "../../hosts/etcd.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
 import { NO_IMAGE, swarmTasks } from "../../hosts/swarm.ts";
 import { swarmMembership } from "../../hosts/swarmMembership.ts";
+import { stepRepairedByUpdate } from "../../recovery/step.ts";
 import type { CheckResult } from "../../verify/checks/verify.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { lostNetworks } from "../../verify/findings/container.ts";
@@ -14,7 +15,6 @@ import {
   environmentHost,
 } from "../../verify/findings/context.ts";
 import { memberSessions } from "./members.ts";
-import { stepRepairedByUpdate } from "./step.ts";
 
 /**
  * Returns plan steps that describe the drift that `pulumi up` will repair. The steps are only

@@ -4,8 +4,8 @@ import { errorTail } from "../../../components/lib/util/run.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { runOverSsh } from "../../hosts/overSsh.ts";
+import { stepFor } from "../../recovery/step.ts";
 import { hasStore, type Outputs } from "../../verify/declared/outputs.ts";
-import { stepFor } from "./step.ts";
 
 const SCRIPT = new URL("endpoints.sh", import.meta.url);
 /**

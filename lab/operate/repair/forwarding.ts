@@ -2,8 +2,8 @@ import type { Finding } from "../../../components/lib/util/finding.ts";
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
 import { needsRoot } from "../../hosts/netnsExec.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";
+import { step } from "../../recovery/step.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
-import { step } from "./step.ts";
 
 /**
  * Returns a step for each host that has bridge networks but has IPv4 forwarding turned off. Docker

@@ -1,49 +1,11 @@
-import { rmSync } from "node:fs";
 import { DIGESTS_LABEL } from "../../../components/lib/util/digest.ts";
 import type { Finding } from "../../../components/lib/util/finding.ts";
-import { LabError } from "../../hosts/errors.ts";
-import { type Process, terminateProcesses } from "../../hosts/processes.ts";
+import { step } from "../../recovery/step.ts";
 import { restore } from "../state/copies.ts";
-import type { Lock } from "../state/locks.ts";
 import type { LostState } from "../state/lost.ts";
 import { pulumi, pulumiOnAnyEngine } from "../state/pulumi.ts";
 import { nameOf, type Resource } from "../state/stackExport.ts";
 import { refuseUnknown, removeUnknown } from "./leftovers.ts";
-import { age } from "./locks.ts";
-import { step, stepFor } from "./step.ts";
-
-/**
- * Returns steps that clean up after a killed Pulumi run: the steps terminate the orphaned processes
- * and remove the stale stack locks.
- */
-export const deadRunSteps = (orphans: readonly Process[], locks: readonly Lock[]): Finding[] => [
-  ...stepFor(orphans, {
-    id: "run-orphans",
-    what:
-      "orphaned processes of an interrupted run: " +
-      orphans.map(({ pid, program }) => `${program} (process ${pid})`).join(", "),
-    fix: "terminates these processes",
-    repair: async () => {
-      const left = await terminateProcesses(orphans);
-      if (left.length === 0) return;
-      throw new LabError(
-        `these processes could not be ended: ${left.map(({ pid }) => pid).join(", ")}`,
-      );
-    },
-  }),
-  ...locks.map(({ file, owner, since }) =>
-    step({
-      id: "lock",
-      what: owner
-        ? `stale lock of process ${owner.pid} (exited) of ${owner.user}, ${age(since)} old`
-        : `unreadable lock, ${age(since)} old, without a running process`,
-      fix: `removes ${file}`,
-      repair: async () => {
-        for (const each of [file, `${file}.attrs`]) rmSync(each, { force: true });
-      },
-    }),
-  ),
-];
 
 /**
  * True if an update was interrupted before the Pulumi state recorded a container or its last helper

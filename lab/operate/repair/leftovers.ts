@@ -6,6 +6,7 @@ import type { Topology } from "../../../stacks/topology/topology.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";
+import { stepFor } from "../../recovery/step.ts";
 import { environmentOf } from "../../verify/declared/ours.ts";
 import { removeLeftovers } from "../orphans/remove.ts";
 import { idsOf } from "../orphans/state.ts";
@@ -13,7 +14,6 @@ import { findLeftovers, type Leftover } from "../orphans/survey.ts";
 import { engineRecord } from "../state/engineIdentity.ts";
 import { hostsOfSettings } from "../state/logins.ts";
 import { hostsIn, type Resource } from "../state/stackExport.ts";
-import { stepFor } from "./step.ts";
 
 /**
  * True if an orphaned object would keep Pulumi from creating an object of the same name. An

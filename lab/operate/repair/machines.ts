@@ -1,11 +1,11 @@
 import type { Finding } from "../../../components/lib/util/finding.ts";
 import { type HostMachine, machineNames } from "../../hosts/machines.ts";
+import { stepFor, stepRepairedByUpdate } from "../../recovery/step.ts";
 import { machineTitle } from "../../verify/findings/machine.ts";
 import { readOutputs } from "../state/outputs.ts";
 import { deleteFromState } from "../state/pulumi.ts";
 import { type Resource, readExport } from "../state/stackExport.ts";
 import { removeUnknown } from "./leftovers.ts";
-import { stepFor, stepRepairedByUpdate } from "./step.ts";
 
 /** True if a virtual machine is damaged or gone, so it must be recreated with an empty disk. */
 const isLost = ({ state }: HostMachine): boolean => state === "damaged" || state === "gone";

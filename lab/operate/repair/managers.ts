@@ -6,12 +6,12 @@ import { LabError } from "../../hosts/errors.ts";
 import { runOverSsh } from "../../hosts/overSsh.ts";
 import { hostNamed, hostSessions } from "../../hosts/sshSessions.ts";
 import { managersOf } from "../../hosts/swarm.ts";
+import { stepOn } from "../../recovery/step.ts";
 import { environmentOwnerMark } from "../../verify/declared/ours.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { readOutputs } from "../state/outputs.ts";
 import { pulumi, replace } from "../state/pulumi.ts";
 import { type Resource, readExport, scriptNameOf, urnsOf } from "../state/stackExport.ts";
-import { stepOn } from "./step.ts";
 import { type FoundSwarm, lanAddress, type NodeState } from "./swarmNodes.ts";
 
 const NODE = new URL("../../../components/swarm-cluster/node.sh", import.meta.url);

@@ -1,12 +1,12 @@
 import { type Finding, problem } from "../../../components/lib/util/finding.ts";
 import { etcdStorageProblems, readEtcdStorage } from "../../hosts/etcd/room.ts";
 import { etcdHealthy } from "../../hosts/etcd.ts";
+import { stepOn } from "../../recovery/step.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { contextOf, environmentHost } from "../../verify/findings/context.ts";
 import { membersOf } from "../../verify/findings/host.ts";
 import { replace } from "../state/pulumi.ts";
 import { type Resource, readExport, scriptNameOf } from "../state/stackExport.ts";
-import { stepOn } from "./step.ts";
 
 /** Returns the members of an environment's etcd cluster, each with a new session on its host. */
 export function memberSessions(environment: string, outputs: Outputs) {

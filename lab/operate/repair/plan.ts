@@ -12,6 +12,9 @@ import {
 } from "../../hosts/machines.ts";
 import { orphans, visibleProcesses } from "../../hosts/processes.ts";
 import { localHostSession } from "../../hosts/sessions.ts";
+import { orphanSteps, staleLockStep } from "../../recovery/deadRun.ts";
+import { refuseHeldLocks } from "../../recovery/locks.ts";
+import { step } from "../../recovery/step.ts";
 import { type CheckResult, verify } from "../../verify/checks/verify.ts";
 import { environmentOwnerMark } from "../../verify/declared/ours.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
@@ -26,7 +29,7 @@ import {
   secondState,
 } from "../state/engineIdentity.ts";
 import { endDrill, readJournal } from "../state/journal.ts";
-import { readLocks } from "../state/locks.ts";
+import { readLocks, removeLock } from "../state/locks.ts";
 import { lostState, notUp } from "../state/lost.ts";
 import { outputsIn, readOutputs } from "../state/outputs.ts";
 import { NO_STACK, readExport } from "../state/stackExport.ts";
@@ -35,20 +38,12 @@ import { driftSteps } from "./drifted.ts";
 import { endpointSteps } from "./endpoints.ts";
 import { etcdQuotaSteps } from "./etcd.ts";
 import { forwardingSteps } from "./forwarding.ts";
-import {
-  deadRunSteps,
-  hasUnfinishedContainer,
-  moveStep,
-  refreshStep,
-  restoreStateStep,
-} from "./interrupted.ts";
+import { hasUnfinishedContainer, moveStep, refreshStep, restoreStateStep } from "./interrupted.ts";
 import { unrecordedSteps } from "./leftovers.ts";
-import { refuseHeldLocks } from "./locks.ts";
 import { machineSteps } from "./machines.ts";
 import { forbidsSwarmRecreation, swarmLossSteps } from "./managers.ts";
 import { damagedMemberSteps, memberSessions } from "./members.ts";
 import { restartSteps } from "./restarts.ts";
-import { step } from "./step.ts";
 import { quorumLossNeedingUser, survivorSteps } from "./survivor.ts";
 import { findSwarm } from "./swarmNodes.ts";
 
@@ -149,7 +144,10 @@ function stepsAfterDeadRun(environment: string, url: string): Finding[] {
   const processes = visibleProcesses();
   const locks = backend ? readLocks(backend, environment) : [];
   refuseHeldLocks(environment, locks, processes, url);
-  return deadRunSteps(orphans(processes ?? [], { checkout: PROJECT, backendUrl: url }), locks);
+  return [
+    ...orphanSteps(orphans(processes ?? [], { checkout: PROJECT, backendUrl: url })),
+    ...locks.map((lock) => staleLockStep(lock, () => removeLock(lock))),
+  ];
 }
 
 /**

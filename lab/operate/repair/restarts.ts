@@ -11,9 +11,9 @@ import {
 import { formatMissingRules, missingRulesOfEngine } from "../../hosts/firewall/needed.ts";
 import { firewallOf } from "../../hosts/firewall/read.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";
+import { step } from "../../recovery/step.ts";
 import { environmentOf } from "../../verify/declared/ours.ts";
 import { type Outputs, usesOnlyRemoteHosts } from "../../verify/declared/outputs.ts";
-import { step } from "./step.ts";
 
 /**
  * The time limit for `systemctl restart docker`, which includes stopping the engine's containers.

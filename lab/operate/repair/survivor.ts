@@ -2,6 +2,7 @@ import { failureTolerance } from "../../../components/etcd-cluster/settings.ts";
 import type { Finding } from "../../../components/lib/util/finding.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { hostNamed } from "../../hosts/sshSessions.ts";
+import { step } from "../../recovery/step.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { contextOf } from "../../verify/findings/context.ts";
 import { membersOf } from "../../verify/findings/host.ts";
@@ -9,7 +10,6 @@ import { saveBackup } from "../backup/backup.ts";
 import { judgeQuorum, memberStatesOf, membersInState } from "../doctor/quorum.ts";
 import { goneHosts, hostsOfSettings } from "../state/logins.ts";
 import { pulumi } from "../state/pulumi.ts";
-import { step } from "./step.ts";
 
 const askMembers = (environment: string, outputs: Outputs) =>
   memberStatesOf(

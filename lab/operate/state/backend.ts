@@ -23,9 +23,6 @@ export async function backendUrl(env: NodeJS.ProcessEnv = {}): Promise<string> {
   return (JSON.parse(whoami) as { url: string }).url;
 }
 
-/** True if a URL from {@link backendUrl} refers to Pulumi Cloud, whether managed or self-hosted. */
-export const isCloud = (url: string): boolean => url === "" || /^https?:/.test(url);
-
 const Stacks = z.array(z.object({ name: z.string() }));
 
 /**

@@ -1,7 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
-import { errorTail, run } from "../../../components/lib/util/run.ts";
+import { errorTail } from "../../../components/lib/util/run.ts";
 import { backUpStateFiles } from "../../../toolchain/copies.ts";
 import { LabError } from "../../hosts/errors.ts";
+import { exportState, importState } from "../../recovery/stack.ts";
+import type { ExportedState } from "../../recovery/state.ts";
 import { NO_STACK } from "./stackExport.ts";
 
 /**
@@ -13,23 +15,18 @@ export async function editState<R>(
   failure: string,
   edit: (resources: readonly R[]) => readonly R[],
 ): Promise<void> {
-  const pulumi = (args: readonly string[], input?: string): Promise<string> =>
-    run("pulumi", ["stack", ...args, "--stack", stack, "--non-interactive"], { input }).catch(
-      (error) => {
-        if (NO_STACK.test(errorTail(error, 3))) return "{}";
-        throw new LabError(`${failure}:\n${errorTail(error, 3)}`);
-      },
-    );
-  const exported = JSON.parse(await pulumi(["export", "--show-secrets"]));
+  const fail = (error: unknown): never => {
+    throw new LabError(`${failure}:\n${errorTail(error, 3)}`);
+  };
+  const exported = await exportState<R>(stack).catch(
+    (error): ExportedState<R> => (NO_STACK.test(errorTail(error, 3)) ? {} : fail(error)),
+  );
   const before: readonly R[] = exported.deployment?.resources ?? [];
   const resources = edit(before);
   if (isDeepStrictEqual(resources, before)) return;
   // Leave a state with pending operations unchanged, because `pulumi stack import` would discard
   // the pending operations.
-  if (exported.deployment.pending_operations?.length) return;
+  if (exported.deployment?.pending_operations?.length) return;
   backUpStateFiles();
-  await pulumi(
-    ["import"],
-    JSON.stringify({ ...exported, deployment: { ...exported.deployment, resources } }),
-  );
+  await importState(stack, exported, resources).catch(fail);
 }

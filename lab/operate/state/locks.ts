@@ -1,8 +1,8 @@
-import { readFileSync, statSync } from "node:fs";
+import { readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import * as z from "zod";
 import { contentProblem, filesIn, locksFolder } from "../../../toolchain/fileBackend.ts";
-import { isPulumiCli, type Process } from "../../hosts/processes.ts";
+import type { Lock } from "../../recovery/locks.ts";
 
 /** The content of a Pulumi lock file (see pkg/backend/diy/lock.go in Pulumi's source). */
 const Content = z.object({
@@ -11,20 +11,6 @@ const Content = z.object({
   hostname: z.string(),
   timestamp: z.coerce.date(),
 });
-
-export interface Lock {
-  readonly file: string;
-  /** The time at which the lock was taken. */
-  readonly since: Date;
-  /** The process that took the lock. Undefined if the lock file cannot be parsed. */
-  readonly owner?: { readonly pid: number; readonly user: string; readonly host: string };
-}
-
-/**
- * How much later than its lock a process may appear to have started, because the kernel reports
- * process start times imprecisely.
- */
-const SLACK_MS = 2000;
 
 /**
  * Reads a stack's lock files from a file backend, since no `pulumi` command lists locks. Pulumi
@@ -54,12 +40,6 @@ function readLock(file: string): Lock | undefined {
   }
 }
 
-/**
- * Returns the running Pulumi process that holds a local lock. The process must have started before
- * the lock was taken, which rules out a reused process id.
- */
-export const lockHolder = ({ owner, since }: Lock, all: readonly Process[]): Process | undefined =>
-  all.find(
-    (each) =>
-      each.pid === owner?.pid && isPulumiCli(each) && each.started <= since.getTime() + SLACK_MS,
-  );
+export async function removeLock({ file }: Lock): Promise<void> {
+  for (const each of [file, `${file}.attrs`]) rmSync(each, { force: true });
+}

@@ -2,9 +2,10 @@ import { isDeepStrictEqual } from "node:util";
 import { dialLimits } from "../../../components/host-script/dialLimits.ts";
 import { sshOptions } from "../../../components/host-script/sshOptions.ts";
 import { accessToOwnHost, type OwnHost } from "../../../stacks/settings/hosts.ts";
+import { asSecret, revealed } from "../../recovery/secrets.ts";
 import { editState } from "./editState.ts";
 import { hostsOfSettings } from "./logins.ts";
-import { nameOf, SIGNATURE } from "./stackExport.ts";
+import { nameOf } from "./stackExport.ts";
 
 // `pulumi refresh` and `pulumi destroy` do not run the program, so they use the SSH logins recorded
 // in the state. Those logins go stale, because Lima and Vagrant VMs get a new port or key at each
@@ -93,21 +94,7 @@ function scriptLogin({ ssh, hostKey, privateKey, jump, sudo }: OwnHost, values: 
   return {
     delete: values.delete.replace(/^(sudo -n )?/, sudo ? "sudo -n " : ""),
     ...(!isDeepStrictEqual(JSON.parse(current), recorded) && {
-      connection: { [SIGNATURE]: SECRET, plaintext: current },
+      connection: asSecret(JSON.parse(current)),
     }),
   };
 }
-
-/** The value of the {@link SIGNATURE} key that marks an object in a Pulumi state as a secret. */
-const SECRET = "1b47061264138c4ac30d75fd1eb44270";
-
-/**
- * Replaces each secret wrapper in a value from `pulumi stack export --show-secrets` by its
- * plaintext.
- */
-const revealed = (value: unknown): unknown =>
-  value === undefined
-    ? undefined
-    : JSON.parse(JSON.stringify(value), (_, each) =>
-        each?.[SIGNATURE] === SECRET ? revealed(JSON.parse(each.plaintext)) : each,
-      );

@@ -173,12 +173,6 @@ export function fileResources(
 }
 
 /**
- * The object key with which a Pulumi state marks a value that plain JSON cannot represent, such as
- * a secret (see sdk/go/common/resource/sig in Pulumi's source).
- */
-export const SIGNATURE = "4dabf18193072939515e22adb298388d";
-
-/**
  * Returns the hosts recorded by the previous update, by name. Empty if the environment is not up.
  */
 export function hostsIn(resources: readonly Resource[]): Readonly<Record<string, HostAccess>> {

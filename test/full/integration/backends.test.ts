@@ -312,4 +312,18 @@ describe("choosing an environment's state backend for a Pulumi Cloud user", func
     );
     assert.deepEqual([...cloud.stacks], [`ann/dockernet/${local}`]);
   });
+
+  it("lets dockernet recover see an update in progress, which --yes does not cancel", async () => {
+    const stack = "ops/shop/production";
+    cloud.users.add("ops");
+    cloud.stacks.add(stack);
+    const cwd = scratchFolder();
+    writeFileSync(join(cwd, "Pulumi.yaml"), "name: shop\nruntime: nodejs\n");
+    const command = [join(clone.folder, "lab/standalone.ts"), "recover", "--stack", stack, "--yes"];
+    const env = { ...user("ops"), PULUMI_BACKEND_URL: cloud.url };
+    const recover = () => run(process.execPath, command, { cwd, env });
+    await recover();
+    cloud.updating.add(stack);
+    await assert.rejects(recover(), { code: 1, stdout: /pulumi cancel --yes --stack ops/ });
+  });
 });

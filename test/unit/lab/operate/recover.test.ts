@@ -12,7 +12,6 @@ import { hostname } from "node:os";
 import { join } from "node:path";
 import { parseInterfaces } from "../../../../lab/hosts/interfaces.ts";
 import { orphans, type Process } from "../../../../lab/hosts/processes.ts";
-import { age, refuseHeldLocks } from "../../../../lab/operate/repair/locks.ts";
 import { memberScript } from "../../../../lab/operate/repair/members.ts";
 import { ownedBy } from "../../../../lab/operate/repair/owned.ts";
 import { isRecreatedWithLab } from "../../../../lab/operate/repair/rebuild.ts";
@@ -20,6 +19,7 @@ import { goodCopies, inspectStateFile, restore } from "../../../../lab/operate/s
 import { settingsOf } from "../../../../lab/operate/state/environments.ts";
 import { copyFor, lostState } from "../../../../lab/operate/state/lost.ts";
 import type { Resource } from "../../../../lab/operate/state/stackExport.ts";
+import { age, refuseHeldLocks } from "../../../../lab/recovery/locks.ts";
 import {
   foreignInterfaces,
   nameConflictFindings,

@@ -1,7 +1,31 @@
 import { hostname } from "node:os";
-import { LabError } from "../../hosts/errors.ts";
-import { isPulumiCli, type Process } from "../../hosts/processes.ts";
-import { type Lock, lockHolder } from "../state/locks.ts";
+import { LabError } from "../hosts/errors.ts";
+import { isPulumiCli, type Process } from "../hosts/processes.ts";
+
+export interface Lock {
+  /** The lock's path, or its URL in the backend. */
+  readonly file: string;
+  /** The time at which the lock was taken. */
+  readonly since: Date;
+  /** The process that took the lock. Undefined if the lock file cannot be parsed. */
+  readonly owner?: { readonly pid: number; readonly user: string; readonly host: string };
+}
+
+/**
+ * How much later than its lock a process may appear to have started, because the kernel reports
+ * process start times imprecisely.
+ */
+const SLACK_MS = 2000;
+
+/**
+ * Returns the running Pulumi process that holds a local lock. The process must have started before
+ * the lock was taken, which rules out a reused process id.
+ */
+export const lockHolder = ({ owner, since }: Lock, all: readonly Process[]): Process | undefined =>
+  all.find(
+    (each) =>
+      each.pid === owner?.pid && isPulumiCli(each) && each.started <= since.getTime() + SLACK_MS,
+  );
 
 /**
  * Throws if a Pulumi run may still hold a lock on the stack. A lock counts as held if its process
@@ -51,4 +75,14 @@ export function age(then: Date, now = Date.now()): string {
   if (seconds < 120) return `${seconds} s`;
   const minutes = Math.round(seconds / 60);
   return minutes < 120 ? `${minutes} min` : `${Math.round(minutes / 60)} h`;
+}
+
+/** Reads the locks from the error with which a self-managed backend refuses a second run. */
+export function locksInError(message: string): Lock[] {
+  const lines = message.matchAll(/^ +(.+): created by (.*)@(\S*) \(pid (\d+)\) at (\S+)$/gm);
+  return [...lines].map(([, file = "", user = "", host = "", pid, time = ""]) => ({
+    file,
+    since: new Date(time),
+    owner: { pid: Number(pid), user, host },
+  }));
 }

@@ -1,0 +1,82 @@
+import { Command, Option } from "commander";
+import { errorTail } from "../../../components/lib/util/run.ts";
+import { sh } from "../../../components/lib/util/shell.ts";
+import { isProgrammingError } from "../../../components/lib/util/userError.ts";
+import { LabError } from "../../hosts/errors.ts";
+import { FOREIGN_LOCK } from "../../recovery/deadRun.ts";
+import { planRecovery, type RecoveryPlan, type RecoveryRequest } from "../../recovery/plan.ts";
+import { askToProceed, isAtTerminal } from "../terminal/confirm.ts";
+import { carryOut, numbered } from "./steps.ts";
+
+interface Options extends RecoveryRequest {
+  readonly yes?: true;
+  readonly dryRun?: true;
+}
+
+const repeated = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
+
+export const standaloneRecover = (): Command =>
+  new Command("recover")
+    .summary("forget a lost host, or clean up after a killed run")
+    .description(
+      "Prepares a stack of this Pulumi project for the next pulumi up. Without a flag, removes what " +
+        "a killed run has left: its lock, its pending operations, and the containers that it was " +
+        "creating. Shows the plan, asks, and first saves a copy of the state. Never removes a volume. " +
+        "Exit codes: 0 done, 1 the plan was not carried out, 2 refused or failed.",
+    )
+    .option("-s, --stack <name>", "stack to recover; by default the selected stack")
+    .option(
+      "--lost <host>",
+      "forget what was on this host, by its name or former address; may be repeated",
+      repeated,
+    )
+    .option(
+      "--unrecorded",
+      "after a lost state, remove the stack's Compose containers that the state lacks",
+    )
+    .option(
+      "--host <destination>",
+      "a host for --unrecorded, such as admin@node1; may be repeated",
+      repeated,
+    )
+    .option("-y, --yes", "carry out the plan without asking")
+    .addOption(new Option("--dry-run", "show the plan only").conflicts("yes"))
+    .action(async (options: Options) => {
+      process.exitCode = await run(options);
+    });
+
+async function run(options: Options): Promise<number> {
+  if (options.host && !options.unrecorded)
+    throw new LabError("--host belongs to --unrecorded. For a lost host, use --lost");
+  const plan = await planRecovery(options);
+  const { stack, backend, steps, advice } = plan;
+  const heading = `Stack ${stack} in ${backend}`;
+  if (steps.length === 0) {
+    console.log([`${heading}: nothing to recover`, ...advice].join("\n"));
+    return 0;
+  }
+  console.log([`${heading}, plan:`, ...numbered(steps), ...advice].join("\n"));
+  if (options.dryRun || !(await isConfirmed(plan, options))) return 1;
+
+  await plan.refuseIfOutdated();
+  await carryOut(steps).catch((error) => {
+    if (isProgrammingError(error) || error instanceof LabError) throw error;
+    throw new LabError(`${errorTail(error, 3)}\nMend that, and run recover again`);
+  });
+  const next = options.lost
+    ? "Give the stack the new machine's address and host key, and run"
+    : "Now run";
+  console.log(["\nDone.", ...advice, `${next}: ${sh`pulumi up --stack ${stack}`}`].join("\n"));
+  return 0;
+}
+
+async function isConfirmed({ stack, steps }: RecoveryPlan, { yes }: Options): Promise<boolean> {
+  if (!steps.some(({ id }) => id === FOREIGN_LOCK)) return yes ?? askToProceed();
+  if (isAtTerminal())
+    return askToProceed("Has the run with the lock ended, and shall the plan proceed?");
+  const cancel = sh`pulumi cancel --yes --stack ${stack}`;
+  console.log(
+    `Nothing changed. If you know that the run with the lock has ended, first run: ${cancel}`,
+  );
+  return false;
+}

@@ -1,0 +1,78 @@
+import { nameIn, typeIn } from "../../components/lib/util/urn.ts";
+import { membersListedBy } from "../../components/machines/clusters.ts";
+import {
+  endpointOf,
+  isSameMachine,
+  type Machine,
+  machineOf,
+} from "../../components/machines/recorded.ts";
+import { withoutLostServices } from "./composeRecord.ts";
+import { inPlain, referenceTo, type StateResource, without } from "./state.ts";
+
+const LOCAL_COMMAND = "command:local:Command";
+
+/** The steps that run on the workstation, but describe their component's object on a host. */
+const LOCAL_STEPS: Readonly<Record<string, readonly string[]>> = {
+  "dockernet:index:Container": ["volumes", "reconnect", "restart", "ready"],
+  "dockernet:index:ServiceImage": ["pull", "trial"],
+  "dockernet:index:ImageCopy": ["sent"],
+};
+
+/** Returns the resources that were on the lost machines. Their dependents elsewhere still exist. */
+export function resourcesToForget(
+  resources: readonly StateResource[],
+  lost: readonly Machine[],
+): StateResource[] {
+  const machines = new Map(resources.map((each) => [each, machineOf(inPlain(each))]));
+  const isLost = (machine: Machine): boolean => {
+    if (machine.hostKey !== "") return lost.some((each) => isSameMachine(each, machine));
+    // A program's own resource may pin no key.
+    const pinned = [...machines.values()].filter((each): each is Machine =>
+      Boolean(each?.hostKey && endpointOf(each) === endpointOf(machine)),
+    );
+    return pinned.length > 0 && pinned.every(isLost);
+  };
+  const dialling = resources.filter((each) => {
+    const machine = machines.get(each);
+    return machine !== undefined && isLost(machine) && !provesEtcdCluster(each);
+  });
+  const providers = dialling.map(referenceTo);
+  const onHost = [
+    ...dialling,
+    ...resources.filter(({ provider = "" }) => providers.includes(provider)),
+  ];
+
+  // After an unfinished move, a component also has an object on the new host.
+  const elsewhere = resources.filter(
+    (each) => each.type !== LOCAL_COMMAND && !onHost.includes(each),
+  );
+  const emptied = onHost
+    .filter(({ urn }) => !elsewhere.some((each) => each.urn === urn))
+    .map(({ parent }) => parent);
+  return resources.filter(
+    (each) => onHost.includes(each) || (emptied.includes(each.parent) && isLocalStep(each)),
+  );
+}
+
+/**
+ * Without the record of a quorum, a member on the new machine would found an empty cluster. Pulumi
+ * dials no host to delete that record.
+ */
+const provesEtcdCluster = (resource: StateResource): boolean =>
+  membersListedBy(inPlain(resource)).length > 0;
+
+function isLocalStep({ urn, type, parent = "" }: StateResource): boolean {
+  const names = (LOCAL_STEPS[typeIn(parent)] ?? []).map((suffix) => `${nameIn(parent)}-${suffix}`);
+  return type === LOCAL_COMMAND && names.includes(nameIn(urn));
+}
+
+/** Returns a state's resources as if the stack had never put anything on the lost machines. */
+export function forgetMachines(
+  resources: readonly StateResource[],
+  lost: readonly Machine[],
+): StateResource[] {
+  const forgotten = resourcesToForget(resources, lost);
+  return without(resources, forgotten).map((each) =>
+    withoutLostServices(each, resources, forgotten),
+  );
+}

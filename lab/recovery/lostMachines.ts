@@ -1,0 +1,78 @@
+import { MACHINE_LABEL, parseMachineId } from "../../components/lib/util/identity.ts";
+import { etcdMemberOf, nodesListedBy, swarmNodeIdOf } from "../../components/machines/clusters.ts";
+import { isAway, knock } from "../../components/machines/knock.ts";
+import {
+  endpointOf,
+  isSameMachine,
+  type Machine,
+  machineOf,
+  nameOfMachine,
+  resourcesOn,
+} from "../../components/machines/recorded.ts";
+import { LabError } from "../hosts/errors.ts";
+import { labelsOf, referenceTo, type StateResource } from "./state.ts";
+
+/** Returns each machine with a pinned key once. `state` is in plain text. */
+function machinesIn(state: readonly StateResource[]): Machine[] {
+  const all = state.flatMap((each) => machineOf(each) ?? []).filter(({ hostKey }) => hostKey);
+  return all.filter((machine) => all.find((each) => isSameMachine(each, machine)) === machine);
+}
+
+/** Returns the words by which a user may know a machine. */
+function namesOf(machine: Machine, state: readonly StateResource[]): (string | undefined)[] {
+  const nodes = state.flatMap(nodesListedBy);
+  const own = resourcesOn(machine, state);
+  const providers = own.map(referenceTo);
+  const sites = state
+    .filter(({ provider = "" }) => providers.includes(provider))
+    .flatMap((each) => labelsOf(each)[MACHINE_LABEL] ?? []);
+  return [
+    machine.address,
+    endpointOf(machine),
+    ...sites.map((site) => parseMachineId(site).host),
+    ...own.flatMap((each) => [
+      machineOf(each)?.name,
+      machineOf(each)?.identity,
+      etcdMemberOf(each)?.name,
+      nodes.find(({ id }) => id === swarmNodeIdOf(each))?.nodeName,
+    ]),
+  ];
+}
+
+/**
+ * Returns the recorded machines that `--lost HOST` means. Throws unless they are away. After a
+ * failed update, the state may have both the lost machine and its successor under one name.
+ */
+export async function lostMachines(
+  host: string,
+  state: readonly StateResource[],
+  ask = knock,
+): Promise<Machine[]> {
+  const all = machinesIn(state);
+  const named = all.filter((machine) => namesOf(machine, state).includes(host));
+  if (named.length === 0) {
+    const names = [...new Set(all.map((machine) => nameOfMachine(machine, state)))].sort();
+    throw new LabError(
+      `the state has nothing on a host ${host}. Its hosts: ${names.join(", ") || "none"}`,
+    );
+  }
+  const responses = await Promise.all(
+    named.map(async (machine) => ({ machine, ...(await ask(machine)) })),
+  );
+  const unclear = responses.find(({ kind }) => kind === "unclear");
+  if (unclear) throw new LabError(`cannot tell whether ${host} is lost: ${unclear.reason}`);
+
+  const living = responses.filter((each) => !isAway(each)).map(({ machine }) => machine);
+  const lost = named.filter(({ hostKey }) => !living.some((each) => each.hostKey === hostKey));
+  if (lost.length === 0)
+    throw new LabError(
+      `${host} still answers with its recorded host key, at ${living.map(endpointOf).join(", ")}. ` +
+        "To give that machine up, turn it off first",
+    );
+  const endpoints = new Set(lost.map(endpointOf));
+  if (endpoints.size > 1 && new Set(lost.map(({ hostKey }) => hostKey)).size > 1)
+    throw new LabError(
+      `${host} may mean several machines; name one of ${[...endpoints].join(", ")}`,
+    );
+  return lost;
+}

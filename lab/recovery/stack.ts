@@ -1,0 +1,82 @@
+import { type CommandFailure, errorTail, run } from "../../components/lib/util/run.ts";
+import { LabError } from "../hosts/errors.ts";
+import { type Lock, locksInError } from "./locks.ts";
+import type { ExportedState, StateResource } from "./state.ts";
+
+// Reaches a stack only through the user's `pulumi`, and so works with every backend.
+
+/** True if a backend's URL refers to Pulumi Cloud, whether managed or self-hosted. */
+export const isCloud = (url: string): boolean => url === "" || /^https?:/.test(url);
+
+async function pulumi(args: readonly string[], input = ""): Promise<string> {
+  const env = { PULUMI_SKIP_UPDATE_CHECK: "true" };
+  return run("pulumi", [...args, "--non-interactive"], { input, env }).catch(
+    (error: CommandFailure) => {
+      if (error.code === "ENOENT") throw new LabError("the program pulumi is not on the PATH");
+      // The standard output may be a state with its secrets.
+      const said = errorTail({ stderr: error.stderr, message: `exit code ${error.code}` });
+      throw new LabError(`pulumi ${args.join(" ")} has failed:\n${said}`);
+    },
+  );
+}
+
+/** Returns `ORGANIZATION/PROJECT/STACK` of a stack, by default of the selected stack. */
+export function fullNameOf(stack: string | undefined): Promise<string> {
+  const choice = stack === undefined ? [] : ["--stack", stack];
+  return pulumi(["stack", "--show-name", "--fully-qualify-stack-names", ...choice]);
+}
+
+export async function backendInUse(): Promise<string> {
+  return JSON.parse(await pulumi(["whoami", "--verbose", "--json"])).url;
+}
+
+export const exportEncrypted = (stack: string): Promise<string> =>
+  pulumi(["stack", "export", "--stack", stack]);
+
+export async function exportState<Resource = StateResource>(
+  stack: string,
+): Promise<ExportedState<Resource>> {
+  return JSON.parse(await pulumi(["stack", "export", "--show-secrets", "--stack", stack]));
+}
+
+/** Replaces the resources of a state. Pulumi encrypts the secrets, and drops pending operations. */
+export async function importState<Resource>(
+  stack: string,
+  exported: ExportedState<Resource>,
+  resources: readonly Resource[],
+): Promise<void> {
+  const state = { ...exported, deployment: { ...exported.deployment, resources } };
+  await pulumi(["stack", "import", "--stack", stack], JSON.stringify(state));
+}
+
+export const cancelRun = (stack: string): Promise<string> =>
+  pulumi(["cancel", "--yes", "--stack", stack]);
+
+const NO_RESOURCE = "urn:pulumi:none::none::none::none";
+
+/** Pulumi Cloud does not say who runs an update, so its lock has no owner. */
+export async function locksOf(stack: string, backend: string): Promise<Lock[]> {
+  if (isCloud(backend)) {
+    const history = await pulumi([
+      "stack",
+      "history",
+      "--json",
+      "--page-size",
+      "1",
+      "--stack",
+      stack,
+    ]);
+    const [last] = JSON.parse(history) as { result?: string; startTime: string }[];
+    return last?.result === "in-progress"
+      ? [{ file: backend, since: new Date(last.startTime) }]
+      : [];
+  }
+  // No command lists locks. This refresh asks for the lock, and then fails in its preview.
+  const said = await pulumi(["refresh", "--yes", "--target", NO_RESOURCE, "--stack", stack]).then(
+    () => "",
+    (error: Error) => error.message,
+  );
+  const locks = locksInError(said);
+  if (said === "" || locks.length > 0 || said.includes("no resource named")) return locks;
+  throw new LabError(`cannot tell whether a run holds the stack's lock: ${said}`);
+}

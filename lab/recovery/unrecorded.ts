@@ -1,0 +1,80 @@
+import { isAnonymous } from "../../components/container/mounts.ts";
+import { COMPOSE_PROJECT } from "../../components/lib/util/dockerNames.ts";
+import type { Finding } from "../../components/lib/util/finding.ts";
+import { CREATOR_LABEL } from "../../components/lib/util/identity.ts";
+import type { InspectedContainer } from "../../components/lib/util/inspected.ts";
+import { LabError } from "../hosts/errors.ts";
+import { type EngineObjects, enginesAt, membersOf, objectsOn, removalSteps } from "./engines.ts";
+import type { PendingOperation, StateResource } from "./state.ts";
+
+/**
+ * Returns the containers of Compose projects that `owner` has created and the state lacks, with the
+ * bridges that only these containers use. `up` takes volumes, files and overlays over as they are.
+ */
+export function unrecordedObjects(
+  owner: string,
+  state: readonly StateResource[],
+  objects: EngineObjects,
+): EngineObjects {
+  const isRecorded = (id: string): boolean => state.some((each) => each.id === id);
+  const containers = objects.containers.filter(
+    ({ Id, Config }) => Config.Labels?.[CREATOR_LABEL] === owner && !isRecorded(Id),
+  );
+  refuseAnonymousVolumes(containers, state);
+  // A bridge does not name its stack, and an external network may be anybody's.
+  const networks = objects.networks.filter((network) => {
+    const { Id, Name, Labels } = network;
+    const members = membersOf(network, objects);
+    const isOfProject = members.some(({ Config }) =>
+      Name.startsWith(`${Config.Labels?.[COMPOSE_PROJECT]}_`),
+    );
+    const isOfDockernet = Object.keys(Labels ?? {}).some((key) => key.startsWith("dockernet."));
+    return (
+      isOfProject &&
+      isOfDockernet &&
+      !isRecorded(Id) &&
+      members.every((each) => containers.includes(each))
+    );
+  });
+  return { containers, networks };
+}
+
+/** Only the state knows where an anonymous volume belongs, so a new container would start empty. */
+function refuseAnonymousVolumes(
+  containers: readonly InspectedContainer[],
+  state: readonly StateResource[],
+): void {
+  const recorded = JSON.stringify(state.map(({ outputs }) => outputs?.environment));
+  const lines = containers.flatMap(({ Name: container, Mounts }) =>
+    Mounts.filter(({ Name = "" }) => isAnonymous(Name) && !recorded.includes(Name)).map(
+      ({ Name, Destination }) => `  ${container.slice(1)} has ${Name} at ${Destination}`,
+    ),
+  );
+  if (lines.length === 0) return;
+  throw new LabError(
+    `new containers would start without these anonymous volumes:\n${lines.join("\n")}\n` +
+      "Declare each volume that has data in the Compose file, as {name: ID, external: true}, and mount it at that path. " +
+      "Then remove these containers with docker stop and docker rm, and run recover again",
+  );
+}
+
+export async function unrecordedSteps(
+  stack: string,
+  hosts: readonly string[],
+  state: readonly StateResource[],
+  operations: readonly PendingOperation[],
+): Promise<Finding[]> {
+  if (operations.length > 0)
+    throw new LabError("the state has pending operations; first run recover without --unrecorded");
+  const [, project, name] = stack.split("/");
+  if (name === undefined)
+    throw new LabError(
+      "this backend keeps its stacks without projects; first run pulumi state upgrade",
+    );
+  const steps: Finding[] = [];
+  for (const engine of await enginesAt(hosts)) {
+    const found = unrecordedObjects(`${project}/${name}`, state, await objectsOn(engine));
+    steps.push(...removalSteps(engine, found));
+  }
+  return steps;
+}
