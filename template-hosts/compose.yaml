@@ -2,6 +2,8 @@ services:
   proxy:
     image: ${NGINX_IMAGE:-nginx:1.30-alpine}
     ports: ["${PORT}:80"]
+    # With PROXY_REPLICAS=0, visitors stay out while you restore the database.
+    deploy: {replicas: "${PROXY_REPLICAS:-1}"}
     volumes: ["./nginx.conf:/etc/nginx/nginx.conf:ro"]
     depends_on: {nginx-test: {condition: service_completed_successfully}}
     networks: [front]

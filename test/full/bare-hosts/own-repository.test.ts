@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
-import { copyFileSync, readFileSync } from "node:fs";
+import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { startRequests } from "../../../bench/requests.ts";
-import { PROJECT } from "../../../toolchain/environment.ts";
 import { eventually, naming } from "../../support/assertions.ts";
 import { visit } from "../../support/hosts/application.ts";
 import { type BareHosts, makeBareHosts } from "../../support/hosts/bareHosts.ts";
 import { makeTeam } from "../../support/hosts/colleague.ts";
 import { PINGS, pingsFromStranger, portsOpenToStranger } from "../../support/hosts/stranger.ts";
 import {
+  commandsOfGuide,
   createShop,
   DATABASE,
   makeShopOwner,
@@ -18,14 +18,11 @@ import {
   tarballOf,
 } from "../../support/hosts/templateProject.ts";
 
-const PAGE = readFileSync(join(PROJECT, "docs/guides/operating-application.md"), "utf8");
 const PASSWORD = "a $ecret 'pass' word";
 
 describe("a project from the template, on two bare hosts behind NAT", function () {
   this.timeout(1_800_000);
-  const unusedBlocks = new Set(
-    [...PAGE.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, text = ""]) => text),
-  );
+  const unusedBlocks = new Set(commandsOfGuide().daily);
   let hosts: BareHosts;
   let first: ShopOwner;
   let second: ShopOwner;

@@ -114,6 +114,7 @@ export async function makeBareHosts(release: Release, { mtu = 1500, cloud }: Sur
     cpSync(`${settingsOf(name).keyFile}.pub`, join(folder, "authorized_keys"));
     await run("docker", ["cp", `${folder}/.`, `${container(name)}:/etc/ssh`]);
   };
+  let lastSpareNumber = 100;
   let lastPublicNumber = 10;
   const changePublicAddress = async (name: string) => {
     if (!publicSide) return;
@@ -233,6 +234,13 @@ export async function makeBareHosts(release: Release, { mtu = 1500, cloud }: Sur
     async rebuild(name: string) {
       await discard(name);
       settingsOf(name).port = 22;
+      await create(name);
+    },
+    /** Replaces a host with a new machine that has other addresses. */
+    async replace(name: string) {
+      await discard(name);
+      lastSpareNumber += 1;
+      settingsOf(name).address = hostAddress(subnet, lastSpareNumber);
       await create(name);
     },
     /** Changes a host's SSH port, host key and user key, as Vagrant does. */

@@ -1,7 +1,8 @@
-import { copyFileSync } from "node:fs";
+import { copyFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { quote } from "../../../components/lib/util/quote.ts";
 import { run } from "../../../components/lib/util/run.ts";
+import { PROJECT } from "../../../toolchain/environment.ts";
 import { buildPackage } from "../../../toolchain/package/build.ts";
 import { composeProgram, writeFiles } from "../compose/projects.ts";
 import { buildTestImage } from "../images/build.ts";
@@ -38,23 +39,37 @@ export async function makeShopOwner(name: string, team: Team, hosts: BareHosts, 
   await user.runs("mkdir ~/bin ~/shop");
   copyFileSync(await composeProgram(), join(user.home, "bin/docker-compose"));
   copyFileSync(tarball, join(user.home, "dockernet.tgz"));
-  const nodes = hosts.settings.map(({ name, hostKey }) => ({
-    address: hosts.sshAddress(name),
-    hostKey,
-  }));
-  writeFiles(user.home, {
-    ".gitconfig": "[user]\nname = test\nemail = test@localhost\n",
-    ".ssh/config": nodes
-      .map(({ address }, index) => `Host node${index + 1}\nHostName ${address}\nUser admin\n`)
-      .join(""),
-    ".ssh/known_hosts": nodes.map(({ address, hostKey }) => `${address} ${hostKey}\n`).join(""),
-  });
+  writeFiles(user.home, { ".gitconfig": "[user]\nname = test\nemail = test@localhost\n" });
+  writeSshConfig(user.home, hosts);
   const inShop = (commands: string) => `cd ~/shop; PATH=$PATH:~/bin\n${commands}`;
   return {
     ...user,
     runs: (commands: string) => user.runs(inShop(commands), env),
     tries: (commands: string) => user.tries(inShop(commands), env),
   };
+}
+
+/** Makes the hosts known to a user's ssh as node1 and node2. */
+export function writeSshConfig(home: string, hosts: BareHosts): void {
+  const nodes = hosts.settings.map(({ name, hostKey }) => ({
+    address: hosts.sshAddress(name),
+    hostKey,
+  }));
+  writeFiles(home, {
+    ".ssh/config": nodes
+      .map(({ address }, index) => `Host node${index + 1}\nHostName ${address}\nUser admin\n`)
+      .join(""),
+    ".ssh/known_hosts": nodes.map(({ address, hostKey }) => `${address} ${hostKey}\n`).join(""),
+  });
+}
+
+/** Returns the blocks of commands in "Operating your application", split at its last section. */
+export function commandsOfGuide(): { daily: string[]; afterLoss: string[] } {
+  const page = readFileSync(join(PROJECT, "docs/guides/operating-application.md"), "utf8");
+  const [daily = [], afterLoss = []] = page
+    .split("## When something is lost")
+    .map((part) => [...part.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, text = ""]) => text));
+  return { daily, afterLoss };
 }
 
 export const privateAddressAnswers = ({ settings }: BareHosts): string[] =>

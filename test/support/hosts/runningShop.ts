@@ -1,0 +1,58 @@
+import assert from "node:assert/strict";
+import { visit } from "./application.ts";
+import { bareHostsOfSuite } from "./bareHosts.ts";
+import { makeTeam } from "./colleague.ts";
+import {
+  commandsOfGuide,
+  createShop,
+  makeShopOwner,
+  type ShopOwner,
+  tarballOf,
+} from "./templateProject.ts";
+
+const [forgetHost = "", rebuild = "", restore = "", killedJob = "", lostState = "", ...untested] =
+  commandsOfGuide().afterLoss;
+assert.deepEqual(untested, []);
+
+/** The blocks of commands in "When something is lost". */
+export const GUIDE = { forgetHost, rebuild, restore, killedJob, lostState };
+
+export const QUICK_UP = "pulumi up --yes --skip-preview";
+
+/** Returns the last command in a message that begins with `start`. */
+export const suggested = (start: string, printed: string): string =>
+  printed.match(new RegExp(`${start}.*`, "g"))?.at(-1) ?? assert.fail(printed);
+
+/** Deploys `template-hosts` from the packed package for the calling suite, with one row. */
+export function shopOfSuite() {
+  const hosts = bareHostsOfSuite("testing");
+  const team = makeTeam();
+  let owner: ShopOwner;
+  let rows = 0;
+  const url = (port = 80) => `http://${hosts().sshAddress("h1")}:${port}/`;
+  async function hasItsRows(): Promise<void> {
+    rows += 1;
+    assert.equal(await visit(url()), rows);
+  }
+  before(async () => {
+    owner = await makeShopOwner("first", team, hosts(), await tarballOf());
+    await createShop(owner, hosts(), ["dbPassword=unused"]);
+    await owner.runs(`pulumi config set --secret dbPassword correct-horse; ${QUICK_UP}`);
+    await hasItsRows();
+  });
+  after(() => owner?.remove());
+  return {
+    hosts,
+    team,
+    url,
+    hasItsRows,
+    owner: () => owner,
+    runs: (commands: string) => owner.runs(commands),
+    /** Asserts that commands fail, and returns their output. */
+    async refusal(commands: string): Promise<string> {
+      const { code, printed } = await owner.tries(commands);
+      assert.notEqual(code, 0, printed);
+      return printed;
+    },
+  };
+}
