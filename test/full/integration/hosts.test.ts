@@ -149,12 +149,13 @@ describe("HostScript's connection to its host", function () {
     assert.deepEqual(await journal(), ["up /tmp/file", "down /tmp/file"]);
   });
 
-  it("replaces the script when the host's address changes, but only updates it if the host keeps its `identity`", async () => {
+  it("refuses a new address without an `identity`, and replaces the script only for a new `identity`", async () => {
     for (const [host, change, expected] of [
-      [{}, "replace", ["up", "down", "up", "down"]],
+      [{ identity: "b" }, "replace", ["up", "down", "up", "down"]],
       [{ identity: "a" }, "update", ["up", "up", "down"]],
     ] as const) {
-      await stack.up({ program: onHost({}, host) });
+      await stack.up({ program: onHost({}, { identity: "a" }) });
+      await assert.rejects(stack.up({ program: onHost({ host: "localhost" }) }), /identity: "a"/);
       const moved = onHost({ host: "localhost" }, host);
       await stack.up({ program: moved });
       assert.deepEqual((await stack.info())?.resourceChanges, { same: 1, [change]: 1 });
