@@ -23,7 +23,7 @@ const LIBRARIES = Object.keys(manifest.dependencies).map(
  * whole file. Together, the selected tests use everything in components/lib/pulumi/sdk.ts.
  */
 const TESTS = {
-  "test/unit/components/sdk.test.ts": [""],
+  "test/unit/components/lib/pulumi/sdk.test.ts": [""],
   "test/gate/container-data.test.ts": ["saved plan", "cannot be made"],
   "test/full/integration/container-steps.test.ts": [
     "as an output",

@@ -1,0 +1,69 @@
+import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import * as docker from "@pulumi/docker";
+import * as pulumi from "@pulumi/pulumi";
+import { Engine } from "../../../../../components/lib/pulumi/engine.ts";
+import { engineShellOf } from "../../../../../components/lib/pulumi/engineShell.ts";
+import { RemoteEngine } from "../../../../../components/RemoteEngine.ts";
+import { fakeProgramsOnPath } from "../../../fakes.ts";
+import { recordResources } from "../../../mocks.ts";
+
+describe("Engine, which queries the engine of a Docker provider", () => {
+  const { program } = fakeProgramsOnPath();
+  async function engineWith(
+    script: string,
+    settings: docker.ProviderArgs = { host: "unix:///none.sock" },
+  ) {
+    await recordResources();
+    program("docker", script);
+    const providers = [new docker.Provider("other", settings)];
+    const shell = await engineShellOf(
+      new pulumi.ComponentResource("test:index:It", "it", {}, { providers }),
+    );
+    return new Engine(shell ?? assert.fail(), process.env);
+  }
+
+  it("throws on a connection error instead of reporting the container as missing", async () => {
+    const engine = await engineWith('echo []; echo "cannot connect to $DOCKER_HOST" >&2; exit 1');
+    await assert.rejects(engine.inspect("it"), /none\.sock/);
+  });
+
+  it("ignores ssh warnings, but throws unless Docker reports each absent container as missing", async () => {
+    const engine = await engineWith(
+      'echo []; printf "ControlSocket x already exists\\nError: No such container: a\\n" >&2; exit 1',
+    );
+    assert.equal(await engine.inspect("a"), undefined);
+    await assert.rejects(engine.inspectAll(["a", "b"]));
+  });
+
+  it("scales its timeout by the host's `slowness`", async () => {
+    await recordResources();
+    program("ssh", "exec sleep 5");
+    const connection = { host: "127.0.0.1", hostKey: "ssh-ed25519 AAAA" };
+    const { provider } = new RemoteEngine("other", {
+      host: { kind: "ssh", connection, slowness: 0.001 },
+    });
+    const shell = await engineShellOf(
+      new pulumi.ComponentResource("test:index:It", "it", {}, { providers: [provider] }),
+    );
+    await assert.rejects(new Engine(shell ?? assert.fail(), process.env).inspect("it"), / 0\.06 s/);
+  });
+
+  it("writes the provider's TLS certificates to files that exist only while docker runs", async () => {
+    const settings = {
+      host: "tcp://127.0.0.1:1",
+      caMaterial: "A",
+      certMaterial: "B",
+      keyMaterial: "C",
+    };
+    const engine = await engineWith(
+      'cd "$DOCKER_CERT_PATH"; pwd; echo "$DOCKER_TLS_VERIFY"; cat ca.pem cert.pem key.pem',
+      settings,
+    );
+    const [folder = "", ...rest] = (await engine.logs("it", 1)).split("\n");
+    assert.deepEqual(
+      [rest, existsSync(folder), engine.shell.isSecret],
+      [["1", "A", "B", "C"], false, true],
+    );
+  });
+});

@@ -1,0 +1,50 @@
+import assert from "node:assert/strict";
+import { globSync, readFileSync } from "node:fs";
+import * as pulumi from "@pulumi/pulumi";
+import * as sdk from "../../../../../components/lib/pulumi/sdk.ts";
+import { PROJECT } from "../../../../../toolchain/environment.ts";
+import { recordResources } from "../../../mocks.ts";
+
+describe("the Pulumi SDK's internals", function () {
+  this.timeout(20_000);
+  beforeEach(() => recordResources());
+  const component = (type: string, name: string, opts = {}) =>
+    new pulumi.ComponentResource(`t:i:${type}`, name, {}, opts);
+
+  it("are used only in lib/pulumi/sdk.ts", () => {
+    const internals =
+      /@pulumi\/pulumi\/(?!provider\/|errors)|getMonitor|pulumi:pulumi:read|["'.]__[a-z]|\.isKnown|\.promise\(/;
+    const files = globSync(`${PROJECT}/{components,stacks}/**/*.ts`).filter((file) =>
+      internals.test(readFileSync(file, "utf8")),
+    );
+    assert.deepEqual(
+      files.map((file) => file.replace(/.*\/components\//, "")),
+      ["lib/pulumi/sdk.ts"],
+    );
+  });
+
+  it("yield every URN that a child may have through its own and its parent's aliases", async () => {
+    const parent = component("App", "shop", { aliases: [{ name: "store", type: "t:i:Old" }] });
+    const child = component("Db", "shop-db", { parent, aliases: [{ name: "sql" }] });
+    const urns = (await sdk.possibleUrns(child)).map((urn) => urn.replace(/.*?t:i:/, ""));
+    assert.deepEqual(urns, [
+      "App$t:i:Db::shop-db",
+      "App$t:i:Db::sql",
+      "Old$t:i:Db::store-db",
+      "Old$t:i:Db::sql",
+    ]);
+  });
+
+  it("detect unknown values, and yield no connection under mocks", async () => {
+    assert.equal(await sdk.valueIfKnown({ part: sdk.unknown }), undefined);
+    assert.equal(sdk.isUnknown(await sdk.valueWithUnknowns(pulumi.output(sdk.unknown))), true);
+    assert.equal(sdk.connection(), undefined);
+  });
+
+  it("cause an error if a private field is missing, or ignoreChanges is read too early", () => {
+    const changed = component("App", "changed");
+    Reflect.deleteProperty(changed, "__data");
+    assert.throws(() => sdk.declareChildrenAsync(changed, async () => undefined), /__data/);
+    assert.throws(() => [...sdk.deferredIgnoreChanges().list], /ignoreChanges/);
+  });
+});
