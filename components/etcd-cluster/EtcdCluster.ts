@@ -4,6 +4,7 @@ import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { gatedExceptInPreview } from "../lib/pulumi/gated.ts";
 import type { EtcdClusterArgs, EtcdClusterMember } from "./args.ts";
 import { issueCertificates } from "./certificates.ts";
+import { withAcceptedFlags } from "./harmfulFlags.ts";
 import { startMembers } from "./members.ts";
 import { describeQuorum, waitForQuorum } from "./quorum.ts";
 import { recordMembers } from "./roster.ts";
@@ -66,7 +67,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
   constructor(name: string, args: EtcdClusterArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:EtcdCluster", name, {}, componentOptions(opts));
     const options = childOptions(withAfter(opts, args.after), { parent: this });
-    const cluster = validateCluster(this, name, args, options);
+    const cluster = withAcceptedFlags(validateCluster(this, name, args, options));
     const token = createToken(cluster);
     const certificates = issueCertificates(cluster, token);
     const membership = recordMembers(cluster, token);

@@ -4,8 +4,9 @@ import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { labRecoverCommand } from "../lib/pulumi/commandLines.ts";
 import type { EtcdMemberPlace, EtcdSettings } from "./args.ts";
 import type { IssuedCertificate } from "./certificates.ts";
+import { formatEtcdFlags } from "./flags.ts";
 import type { Roster } from "./rosterRules.ts";
-import { formatEtcdFlags, type MemberIdentity, memberLine } from "./settings.ts";
+import { type MemberIdentity, memberLine } from "./settings.ts";
 
 export type { EtcdMemberPlace, EtcdSettings };
 

@@ -26,7 +26,9 @@ export interface EtcdSettings {
   readonly supervisor?: "systemd" | "nohup";
   /**
    * Additional etcd flags, without the leading hyphens, for example `{ "snapshot-count": "5000" }`.
-   * Changing the flags restarts the members, which keep their data.
+   * Changing the flags restarts the members, which keep their data. A flag that endangers the data
+   * or hides it from dockernet, such as `force-new-cluster`, `wal-dir` or `unsafe-no-fsync`, is
+   * refused; a cluster that already has such a flag gets a warning.
    * @default - none; if a host has a `slowness` factor, `heartbeat-interval` is 100 ms and
    * `election-timeout` is 1000 ms, each multiplied by the largest factor
    */

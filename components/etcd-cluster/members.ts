@@ -1,9 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Certificates } from "./certificates.ts";
 import { EtcdMember } from "./EtcdMember.ts";
+import { timingFlags } from "./flags.ts";
 import { hasHadQuorum } from "./quorum.ts";
 import type { Membership } from "./roster.ts";
-import { initialCluster, type MemberIdentity, timingFlags } from "./settings.ts";
+import { initialCluster, type MemberIdentity } from "./settings.ts";
 import type { Cluster } from "./validate.ts";
 
 /** Installs and starts etcd on all hosts at once, because new members wait for each other. */

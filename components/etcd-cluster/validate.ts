@@ -6,9 +6,9 @@ import { urlVariable } from "../lib/pulumi/urlVariable.ts";
 import { PORTS } from "../lib/util/ports.ts";
 import { refuseDeadEtcdLeavers } from "../machines/leavers.ts";
 import type { EtcdClusterArgs, EtcdClusterMember } from "./args.ts";
+import { flagsProblem } from "./flags.ts";
 import {
   etcdClusterSizeProblem,
-  flagsProblem,
   type MemberIdentity,
   membersProblem,
   sourceProblem,

@@ -137,6 +137,24 @@ describe("changing the members of a running etcd cluster", function () {
     await unchanged({ stack }, { program: program({ members: NODES, flags, rotation: "2" }) });
   });
 
+  it("refuses a harmful flag in the preview, but only warns if the state has the flag", async () => {
+    const flags = { "snapshot-count": "5000", "force-new-cluster": "true" };
+    const preview = () =>
+      stack.preview({ program: program({ members: NODES, flags, rotation: "2" }) });
+    await assert.rejects(preview(), /force-new-cluster.*continueFrom/);
+    const state = await stack.exportStack();
+    const edited = JSON.stringify(state).replaceAll(
+      "--snapshot-count=5000",
+      "--force-new-cluster=true $&",
+    );
+    await stack.importStack(JSON.parse(edited));
+    try {
+      assert.match((await preview()).stdout, /warning: .*force-new-cluster/);
+    } finally {
+      await stack.importStack(state);
+    }
+  });
+
   it("shrinks from three members to only the third without losing an acknowledged write", async () => {
     await up({ members: [3], flags: { "snapshot-count": "5000" }, rotation: "2" });
     const { acknowledged } = await writer.stop();
