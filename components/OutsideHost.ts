@@ -7,6 +7,7 @@ import { checked } from "./lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "./lib/pulumi/childOptions.ts";
 import { gated } from "./lib/pulumi/gated.ts";
 import { interfaceNameProblem } from "./lib/util/kernelNames.ts";
+import { portProblem } from "./lib/util/numbers.ts";
 import { reservedProblem } from "./lib/util/ranges.ts";
 
 export interface OutsideHostArgs {
@@ -78,7 +79,8 @@ export class OutsideHost extends pulumi.ComponentResource {
   constructor(name: string, args: OutsideHostArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:OutsideHost", name, {}, componentOptions(opts));
     opts = withAfter(opts, args.after);
-    const { port = PORT, owner } = args;
+    const { owner } = args;
+    const port = checked(this, args.port ?? PORT, (known) => portProblem("port", known));
     const cable = checked(
       this,
       { name: args.interface, subnet: args.subnet },

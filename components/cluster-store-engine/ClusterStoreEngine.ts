@@ -11,6 +11,7 @@ import { gatedExceptInPreview } from "../lib/pulumi/gated.ts";
 import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
 import { socketProblem } from "../lib/util/dockerNames.ts";
 import { ownerOf } from "../lib/util/identity.ts";
+import { portProblem } from "../lib/util/numbers.ts";
 import { PortGuard } from "../port-guard/PortGuard.ts";
 
 export interface ClusterStoreEngineArgs {
@@ -125,7 +126,7 @@ export class ClusterStoreEngine extends pulumi.ComponentResource {
 
   constructor(name: string, args: ClusterStoreEngineArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:ClusterStoreEngine", name, {}, componentOptions(opts));
-    const { address, store, listen } = validate(this, args);
+    const { address, port, store, listen } = validate(this, args);
     const { host, guardPorts = true, peers: members } = args;
     // The guard waits for etcd, whose installation brings iproute2 to a host that lacks it.
     const addresses = [gatedExceptInPreview(address, args.endpoint)];
@@ -149,7 +150,7 @@ export class ClusterStoreEngine extends pulumi.ComponentResource {
           CLUSTER: args.clusterToken,
           ADDRESS: address,
           BOOT_SEC: bootSecondsOf(args.host),
-          PORT: pulumi.output(args.advertisePort ?? 2375).apply(String),
+          PORT: port.apply(String),
           LISTEN: listen.apply((sockets) => {
             warnOfTcpSockets(this, name, sockets);
             return sockets.join(" ");
@@ -187,7 +188,11 @@ function validate(component: pulumi.Resource, args: ClusterStoreEngineArgs) {
   const listen = checked(component, args.listen ?? [], (sockets) =>
     sockets.map(socketProblem).find(Boolean),
   );
-  return { address, store, listen };
+  // Engines only publish this port in the store, so 0 works too.
+  const port = checked(component, args.advertisePort ?? 2375, (known) =>
+    known === 0 ? undefined : portProblem("advertisePort", known),
+  );
+  return { address, port, store, listen };
 }
 
 function warnOfTcpSockets(

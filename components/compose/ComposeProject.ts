@@ -4,6 +4,7 @@ import { componentOptions } from "../lib/pulumi/childOptions.ts";
 import { ensureCommandProvider } from "../lib/pulumi/commandProvider.ts";
 import { recordedState } from "../lib/pulumi/recorded.ts";
 import { asRefusal, declareChildrenAsync, possibleUrns } from "../lib/pulumi/sdk.ts";
+import { wholeNumberProblem } from "../lib/util/numbers.ts";
 import type { ComposeExpectation, ComposeProjectArgs } from "./args.ts";
 import { planAndConnect } from "./connect/connect.ts";
 import { ProjectResources } from "./declare/declare.ts";
@@ -111,11 +112,8 @@ function readOrRefuse(
   variables: Readonly<Record<string, string>>,
 ): Project {
   try {
-    const { healthTimeoutSec = 1 } = args;
-    if (!Number.isInteger(healthTimeoutSec) || healthTimeoutSec < 1)
-      throw new ComposeError(
-        `healthTimeoutSec: expected whole seconds, 1 or more, got ${healthTimeoutSec}`,
-      );
+    const problem = wholeNumberProblem("healthTimeoutSec", args.healthTimeoutSec, 1);
+    if (problem) throw new ComposeError(problem);
     const command = args.composeCommand ?? findCompose();
     if (!command) throw new ComposeError(HOW_TO_GET_COMPOSE);
     return readProject(args, command, process.cwd(), variables);

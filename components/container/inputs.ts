@@ -8,6 +8,7 @@ import { labelInputs } from "../lib/pulumi/labels.ts";
 import { refusal } from "../lib/pulumi/sdk.ts";
 import { isEngineNetwork } from "../lib/util/dockerNames.ts";
 import { nonEmptyOrUndefined } from "../lib/util/lists.ts";
+import { wholeNumberProblem } from "../lib/util/numbers.ts";
 import type { ContainerArgs } from "./args.ts";
 import { deviceInputs } from "./devices.ts";
 import { readEnvFile } from "./envFile.ts";
@@ -133,14 +134,14 @@ function combinationProblem({
   restart,
   readOnly,
   secrets,
-  stayUpSec = 0,
-  probeTimeoutSec = PROBE_SEC,
+  stayUpSec,
+  probeTimeoutSec,
   ...args
 }: ContainerArgs): string | undefined {
-  if (!Number.isInteger(stayUpSec) || stayUpSec < 0)
-    return `stayUpSec: expected whole seconds, got ${stayUpSec}`;
-  if (!Number.isInteger(probeTimeoutSec) || probeTimeoutSec < 1)
-    return `probeTimeoutSec: expected 1 or more, got ${probeTimeoutSec}`;
+  const timeProblem =
+    wholeNumberProblem("stayUpSec", stayUpSec) ??
+    wholeNumberProblem("probeTimeoutSec", probeTimeoutSec, 1);
+  if (timeProblem) return timeProblem;
   if (job && restart !== undefined) return "a job runs to completion: omit restart";
   if (job && (args.healthcheck !== undefined || args.imageHealthcheck))
     return "a job runs to completion: omit its health check";

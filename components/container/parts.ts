@@ -1,5 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { firstDuplicate } from "../lib/util/lists.ts";
+import { isPort } from "../lib/util/numbers.ts";
 
 /** A published port, or a range of ports, like `docker run -p ADDRESS:PORT:CONTAINERPORT`. */
 export interface Publish {
@@ -194,7 +195,7 @@ export function publishProblem(ports: readonly pulumi.Unwrap<Publish>[]): string
   for (const { port, containerPort, lastPort = port } of ports) {
     if (lastPort < port) return `expected a last port of ${port} or more, got ${lastPort}`;
     const ends = [port, containerPort, lastPort, containerPort + lastPort - port];
-    const wrong = ends.find((each) => !Number.isInteger(each) || each < 1 || each > 65_535);
+    const wrong = ends.find((each) => !isPort(each));
     if (wrong !== undefined) return `expected a port of 1 to 65535, got ${wrong}`;
   }
   return undefined;

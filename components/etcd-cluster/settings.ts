@@ -7,6 +7,7 @@ import {
   type Checksums,
 } from "../lib/util/archives.ts";
 import { counted, firstDuplicate } from "../lib/util/lists.ts";
+import { isPort } from "../lib/util/numbers.ts";
 import { PORTS } from "../lib/util/ports.ts";
 
 /** Name, address and ports of an etcd member. */
@@ -123,9 +124,7 @@ function memberProblem({
   }
   if (!isAddress(address))
     return `etcd member ${memberName}: expected an IPv4 address, got ${JSON.stringify(address)}`;
-  const port = [clientPort, peerPort].find(
-    (each) => !Number.isInteger(each) || each < 1 || each > 65_535,
-  );
+  const port = [clientPort, peerPort].find((each) => !isPort(each));
   return port === undefined
     ? undefined
     : `etcd member ${memberName}: expected a port of 1 to 65535, got ${port}`;

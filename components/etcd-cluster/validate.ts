@@ -3,6 +3,7 @@ import { isGone } from "../host-script/host.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { gated } from "../lib/pulumi/gated.ts";
 import { urlVariable } from "../lib/pulumi/urlVariable.ts";
+import { wholeNumberProblem } from "../lib/util/numbers.ts";
 import { PORTS } from "../lib/util/ports.ts";
 import { refuseDeadEtcdLeavers } from "../machines/leavers.ts";
 import type { EtcdClusterArgs, EtcdClusterMember } from "./args.ts";
@@ -58,6 +59,7 @@ export function validateCluster(
   const problem =
     etcdClusterSizeProblem(members.length) ??
     sourceProblem(release, enableV2) ??
+    wholeNumberProblem("quorumTimeoutSec", args.quorumTimeoutSec) ??
     survivorProblem(continueFrom, members);
   if (problem || !firstLivingMember)
     throw new pulumi.ResourceError(problem ?? "expected at least one member", component, true);

@@ -7,6 +7,7 @@ import { declareCommand } from "./command.ts";
 import { type Host, isGone, type JumpHost, type PinnedConnection, type SshHost } from "./host.ts";
 import { outputOf, withPreviewValue } from "./output.ts";
 import { assessStepDrift, describeStep, reportWhenRegistered } from "./step.ts";
+import { checkTimeLimits } from "./timeLimits.ts";
 
 export type { Host, HostScriptArgs, JumpHost, PinnedConnection, SshHost };
 
@@ -55,6 +56,7 @@ export class HostScript {
 
   constructor(name: string, args: HostScriptArgs, opts?: pulumi.CustomResourceOptions) {
     const options = withAfter(opts, args.after);
+    checkTimeLimits(args, options?.parent);
     const step = describeStep(name, args, options?.parent);
     const assessed = assessStepDrift(step);
     this.repairs = assessed.then(({ repairs }) => (isGone(step.host) ? 0 : repairs));

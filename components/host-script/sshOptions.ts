@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { isPort } from "../lib/util/numbers.ts";
 import { quote } from "../lib/util/quote.ts";
 
 /** An SSH destination. */
@@ -42,7 +43,7 @@ export function loginProblem(login: {
     return `host: expected an address or name, ${got(address)}`;
   if (!isUser(user))
     return `user of ${address}: expected a name without spaces, quotes or a leading hyphen, ${got(user)}`;
-  if (!Number.isInteger(port) || port < 1 || port > 65_535) {
+  if (!isPort(port)) {
     return `port of ${address}: expected 1 to 65535, ${got(port)}`;
   }
   if (/\p{Cc}/u.test(keyFile)) return `key file for ${address}: expected a path, ${got(keyFile)}`;

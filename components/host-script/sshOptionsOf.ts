@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { refusal } from "../lib/pulumi/sdk.ts";
+import { amountProblem } from "../lib/util/numbers.ts";
 import type { SshHost } from "./HostScript.ts";
 import { loginProblem, sshOptions, withoutPrivateKey } from "./sshOptions.ts";
 
@@ -21,7 +22,10 @@ export function sshOptionsOf({
     slowness,
   };
   return pulumi.output(target).apply((known) => {
-    const problem = loginProblem(known) ?? (known.jump && loginProblem(known.jump));
+    const problem =
+      amountProblem("slowness", known.slowness) ??
+      loginProblem(known) ??
+      (known.jump && loginProblem(known.jump));
     if (problem) throw refusal(problem);
     return sshOptions(known);
   });

@@ -12,6 +12,7 @@ import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { appendToChain, lastInChain } from "../lib/pulumi/dependencyChain.ts";
 import { gated } from "../lib/pulumi/gated.ts";
 import { labelList } from "../lib/pulumi/labels.ts";
+import { wholeNumberProblem } from "../lib/util/numbers.ts";
 import { SshKey } from "../ssh-key/SshKey.ts";
 import { nodeHosts } from "./nodeHosts.ts";
 
@@ -120,6 +121,7 @@ export class PracticeNode extends pulumi.ComponentResource {
     checked(this, slowness, (factor) =>
       factor >= 1 && factor <= 20 ? undefined : `slowness: expected 1 to 20, got ${factor}`,
     );
+    checked(this, readyTimeoutSec, (seconds) => wholeNumberProblem("readyTimeoutSec", seconds));
     const labels = pulumi.output(args.labels ?? {});
 
     const hostKey = new SshKey(`${name}-host-key`, {}, { parent: this });

@@ -3,6 +3,7 @@ import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { ensureCommandProvider } from "../lib/pulumi/commandProvider.ts";
 import { declareChildrenAsync, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { portProblem } from "../lib/util/numbers.ts";
 import { packagedImage } from "../packagedImage.ts";
 import { ServiceImage } from "../ServiceImage.ts";
 import { type Inputs, judge, planProbe } from "./plan.ts";
@@ -92,9 +93,7 @@ export class Reachability extends pulumi.ComponentResource {
 }
 
 function argumentProblem({ port, expect }: Omit<Inputs, "image">): string | undefined {
-  if (!Number.isInteger(port) || port < 1 || port > 65_535)
-    return `port: expected 1 to 65535, got ${port}`;
   if (!["open", "blocked"].includes(expect))
     return `expect: expected open or blocked, got ${JSON.stringify(expect)}`;
-  return undefined;
+  return portProblem("port", port);
 }

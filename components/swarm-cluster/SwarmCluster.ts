@@ -9,6 +9,7 @@ import { gated, gatedExceptInPreview } from "../lib/pulumi/gated.ts";
 import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { ownerOf } from "../lib/util/identity.ts";
+import { wholeNumberProblem } from "../lib/util/numbers.ts";
 import { PORTS } from "../lib/util/ports.ts";
 import { refuseDeadSwarmLeavers } from "../machines/leavers.ts";
 import { PortGuard } from "../port-guard/PortGuard.ts";
@@ -134,6 +135,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
   constructor(name: string, args: SwarmClusterArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:SwarmCluster", name, {}, componentOptions(opts));
     const { nodes, readyTimeoutSec = 60 } = args;
+    checked(this, readyTimeoutSec, (seconds) => wholeNumberProblem("readyTimeoutSec", seconds));
     for (const { host } of nodes) noteDeclaredNode(host);
     const validPlaces = checked(this, nodes.map(placeOf), swarmProblem);
     if (!waitsForOthers(nodes, opts ?? {})) noteIndependentSwarm(this);

@@ -5,6 +5,7 @@ import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { gated } from "../lib/pulumi/gated.ts";
 import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
 import { ownerOf, stackLabels } from "../lib/util/identity.ts";
+import { wholeNumberProblem } from "../lib/util/numbers.ts";
 import type { ServiceFile, SwarmServiceArgs } from "./args.ts";
 import { type ResolvedServiceArgs, serviceParts, serviceProblem, updateDelaySec } from "./spec.ts";
 
@@ -45,6 +46,7 @@ export class SwarmService extends pulumi.ComponentResource {
   constructor(name: string, args: SwarmServiceArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:SwarmService", name, {}, componentOptions(opts));
     const { manager, clusterId, healthTimeoutSec = 120, ...given } = args;
+    checked(this, healthTimeoutSec, (seconds) => wholeNumberProblem("healthTimeoutSec", seconds));
     const own = ownIdentity();
     const known = checked(this, given, (shape) => serviceProblem(shape as ResolvedServiceArgs));
     const parts = pulumi
@@ -77,7 +79,7 @@ export class SwarmService extends pulumi.ComponentResource {
           CLUSTER: clusterId,
           WITHIN: String(healthTimeoutSec),
           STAY: staySec(args),
-          DELAY: String(delaySec),
+          DELAY: String(Math.ceil(delaySec)),
         },
         // A one-off job runs again only when Pulumi replaces the resource, so any change to the
         // job's service specification (SPEC) must cause a replacement.

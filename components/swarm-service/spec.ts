@@ -8,6 +8,7 @@ import {
   stopGraceProblem,
 } from "../container/parts.ts";
 import { nonEmptyOrUndefined } from "../lib/util/lists.ts";
+import { amountProblem, wholeNumberProblem } from "../lib/util/numbers.ts";
 import type { ServicePolicy, SwarmServiceArgs } from "./args.ts";
 import {
   fileLine,
@@ -51,6 +52,7 @@ export function serviceProblem(shape: ResolvedServiceArgs): string | undefined {
   }
   const problem =
     settingsProblem(shape) ??
+    numbersProblem(shape) ??
     stopGraceProblem(shape.stopGraceSec) ??
     healthcheckProblem(shape.healthcheck) ??
     publishProblem(publish) ??
@@ -59,6 +61,24 @@ export function serviceProblem(shape: ResolvedServiceArgs): string | undefined {
     filesProblem("config", configs);
   return problem && `service ${serviceName}: ${problem}`;
 }
+
+const numbersProblem = ({
+  maxPerNode,
+  update,
+  rollback,
+  memory,
+  cpus,
+  reservation,
+}: ResolvedServiceArgs): string | undefined =>
+  wholeNumberProblem("maxPerNode", maxPerNode) ??
+  wholeNumberProblem("update.parallelism", update?.parallelism) ??
+  wholeNumberProblem("rollback.parallelism", rollback?.parallelism) ??
+  amountProblem("update.delaySec", update?.delaySec) ??
+  amountProblem("rollback.delaySec", rollback?.delaySec) ??
+  amountProblem("memory", memory) ??
+  amountProblem("cpus", cpus) ??
+  amountProblem("reservation.memory", reservation?.memory) ??
+  amountProblem("reservation.cpus", reservation?.cpus);
 
 function settingsProblem({
   replicas,
@@ -205,7 +225,7 @@ const CONDITIONS = { no: "none", "on-failure": "on-failure", always: "any" } as 
 function resourcesOf({ memory, cpus, reservation }: ResolvedServiceArgs) {
   if ([memory, cpus, reservation].every((each) => each === undefined)) return undefined;
   const amounts = (of: ResolvedServiceArgs["reservation"]) => ({
-    MemoryBytes: of?.memory && of.memory * MEBIBYTE,
+    MemoryBytes: of?.memory && Math.round(of.memory * MEBIBYTE),
     NanoCPUs: of?.cpus && Math.round(of.cpus * NANOSECONDS),
   });
   return { Limits: amounts({ memory, cpus }), Reservations: amounts(reservation) };
@@ -237,7 +257,7 @@ const policyOf = ({
   order = "stop-first",
 }: ServicePolicy) => ({
   Parallelism: parallelism,
-  Delay: delaySec * NANOSECONDS,
+  Delay: Math.round(delaySec * NANOSECONDS),
   FailureAction: failureAction,
   Order: order,
 });

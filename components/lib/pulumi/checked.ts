@@ -8,7 +8,7 @@ import { refusal } from "./sdk.ts";
  * thrown once that output is known.
  */
 export function checked<T>(
-  component: pulumi.Resource,
+  component: pulumi.Resource | undefined,
   args: T,
   problemOf: (known: pulumi.Unwrap<T>) => string | undefined,
 ): pulumi.Output<pulumi.Unwrap<T>> {

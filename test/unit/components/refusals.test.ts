@@ -47,6 +47,12 @@ const LONG = "sixteen-bytes-ab";
 /** A test case: invalid arguments, and the text that the error message must contain. */
 type Row = readonly [wrong: object, named: string];
 const RESERVED: Row = [{ subnet: "240.0.0.0/24" }, "240.0.0.0/4"];
+const notAmounts = (argsOf: (value: number) => object): Row[] =>
+  [-1, Number.NaN, Infinity, 1e21].map((value) => [argsOf(value), String(value)]);
+const notWhole = (name: string): Row[] => [
+  [{ [name]: 1.5 }, "1.5"],
+  ...notAmounts((value) => ({ [name]: value })),
+];
 const OVERLAY: readonly Row[] = [
   [{ networkName: "-demo" }, "-demo"],
   [{ subnet: "10.10.0.1/24" }, "10.10.0.0/24"],
@@ -87,12 +93,14 @@ const REFUSALS: Record<string, readonly [object, ...Row[]]> = {
       address: "10.0.0.1",
       userKey: { file: "/keys/id", publicKey: "ssh-ed25519 AAAA", privateKey: "k" },
     },
+    ...notWhole("readyTimeoutSec"),
     [{ slowness: 0.5 }, "0.5"],
     [{ slowness: Number.NaN }, "slowness"],
   ],
   OutsideHost: [
     { containerName: "outside", image: "sha256:0", subnet: "10.9.0.0/30", interface: "veth" },
     RESERVED,
+    ...notWhole("port"),
     [{ interface: LONG }, LONG],
   ],
   Container: [
@@ -113,6 +121,17 @@ const REFUSALS: Record<string, readonly [object, ...Row[]]> = {
     [{ mounts: [{ type: "bind", source: "data", target: "/data" }] }, "source"],
     [{ mounts: [{ target: "data" }] }, "target"],
   ],
+  HostScript: [
+    {
+      host: { ...host, bootSec: 1.5, slowness: 1.5 },
+      script: new URL("../../support/hosts/file.sh", import.meta.url),
+      timeoutSec: 1.5,
+    },
+    [{ timeoutSec: Number.NaN }, "timeoutSec"],
+    [{ timeoutSec: -1 }, "timeoutSec"],
+    ...notAmounts((bootSec) => ({ host: { ...host, bootSec } })),
+    ...notAmounts((slowness) => ({ host: { ...host, slowness } })),
+  ],
   NetworkNamespace: [{ namespace: "a" }, [{ namespace: "a/b" }, "a/b"]],
   VethPair: [
     { ends: [first, end("192.168.1.2/24")] },
@@ -132,6 +151,8 @@ const REFUSALS: Record<string, readonly [object, ...Row[]]> = {
       ],
       flags: { "snapshot-count": "5000" },
     },
+    ...notWhole("quorumTimeoutSec"),
+    ...notWhole("certificateDays"),
     [{ members: [] }, "0"],
     [{ members: eight(member) }, "8"],
     [{ members: [member(1), member(2, { memberName: "m1" })] }, "m1"],
@@ -166,6 +187,7 @@ const REFUSALS: Record<string, readonly [object, ...Row[]]> = {
       address: "10.0.0.1",
       ...credentials,
     },
+    ...notWhole("advertisePort"),
     [{ address: "eth0" }, "eth0"],
     [{ listen: ["0.0.0.0:2375"] }, "0.0.0.0:2375"],
     [{ endpoint: "http://10.0.0.1:2379" }, "https"],
@@ -194,6 +216,7 @@ const REFUSALS: Record<string, readonly [object, ...Row[]]> = {
     [{ nodes: [node(1, { nodeName: "a b" })] }, "a b"],
     [{ nodes: [node(1, { address: "eth0" })] }, "eth0"],
     [{ nodes: [node(1, { labels: { a: "b c" } })] }, "b c"],
+    ...notWhole("readyTimeoutSec"),
     [{ dataPort: 80 }, "1024"],
     [{ pools: ["10.20.0.0/25"] }, "10.20.0.0/25"],
     [{ pools: ["127.0.0.0/16"] }, "loopback"],
@@ -203,6 +226,11 @@ const REFUSALS: Record<string, readonly [object, ...Row[]]> = {
   SwarmService: [
     { serviceName: "web", image: "sha256:0", ...inSwarm },
     [{ serviceName: "a b" }, "a b"],
+    ...notWhole("healthTimeoutSec"),
+    ...notWhole("maxPerNode"),
+    ...notAmounts((delaySec) => ({ update: { delaySec } })),
+    ...notAmounts((memory) => ({ memory })),
+    [{ rollback: { parallelism: 1.5 } }, "parallelism"],
     [{ replicas: 0 }, "replica"],
     [{ publish: [{ port: 0, containerPort: 80 }] }, "65535"],
     [{ publish: [{ port: 80, containerPort: 80, mode: "ingress" }] }, "vip"],
