@@ -116,6 +116,15 @@ export function parseHosts(raw = "[]"): HostSettings[] {
   return result.data.hosts;
 }
 
+/** Returns the names of valid raw settings, and `LAB.KEY` for each setting of a lab. */
+export function settingPaths(raw: Readonly<Record<string, string>>): string[] {
+  const ofLabs = LAB_NAMES.flatMap((lab) => {
+    const [, settings] = decode([lab, raw[lab] ?? "{}"]);
+    return Object.keys(settings ?? {}).map((key) => `${lab}.${key}`);
+  });
+  return [...Object.keys(raw), ...ofLabs];
+}
+
 function decode([key, value]: [string, string]): [string, unknown] {
   if (!STRUCTURED.has(key)) return [key, value];
   try {

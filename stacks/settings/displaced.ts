@@ -7,9 +7,7 @@ import type { Config } from "./resolved.ts";
 
 /** A stack's resolved settings, plus the names of the settings that the user has set explicitly. */
 export interface StackConfig extends Config {
-  /**
-   * The names of the top-level settings that the user has set, as opposed to presets and defaults.
-   */
+  /** The settings that the user has set, such as `ports` and `ports.host`. Presets don't count. */
   readonly given: readonly string[];
 }
 

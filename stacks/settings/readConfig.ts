@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { ownIdentity } from "../../components/lib/pulumi/ownLabels.ts";
 import { DEFAULT_ENGINE } from "../../components/lib/util/dockerNames.ts";
 import { chosenOrigin } from "../../toolchain/environment.ts";
-import { parseConfig } from "./config.ts";
+import { parseConfig, settingPaths } from "./config.ts";
 import type { StackConfig } from "./displaced.ts";
 import { engineSettingProblem } from "./engineSetting.ts";
 import { usesLocalEngine } from "./hostNeeds.ts";
@@ -35,7 +35,7 @@ export function readConfig(): StackConfig {
     ...config,
     secret,
     continueFrom: process.env.DOCKERNET_CONTINUE_FROM,
-    given: raw.map(([key]) => key),
+    given: settingPaths(Object.fromEntries(raw)),
   };
 }
 

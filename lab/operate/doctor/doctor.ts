@@ -11,7 +11,7 @@ import { ownerOf } from "../../../components/lib/util/identity.ts";
 import { errorTail, run } from "../../../components/lib/util/run.ts";
 import { vmName } from "../../../stacks/environment/unlabelled.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
-import { parseHosts } from "../../../stacks/settings/config.ts";
+import { parseHosts, settingPaths } from "../../../stacks/settings/config.ts";
 import { lostSettingsProblem } from "../../../stacks/settings/displaced.ts";
 import { usesLocalEngine } from "../../../stacks/settings/hostNeeds.ts";
 import { accessToOwnHost } from "../../../stacks/settings/hosts.ts";
@@ -87,7 +87,7 @@ export async function runDoctor(
   const pulumi = findingsOn("pulumi", state.findings);
   if ("wrong" in checked) return [...findingsOn("settings", [checked.wrong]), ...pulumi];
   if (state.findings.some(isEngineOrStateMismatch)) return pulumi;
-  const given = { ...checked.config, given: Object.keys(values) };
+  const given = { ...checked.config, given: settingPaths(values) };
   const displacement = lostSettingsProblem(given, state.resources);
   if (displacement !== undefined)
     return [...findingsOn("settings", [problem("settings-lost", displacement)]), ...pulumi];

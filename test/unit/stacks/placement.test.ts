@@ -11,7 +11,7 @@ import { participantsOf } from "../../../lab/verify/checks/kinds.ts";
 import { Check } from "../../../stacks/checks/kinds.ts";
 import { InferredHostRecord } from "../../../stacks/compat/inferredHosts.ts";
 import { directionsTo } from "../../../stacks/environment/directions.ts";
-import { parseConfig } from "../../../stacks/settings/config.ts";
+import { parseConfig, settingPaths } from "../../../stacks/settings/config.ts";
 import { fitToState } from "../../../stacks/settings/fitToState.ts";
 import { firstHostProblem, inRecordedOrder } from "../../../stacks/settings/hostOrder.ts";
 import { type HostRecord, hostRecordOf } from "../../../stacks/settings/hostRecord.ts";
@@ -252,19 +252,33 @@ describe("placing labs on the user's hosts", () => {
     assert.deepEqual(updates.at(-1), ON_SWARM);
   });
 
-  it("warns about settings of an unselected lab, unless practice nodes use them", () => {
-    const unused = (settings: object) =>
-      unusedSettings({ ...configOf(settings), given: Object.keys(settings) }).map(
-        (warning) => warning.split(" ")[0],
+  const certificates = { rotation: "2" };
+  for (const [settings, named] of [
+    [ON_SWARM, []],
+    [{ ...ON_SWARM, labs: ["etcd", "swarm"], ports: {} }, ["ports", "counter"]],
+    [{ labs: ["etcd"], overlay: { nodes: 3 } }, ["overlay.nodes"]],
+    [{ labs: ["etcd"], overlay: { nodes: 3 }, hosts: [] }, []],
+    [{ labs: ["etcd"], overlay: { nodes: 3, mtu: 1400 }, hosts: [] }, ["overlay.mtu"]],
+    [{ labs: ["etcd"], overlay: { certificates } }, ["overlay.certificates"]],
+    [{ labs: ["etcd"], overlay: { certificates }, hosts: [] }, ["overlay.certificates"]],
+    [{ labs: ["overlay"], etcd: { tls: true }, hosts: [] }, ["etcd.tls"]],
+    [{ labs: ["etcd"], etcd: { certificates } }, []],
+    [{ labs: ["etcd"], etcd: { certificates }, hosts: [] }, ["etcd.certificates"]],
+    [{ labs: ["overlay"], overlay: { certificates, tls: true }, hosts: [] }, []],
+    [{ labs: ["swarm"], swarm: { nodes: 3, managers: 1 } }, ["swarm.nodes"]],
+    [{ labs: ["swarm"], overlay: { nodes: 3 }, hosts: [] }, ["overlay.nodes"]],
+  ] as const) {
+    it(`names [${named}] as without effect in ${JSON.stringify(settings)}`, () => {
+      const warnings = unusedSettings({
+        ...configOf(settings),
+        given: settingPaths(raw(settings)),
+      });
+      assert.deepEqual(
+        warnings.map((warning) => warning.split(" ")[0]),
+        named.map((path) => `dockernet:${path}`),
       );
-    assert.deepEqual(unused({ ...ON_SWARM, labs: ["etcd", "swarm"], ports: {} }), [
-      "dockernet:ports",
-      "dockernet:counter",
-    ]);
-    assert.deepEqual(unused(ON_SWARM), []);
-    assert.deepEqual(unused({ labs: ["etcd"], overlay: { nodes: 3 } }), ["dockernet:overlay"]);
-    assert.deepEqual(unused({ labs: ["etcd"], overlay: { nodes: 3 }, hosts: [] }), []);
-  });
+    });
+  }
 
   for (const lab of ["overlay", "swarm"]) {
     it(`keeps the numbers of ${lab}'s hosts when hosts are reordered, added or removed`, async () => {
