@@ -5,6 +5,7 @@ import { recordedOfType } from "../lib/pulumi/recorded.ts";
 import { perRun, refusal } from "../lib/pulumi/sdk.ts";
 import { LAB_LABEL } from "../lib/util/identity.ts";
 import type { InspectedContainer } from "../lib/util/inspected.ts";
+import { manualPage } from "../lib/util/manualPage.ts";
 import { quote } from "../lib/util/quote.ts";
 import { childUrn, nameIn, parentUrn, typeIn } from "../lib/util/urn.ts";
 import {
@@ -126,7 +127,8 @@ export async function removeHolder(
 const needsTwoUpdatesMessage = ({ name }: RecordedContainer): string =>
   `this replacement could lose the data of the container ${name}, ` +
   "which the state does not protect yet. " +
-  "Run pulumi up once without this change, then apply the change (docs/guides/upgrading-from-0.1.md)";
+  "Run pulumi up once without this change, then apply the change " +
+  `(${manualPage("docs/guides/upgrading-from-0.1.md")})`;
 
 /**
  * Returns the containers that would lose their anonymous volumes in a replacement: either the

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { recordedUnderAlias } from "../lib/pulumi/plainAliases.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { refuseInPreviewIfReplaced } from "../lib/pulumi/veto.ts";
+import { manualPage } from "../lib/util/manualPage.ts";
 import { nameIn, parentUrn, typeIn } from "../lib/util/urn.ts";
 import { type ChangeDetection, labelledDigests } from "./changes.ts";
 import {
@@ -29,7 +30,7 @@ import { recordedStep } from "./steps.ts";
 // delete its anonymous volumes. So a take-over needs two updates. The first update only corrects
 // the state and records the volumes. The second update replaces the container.
 
-const GUIDE = "docs/guides/existing-containers.md";
+const GUIDE = manualPage("docs/guides/existing-containers.md");
 
 /**
  * The placeholder that is stored in the Pulumi state, instead of the digests of a container's

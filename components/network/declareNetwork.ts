@@ -7,6 +7,7 @@ import { recordedUnderAlias } from "../lib/pulumi/plainAliases.ts";
 import { type RecordedResource, recordedChild } from "../lib/pulumi/recorded.ts";
 import { declareChildrenAsync, possibleUrns, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { refuseInPreviewIfReplaced, veto } from "../lib/pulumi/veto.ts";
+import { manualPage } from "../lib/util/manualPage.ts";
 import { type NetworkSettings, spelledOutDefaults } from "./defaults.ts";
 
 export const NETWORK_TYPE = "docker:index/network:Network";
@@ -84,7 +85,7 @@ const mismatch = ({ name }: RecordedResource<{ name: string }>): string =>
   `the arguments differ from the existing network ${name}, so this update ` +
   "would replace the network. Take it over with the settings that " +
   "docker network inspect shows, and change them in a later up " +
-  "(docs/guides/existing-containers.md)";
+  `(${manualPage("docs/guides/existing-containers.md")})`;
 
 /**
  * Returns an error message if replacing the network could lose data, and undefined otherwise. The

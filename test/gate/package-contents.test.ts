@@ -106,7 +106,7 @@ describe("the npm package", function () {
     api = publicApi(installed.unpacked);
   });
 
-  it("contains modules, declarations, source maps, scripts, images and templates, and no extras", () => {
+  it("contains modules, declarations, source maps, scripts, images, templates, the manual, and no extras", () => {
     const modules = paths().flatMap((path) => /^dist\/(.*)\.js$/.exec(path)?.[1] ?? []);
     assert.ok(modules.includes("index") && modules.length > 40, modules.join());
     const compiled = modules.flatMap((module) =>
@@ -122,7 +122,8 @@ describe("the npm package", function () {
       (file) => `images/${file}`,
     );
     const templates = globSync("template*/**/{*.*,.*,Dockerfile}", { cwd: PROJECT });
-    const pages = ["CHANGELOG.md", "LICENSE", "README.md", "components/README.md"];
+    const manual = globSync("docs/**/*.*", { cwd: PROJECT });
+    const pages = [...manual, "CHANGELOG.md", "LICENSE", "README.md", "components/README.md"];
     const others = [
       "dist/provider/schema.json",
       "dist/dockernet.cjs",
@@ -243,6 +244,23 @@ describe("the npm package", function () {
     }
   });
 
+  it("cites the manual only by paths that exist where the package is installed", async () => {
+    const { manualPage } = await import(
+      pathToFileURL(join(installed.unpacked, "dist/lib/util/manualPage.js")).href
+    );
+    const citations = globSync(join(installed.unpacked, "dist/**/*.{js,cjs}")).flatMap((module) => [
+      ...readFileSync(module, "utf8").matchAll(/(manualPage\(")?(docs\/[\w./-]+\.md)/g),
+    ]);
+    assert.notEqual(citations.length, 0);
+    for (const [, call, page] of citations) {
+      assert.ok(call, `${page} is cited without manualPage`);
+      assert.ok(
+        manualPage(page).startsWith(installed.unpacked) && existsSync(manualPage(page)),
+        page,
+      );
+    }
+  });
+
   it("contains the Docker build contexts that packagedImage returns", async () => {
     const text =
       'import { packagedImage } from "dockernet"; console.log(JSON.stringify(["web", "box", "node"].map((each) => packagedImage(each))))';
@@ -284,13 +302,12 @@ describe("the npm package", function () {
     assert.deepEqual(JSON.parse(await node(loader)).sort(), [...MADE].sort());
   });
 
-  for (const [title, file, options] of [
-    ["an ES module, with nodenext", "typed.mts", ["--module", "nodenext"]],
-    ["a CommonJS program, with nodenext", "typed.cts", ["--module", "nodenext"]],
-    ["a bundler", "bundled.ts", ["--module", "esnext", "--moduleResolution", "bundler"]],
+  for (const [title, files, options] of [
+    ["an ES module and a CommonJS program", ["typed.mts", "typed.cts"], ["--module", "nodenext"]],
+    ["a bundler", ["bundled.ts"], ["--module", "esnext", "--moduleResolution", "bundler"]],
     [
       "Pulumi's older templates",
-      "older.ts",
+      ["older.ts"],
       [
         "--module",
         "commonjs",
@@ -303,7 +320,7 @@ describe("the npm package", function () {
     ],
   ] as const) {
     it(`has types for ${title}`, async () => {
-      await compile(options, write(file, TYPED));
+      await compile(options, ...files.map((file) => write(file, TYPED)));
     });
   }
 

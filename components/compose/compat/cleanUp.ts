@@ -1,3 +1,4 @@
+import { manualPage } from "../../lib/util/manualPage.ts";
 import { firstContainerOf, type History } from "../plan/history.ts";
 import type { ComposePlan, Site } from "../plan/types.ts";
 
@@ -30,7 +31,8 @@ export function oldCleanUpProblems(
     return (
       `services.${name}: this change could delete data in ${data.hostPath}, ` +
       "which the state does not protect yet. " +
-      "Run pulumi up once without this change, then apply the change (docs/guides/upgrading.md)"
+      "Run pulumi up once without this change, then apply the change " +
+      `(${manualPage("docs/guides/upgrading.md")})`
     );
   });
 }

@@ -1,5 +1,6 @@
 import type { Outcome } from "../../container/release.ts";
 import type { InspectedContainer } from "../../lib/util/inspected.ts";
+import { manualPage } from "../../lib/util/manualPage.ts";
 import type { PlannedService } from "../plan/types.ts";
 
 // A program that looks a name up only at its start, as nginx does for a plain `proxy_pass`, keeps
@@ -51,7 +52,8 @@ export async function changedAddressWarnings(
       `services.${other} has left the address ${lost.join(", ")} while ${dependent.name} kept running. ` +
         `If ${dependent.name} looks names up only at its start, as nginx does for a plain proxy_pass, ` +
         `run${where}: docker restart ${containers}\n` +
-        `For later releases, let ${dependent.name} look the name up again (docs/guides/releases.md), ` +
+        `For later releases, let ${dependent.name} look the name up again ` +
+        `(${manualPage("docs/guides/releases.md")}), ` +
         `or set services.${dependent.name}.depends_on.${other}.restart: true`,
     );
   }

@@ -1,3 +1,4 @@
+import { manualPage } from "../../lib/util/manualPage.ts";
 import { type FormerService, formerServicesOf, formerStoresOf } from "../plan/formerServices.ts";
 import { firstContainerOf, type History } from "../plan/history.ts";
 import { continues, holdsData } from "../plan/stores.ts";
@@ -47,7 +48,7 @@ function moveProblem(
       `without ${formerName === name ? "its data" : `the data of ${formerName}`}: ${data.join(", ")}. ` +
       "Keep the service on the former host, " +
       (hasFolder ? "mark a folder that has no data with :ro, " : "") +
-      "or move the data as in docs/guides/from-compose.md#moving-a-service-with-data"
+      `or move the data as in ${manualPage("docs/guides/from-compose.md#moving-a-service-with-data")}`
     );
   }
   return undefined;
