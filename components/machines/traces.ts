@@ -21,5 +21,6 @@ export function showsTrace(printed: string | Error, expected: readonly string[])
   if (printed instanceof Error) return printed;
   const lines = printed.split("\n");
   if (expected.some((trace) => lines.includes(trace))) return true;
+  if (lines.includes("token is unreadable")) return new Error("its etcd's token cannot be read");
   return lines.includes("engine does not answer") && new Error("its engine does not answer");
 }
