@@ -72,91 +72,136 @@ export interface Target extends TargetService {
   readonly isProxied?: boolean | undefined;
 }
 
+/** A traced connection that is about to be probed. */
+interface Connection {
+  readonly graph: NamespaceGraph;
+  readonly from: Netns;
+  readonly target: Target;
+  readonly path: Path;
+}
+
+interface SentProbe {
+  readonly probe: Probe;
+  readonly answer: ProbeAnswer;
+}
+
 /** Traces the path to a target, sends probes along it, and diagnoses the first probe that fails. */
 export async function reach(
   graph: NamespaceGraph,
   from: Netns,
   target: Target,
 ): Promise<Diagnosis> {
-  const { address, netns: to, port, answersPing = port === undefined } = target;
+  const { address, netns: to, port } = target;
+  const connect = port === undefined ? undefined : tcpProbe(address, port, target.isProxied);
   const ping = pingProbe(address);
-  const main = port === undefined ? ping : tcpProbe(address, port, target.isProxied);
-  const path = await trace(graph, from, main.flow);
+  const path = await trace(graph, from, (connect ?? ping).flow);
   const proxied = await proxiedFlow(path);
   if (to && isMisrouted(path, to)) {
-    const rows = [["not sent", `packets to ${address} would not go to ${to.name}`]];
     return mergeDiagnoses({
       paths: [path],
-      rows,
+      rows: [["not sent", `packets to ${address} would not go to ${to.name}`]],
       faults: await causesOfMisroutedPath(graph, from, to, path),
     });
   }
+
+  const connection = { graph, from, target, path };
+  const { sent, ignoresPings } = await sendProbes(connection, connect, ping);
+  const probed = await judgeProbes(connection, sent);
+  if (probed.faults.length > 0) return probed;
+
+  const untested = untestedBy(connection, ignoresPings);
+  const faults = await latentFaults(connection);
+  const behindProxy = proxied ? await reachBehindProxy(connection, proxied) : {};
+  return mergeDiagnoses(probed, { untested, faults }, behindProxy);
+}
+
+/**
+ * Keeps the large ping within the path's smallest MTU. A larger ping would make the sender cache
+ * that MTU, which hides the bottleneck from the sender's programs for ten minutes.
+ */
+function largePingBytes(path: Path): number | undefined {
   const [sender] = path.hops;
-  // Keep the ping within the path's smallest MTU. A larger ping would make the sender cache that
-  // MTU, which hides the bottleneck from the sender's programs for ten minutes.
-  const size =
-    sender && sender.device.name !== "lo"
-      ? (bottleneckOf(path) ?? fullSizeProbeBytes(path))
-      : undefined;
+  if (!sender || sender.device.name === "lo") return undefined;
+  return bottleneckOf(path) ?? fullSizeProbeBytes(path);
+}
+
+/** Sends all probes at once, and returns the probes whose answers count. */
+async function sendProbes(
+  { graph, from, target, path }: Connection,
+  connect: Probe | undefined,
+  ping: Probe,
+): Promise<{ sent: SentProbe[]; ignoresPings: boolean }> {
+  const { address, answersPing = !connect } = target;
+  const size = largePingBytes(path);
+  const pings = size ? [ping, pingProbe(address, size)] : [ping];
   const send = (probe: Probe) => probe.send(from, probeTimeoutSecOf(graph));
-  const pings = [ping];
-  if (size) pings.push(pingProbe(address, size));
   const [connected, pinged] = await Promise.all([
-    main === ping ? [] : sendAll([main], send),
-    sendAll(pings, send).catch(ifOptional(main !== ping)),
+    connect ? sendAll([connect], send) : [],
+    sendAll(pings, send).catch(ifOptional(connect !== undefined)),
   ]);
-  const isPinged = pinged[0]?.answer.ok === true;
-  // If the target does not respond to the ordinary ping, discard the result of the large ping that
-  // tests the MTU. The unanswered ordinary ping is then a failure only if the target is required to
-  // respond to pings.
-  const pingsIfSilent = answersPing ? pinged.slice(0, 1) : [];
-  const sent = [...connected, ...(isPinged ? pinged : pingsIfSilent)];
-  const parts: Partial<Diagnosis>[] = [{ paths: [path] }];
+  if (pinged[0]?.answer.ok) return { sent: [...connected, ...pinged], ignoresPings: false };
+  if (!answersPing) return { sent: connected, ignoresPings: true };
+  // The large ping says nothing about the MTU if the ordinary ping is lost too.
+  return { sent: [...connected, ...pinged.slice(0, 1)], ignoresPings: false };
+}
+
+/** Investigates the failed probes in order, until a fault is found. */
+async function judgeProbes(
+  { graph, from, target, path }: Connection,
+  sent: readonly SentProbe[],
+): Promise<Diagnosis> {
+  let diagnosis = mergeDiagnoses({ paths: [path] });
   for (const { probe, answer } of sent) {
-    const isSettled = answer.ok || mergeDiagnoses(...parts).faults.length > 0;
-    parts.push(
-      isSettled
-        ? { rows: [resultRow(probe, answer)] }
-        : await investigate(graph, from, to, probe, answer),
+    const isSettled = answer.ok || diagnosis.faults.length > 0;
+    const result = isSettled
+      ? { rows: [resultRow(probe, answer)] }
+      : await investigate(graph, from, target.netns, probe, answer);
+    diagnosis = mergeDiagnoses(diagnosis, result);
+  }
+  return diagnosis;
+}
+
+function untestedBy({ from, target, path }: Connection, ignoresPings: boolean): string[] {
+  const untested: string[] = [];
+  if (ignoresPings && largePingBytes(path))
+    untested.push("large packets (MTU), because the target does not respond to ping");
+  else if (path.ending === "leaves") untested.push("a smaller MTU beyond this host");
+  if (from.kind === "host" && target.port !== undefined && path.ending === "delivered") {
+    untested.push(
+      "clients on other machines, to which other firewall rules apply " +
+        "(give a client's address as FROM)",
     );
   }
-  if (mergeDiagnoses(...parts).faults.length > 0) return mergeDiagnoses(...parts);
-  if (size && !isPinged && !answersPing)
-    parts.push({ untested: ["large packets (MTU), because the target does not respond to ping"] });
-  else if (path.ending === "leaves") parts.push({ untested: ["a smaller MTU beyond this host"] });
-  if (from.kind === "host" && port !== undefined && path.ending === "delivered")
-    parts.push({
-      untested: [
-        "clients on other machines, to which other firewall rules apply " +
-          "(give a client's address as FROM)",
-      ],
-    });
-  parts.push({ faults: await bottleneckFaults(graph, path) });
-  parts.push({ faults: await sharedMacs(graph, path.hops, false) });
-  // Check the MTUs along the VXLAN tunnel even though the probes passed. A host that has learned
-  // the path MTU fragments the tunnel's packets for a few minutes, which hides a small MTU from
-  // probes.
-  if (sender && size)
-    parts.push({
-      faults: await smallMtuFaults(
-        graph,
-        path.hops.filter(({ isTunnelled }) => isTunnelled),
-        sender,
-        size,
-      ),
-    });
-  if (proxied) {
-    const netns = await ignoreProbeError(graph.ofContainer(path.at.host, proxied.container));
-    parts.push(
-      await reach(graph, path.at, {
-        address: proxied.flow.destination,
-        port: proxied.flow.port,
-        netns,
-        isProxied: true,
-      }),
-    );
-  }
-  return mergeDiagnoses(...parts);
+  return untested;
+}
+
+/** Returns the faults that a path can have although every probe has passed. */
+async function latentFaults({ graph, path }: Connection): Promise<Finding[]> {
+  const faults = [
+    ...(await bottleneckFaults(graph, path)),
+    ...(await sharedMacs(graph, path.hops, false)),
+  ];
+  const [sender] = path.hops;
+  const size = largePingBytes(path);
+  if (!sender || !size) return faults;
+  // A host that has learned the path MTU fragments the VXLAN tunnel's packets for a few minutes,
+  // which hides a small MTU from probes.
+  const tunnel = path.hops.filter(({ isTunnelled }) => isTunnelled);
+  return [...faults, ...(await smallMtuFaults(graph, tunnel, sender, size))];
+}
+
+/** Diagnoses the second connection, which docker-proxy opens to the container. */
+async function reachBehindProxy(
+  { graph, path }: Connection,
+  { container, flow }: NonNullable<Awaited<ReturnType<typeof proxiedFlow>>>,
+): Promise<Diagnosis> {
+  const netns = await ignoreProbeError(graph.ofContainer(path.at.host, container));
+  return reach(graph, path.at, {
+    address: flow.destination,
+    port: flow.port,
+    netns,
+    isProxied: true,
+  });
 }
 
 const sendAll = (probes: readonly Probe[], send: (probe: Probe) => Promise<ProbeAnswer>) =>
