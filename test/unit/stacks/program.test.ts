@@ -1,6 +1,4 @@
 import assert from "node:assert/strict";
-import { readdirSync } from "node:fs";
-import { basename } from "node:path";
 import { output, runtime } from "@pulumi/pulumi";
 import { imagesOf } from "../../../lab/operate/doctor/needs.ts";
 import { Check } from "../../../stacks/checks/kinds.ts";
@@ -362,25 +360,16 @@ describe("the Pulumi program", () => {
     assert.ok(Array.isArray(checks) && checks.length > 0);
   });
 
-  it("has one component class per file, with the file's name and its own type token", async () => {
-    const folder = new URL("../../../components/", import.meta.url);
-    const files = readdirSync(folder, { recursive: true, encoding: "utf8" });
-    // HostScript is a single Command resource and not a component. The other three files only
-    // provide the former names of renamed components.
-    const others = ["HostScript.ts", "AddressClaim.ts", "LabContainer.ts", "PublishedService.ts"];
-    const classes = files.filter(
-      (file) => /^[A-Z]\w+\.ts$/.test(basename(file)) && !others.includes(basename(file)),
-    );
-    assert.equal(classes.length, 30);
-    for (const file of classes) {
-      const name = basename(file, ".ts");
-      const module = await import(new URL(file, folder).href);
-      assert.equal(typeof module[name], "function", file);
-      assert.match(
-        String(module[name]).replaceAll(/\s/g, ""),
-        new RegExp(`super\\("dockernet:index:${name}",name,\\{\\},componentOptions\\(opts`),
-        file,
-      );
+  it("registers components without inputs or dependencies of their own", async () => {
+    // These two only group the program's resources, and are not in components/.
+    const isComponent = (type: string) => /^dockernet:index:(?!Lab$|PracticeNodes$)/.test(type);
+    for (const settings of [ALL_LABS, { labs: '["swarm"]' }]) {
+      const { seen, requests } = await buildWithMocks("practice", settings);
+      const components = seen.filter(({ type }) => isComponent(type));
+      assert.notEqual(components.length, 0);
+      for (const { name, inputs } of components) assert.deepEqual(inputs, {}, name);
+      for (const request of requests.filter((each) => isComponent(each.getType())))
+        assert.deepEqual(request.getDependenciesList(), [], request.getName());
     }
   });
 });
