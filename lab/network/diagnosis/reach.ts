@@ -4,7 +4,7 @@ import { ignoreProbeError, ProbeError } from "../../hosts/probeError.ts";
 import { isMisrouted } from "../trace/ends.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import type { Path } from "../trace/path.ts";
-import { proxiedFlow, trace } from "../trace/trace.ts";
+import { type ProxiedFlow, proxiedFlow, trace } from "../trace/trace.ts";
 import {
   bottleneckFaults,
   bottleneckOf,
@@ -193,7 +193,7 @@ async function latentFaults({ graph, path }: Connection): Promise<Finding[]> {
 /** Diagnoses the second connection, which docker-proxy opens to the container. */
 async function reachBehindProxy(
   { graph, path }: Connection,
-  { container, flow }: NonNullable<Awaited<ReturnType<typeof proxiedFlow>>>,
+  { container, flow }: ProxiedFlow,
 ): Promise<Diagnosis> {
   const netns = await ignoreProbeError(graph.ofContainer(path.at.host, container));
   return reach(graph, path.at, {

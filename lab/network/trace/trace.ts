@@ -221,6 +221,11 @@ async function neighbourEntries({ netns, device }: Nic, address: string): Promis
   return mac ? [`ARP: ${address} is ${mac}`] : [];
 }
 
+export interface ProxiedFlow {
+  readonly container: Container;
+  readonly flow: Flow;
+}
+
 /**
  * Returns the connection that docker-proxy would open to a container, if the path ends at a
  * published port on the host. A packet reaches docker-proxy when no NAT rule has translated it.
@@ -229,9 +234,7 @@ export async function proxiedFlow({
   ending,
   at,
   flow,
-}: Pick<Path, "ending" | "at" | "flow">): Promise<
-  { readonly container: Container; readonly flow: Flow } | undefined
-> {
+}: Pick<Path, "ending" | "at" | "flow">): Promise<ProxiedFlow | undefined> {
   if (ending !== "delivered" || at.kind !== "host") return undefined;
   for (const container of (await ignoreProbeError(at.host.session.containers()))?.values() ?? []) {
     const found = publishedPorts(container, flow.protocol).find(
