@@ -17,7 +17,7 @@ import { which } from "../toolchain/run.ts";
 import { SetupError } from "../toolchain/step.ts";
 import { COMPOSE_VERSION, VERSIONS } from "../toolchain/versions.ts";
 import { editedModules } from "./edited.ts";
-import { EDITS } from "./edits.ts";
+import { EDITS, LANGUAGE_HOST_EDITS } from "./edits.ts";
 
 /** A program built from a Go module of this project. */
 export interface GoProgram {
@@ -54,6 +54,7 @@ export const GO_PROGRAMS: readonly GoProgram[] = [
     folder: "offline/language-nodejs",
     package: "github.com/pulumi/pulumi/sdk/v3/nodejs/cmd/pulumi-language-nodejs",
     binary: "pulumi-language-nodejs",
+    edits: LANGUAGE_HOST_EDITS,
   },
   {
     name: "language-python",

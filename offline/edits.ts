@@ -118,3 +118,17 @@ export const EDITS: Readonly<Record<string, readonly Edit[]>> = {
     ["internal/provider/provider.go", /_, err = client\.Ping\(ctx\)/g, ""],
   ],
 };
+
+/**
+ * The language host puts a proxy between the program and the CLI, which refuses every call that is
+ * newer than the host, such as the registration of a resource hook. Let the program call the CLI.
+ */
+export const LANGUAGE_HOST_EDITS: typeof EDITS = {
+  "github.com/pulumi/pulumi/sdk/v3": [
+    [
+      "nodejs/cmd/pulumi-language-nodejs/main.go",
+      /fmt\.Sprintf\("127\.0\.0\.1:%d", handle\.Port\)(?=, pipes)/g,
+      "req.GetMonitorAddress()",
+    ],
+  ],
+};

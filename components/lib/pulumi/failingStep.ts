@@ -22,8 +22,8 @@ export async function failInStep(
 
 /**
  * Fails a preview or an update with `reason`, unless `--target` skips the step `name`. Unlike
- * {@link failInStep}, this registers no hook, on which the source-built language host would fail
- * even if the step is skipped.
+ * {@link failInStep}, this registers no hook, on which the source-built language host of releases
+ * up to 1.2.0 would fail even if the step is skipped.
  */
 export async function failUnlessSkipped(
   parent: pulumi.Resource,

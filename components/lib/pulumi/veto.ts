@@ -27,7 +27,7 @@ export function veto(condition: string, reason: string | undefined): pulumi.Cust
 /**
  * Fails a preview with `reason` if the preview replaces this existing resource. Use this instead of
  * {@link veto} where the update usually passes: `veto` registers a resource hook, and the Pulumi
- * language host that this project builds from source fails on any hook.
+ * language host that releases up to 1.2.0 have built from source fails on any hook.
  */
 export async function refuseInPreviewIfReplaced(
   resource: pulumi.CustomResource,
