@@ -25,7 +25,10 @@ describe("an environment with the overlay lab, on two virtual machines", functio
   let lab: Environment;
 
   before(async () => {
-    lab = await makeEnvironment({ labs: ["overlay"], overlay: { practiceNodes: "vm" } }, "vmtest");
+    lab = await makeEnvironment(
+      { labs: ["overlay"], guardPorts: true, overlay: { practiceNodes: "vm" } },
+      "vmtest",
+    );
   });
   after(() => lab.remove());
 
@@ -58,7 +61,7 @@ describe("an environment with the overlay lab, on two virtual machines", functio
 
   it("shows no change in a second preview", () => unchanged(lab));
 
-  it("passes its checks again after a machine is rebooted", async () => {
+  it("passes its checks again and has its port guard after a machine is rebooted", async () => {
     const boot = await bootOf("docker-node2");
     await onNode("docker-node2", "systemd-run --quiet --on-active=1 systemctl reboot");
     // Running the checks would take CPU time from the booting VM, so wait until its Docker engine
@@ -72,6 +75,7 @@ describe("an environment with the overlay lab, on two virtual machines", functio
       ).catch(() => boot);
       if (now !== boot) failed = failures(await lab.verify());
     }
+    assert.match(await onNode("docker-node2", "iptables -S INPUT"), /-j dockernet-guard/);
     await unchanged(lab);
   });
 

@@ -12,11 +12,19 @@ import { SwarmNetwork } from "../../../components/swarm-network/SwarmNetwork.ts"
 import { SwarmService } from "../../../components/swarm-service/SwarmService.ts";
 import { runOverSsh } from "../../../lab/hosts/overSsh.ts";
 import { imageSource } from "../../../stacks/environment/images.ts";
+import { eventually } from "../../support/assertions.ts";
+import { STRANGER } from "../../support/hosts/bareHosts.ts";
 import {
   makePracticeVms,
   type PracticeVmHost,
   type PracticeVms,
 } from "../../support/hosts/practiceVms.ts";
+import {
+  asStranger,
+  PINGS,
+  pingsFromStranger,
+  portsOpenToStranger,
+} from "../../support/hosts/stranger.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
@@ -32,6 +40,8 @@ const WEB_PORT = 8080;
 const SINGLE_PORT = 8081;
 /** The number of requests to send to a service with two tasks, so that both tasks respond. */
 const REQUESTS = 6;
+const REBOOT_MS = 400_000;
+const PAUSE_MS = 5_000;
 
 describe("Swarm mode on kernels with ip_vs and ESP, on two virtual machines of Debian 13", function () {
   this.timeout(1_200_000);
@@ -175,5 +185,75 @@ describe("Swarm mode on kernels with ip_vs and ESP, on two virtual machines of D
 
   it("a second preview shows no change", async () => {
     await unchanged({ stack }, { program });
+  });
+
+  describe("with a stranger on the machines' link", () => {
+    const stranger = `${shop.name}-stranger`;
+    const onManager = (script: string) => atIndex(0, script);
+    const manager = {
+      stranger,
+      on: (_: string, script: string) => onManager(script),
+      sshAddress: () => machine(0).address,
+    };
+    const reached = async () => {
+      // Without this route, the replies would leave by the default route.
+      const device = `$(ip -o address show to ${machine(0).address} | awk '{ print $2 }')`;
+      await onManager(`ip route replace ${STRANGER} dev ${device}`);
+      return {
+        pings: await pingsFromStranger(manager, {
+          host: "vm1",
+          container: "on-plain",
+          network: "plain",
+        }),
+        ports: await portsOpenToStranger(manager, "vm1", [22, 2377, 7946]),
+      };
+    };
+    const runOnPlainOverlay = () =>
+      onManager(`docker run -d --rm --name on-plain --network plain ${image}`);
+
+    before(async () => {
+      await run("docker", ["run", "-d", "--name", stranger, "--network", shop.name, image]);
+      await asStranger(
+        manager,
+        `ip address add ${STRANGER}/32 dev eth0
+        ip route add ${machine(0).address} dev eth0 src ${STRANGER}`,
+      );
+      await onManager("docker network create --driver overlay --attachable --internal plain");
+      await runOnPlainOverlay();
+    });
+    after(async () => {
+      await run("docker", ["rm", "--force", stranger]);
+      await onManager("docker rm --force on-plain");
+      await eventually(() => onManager("docker network rm plain"), 120_000, PAUSE_MS);
+    });
+
+    it("lets the stranger reach the cluster's ports only without the guard", async () => {
+      assert.deepEqual(await reached(), { pings: 0, ports: [22] });
+      await onManager("iptables -F dockernet-guard");
+      assert.deepEqual(await reached(), { pings: PINGS, ports: [22, 2377, 7946] });
+    });
+
+    it("has the guard and a working encrypted overlay again after a reboot", async () => {
+      const bootId = "cat /proc/sys/kernel/random/boot_id";
+      const formerBoot = await onManager(bootId);
+      await onManager(
+        "docker rm --force on-plain; systemd-run --quiet --on-active=1 systemctl reboot",
+      );
+      await eventually(
+        async () => assert.notEqual(await onManager(bootId), formerBoot),
+        REBOOT_MS,
+        PAUSE_MS,
+      );
+      // The service runs on the manager, so the worker's request crosses the encrypted overlay.
+      await eventually(() => fetched(machine(0).address, SINGLE_PORT), REBOOT_MS, PAUSE_MS);
+      await eventually(
+        () => inside(1, "wget -q -T 20 -O - http://single:8000/"),
+        180_000,
+        PAUSE_MS,
+      );
+      await runOnPlainOverlay();
+      assert.deepEqual(await reached(), { pings: 0, ports: [22] });
+      await unchanged({ stack }, { program });
+    });
   });
 });

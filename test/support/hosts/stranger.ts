@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import { run } from "../../../components/lib/util/run.ts";
 import type { BareHosts } from "./bareHosts.ts";
 
+type Hosts = Pick<BareHosts, "on" | "sshAddress" | "stranger">;
+
 export const PINGS = 3;
 
 /** A container on an overlay network. */
@@ -16,7 +18,7 @@ interface Target {
  * how many pings arrive in a container of that host.
  */
 export async function pingsFromStranger(
-  hosts: BareHosts,
+  hosts: Hosts,
   { host, container, network }: Target,
 ): Promise<number> {
   const [{ State, NetworkSettings }] = JSON.parse(
@@ -48,7 +50,7 @@ export async function pingsFromStranger(
 
 /** Returns those of the TCP ports that a stranger can connect to at a host's public address. */
 export async function portsOpenToStranger(
-  hosts: BareHosts,
+  hosts: Hosts,
   host: string,
   ports: readonly number[],
 ): Promise<number[]> {
@@ -61,7 +63,7 @@ export async function portsOpenToStranger(
   return printed.split("\n").filter(Boolean).map(Number);
 }
 
-async function asStranger({ stranger }: BareHosts, script: string): Promise<string> {
+export async function asStranger({ stranger }: Hosts, script: string): Promise<string> {
   const pid = await run("docker", ["inspect", "--format", "{{.State.Pid}}", stranger]);
   return run("nsenter", ["--target", pid, "--net", "sh", "-euc", script]);
 }
