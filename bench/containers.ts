@@ -121,7 +121,7 @@ function byCompose(workload: Workload, { work }: BenchmarkRun): ComparedTool {
 /**
  * Ignores Docker's "has active endpoints" error and rethrows all other errors. After containers are
  * removed in parallel, an old engine may be unable to remove their network
- * (docs/internals/container.md). The benchmark still records the time of that removal.
+ * (docs/reference/container-behaviour.md). The benchmark still records the time of that removal.
  */
 function ignoreStuckNetwork(error: unknown): void {
   if (!errorTail(error, 1).includes("has active endpoints")) throw error;

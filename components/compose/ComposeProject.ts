@@ -24,7 +24,7 @@ export type { ComposeContainer, ComposeExpectation, ComposeProjectArgs };
  * The application of a Compose file: a {@link Container} for each replica of a service, a
  * {@link BridgeNetwork} for each network, and a {@link ServiceImage} for each image. Docker Compose
  * 2.18.1 or newer must be installed, because Compose parses the file. A file with an unsupported
- * key is refused before any change (docs/guides/from-compose.md).
+ * key is refused before any change (docs/reference/compose-files.md).
  *
  * The project mounts the named volumes that `docker compose` has created, and a destroy keeps those
  * volumes. On `hosts` or a {@link RemoteEngine}, images are built on the remote engine, and files

@@ -225,7 +225,7 @@ export interface ContainerArgs extends Limits {
    * Files with more environment variables, as `NAME=VALUE` lines. Paths are relative to the folder
    * of Pulumi.yaml. Later files override earlier files, and `environment` overrides all files. The
    * syntax is Compose's, but `$NAME` is not expanded; a line that Compose reads differently gets a
-   * warning (docs/internals/container.md). The values are encrypted in Pulumi's state.
+   * warning (docs/reference/container-behaviour.md). The values are encrypted in Pulumi's state.
    * @default - none
    */
   readonly envFiles?: readonly string[];

@@ -165,7 +165,7 @@ export class PracticeNode extends pulumi.ComponentResource {
       },
       pulumi.mergeOptions(containerOptions(this, opts), {
         // The dependency chain makes a destroy remove the containers of one network in sequence
-        // (docs/internals/container.md).
+        // (docs/reference/container-behaviour.md).
         dependsOn: lastInChain(args.network),
         // Do not replace the node's container for a new image, because everything installed or
         // stored outside its volume would be lost. Ignore the network mode too: nodes from

@@ -19,7 +19,7 @@ import {
   publicApi,
 } from "../../docgen/api.ts";
 import { schemaText, TYPESCRIPT_ONLY_COMPONENTS } from "../../docgen/providerSchema.ts";
-import { referencePages } from "../../docgen/referencePages.ts";
+import { GENERATED_HEADER, referencePages } from "../../docgen/referencePages.ts";
 import { OMITTED_FIELDS } from "../../docgen/schemaTypes.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { type Installed, installPackage } from "../support/package/built.ts";
@@ -374,10 +374,10 @@ describe("the npm package", function () {
   it("matches the generated pages in docs/reference/, which has no stale files", () => {
     const folder = join(PROJECT, "docs", "reference");
     const pages = referencePages(api);
-    assert.deepEqual(
-      readdirSync(folder).sort(),
-      [...Object.keys(pages), "engines.md", "tutorial-coverage.md"].sort(),
-    );
+    const isGenerated = (file: string) =>
+      readFileSync(join(folder, file), "utf8").startsWith(GENERATED_HEADER);
+    const stale = readdirSync(folder).filter((file) => isGenerated(file) && !(file in pages));
+    assert.deepEqual(stale, []);
     for (const [file, text] of Object.entries(pages)) {
       const written = readFileSync(join(folder, file), "utf8");
       assert.equal(

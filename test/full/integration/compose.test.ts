@@ -164,7 +164,7 @@ describe("Containers that use the options of a Compose service", function () {
     new Container(
       "sidecar",
       { containerName: `${name}-sidecar`, image: imageId, network: beside, command: sleep },
-      // docs/internals/container.md describes this transformation as the way to set a provider
+      // docs/reference/container-behaviour.md describes this transformation as the way to set a provider
       // option that Container lacks.
       { transformations: [({ props, opts }) => ({ props: { ...props, shmSize: 256 }, opts })] },
     );

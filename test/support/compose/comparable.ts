@@ -3,7 +3,7 @@ import { run } from "../../../components/lib/util/run.ts";
 
 // Normalizes the output of `docker inspect`, so that tests can compare a project that Compose
 // started with the same project deployed by `ComposeProject`. The known differences, listed in
-// docs/guides/from-compose.md, are removed.
+// docs/reference/compose-files.md, are removed.
 
 const lines = (text: string): string[] => text.split("\n").filter((line) => line !== "");
 const sorted = (list: readonly unknown[] | null) =>

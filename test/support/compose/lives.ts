@@ -10,7 +10,7 @@ export interface LifeCase {
   readonly healthTimeoutSec?: number;
   /** The result of `docker compose up --wait`. */
   readonly compose: "serves" | "fails";
-  /** Set only for a difference that docs/guides/from-compose.md lists. */
+  /** Set only for a difference that docs/reference/compose-files.md lists. */
   readonly ours?: "serves";
   /** Texts in our output. */
   readonly named?: readonly string[];

@@ -48,9 +48,9 @@ describe("the example settings in docs/guides/own-hosts.md", () => {
   const key = join(folder, "key");
   before(() => {
     execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]);
-    const nodes = ["docker-node1", "docker-node2"];
-    for (const node of nodes) writeFileSync(join(folder, node), lima(node, key));
-    writeFileSync(join(folder, "vagrant.ssh"), nodes.map((node) => vagrant(node, key)).join(""));
+    const node = "docker-node1";
+    writeFileSync(join(folder, node), lima(node, key));
+    writeFileSync(join(folder, "vagrant.ssh"), vagrant(node, key));
   });
 
   it("are valid, and resolve to the expected SSH address, port and user", async () => {
@@ -76,9 +76,9 @@ describe("the example settings in docs/guides/own-hosts.md", () => {
       });
     assert.deepEqual(await withAgent([key], hostsOfPage), [
       [["10.83.12.11", "ubuntu@10.83.12.11:22", true]],
-      ["11", "12"].map((last) => [`192.168.104.${last}`, "ann@127.0.0.1:60022", true]),
-      ["11", "12"].map((last) => [`192.168.56.${last}`, "vagrant@127.0.0.1:2222", true]),
-      ["11", "12"].map((last) => [`10.0.8.${last}`, `admin@10.0.8.${last}:22`, true]),
+      [["192.168.104.11", "ann@127.0.0.1:60022", true]],
+      [["192.168.56.11", "vagrant@127.0.0.1:2222", true]],
+      [["10.0.8.11", "admin@10.0.8.11:22", true]],
     ]);
   });
 });

@@ -271,9 +271,9 @@ describe("ComposeProject", function () {
       assert.deepEqual(model.services.web?.command, ["a"]);
     });
 
-    it("each key that the guide lists as refused", () => {
-      const guide = readFileSync(join(PROJECT, "docs/guides/from-compose.md"), "utf8");
-      const [table] = /^\| in \| refused keys.*?\n\n/ms.exec(guide) ?? assert.fail();
+    it("each key that the reference lists as refused", () => {
+      const page = readFileSync(join(PROJECT, "docs/reference/compose-files.md"), "utf8");
+      const [table] = /^\| in \| refused keys.*?\n\n/ms.exec(page) ?? assert.fail();
       const paths = table.split("\n").flatMap((row) => {
         const [parent, ...keys] = row.split("`").filter((_, index) => index % 2 === 1);
         return keys.map((key) => `${parent}.${key}`);
