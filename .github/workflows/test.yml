@@ -65,7 +65,7 @@ jobs:
           sudo apt-get install --yes --allow-downgrades "docker-ce=$version" "docker-ce-cli=$version" containerd.io
           docker version --format '{{.Server.Version}}' | grep -F "$ENGINE."
       - run: npm ci
-      - name: Create every lab, check it, and destroy it
+      - name: Create the environment practice, check it, and destroy it
         run: |
           sudo env "PATH=$PATH" npm start
           sudo env "PATH=$PATH" npx pulumi destroy --yes --stack practice

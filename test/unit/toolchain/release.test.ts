@@ -49,15 +49,15 @@ describe("a release of the npm package", () => {
   });
 });
 
-describe("the GitHub Actions workflow test.yml", () => {
-  const { jobs } = Workflow.parse(
-    parse(readFileSync(join(PROJECT, ".github", "workflows", "test.yml"), "utf8")),
-  );
+describe("the GitHub Actions workflows", () => {
+  const jobsIn = (file: string) =>
+    Workflow.parse(parse(readFileSync(join(PROJECT, ".github", "workflows", file), "utf8"))).jobs;
+  const jobs = { ...jobsIn("test.yml"), ...jobsIn("sdk-range.yml") };
   const commands = Object.values(jobs).flatMap(({ steps }) =>
     steps.flatMap(({ run }) => run ?? []),
   );
 
-  it("refers only to npm scripts and test files that exist", () => {
+  it("refer only to npm scripts and test files that exist", () => {
     const { scripts } = JSON.parse(readFileSync(join(PROJECT, "package.json"), "utf8"));
     const used = commands.flatMap((command) => [
       ...command.matchAll(/\bnpm (?:run (\S+)|(start|test))/g),
@@ -76,7 +76,7 @@ describe("the GitHub Actions workflow test.yml", () => {
     );
   });
 
-  it("tests each major Docker version that the labs support", () => {
+  it("test each major Docker version that the labs support", () => {
     const generations = new Set(PASSING_ROWS.map(({ id }) => id.replace(/-.*/, "")));
     const engines = jobs.engine?.strategy?.matrix.engine ?? [];
     assert.deepEqual(new Set(engines.map((engine) => engine.replace(/\..*/, ""))), generations);

@@ -1,0 +1,26 @@
+# The package uses internals of Pulumi's SDK under an open version range, so a new SDK can break the
+# package without any commit here. Like test.yml, this workflow has not been run.
+name: sdk-range
+on:
+  schedule:
+    - cron: "17 5 * * 1"
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  sdk-range:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          # A test loads the components of an earlier release.
+          fetch-depth: 0
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - run: sudo env "PATH=$PATH" npm test -- test/full/integration/sdk-range.test.ts
+      - if: failure() || cancelled()
+        uses: ./.github/actions/upload-logs
+        with:
+          name: logs-sdk-range
