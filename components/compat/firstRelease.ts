@@ -1,6 +1,4 @@
 import * as pulumi from "@pulumi/pulumi";
-import { recordedOfType } from "../lib/pulumi/recorded.ts";
-import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 
 // Needed by: Pulumi programs written for, and Pulumi states created by, dockernet's first 0.1.0
 // release (commit 81c5658).
@@ -42,23 +40,3 @@ export const firstReleaseParentUrn = (
       const chain = skipsAlias ? [outer] : [outer, "dockernet:index:HostScript"];
       return [stack, project, chain.filter((each) => each !== "").join("$"), name].join("::");
     });
-
-/**
- * Returns the token of an etcd cluster that the first release created, read from the Pulumi state.
- * That release stored the token on the first member's host. Returns an empty string for any other
- * cluster.
- */
-export async function firstReleaseEtcdToken(
-  name: string,
-  prefix: pulumi.Input<string>,
-): Promise<string> {
-  const scripts = await recordedOfType<{ readonly stdout: string }>("command:remote:Command");
-  const urnSuffix = `EtcdCluster$dockernet:index:HostScript$command:remote:Command::${name}-creation`;
-  const creation = scripts.find(
-    ({ urn }) => urn.endsWith(urnSuffix) || urn.includes(`${urnSuffix}@`),
-  );
-  const token = creation?.stdout?.trim();
-  if (token === undefined) return "";
-  const recordedPrefix = token.replace(/-[0-9a-f]{12}$/, "");
-  return recordedPrefix === (await valueIfKnown(prefix)) ? token : "";
-}

@@ -3,12 +3,18 @@ import { recordedVariables } from "../host-script/lastRun.ts";
 import { gated } from "../lib/pulumi/gated.ts";
 import { refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { parseEtcdFlags } from "./flags.ts";
+import { keptToken } from "./token.ts";
 import type { Cluster } from "./validate.ts";
 
 // Flags that etcd accepts, but that endanger its data or break the scripts. Released versions
 // accepted these flags, so a cluster that already has such a flag gets only a warning.
 
 type Flags = Readonly<Record<string, string>>;
+
+interface DeployedMember {
+  readonly memberName: string;
+  readonly flags: Flags;
+}
 
 interface Harm {
   readonly flag: RegExp;
@@ -65,33 +71,61 @@ const HARMS: readonly Harm[] = [
   },
 ];
 
+/**
+ * The flags that decide where etcd looks for its data. A member must keep its value of such a flag,
+ * however harmful the flag is.
+ */
+const LOSS_ON_CHANGE: ReadonlyMap<string, string> = new Map([
+  ["wal-dir", "lose its write-ahead log"],
+  ["experimental-enable-v2v3", "hide its v2 keys"],
+]);
+
 const NEW_CLUSTER = "change tokenPrefix too, which makes a new, empty cluster";
 
-/** `deployed` has the flags of each existing member, and is empty for a new cluster. */
+/** The messages name no flag's value, because `flags` may be a secret. */
 export function judgeFlags(
   flags: Flags,
-  deployed: readonly Flags[],
+  deployed: readonly DeployedMember[],
 ): { readonly problems: string[]; readonly warnings: string[] } {
-  const problems: string[] = [];
+  const problems = [...LOSS_ON_CHANGE].flatMap(
+    ([flag, loss]) => changeProblem(flag, loss, flags[flag], deployed) ?? [],
+  );
   const warnings: string[] = [];
   for (const [flag, value] of Object.entries(flags)) {
     const harm = HARMS.find((each) => each.flag.test(flag) && !each.unless?.test(value));
     if (!harm) continue;
     const what = `the etcd flag ${flag} ${harm.effect}`;
-    const isDeployed = deployed.some((member) => member[flag] === value);
+    const isDeployed = deployed.some((member) => member.flags[flag] === value);
     if (!isDeployed) problems.push(`${what}. Remove the flag`);
-    else if (flag === "wal-dir") warnings.push(`${what}. To remove the flag, ${NEW_CLUSTER}`);
-    else warnings.push(`${what}. Remove the flag`);
-  }
-  const logFolders = deployed.map((member) => member["wal-dir"]);
-  const [logFolder] = logFolders;
-  if (logFolder && !logFolders.includes(flags["wal-dir"])) {
-    problems.unshift(
-      `the members would lose their write-ahead log without the etcd flag wal-dir=${logFolder}. ` +
-        `Keep the flag, or ${NEW_CLUSTER}`,
-    );
+    else if (!LOSS_ON_CHANGE.has(flag)) warnings.push(`${what}. Remove the flag`);
+    else warnings.push(`${what}. To remove the flag, ${NEW_CLUSTER}`);
   }
   return { problems, warnings };
+}
+
+function changeProblem(
+  flag: string,
+  loss: string,
+  value: string | undefined,
+  deployed: readonly DeployedMember[],
+): string | undefined {
+  const deployedValues = new Set(deployed.map(({ flags }) => flags[flag]));
+  if (deployedValues.size > 1) {
+    const groups = [...deployedValues].map((each) =>
+      deployed.filter(({ flags }) => flags[flag] === each).map(({ memberName }) => memberName),
+    );
+    const sides = groups.map((names) => names.join(", ")).join(" versus ");
+    return (
+      `the members differ in the etcd flag ${flag} (${sides}), and a member whose flag changes ` +
+      `would ${loss}. Keep only the members of one side with their flag, or ${NEW_CLUSTER}`
+    );
+  }
+  const [deployedValue] = deployedValues;
+  if (deployedValue === undefined || deployedValue === value) return undefined;
+  return (
+    `a member would ${loss} if the etcd flag ${flag} changes. ` +
+    `Keep the flag as it is deployed, or ${NEW_CLUSTER}`
+  );
 }
 
 /**
@@ -103,31 +137,31 @@ export function withAcceptedFlags(cluster: Cluster): Cluster {
 }
 
 async function reviewFlags(cluster: Cluster): Promise<void> {
-  const { name, component } = cluster;
+  const { name, component, members } = cluster;
   const flags = await valueIfKnown(cluster.flags);
   if (!flags) return;
-  const { problems, warnings } = judgeFlags(flags, await deployedFlags(cluster));
+  const names = members.map(({ memberName }) => memberName);
+  const deployed = deployedMembers(await recordedVariables(), await keptToken(cluster), names);
+  const { problems, warnings } = judgeFlags(flags, deployed);
   if (problems[0]) throw refusal(`etcd cluster ${name}: ${problems[0]}`);
   for (const warning of warnings)
     await pulumi.log.warn(`etcd cluster ${name}: ${warning}`, component);
 }
 
 /**
- * Finds the members in the state by their variables, which survive a renaming. The token itself is
- * unknown in the preview of a new cluster.
+ * Returns the existing members whose flags bind the update: the members that stay or, if no member
+ * stays, the members that hand their data on. `runs` has the recorded variables of all scripts.
  */
-async function deployedFlags({ members, identities, tokenPrefix }: Cluster): Promise<Flags[]> {
-  const withFlags = (await recordedVariables()).filter(({ FLAGS }) => FLAGS !== undefined);
-  // The addresses may wait for their hosts, which would delay the token and the certificates.
-  if (withFlags.every(({ FLAGS }) => FLAGS === "")) return [];
-  const prefix = await valueIfKnown(tokenPrefix);
-  const places = await valueIfKnown(identities);
-  const isOwnMember = ({ NAME, ADDRESS }: Flags): boolean =>
-    places
-      ? places.some(({ memberName, address }) => memberName === NAME && address === ADDRESS)
-      : members.some(({ memberName }) => memberName === NAME);
-  const hasOwnToken = ({ TOKEN = "" }: Flags): boolean =>
-    prefix === undefined || TOKEN.replace(/-[0-9a-f]{12}$/, "") === prefix;
-  const ownRuns = withFlags.filter(isOwnMember).filter(hasOwnToken);
-  return ownRuns.map(({ FLAGS = "" }) => parseEtcdFlags(FLAGS));
+export function deployedMembers(
+  runs: readonly Readonly<Record<string, string>>[],
+  token: string | undefined,
+  declaredNames: readonly string[],
+): DeployedMember[] {
+  const all = runs.flatMap(({ TOKEN, NAME = "", FLAGS }) =>
+    token && TOKEN === token && FLAGS !== undefined
+      ? { memberName: NAME, flags: parseEtcdFlags(FLAGS) }
+      : [],
+  );
+  const staying = all.filter(({ memberName }) => declaredNames.includes(memberName));
+  return staying.length > 0 ? staying : all;
 }

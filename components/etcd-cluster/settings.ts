@@ -235,3 +235,6 @@ export const sourceProblem = (
   source?.kind === "archive"
     ? (versionProblem(source.version, enableV2) ?? archiveProblem(etcdArchive(source)))
     : undefined;
+
+/** Returns the `tokenPrefix` from which creation.sh has made a cluster's token. */
+export const prefixOfToken = (token: string): string => token.replace(/-[0-9a-f]{12}$/, "");

@@ -1,6 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
-import { firstReleaseEtcdToken } from "../compat/firstRelease.ts";
+import { unframed } from "../host-script/frame.ts";
 import { HostScript } from "../host-script/HostScript.ts";
+import type { LastRun } from "../host-script/lastRun.ts";
+import { recordedChild } from "../lib/pulumi/recorded.ts";
+import { possibleUrns, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { firstReleaseEtcdToken } from "./compat/firstReleaseToken.ts";
+import { prefixOfToken } from "./settings.ts";
 import type { Cluster } from "./validate.ts";
 
 /**
@@ -23,4 +28,18 @@ export function createToken({ name, tokenPrefix, options }: Cluster): pulumi.Out
   );
   if (!pulumi.runtime.isDryRun()) return stdout;
   return pulumi.output(formerToken).apply((token) => (token ? pulumi.output(token) : stdout));
+}
+
+/**
+ * Returns the token in the Pulumi state, without waiting for the token's step. Returns undefined
+ * for a new cluster, which a changed `tokenPrefix` also makes.
+ */
+export async function keptToken(cluster: Cluster): Promise<string | undefined> {
+  const { component, name, tokenPrefix } = cluster;
+  const urns = await possibleUrns(component);
+  const step = await recordedChild<LastRun>(urns, "command:local:Command", "-creation");
+  if (!step?.stdout) return (await firstReleaseEtcdToken(name, tokenPrefix)) || undefined;
+  const token = (unframed(step.stdout) ?? step.stdout).trim();
+  const prefix = await valueIfKnown(tokenPrefix);
+  return prefix === undefined || prefix === prefixOfToken(token) ? token : undefined;
 }

@@ -29,6 +29,8 @@ interface Options {
   readonly members: readonly Node[];
   readonly flags?: Readonly<Record<string, string>>;
   readonly rotation?: string;
+  readonly tokenPrefix?: string;
+  readonly namePrefix?: string;
 }
 
 describe("changing the members of a running etcd cluster", function () {
@@ -45,7 +47,7 @@ describe("changing the members of a running etcd cluster", function () {
   let client: EtcdClient;
 
   const program =
-    ({ members, flags, rotation }: Options): PulumiFn =>
+    ({ members, flags, rotation, tokenPrefix, namePrefix = "node" }: Options): PulumiFn =>
     async () => {
       const labels = { "dockernet.test": name };
       const lan = new BridgeNetwork("lan", { networkName: name, subnet, labels });
@@ -63,12 +65,13 @@ describe("changing the members of a running etcd cluster", function () {
       if (members.length === 0) return {};
       const cluster = new EtcdCluster("etcd", {
         members: members.map((node) => ({
-          memberName: `node${node}`,
+          memberName: `${namePrefix}${node}`,
           address: address(node),
           host: (nodes[node - 1] as PracticeNode).host,
         })),
         flags,
         rotation,
+        tokenPrefix,
       });
       const { token, quorum, caCertificate: ca, clientCertificate: cert, clientKey: key } = cluster;
       return { token, quorum, ca, cert, key };
@@ -137,22 +140,35 @@ describe("changing the members of a running etcd cluster", function () {
     await unchanged({ stack }, { program: program({ members: NODES, flags, rotation: "2" }) });
   });
 
-  it("refuses a harmful flag in the preview, but only warns if the state has the flag", async () => {
-    const flags = { "snapshot-count": "5000", "force-new-cluster": "true" };
-    const preview = () =>
-      stack.preview({ program: program({ members: NODES, flags, rotation: "2" }) });
-    await assert.rejects(preview(), /force-new-cluster.*continueFrom/);
+  const preview = (changes: Partial<Options>) =>
+    stack.preview({ program: program({ members: NODES, rotation: "2", ...changes }) });
+  /** Runs `test` on the state that an earlier release, which accepted every flag, would have left. */
+  const withDeployedFlag = async (flag: string, test: () => Promise<void>) => {
     const state = await stack.exportStack();
-    const edited = JSON.stringify(state).replaceAll(
-      "--snapshot-count=5000",
-      "--force-new-cluster=true $&",
-    );
+    const edited = JSON.stringify(state).replaceAll("--snapshot-count=5000", `${flag} $&`);
     await stack.importStack(JSON.parse(edited));
     try {
-      assert.match((await preview()).stdout, /warning: .*force-new-cluster/);
+      await test();
     } finally {
       await stack.importStack(state);
     }
+  };
+
+  it("refuses a harmful flag in the preview, but only warns if the state has the flag", async () => {
+    const flags = { "snapshot-count": "5000", "force-new-cluster": "true" };
+    await assert.rejects(preview({ flags }), /force-new-cluster.*continueFrom/);
+    await withDeployedFlag("--force-new-cluster=true", async () => {
+      assert.match((await preview({ flags })).stdout, /warning: .*force-new-cluster/);
+    });
+  });
+
+  it("refuses to remove a deployed wal-dir, also under new member names, except for a new cluster", async () => {
+    await withDeployedFlag("--wal-dir=/wal", async () => {
+      await assert.rejects(preview({}), /wal-dir.*tokenPrefix/);
+      await assert.rejects(preview({ namePrefix: "renamed" }), /wal-dir.*tokenPrefix/);
+      const { changeSummary } = await preview({ tokenPrefix: "second" });
+      assert.ok(changeSummary.replace);
+    });
   });
 
   it("shrinks from three members to only the third without losing an acknowledged write", async () => {

@@ -1,9 +1,17 @@
 import assert from "node:assert/strict";
 import { formatEtcdFlags, parseEtcdFlags } from "../../../../components/etcd-cluster/flags.ts";
-import { judgeFlags } from "../../../../components/etcd-cluster/harmfulFlags.ts";
+import { deployedMembers, judgeFlags } from "../../../../components/etcd-cluster/harmfulFlags.ts";
+
+function judged(flags: string, ...deployed: string[]) {
+  const members = deployed.map((text, index) => ({
+    memberName: `node${index + 1}`,
+    flags: parseEtcdFlags(text),
+  }));
+  return judgeFlags(parseEtcdFlags(flags), members);
+}
 
 function verdict(flags: string, ...deployed: string[]) {
-  const { problems, warnings } = judgeFlags(parseEtcdFlags(flags), deployed.map(parseEtcdFlags));
+  const { problems, warnings } = judged(flags, ...deployed);
   if (problems.length > 0) return "refused";
   return warnings.length > 0 ? "warned" : "accepted";
 }
@@ -28,7 +36,7 @@ describe("additional flags of etcd", () => {
     it(`${flag} is refused when added, and a warning when deployed`, () => {
       assert.equal(verdict(flag), "refused");
       assert.equal(verdict(flag, "--snapshot-count=5000"), "refused");
-      assert.equal(verdict(flag, "", flag), "warned");
+      assert.equal(verdict(flag, flag, flag), "warned");
     });
   }
 
@@ -48,10 +56,59 @@ describe("additional flags of etcd", () => {
     assert.equal(verdict("--force-new-cluster=true", "--force-new-cluster=false"), "refused");
   });
 
-  it("a deployed flag can be removed, unless the members would lose their log", () => {
-    assert.equal(verdict("", "--force-new-cluster=true"), "accepted");
-    assert.equal(verdict("", "--wal-dir=/wal"), "refused");
-    assert.equal(verdict("--wal-dir=/other", "--wal-dir=/wal"), "refused");
+  it("a flag that only some members have is a warning, and can be removed", () => {
+    const flag = "--force-new-cluster=true";
+    assert.equal(verdict(flag, "", flag), "warned");
+    assert.equal(verdict("", "", flag), "accepted");
+  });
+
+  for (const name of ["wal-dir", "experimental-enable-v2v3"]) {
+    const flag = `--${name}=/secret`;
+    const other = `--${name}=/other`;
+
+    it(`a deployed ${name} can be neither removed nor changed`, () => {
+      assert.equal(verdict("", flag, flag), "refused");
+      assert.equal(verdict(other, flag, flag), "refused");
+    });
+
+    it(`members that differ in ${name} are refused, whichever value is declared`, () => {
+      for (const declared of ["", flag, other]) {
+        assert.equal(verdict(declared, "", flag), "refused");
+        assert.equal(verdict(declared, flag, ""), "refused");
+        assert.equal(verdict(declared, flag, other), "refused");
+      }
+    });
+
+    it(`no message has the value of ${name}`, () => {
+      const results = [judged(flag), judged(flag, flag), judged("", flag), judged("", "", flag)];
+      assert.doesNotMatch(JSON.stringify(results), /secret/);
+    });
+  }
+
+  describe("of the members in the state", () => {
+    const token = "etcd-0123456789ab";
+    const runs: Record<string, string>[] = [
+      { TOKEN: token, NAME: "a", FLAGS: "" },
+      { TOKEN: token, NAME: "b", FLAGS: "--wal-dir=/wal" },
+      { TOKEN: token, NAME: "a" },
+      { TOKEN: "etcd-ba9876543210", NAME: "a", FLAGS: "--proxy=on" },
+      { NAME: "a", FLAGS: "--proxy=on" },
+    ];
+    const a = { memberName: "a", flags: {} };
+    const b = { memberName: "b", flags: { "wal-dir": "/wal" } };
+
+    it("only the staying members of this cluster count", () => {
+      assert.deepEqual(deployedMembers(runs, token, ["a", "b"]), [a, b]);
+      assert.deepEqual(deployedMembers(runs, token, ["a", "c"]), [a]);
+    });
+
+    it("all members count if every name changes", () => {
+      assert.deepEqual(deployedMembers(runs, token, ["c", "d"]), [a, b]);
+    });
+
+    it("no member counts for a new cluster", () => {
+      assert.deepEqual(deployedMembers(runs, undefined, ["a", "b"]), []);
+    });
   });
 
   it("are read back as they were written", () => {
