@@ -1,5 +1,6 @@
 import { EngineIdentity } from "../../components/engine-identity/EngineIdentity.ts";
 import { ServiceImage } from "../../components/ServiceImage.ts";
+import { hasEtcdTls } from "../settings/etcdCluster.ts";
 import { usesLocalEngine } from "../settings/hostNeeds.ts";
 import type { Config } from "../settings/resolved.ts";
 import type { HostName, TopologyPart } from "../topology/parts.ts";
@@ -24,6 +25,7 @@ export interface SharedResources
    * nodes (containers or VMs that stand in for hosts), which the first call creates.
    */
   readonly hosts: () => readonly LabHost[];
+  readonly hasEtcdTls: boolean;
   readonly siteOf: (on: HostName) => Site;
   /**
    * Returns the URL, or the instructions, for opening a web page that a host publishes on a port.
@@ -102,6 +104,7 @@ export function createSharedResources(config: Config): SharedResources {
     copiesImages: config.copiesImages,
     application: config.application,
     hosts,
+    hasEtcdTls: hasEtcdTls(config),
     siteOf,
     directionsTo: (...args) => directionsTo(config, ...args),
     parts: () => declaredHosts?.parts ?? [],

@@ -1,11 +1,12 @@
 import { CLUSTER_SETTINGS } from "../labs/etcd/description.ts";
 import { LAB_NAMES, type LabName } from "../labs/index.ts";
 import type { StackConfig } from "./displaced.ts";
+import { ETCD_LABS, etcdLabOf, hasEtcdTls } from "./etcdCluster.ts";
 import { hasPracticeNodes } from "./placement.ts";
 
 /** The settings of the labs `overlay` and `swarm` that only shape practice nodes. */
 const NODE_SETTINGS = ["subnet", "nodes", "practiceNodes", "debian", "slowness"];
-const CLUSTER_LABS: readonly LabName[] = ["etcd", "overlay"];
+const CLUSTER_LABS: readonly LabName[] = ETCD_LABS;
 const NODE_LABS: readonly LabName[] = ["overlay", "swarm"];
 
 /** Returns a warning for each setting that the user has set, and that changes nothing. */
@@ -43,11 +44,11 @@ function whyUnused(config: StackConfig, lab: LabName, key: string): string | und
       ? `the practice nodes take their settings from dockernet:${config.nodes.lab}`
       : "the environment has no practice nodes; remove the setting";
   }
-  const clusterLab = (["etcd", "overlay"] as const).find((each) => config.labs.includes(each));
+  const clusterLab = etcdLabOf(config.labs);
   if (clusterLab && CLUSTER_LABS.includes(lab) && key in CLUSTER_SETTINGS) {
     if (lab !== clusterLab) return `${notBuilt(lab)}; move the setting to dockernet:${clusterLab}`;
-    const hasTls = config.settings[clusterLab].tls ?? !hasPracticeNodes(config);
-    if (key === "certificates" && !hasTls) return "etcd runs without TLS; remove the setting";
+    if (key === "certificates" && !hasEtcdTls(config))
+      return "etcd runs without TLS; remove the setting";
   }
   return config.labs.includes(lab) ? undefined : `${notBuilt(lab)}; remove the setting`;
 }

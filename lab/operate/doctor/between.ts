@@ -19,13 +19,14 @@ import {
   skipped,
   warning,
 } from "../../../components/lib/util/finding.ts";
+import { clusterSettings, hasEtcdTls } from "../../../stacks/settings/etcdCluster.ts";
 import { overlayOf } from "../../../stacks/settings/placement.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 import { engineInfo } from "../../hosts/engineInfo.ts";
 import { runOrDiagnoseSsh } from "./access.ts";
 import { findingsOn } from "./finding.ts";
 import type { HostInspection } from "./host.ts";
-import { clusterSettings, needEngine } from "./needs.ts";
+import { needEngine } from "./needs.ts";
 import { judgeSourceAddress } from "./sourceAddress.ts";
 
 /** A host whose SSH login succeeded. */
@@ -65,9 +66,8 @@ export async function inspectBetweenHosts(
 ): Promise<Finding[]> {
   const { labs, settings } = config;
   const etcd = clusterSettings(config);
-  // etcd uses TLS by default if the environment runs on the user's own hosts.
-  const hasTls = etcd !== undefined && (etcd.tls ?? config.hosts.length > 0);
-  const certificateDays = hasTls ? etcd.certificates.days : undefined;
+  const hasTls = hasEtcdTls(config);
+  const certificateDays = hasTls ? etcd?.certificates.days : undefined;
   const known = looked.filter(
     (each): each is Known => each.facts !== undefined && each.host.labs.some(isClusterLab),
   );

@@ -13,6 +13,7 @@ import { vmName } from "../../../stacks/environment/unlabelled.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { parseHosts, settingPaths } from "../../../stacks/settings/config.ts";
 import { lostSettingsProblem } from "../../../stacks/settings/displaced.ts";
+import { clusterSettings } from "../../../stacks/settings/etcdCluster.ts";
 import { usesLocalEngine } from "../../../stacks/settings/hostNeeds.ts";
 import { accessToOwnHost } from "../../../stacks/settings/hosts.ts";
 import { labsOn, usesWorkstation } from "../../../stacks/settings/placement.ts";
@@ -46,7 +47,6 @@ import { inspectPlannedHost, type PlannedHost } from "./host.ts";
 import { HOST_FACTS } from "./hostFacts.ts";
 import { explainRefusal } from "./loginSettings.ts";
 import {
-  clusterSettings,
   labsOnWorkstation,
   labsRunAsCurrentUser,
   needEngine,

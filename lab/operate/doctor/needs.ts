@@ -1,5 +1,5 @@
 import type { ServiceName } from "../../../stacks/environment/images.ts";
-import { describedLab, type LabName, type LabSettings } from "../../../stacks/labs/index.ts";
+import { describedLab, type LabName } from "../../../stacks/labs/index.ts";
 import { hasPracticeNodes, hostsOf } from "../../../stacks/settings/placement.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 
@@ -43,9 +43,3 @@ export const onContainers = (config: Config): boolean => hasPracticeNodes(config
 export const modulesOf = (labs: readonly LabName[]): string[] => [
   ...new Set(labs.flatMap((lab) => needsOf(lab).modules)),
 ];
-
-/** Returns the settings of the environment's etcd cluster, or undefined if no lab runs etcd. */
-export function clusterSettings({ labs, settings }: Config): LabSettings["etcd"] | undefined {
-  const lab = (["etcd", "overlay"] as const).find((each) => labs.includes(each));
-  return lab && settings[lab];
-}

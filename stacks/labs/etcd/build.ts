@@ -49,8 +49,7 @@ export function createEtcdCluster(
 ) {
   const { supervisor, archive, certificates } = settings;
   const hosts = shared.hosts();
-  // By default etcd uses TLS on the user's hosts, and no TLS on practice nodes, as in the tutorial.
-  const tls = settings.tls ?? hosts.every(({ ssh }) => ssh.resource === undefined);
+  const tls = shared.hasEtcdTls;
   const members = hosts.map(({ name, address, ssh }) => ({
     memberName: name,
     address,
