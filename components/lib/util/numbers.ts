@@ -1,5 +1,4 @@
-// Checks of numeric arguments. Each returns an error message that begins with the argument's name,
-// and accepts an argument that is not set.
+// Checks of numeric arguments. Each error message begins with the argument's name.
 
 /** For a number that a shell calculates with, or that an engine takes as an integer. */
 export function wholeNumberProblem(
