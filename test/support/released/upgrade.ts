@@ -23,6 +23,11 @@ interface KeptContainer {
 }
 
 const SETTINGS = { labs: LABS };
+/**
+ * A number that no lab has. The user's program takes this number's port and subnet of the
+ * environment, because a port derived from another name can collide with a port of the environment.
+ */
+const UNUSED_LAB = 15;
 
 /**
  * Defines the tests of a live upgrade. The tests deploy environments and a user's program with a
@@ -49,7 +54,8 @@ export function describeUpgrade({
     const etcdctl = `docker exec ${node(2)} env ETCDCTL_API=2 etcdctl`;
     const volume = (command: string) =>
       `docker exec ${node(1)} sh -euc 'cd "$(docker volume inspect --format "{{.Mountpoint}}" kept)"; ${command}'`;
-    const port = defaultPort({ project: "program", stack: name }, 0);
+    const identity = { project: "dockernet", stack: name };
+    const port = defaultPort(identity, UNUSED_LAB);
     const program = (command: string) =>
       `npx pulumi ${command} -C ../program -s ${name} --non-interactive`;
     const welcome = `curl -fsS http://127.0.0.1:${port}/`;
@@ -80,7 +86,7 @@ export function describeUpgrade({
       await clone.shell(
         `docker tag "$(docker inspect --format '{{.Image}}' dockernet-${name}-web)" ${name}:1; ${builds}`,
       );
-      const block = defaultSubnet({ project: "program", stack: name }, 0).replace(/\.0\/24$/, "");
+      const block = defaultSubnet(identity, UNUSED_LAB).replace(/\.0\/24$/, "");
       writeProgram(clone, { name, block, port, image: `${name}:1` });
       await clone.shell(
         `${program("stack init")}; ${program("up --yes --skip-preview")}; ${welcome}`,
