@@ -246,8 +246,9 @@ describe("Swarm mode on kernels with ip_vs and ESP, on two virtual machines of D
       );
       // The service runs on the manager, so the worker's request crosses the encrypted overlay.
       await eventually(() => fetched(machine(0).address, SINGLE_PORT), REBOOT_MS, PAUSE_MS);
+      // Debian's BusyBox crashes on wget's own option for a time limit, -T.
       await eventually(
-        () => inside(1, "wget -q -T 20 -O - http://single:8000/"),
+        () => inside(1, "timeout 20 wget -q -O - http://single:8000/"),
         180_000,
         PAUSE_MS,
       );
