@@ -1,13 +1,14 @@
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import * as pulumi from "@pulumi/pulumi";
-import { FIRST_RESPONSE_TIMEOUT_MS, probeRunState } from "../lib/pulumi/probing.ts";
+import { probeRunState } from "../lib/pulumi/probing.ts";
 import { perRun } from "../lib/pulumi/sdk.ts";
 import { stripControlCharacters } from "../lib/util/controlCharacters.ts";
 import { quote } from "../lib/util/quote.ts";
 import { type HostShell, LOCAL_SHELL, openShell } from "./hostShell.ts";
 import type { Login } from "./lastRun.ts";
 import { withLogin } from "./login.ts";
+import { startProbeDeadline } from "./probeDeadline.ts";
 import { LOCAL_PREAMBLE, readScript } from "./scriptText.ts";
 
 /** The prefix of every result line that a drift probe prints (see verbs.sh and probes.sh). */
@@ -39,11 +40,6 @@ interface Question {
 
 /** How long to collect a host's drift probes before running them as one batch. */
 const COLLECT_MS = 20;
-/**
- * During an update, how long a responding host gets to finish all of its drift probes. An update
- * waits longer than a preview, because the update has to act on the results.
- */
-const UPDATE_MS = 30_000;
 const PROBES = readScript(new URL("probes.sh", import.meta.url));
 
 const batches = perRun(() => new Map<string, Question[]>());
@@ -108,49 +104,42 @@ async function runProbes(
   questions: readonly Question[],
   onAnswer?: () => void,
 ): Promise<{ readonly problem: string; readonly isSilent: boolean }> {
-  const firstMs = FIRST_RESPONSE_TIMEOUT_MS * slowness;
-  const allMs = pulumi.runtime.isDryRun() ? firstMs : UPDATE_MS * slowness;
   const child = openShell(shell);
+  const deadline = startProbeDeadline(slowness, pulumi.runtime.isDryRun());
   let hasAnswered = false;
   let errors = "";
   child.stderr.on("data", (part) => {
     errors = `${errors}${part}`.slice(-1000);
   });
-  createInterface({ input: child.stdout }).on("line", (line) => {
+  const lines = createInterface({ input: child.stdout });
+  lines.on("line", (line) => {
     const [mark, index, kind, ...words] = line.split(" ");
     if (mark !== PROBE_MARK) return;
     if (!hasAnswered) onAnswer?.();
     hasAnswered = true;
+    deadline.noteAnswer();
     questions[Number(index)]?.settle(readAnswer(kind, stripControlCharacters(words.join(" "))));
   });
   const asked = questions.map(
     ({ script }, index) => `printf '%s' ${quote(script)} | answer ${index} &`,
   );
   const preamble = login ? PROBES : LOCAL_PREAMBLE + PROBES;
-  child.stdin.end(
-    [`LIMIT_SEC=${Math.ceil(allMs / 1000) + 1}`, preamble, ...asked, "wait\n"].join("\n"),
-  );
+  const limitSec = Math.ceil(deadline.limitMs / 1000) + 1;
+  child.stdin.end([`LIMIT_SEC=${limitSec}`, preamble, ...asked, "wait\n"].join("\n"));
 
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<string>((resolve) => {
-    const end = (ms: number) => resolve(`no answer within ${Math.round(ms / 1000)} s`);
-    timer = setTimeout(() => {
-      if (hasAnswered) timer = setTimeout(end, allMs - firstMs, allMs);
-      else end(firstMs);
-    }, firstMs);
-  });
   const ended = once(child, "close").then(
     ([code]) => errors.trim().split("\n").at(-1) || `exit code ${code}`,
   );
   const answered = Promise.all(questions.map(({ answer }) => answer)).then(() => "");
   try {
-    const problem = await Promise.race([late, ended, answered]);
+    const problem = await Promise.race([deadline.passed, ended, answered]);
     return {
       problem,
       isSilent: !hasAnswered && /no answer within|timed out|No route to host/.test(problem),
     };
   } finally {
-    clearTimeout(timer);
+    lines.close();
+    deadline.cancel();
     // Probes that are still running on the host will be stopped by their own time limit.
     child.kill();
     for (const stream of child.stdio) stream?.destroy();

@@ -14,8 +14,8 @@ function probesSetting(): "true" | "false" | "strict" {
 export const probesOn = (): boolean => probesSetting() !== "false";
 
 /**
- * How long a drift probe waits for a host's first response. In a preview, all of the host's probes
- * must finish in this time. Together with ssh's startup, the wait stays below 10 s.
+ * How long a drift probe waits for a host's first response, and a preview for each further result.
+ * Together with ssh's startup, the wait for a silent host stays below 10 s.
  */
 export const FIRST_RESPONSE_TIMEOUT_MS = 9_000;
 
