@@ -1,6 +1,7 @@
 import { appendFileSync, writeFileSync } from "node:fs";
 import { relative } from "node:path";
 import Mocha from "mocha";
+import type { CommandFailure } from "../../components/lib/util/run.ts";
 import { suiteState } from "../support/suiteState.ts";
 import type { Result } from "./count.ts";
 import { saveFailureLogs } from "./evidence.ts";
@@ -129,10 +130,13 @@ function yieldToEngines(): void {
 
 /**
  * Formats an error with its causes and the end of the failed command's stdout, because Pulumi and
- * `npm start` report errors on stdout.
+ * `npm start` report errors on stdout. The end of stderr is added if the message lacks that text, as
+ * for a script on a host.
  */
-function reasonOf(error: Error & { readonly stdout?: string }): string {
-  const printed = error.stdout?.trim().split("\n").slice(-PRINTED_LINES) ?? [];
+function reasonOf(error: CommandFailure): string {
+  const streams = [error.stdout];
+  if (error.stderr && !error.message.includes(error.stderr.trim())) streams.push(error.stderr);
+  const printed = streams.flatMap((text) => text?.trim().split("\n").slice(-PRINTED_LINES) ?? []);
   const cause = error.cause instanceof Error ? [reasonOf(error.cause)] : [];
   return [error.message, ...printed, ...cause].join("\n");
 }

@@ -231,6 +231,17 @@ describe("running a suite in a child process", () => {
     assert.equal(readFileSync(journal, "utf8"), "began\nSIGINT\nremoved\n");
   });
 
+  it("reports a failed command's stdout and stderr, each once", async () => {
+    const failsWith = (message: string) =>
+      `it("fails", () => { throw Object.assign(new Error("${message}"), { stdout: "out", stderr: "cause" }); });`;
+    const { results, counts } = begin([failsWith("failed") + failsWith("failed: cause")]);
+    await counts;
+    assert.deepEqual(
+      results.flatMap(({ failures }) => failures.map(({ reason }) => reason)),
+      ["failed\nout\ncause", "failed: cause\nout"],
+    );
+  });
+
   it("still reports a failure that happened before an abort", async () => {
     const controller = new AbortController();
     const { journal, counts } = begin([FAILS + WAITS], { signal: controller.signal });
