@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import type { SshHost } from "../../../components/host-script/HostScript.ts";
 import { ImageCopy } from "../../../components/image-copy/ImageCopy.ts";
-import { run } from "../../../components/lib/util/run.ts";
+import { type CommandFailure, errorTail, run } from "../../../components/lib/util/run.ts";
 import { EMULATED_SLOWNESS } from "../../../components/practice-vm/defaults.ts";
 import { ServiceImage } from "../../../components/ServiceImage.ts";
 import { SwarmCluster } from "../../../components/swarm-cluster/SwarmCluster.ts";
@@ -42,6 +42,9 @@ const SINGLE_PORT = 8081;
 const REQUESTS = 6;
 const REBOOT_MS = 400_000;
 const PAUSE_MS = 5_000;
+/** The exit code of `docker run` if the engine could not start the container. */
+const NOT_STARTED = 125;
+const ATTEMPTS = 3;
 
 describe("Swarm mode on kernels with ip_vs and ESP, on two virtual machines of Debian 13", function () {
   this.timeout(1_200_000);
@@ -59,9 +62,23 @@ describe("Swarm mode on kernels with ip_vs and ESP, on two virtual machines of D
     const access = { address, hostKey, port: 22, user: "lab", keyFile, sudo: true };
     return runOverSsh(access, script, { timeoutMs: 120_000 });
   };
+  /**
+   * Runs a temporary container. An engine that is short of CPU can fail to join an overlay (see
+   * known-issues.md), so a container that has not started gets further attempts.
+   */
+  const dockerRun = async (index: 0 | 1, words: string): Promise<string> => {
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        return await atIndex(index, `docker run --rm ${words}`);
+      } catch (error) {
+        if ((error as CommandFailure).code !== NOT_STARTED || attempt === ATTEMPTS) throw error;
+        console.log(`      docker run repeated, after: ${errorTail(error, 3)}`);
+      }
+    }
+  };
   /** Runs a script in a temporary container on the encrypted overlay network. */
   const inside = (index: 0 | 1, script: string): Promise<string> =>
-    atIndex(index, `docker run --rm --network sealed ${image} sh -c '${script}'`);
+    dockerRun(index, `--network sealed ${image} sh -c '${script}'`);
   const hostOf = ({ name: host, address, hostKey }: PracticeVmHost): SshHost => {
     const connection = {
       host: address,
@@ -176,7 +193,7 @@ describe("Swarm mode on kernels with ip_vs and ESP, on two virtual machines of D
         0,
       );
     };
-    await atIndex(1, `docker run -d --name target --network sealed ${image}`);
+    await dockerRun(1, `-d --name target --network sealed ${image}`);
     const before = await sent();
     await inside(0, "ping -c 5 -w 60 target");
     assert.ok((await sent()) > before, "no packet went through ESP");
@@ -208,8 +225,7 @@ describe("Swarm mode on kernels with ip_vs and ESP, on two virtual machines of D
         ports: await portsOpenToStranger(manager, "vm1", [22, 2377, 7946]),
       };
     };
-    const runOnPlainOverlay = () =>
-      onManager(`docker run -d --rm --name on-plain --network plain ${image}`);
+    const runOnPlainOverlay = () => dockerRun(0, `-d --name on-plain --network plain ${image}`);
 
     before(async () => {
       await run("docker", ["run", "-d", "--name", stranger, "--network", shop.name, image]);
@@ -244,11 +260,13 @@ describe("Swarm mode on kernels with ip_vs and ESP, on two virtual machines of D
         REBOOT_MS,
         PAUSE_MS,
       );
+      const fromOutside = () => fetched(machine(0).address, SINGLE_PORT);
+      await eventually(fromOutside, REBOOT_MS, PAUSE_MS);
       // The service runs on the manager, so the worker's request crosses the encrypted overlay.
-      await eventually(() => fetched(machine(0).address, SINGLE_PORT), REBOOT_MS, PAUSE_MS);
-      // Debian's BusyBox crashes on wget's own option for a time limit, -T.
+      // Debian's BusyBox crashes on `wget -T`, and `timeout` cannot end a container's first process.
+      const fromWorker = () => inside(1, "timeout 20 wget -q -O - http://single:8000/ | cat");
       await eventually(
-        () => inside(1, "timeout 20 wget -q -O - http://single:8000/"),
+        async () => assert.equal(await fromWorker(), await fromOutside()),
         180_000,
         PAUSE_MS,
       );
