@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { withoutPlainAliases } from "./plainAliases.ts";
 import { portableTrigger } from "./portableTrigger.ts";
+import { disableDebuggerOfNode20 } from "./sdk.ts";
 
 /**
  * The resource options that Pulumi's SDK does not pass from a component to its children. The SDK
@@ -22,6 +23,8 @@ export const componentOptions = (
   formerTypes: readonly string[] = [],
   plainType?: string,
 ): pulumi.ComponentResourceOptions => {
+  // Every component comes through here before any of its asynchronous checks can throw.
+  void disableDebuggerOfNode20();
   const options = plainType === undefined ? given : withoutPlainAliases(given, plainType);
   const own = Object.entries(options).filter(([key]) => !FOR_CHILDREN.some((each) => each === key));
   const aliases = formerTypes.map((type) => ({ type }));

@@ -1,4 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
+import type { Session } from "node:inspector";
 import { createRequire } from "node:module";
 import { promisify } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
@@ -202,6 +203,22 @@ export async function readState(): Promise<StoredResource[]> {
  * SDK's own copy of the protobuf library.
  */
 const sdkRequire = createRequire(createRequire(import.meta.url).resolve("@pulumi/pulumi"));
+
+/**
+ * Switches off the debugger that the SDK enables in every program, if the program runs on Node.js
+ * 20. With a debugger, that version visits every path through the promises that wait for an async
+ * function whenever the function throws. Outputs multiply those paths, so a refusal would hang the
+ * program until the machine has no memory left.
+ *
+ * The SDK uses the debugger only to name the file of a function that cannot be serialized, and
+ * keeps the names of the files that are already loaded.
+ */
+export async function disableDebuggerOfNode20(): Promise<void> {
+  if (!process.versions.node.startsWith("20.")) return;
+  const hooks = sdkRequire("./runtime/closure/v8Hooks.js");
+  const session = await internal<() => Promise<Session>>(hooks, "getSessionAsync")();
+  session.post("Debugger.disable");
+}
 
 /**
  * Returns the URNs under which a resource may be recorded in the Pulumi state: the current URN, the

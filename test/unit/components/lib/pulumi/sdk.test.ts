@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
+import type { Session } from "node:inspector";
+import { createRequire } from "node:module";
+import { runInThisContext } from "node:vm";
 import * as pulumi from "@pulumi/pulumi";
 import * as sdk from "../../../../../components/lib/pulumi/sdk.ts";
 import { PROJECT } from "../../../../../toolchain/environment.ts";
@@ -39,6 +42,25 @@ describe("the Pulumi SDK's internals", function () {
     assert.equal(await sdk.valueIfKnown({ part: sdk.unknown }), undefined);
     assert.equal(sdk.isUnknown(await sdk.valueWithUnknowns(pulumi.output(sdk.unknown))), true);
     assert.equal(sdk.connection(), undefined);
+  });
+
+  it("have their debugger switched off on Node.js 20 only", async () => {
+    const hooks = createRequire(import.meta.url)("@pulumi/pulumi/runtime/closure/v8Hooks.js");
+    const session: Session = await hooks.getSessionAsync();
+    const seen: string[] = [];
+    session.on("Debugger.scriptParsed", ({ params }) => seen.push(params.url));
+    const { node } = process.versions;
+    const pretend = (value: string) => Object.defineProperty(process.versions, "node", { value });
+    try {
+      for (const version of ["22.12.0", "20.19.0"]) {
+        pretend(version);
+        await sdk.disableDebuggerOfNode20();
+        runInThisContext("0", { filename: version });
+      }
+    } finally {
+      pretend(node);
+    }
+    assert.deepEqual(seen, ["22.12.0"]);
   });
 
   it("cause an error if a private field is missing, or ignoreChanges is read too early", () => {
