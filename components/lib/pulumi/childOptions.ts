@@ -23,7 +23,7 @@ export const componentOptions = (
   formerTypes: readonly string[] = [],
   plainType?: string,
 ): pulumi.ComponentResourceOptions => {
-  // Every component comes through here before any of its asynchronous checks can throw.
+  // Each exported component calls componentOptions before an asynchronous check can throw.
   void disableDebuggerOfNode20();
   const options = plainType === undefined ? given : withoutPlainAliases(given, plainType);
   const own = Object.entries(options).filter(([key]) => !FOR_CHILDREN.some((each) => each === key));

@@ -206,7 +206,7 @@ const sdkRequire = createRequire(createRequire(import.meta.url).resolve("@pulumi
 
 /**
  * Switches off the debugger that the SDK enables in every program, if the program runs on Node.js
- * 20. With a debugger, that version visits every path through the promises that wait for an async
+ * 20. With a debugger, Node.js 20 visits every path through the promises that wait for an async
  * function whenever the function throws. Outputs multiply those paths, so a refusal would hang the
  * program until the machine has no memory left.
  *

@@ -44,7 +44,7 @@ describe("the Pulumi SDK's internals", function () {
     assert.equal(sdk.connection(), undefined);
   });
 
-  it("have their debugger switched off on Node.js 20 only", async () => {
+  it("let dockernet switch off the debugger on Node.js 20, but not on Node.js 22", async () => {
     const hooks = createRequire(import.meta.url)("@pulumi/pulumi/runtime/closure/v8Hooks.js");
     const session: Session = await hooks.getSessionAsync();
     const seen: string[] = [];
