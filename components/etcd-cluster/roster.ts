@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
-import { unframed } from "../host-script/frame.ts";
+import { recordedOutput } from "../host-script/frame.ts";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { parseAssignments } from "../host-script/scriptText.ts";
 import { recordedOfType } from "../lib/pulumi/recorded.ts";
@@ -101,7 +101,7 @@ async function recordedRoster(token: string): Promise<RecordedRoster | undefined
   if (!found) return undefined;
   const { stdin = "", stdout = "" } = found;
   return {
-    ...readRoster(unframed(stdout) ?? stdout),
+    ...readRoster(recordedOutput(stdout)),
     isOfEarlierRelease: parseAssignments(stdin).TEXT === undefined,
   };
 }

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { unframed } from "../host-script/frame.ts";
+import { recordedOutput } from "../host-script/frame.ts";
 import { HostScript } from "../host-script/HostScript.ts";
 import type { LastRun } from "../host-script/lastRun.ts";
 import { recordedChild } from "../lib/pulumi/recorded.ts";
@@ -39,7 +39,7 @@ export async function keptToken(cluster: Cluster): Promise<string | undefined> {
   const urns = await possibleUrns(component);
   const step = await recordedChild<LastRun>(urns, "command:local:Command", "-creation");
   if (!step?.stdout) return (await firstReleaseEtcdToken(name, tokenPrefix)) || undefined;
-  const token = (unframed(step.stdout) ?? step.stdout).trim();
+  const token = recordedOutput(step.stdout).trim();
   const prefix = await valueIfKnown(tokenPrefix);
   return prefix === undefined || prefix === prefixOfToken(token) ? token : undefined;
 }

@@ -18,6 +18,12 @@ export function unframed(printed: string | undefined): string | undefined {
     .replaceAll(`${FOLD}\n`, "");
 }
 
+/**
+ * Returns a script's output, given the `stdout` that the Pulumi state has for the script. Older
+ * releases recorded the output without markers.
+ */
+export const recordedOutput = (stdout: string): string => unframed(stdout) ?? stdout;
+
 /** Returns the text printed before the begin marker, for example by a login shell. */
 export const noiseBefore = (printed: string): string =>
   printed.split(`${BEGIN}\n`)[0]?.trim() ?? "";

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type RecordedResource, recordedAs, recordedOfType } from "../lib/pulumi/recorded.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
-import { unframed } from "./frame.ts";
+import { recordedOutput } from "./frame.ts";
 import type { Host, PinnedConnection } from "./host.ts";
 import { assignments, parseAssignments } from "./scriptText.ts";
 
@@ -111,7 +111,7 @@ export function predictedOutput(
     if (output !== undefined || id === undefined || last?.stdout === undefined || (await isLost))
       return undefined;
     if (!(await variablesUnchanged(last, determinedBy, variables))) return undefined;
-    return unframed(last.stdout) ?? last.stdout;
+    return recordedOutput(last.stdout);
   };
   return pulumi
     .all([command.urn, predict(), pulumi.isSecret(printed)])

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { maskParts, partsOf } from "../lib/util/mask.ts";
-import { unframed } from "./frame.ts";
+import { recordedOutput } from "./frame.ts";
 import type { LastRun, Variables } from "./lastRun.ts";
 import { parseAssignments } from "./scriptText.ts";
 
@@ -27,7 +27,7 @@ export async function secretsOf(
       return isSecret ? [recorded] : [];
     },
   );
-  const output = secretOutput ? [unframed(last.stdout) ?? last.stdout ?? ""] : [];
+  const output = secretOutput ? [recordedOutput(last.stdout ?? "")] : [];
   return [...(await Promise.all(perVariable)).flat(), ...output];
 }
 

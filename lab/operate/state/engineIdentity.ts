@@ -1,4 +1,4 @@
-import { unframed } from "../../../components/host-script/frame.ts";
+import { recordedOutput } from "../../../components/host-script/frame.ts";
 import { assignments, readScript } from "../../../components/host-script/scriptText.ts";
 import { DEFAULT_ENGINE } from "../../../components/lib/util/dockerNames.ts";
 import { type Finding, problem } from "../../../components/lib/util/finding.ts";
@@ -69,7 +69,7 @@ export async function engineProblem(
   const printed = engineRecord(resources)?.outputs?.stdout;
   if (typeof printed !== "string") return undefined;
   const OWNER = environmentOwnerMark(environment);
-  const known = unframed(printed) ?? printed;
+  const known = recordedOutput(printed);
   const ADDRESS = env.DOCKER_HOST || process.env.DOCKER_HOST || DEFAULT_ENGINE;
   const input = `set -eu\n${assignments({ OWNER, ADDRESS })}\n${readScript(SCRIPT)}\nsame_engine\n`;
   return run("sh", ["-s"], { env: { ...env, PULUMI_COMMAND_STDOUT: known }, input }).then(
