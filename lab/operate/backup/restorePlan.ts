@@ -1,4 +1,4 @@
-import { unframed } from "../../../components/host-script/frame.ts";
+import { recordedOutput } from "../../../components/host-script/frame.ts";
 import { counted } from "../../../components/lib/util/lists.ts";
 import {
   digestOf,
@@ -8,7 +8,7 @@ import {
   readableKey,
 } from "../../hosts/etcd/keys.ts";
 import { megabytes } from "../../hosts/etcd/room.ts";
-import type { Resource } from "../state/stackExport.ts";
+import { type Resource, scriptNameOf } from "../state/stackExport.ts";
 import type { Backup } from "./backupFile.ts";
 
 /** The condition of an etcd member before a restore. */
@@ -46,11 +46,17 @@ export const isFromOtherCluster = (
     ({ name, peer, token }) => token !== manifest.token || manifest.members[name] !== peer,
   );
 
+/** An overlay network's scripts print the network's id, except those that read a host's MTU. */
+const printsNetworkId = (resource: Resource): boolean =>
+  resource.urn.includes(":OverlayNetwork$") &&
+  resource.type.startsWith("command:") &&
+  !/-mtu-\d+$/.test(scriptNameOf(resource));
+
 /** True if the backup contains every overlay network that is recorded in the Pulumi state. */
 export const backupHasNetworks = ({ keys }: Backup, resources: readonly Resource[]): boolean =>
   resources
-    .filter(({ urn }) => urn.includes("OverlayNetwork$command:"))
-    .map(({ outputs }) => unframed(String(outputs?.stdout)))
+    .filter(printsNetworkId)
+    .map(({ outputs }) => recordedOutput(String(outputs?.stdout)))
     .every((id) => keys.some(({ key }) => key === `/docker/network/v1.0/network/${id}`));
 
 /**

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { freshPair } from "../../support/hosts/freshPair.ts";
 import { itOutlives } from "../../support/hosts/goneHost.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 
 describe("two Debian 12 hosts that have only systemd, sshd and sudo", function () {
   this.timeout(1_200_000);
@@ -11,6 +12,18 @@ describe("two Debian 12 hosts that have only systemd, sshd and sudo", function (
     pair.lab().settle({ ...settings, hosts: pair.hosts().settings });
     await pair.comesUp(26);
     assert.deepEqual((await pair.lab().outputs()).urls, {});
+  });
+
+  it("keeps the overlay and its containers when etcd is restored after losing all data", async () => {
+    const onBoth = (script: (name: string) => string) =>
+      Promise.all(["h1", "h2"].map((name) => pair.hosts().on(name, script(name))));
+    const ids = () => onBoth(() => "docker network inspect -f '{{.Id}}' demo; docker ps --quiet");
+    const loseData = (name: string) =>
+      `systemctl stop dockernet-etcd-${name}; rm -r /var/lib/private/dockernet-etcd-${name}/data`;
+    const before = await ids();
+    await pair.restoresBackup(() => onBoth(loseData));
+    assert.deepEqual(await ids(), before);
+    await unchanged(pair.lab());
   });
 
   // The test loses h1 because h1 is the host that created the overlay network.

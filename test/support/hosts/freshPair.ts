@@ -74,7 +74,8 @@ export function freshPair(release: Release, surroundings?: Surroundings) {
       await Promise.all(["h1", "h2"].map((name) => hosts.stop(name).then(() => hosts.start(name))));
       await recovers(lab, 180_000);
     },
-    async restoresBackup() {
+    /** Backs up a key, loses the key through `lose`, and asserts that a restore returns the key. */
+    async restoresBackup(lose = (): Promise<unknown> => hosts.on("h1", etcdctl("h1", "del kept"))) {
       const file = join(scratchFolder(), "etcd.tar");
       const succeeds = async (verb: string, ...words: string[]) => {
         const { code, stdout, stderr } = await labCommand(lab, verb, ...words);
@@ -82,7 +83,7 @@ export function freshPair(release: Release, surroundings?: Surroundings) {
       };
       await hosts.on("h1", etcdctl("h1", "put kept yes"));
       await succeeds("backup", file);
-      await hosts.on("h1", etcdctl("h1", "del kept"));
+      await lose();
       await succeeds("restore", file, "--yes");
       assert.equal(await hosts.on("h2", etcdctl("h2", "get --print-value-only kept")), "yes");
     },

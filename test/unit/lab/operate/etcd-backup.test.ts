@@ -25,6 +25,7 @@ import {
 } from "../../../../lab/operate/backup/backupFile.ts";
 import { restore } from "../../../../lab/operate/backup/restore.ts";
 import {
+  backupHasNetworks,
   describeMemberState,
   isFromOtherCluster,
   type MemberInspection,
@@ -32,7 +33,10 @@ import {
   restoreSteps,
   restoreWarnings,
 } from "../../../../lab/operate/backup/restorePlan.ts";
+import type { Resource } from "../../../../lab/operate/state/stackExport.ts";
 import { runOrUndefined } from "../../../../toolchain/run.ts";
+import { RELEASES } from "../../../support/released/releases.ts";
+import { readStored } from "../../../support/released/stored.ts";
 import { scratchFolder } from "../../../support/workshop.ts";
 
 const key = (name: string, index: number, value = "v", api: EtcdKey["api"] = "v2"): EtcdKey => ({
@@ -361,6 +365,29 @@ describe("the safety checks before an etcd restore", () => {
     );
     assert.equal(restoreSteps(both()).length, 4);
   });
+});
+
+describe("the overlay network in an etcd backup", () => {
+  const backupOf = (networkId: unknown) => {
+    const keys = [key(`/docker/network/v1.0/network/${networkId}`, 4)];
+    return unpackBackup(packBackup({ ...taken(), keys }), "the.tar");
+  };
+  // Only the user's own hosts have this script, and the stored states are those of practice nodes.
+  const mtuScript = {
+    urn: "urn:pulumi:mine::dockernet::dockernet:index:OverlayNetwork$command:remote:Command::demo-mtu-1@h2",
+    type: "command:remote:Command",
+    outputs: { stdout: "<dockernet:1>\n1500\n</dockernet:1>" },
+  };
+
+  for (const { commit } of RELEASES)
+    it(`is current only with the id in a state of ${commit}, also beside a host's MTU`, () => {
+      const stored: Resource[] = JSON.parse(readStored(commit).state).deployment.resources;
+      const network = stored.find(({ type }) => type === "dockernet:index:OverlayNetwork");
+      for (const resources of [stored, [...stored, mtuScript]]) {
+        assert.equal(backupHasNetworks(backupOf(network?.outputs?.networkId), resources), true);
+        assert.equal(backupHasNetworks(backupOf("0".repeat(64)), resources), false);
+      }
+    });
 });
 
 describe("the disk space, quota and integrity checks of an etcd member", () => {
