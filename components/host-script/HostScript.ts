@@ -2,6 +2,7 @@ import type { local, remote } from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
 import { withAfter } from "../compat/firstRelease.ts";
 import { gatedExceptInPreview } from "../lib/pulumi/gated.ts";
+import { disableDebuggerOfNode20 } from "../lib/pulumi/sdk.ts";
 import type { HostScriptArgs } from "./args.ts";
 import { declareCommand } from "./command.ts";
 import { type Host, isGone, type JumpHost, type PinnedConnection, type SshHost } from "./host.ts";
@@ -55,6 +56,8 @@ export class HostScript {
   readonly repairs: Promise<number>;
 
   constructor(name: string, args: HostScriptArgs, opts?: pulumi.CustomResourceOptions) {
+    // A program may have scripts and no component.
+    void disableDebuggerOfNode20();
     const options = withAfter(opts, args.after);
     checkTimeLimits(args, options?.parent);
     const step = describeStep(name, args, options?.parent);

@@ -11,7 +11,7 @@ import { scratchFolder } from "../../support/workshop.ts";
 const MEMORY_BYTES = 2 * 1024 ** 3;
 
 const PREAMBLE = `import * as pulumi from "@pulumi/pulumi";
-import { BridgeNetwork } from "dockernet";
+import { BridgeNetwork, HostScript } from "dockernet";
 
 await pulumi.log.info("node-" + process.versions.node);
 `;
@@ -51,6 +51,20 @@ describe("a program of the package on Node.js 20", function () {
       for (let link = 0; link < 30; link += 1) networkName = networkName.apply((name) => name);
       new BridgeNetwork("net", { networkName });`);
     assert.match(printed, /refused-node20/);
+    assert.doesNotMatch(printed, /exit code 0$/);
+  });
+
+  it("prints an asynchronous refusal in a program that has a script and no component", async () => {
+    writeFileSync(join(folder, "idle.sh"), "check() { :; }\nup() { :; }\ndown() { :; }\n");
+    const printed = await preview(`
+      const script = new URL("idle.sh", import.meta.url);
+      const { command } = new HostScript("idle", { script, variables: {} });
+      export let result = command.urn.apply(async () => {
+        await new Promise((resolve) => setTimeout(resolve, 100));
+        throw new pulumi.RunError("refused-" + script.protocol);
+      });
+      for (let link = 0; link < 30; link += 1) result = result.apply((known) => known);`);
+    assert.match(printed, /refused-file:/);
     assert.doesNotMatch(printed, /exit code 0$/);
   });
 
