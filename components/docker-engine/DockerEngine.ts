@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
+import { refusal } from "../lib/pulumi/sdk.ts";
 import { urlVariable } from "../lib/pulumi/urlVariable.ts";
 import { ownerOf } from "../lib/util/identity.ts";
 import { peersProblem, peerVariables } from "./peers.ts";
@@ -91,7 +92,7 @@ export class DockerEngine extends pulumi.ComponentResource {
     const { peers = [] } = args;
     const source = { clusterStore: args.clusterStore, anyVersion: args.anyVersion, archive };
     const problem = engineSourceProblem(source) ?? peersProblem(peers);
-    if (problem) throw new pulumi.ResourceError(problem, this, true);
+    if (problem) throw refusal(problem, this);
     if (!opts?.parent && !opts?.dependsOn) independentEngines.add(this);
 
     const script = new HostScript(

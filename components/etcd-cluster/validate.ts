@@ -1,7 +1,8 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { isGone } from "../host-script/host.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { gated } from "../lib/pulumi/gated.ts";
+import { refusal } from "../lib/pulumi/sdk.ts";
 import { urlVariable } from "../lib/pulumi/urlVariable.ts";
 import { wholeNumberProblem } from "../lib/util/numbers.ts";
 import { PORTS } from "../lib/util/ports.ts";
@@ -62,7 +63,7 @@ export function validateCluster(
     wholeNumberProblem("quorumTimeoutSec", args.quorumTimeoutSec) ??
     survivorProblem(continueFrom, members);
   if (problem || !firstLivingMember)
-    throw new pulumi.ResourceError(problem ?? "expected at least one member", component, true);
+    throw refusal(problem ?? "expected at least one member", component);
 
   const places = members.map((member) => placeOf(member, tls));
   const accepted = refuseDeadEtcdLeavers(

@@ -6,6 +6,7 @@ import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { gated, gatedExceptInPreview } from "../lib/pulumi/gated.ts";
 import { ownLabels } from "../lib/pulumi/ownLabels.ts";
 import { recordedOfType } from "../lib/pulumi/recorded.ts";
+import { refusal } from "../lib/pulumi/sdk.ts";
 import { networkNameProblem } from "../lib/util/dockerNames.ts";
 import { labelLines, labelLinesProblem } from "../lib/util/labelLines.ts";
 import { reservedProblem } from "../lib/util/ranges.ts";
@@ -149,8 +150,7 @@ function validate(
   const { networkName, subnet, mtu = 0, labels = {}, engines, clusterToken } = args;
   const settings = checked(component, { networkName, subnet, mtu, labels }, overlayProblem);
   const [firstEngine, ...otherEngines] = engines;
-  if (!firstEngine)
-    throw new pulumi.ResourceError("expected at least one engine, got none", component, true);
+  if (!firstEngine) throw refusal("expected at least one engine, got none", component);
   return { component, name, opts, settings, clusterToken, engines, firstEngine, otherEngines };
 }
 

@@ -7,7 +7,7 @@ import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { gated, gatedExceptInPreview } from "../lib/pulumi/gated.ts";
 import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
-import { valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { ownerOf } from "../lib/util/identity.ts";
 import { wholeNumberProblem } from "../lib/util/numbers.ts";
 import { PORTS } from "../lib/util/ports.ts";
@@ -155,7 +155,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
     const warning = managersWarning(managers.filter(isAlive).length || 1);
     if (warning) pulumi.log.warn(`swarm ${name}: ${warning}`, this);
     const [first, ...otherManagers] = managers;
-    if (!first) throw new pulumi.ResourceError("expected at least one member", this, true);
+    if (!first) throw refusal("expected at least one member", this);
 
     const port = checked(this, args.dataPort ?? PORTS.vxlan, dataPortProblem);
     const pools = checked(

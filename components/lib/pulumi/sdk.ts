@@ -67,6 +67,9 @@ export async function valueIfKnown<T>(input: T): Promise<pulumi.Unwrap<T> | unde
  * Makes Pulumi print only the message of an error that is thrown inside an output. Otherwise
  * Pulumi's SDK would add "error serializing property" to the message, once for each dependent
  * resource. After the program's main function has returned, the SDK prints `stack` instead.
+ *
+ * The stack trace must go even if the SDK hides it, because the SDK still formats the trace. Some
+ * versions of Node.js then loop forever on the frame of an `apply` (nodejs/node#64011).
  */
 function withFixedMessage(error: Error): Error {
   const { message } = error;

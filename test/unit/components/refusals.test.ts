@@ -248,8 +248,12 @@ describe("a component with invalid arguments", () => {
       const Component = Reflect.get(components, name);
       const seen = await recordResources();
       for (const [wrong, named] of rows) {
-        const isRefusal = ({ name, message }: Error) =>
-          name === "Error" && message.includes(named) && !message.includes("hush");
+        // Some versions of Node.js hang while Pulumi formats a stack trace (see withFixedMessage).
+        const isRefusal = ({ name, message, stack }: Error) =>
+          name === "Error" &&
+          stack === message &&
+          message.includes(named) &&
+          !message.includes("hush");
         assert.throws(
           () => new Component("wrong", { ...right, ...wrong }),
           isRefusal,
