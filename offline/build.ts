@@ -15,7 +15,7 @@ import { errorTail, run } from "../components/lib/util/run.ts";
 import { cacheFolder } from "../toolchain/cache.ts";
 import { which } from "../toolchain/run.ts";
 import { SetupError } from "../toolchain/step.ts";
-import { COMPOSE_VERSION, VERSIONS } from "../toolchain/versions.ts";
+import { CLI_VERSION, COMPOSE_VERSION } from "../toolchain/versions.ts";
 import { editedModules } from "./edited.ts";
 import { EDITS, LANGUAGE_HOST_EDITS } from "./edits.ts";
 
@@ -33,7 +33,6 @@ export interface GoProgram {
 }
 
 const PROJECT = fileURLToPath(new URL("..", import.meta.url));
-const CLI_VERSION = `github.com/pulumi/pulumi/sdk/v3/go/common/version.Version=${VERSIONS.pulumi}`;
 /**
  * Go compiler flags that shorten the build. They omit debug information, which the linker strips
  * anyway, and allow inlining only in the standard library, where the programs spend their time.
@@ -47,7 +46,7 @@ export const GO_PROGRAMS: readonly GoProgram[] = [
     ...SHARED,
     package: "github.com/pulumi/pulumi/pkg/v3/cmd/pulumi",
     binary: "pulumi",
-    ldflags: `-X ${CLI_VERSION}`,
+    ldflags: `-X github.com/pulumi/pulumi/sdk/v3/go/common/version.Version=${CLI_VERSION}`,
   },
   {
     name: "language-nodejs",

@@ -49,13 +49,12 @@ export const EDITS: Readonly<Record<string, readonly Edit[]>> = {
     ["backend/diy/bucket.go", lines(/awss3|"net\/url"/)],
     ["secrets/cloud/manager.go", block(/switch u\.Scheme/), refusal("u.Scheme")],
     ["secrets/cloud/manager.go", lines(/"gocloud\.dev\/secrets\/|cloudkms\/v1"|authhelpers"/)],
-    [
-      "operations/resources.go",
-      lines(/case "(cloud|aws|gcp)":|return (Cloud|AWS|GCP)OperationsProvider/),
-    ],
-    ["operations/operations_aws.go"],
-    ["operations/operations_cloud_aws.go"],
-    ["operations/operations_gcp.go"],
+    ["secrets/cloud/manager.go", lines(/pinAzureKeyVersion/)],
+    ["secrets/cloud/azure_key_version.go", block(/type azureGet|func (newAzureGet|pinAzure)/)],
+    ["secrets/cloud/azure_key_version.go", lines(/"context"|azkeys"|azurekeyvault"/)],
+    ["secrets/cloud/azure_key_version.go", /azurekeyvault\.Scheme/g, '"azurekeyvault"'],
+    ["cmd/esc/cli/env.go", lines(/newEnvSetupCmd/)],
+    ...["", "_aws", "_azure", "_gcp"].map((cloud): Edit => [`cmd/esc/cli/setup${cloud}.go`]),
     // Remove the commands that only talk to Pulumi Cloud, and the trace viewer.
     [
       "cmd/pulumi/pulumi.go",
@@ -63,19 +62,31 @@ export const EDITS: Readonly<Record<string, readonly Edit[]>> = {
         /\/pulumi\/(cloud|env|insights|neo|org|trace)"|\t(cloud|cmdEnv|insights|neo|org|trace)\.New\w+Cmd/,
       ),
     ],
+    ["cmd/pulumi/pulumi.go", lines(/\thelpers := /)],
     ...["cmd.go", "exit_codes.go"].flatMap((name): Edit[] => [
-      [`cmd/pulumi/cmd/${name}`, block(/if errors\.As\(err, &apiErr\)/)],
-      [`cmd/pulumi/cmd/${name}`, lines(/\/pulumi\/cloud"|cloud\.APIError/)],
+      [`cmd/pulumi/cmd/${name}`, block(/if apiErr, ok := errors\.AsType\[\*cloud\./)],
+      [`cmd/pulumi/cmd/${name}`, lines(/\/pulumi\/cloud"/)],
     ]),
     // Remove the debug log that every command writes into the Pulumi home. The log cannot be
     // switched off, and takes 40% of the CLI's CPU time in a preview. `--verbose` still works.
     ["cmd/pulumi/pulumi.go", lines(/backendlogging\.StartLogging/)],
     ["cmd/pulumi/pulumi.go", /&backendlogging\.SlogLogExporter\{\}/g, "nil"],
-    // Remove the syntax highlighter and the duplicate password-strength library from `pulumi env`.
-    // Otherwise the CLI would load their lexers and password list at every start.
+    // Remove the syntax highlighter from `pulumi env`, whose lexers would be loaded at every start.
     ["cmd/esc/cli/env_get.go", /theme := style\.Chroma[^}]*/g, "return nil\n"],
     ["cmd/esc/cli/env_get.go", lines(/chroma\/v2\//)],
-    ["cmd/esc/cli/env_set.go", /ccojocar/g, "nbutton23"],
+  ],
+  // The providers' libraries are older than the CLI's Go SDK, which has changed two of its methods.
+  "github.com/pulumi/pulumi-go-provider": [
+    "infer/resource.go",
+    "internal/putil/putil.go",
+    "middleware/rpc/provider.go",
+  ].map((file): Edit => [file, /\.All \{/g, ".All() {"]),
+  "github.com/pulumi/pulumi-terraform-bridge/v3": [
+    [
+      "pkg/tfbridge/provider.go",
+      /\.DiffIncludeUnknowns\(newInputsIC\)/g,
+      ".Diff(newInputsIC)\nif req.OldInputs.DeepEqualsIncludeUnknowns(newInputsIC) {\nobjDiff = nil\n}",
+    ],
   ],
   "github.com/terraform-providers/terraform-provider-docker": [
     // Remove the loop that logs every image on the engine, which the official provider does not do.

@@ -15,15 +15,13 @@ import {
 } from "./downloads.ts";
 import { runOrUndefined, which } from "./run.ts";
 import { SetupError, type Step, say } from "./step.ts";
-import { VERSIONS } from "./versions.ts";
+import { CLI_VERSION, OLDEST_CLI_VERSION } from "./versions.ts";
 
-/** The Pulumi version to download or build. A Pulumi CLI on PATH must be at least this version. */
-const VERSION = VERSIONS.pulumi;
 /**
  * The folder in which Pulumi's Automation API installs this CLI version. Other programs that use
  * the Automation API share the folder.
  */
-const OFFICIAL = join(homedir(), ".pulumi", "versions", VERSION);
+const OFFICIAL = join(homedir(), ".pulumi", "versions", CLI_VERSION);
 
 export type CliOrigin = "PATH" | "download" | "source";
 
@@ -55,7 +53,7 @@ async function cliOnPath(): Promise<Cli | undefined> {
 
 async function isRecent(pulumi: string): Promise<boolean> {
   const version = (await runOrUndefined(pulumi, ["version"])) ?? "";
-  return satisfies(version, `>=${VERSION}`, { includePrerelease: true });
+  return satisfies(version, `>=${OLDEST_CLI_VERSION}`, { includePrerelease: true });
 }
 
 function withLanguageHost(origin: CliOrigin, pulumi: string): Cli | undefined {
@@ -90,16 +88,19 @@ export const cli: Step = {
   name: "Pulumi CLI",
   async look() {
     const present = await presentCli();
-    if (present) return { there: `${VERSION} or newer (${present.origin}, ${present.pulumi})` };
-    const archive = await findArchive(cliArchive(VERSION));
+    if (present) {
+      const version = present.origin === "PATH" ? `${OLDEST_CLI_VERSION} or newer` : CLI_VERSION;
+      return { there: `${version} (${present.origin}, ${present.pulumi})` };
+    }
+    const archive = await findArchive(cliArchive(CLI_VERSION));
     if (archive) {
       return {
-        missing: `the Pulumi CLI ${VERSION} (${downloadOrigin()})`,
+        missing: `the Pulumi CLI ${CLI_VERSION} (${downloadOrigin()})`,
         install: () => download(archive),
       };
     }
     return {
-      missing: `the Pulumi CLI ${VERSION} (built from source: no download site answers)`,
+      missing: `the Pulumi CLI ${CLI_VERSION} (built from source: no download site answers)`,
       install: buildFromSource,
     };
   },
@@ -122,7 +123,7 @@ async function download(archive: Download): Promise<string> {
   } finally {
     rmSync(unpacked, { recursive: true });
   }
-  return VERSION;
+  return CLI_VERSION;
 }
 
 async function buildFromSource(): Promise<string> {
@@ -134,5 +135,5 @@ async function buildFromSource(): Promise<string> {
     const link = join(folder, basename(program));
     if (!existsSync(link)) linkSync(program, link);
   }
-  return `${VERSION} from source`;
+  return `${CLI_VERSION} from source`;
 }

@@ -1,4 +1,3 @@
-// @ts-check
 import { nodeProblem } from "./node.js";
 import { packagesProblem } from "./packages.js";
 

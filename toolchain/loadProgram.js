@@ -1,4 +1,3 @@
-// @ts-check
 import { register } from "node:module";
 import { RunError } from "@pulumi/pulumi/errors.js";
 import { packagesProblem } from "./packages.js";

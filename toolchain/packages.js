@@ -1,4 +1,3 @@
-// @ts-check
 // This file is plain JavaScript and imports no npm package, because it must run when the npm
 // packages are missing.
 import { existsSync, readFileSync } from "node:fs";

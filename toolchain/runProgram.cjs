@@ -13,7 +13,11 @@ if (/\btypescript"?: *false\b/.test(projectFile(project)))
   delete process.env.PULUMI_NODEJS_TYPESCRIPT;
 require(sdkStart());
 
-/** Reads Pulumi.yaml from the program's folder (`main`) or the nearest folder above it. */
+/**
+ * Reads Pulumi.yaml from the program's folder (`main`) or the nearest folder above it.
+ * @param {string} folder
+ * @returns {string}
+ */
 function projectFile(folder) {
   for (const name of ["Pulumi.yaml", "Pulumi.yml"]) {
     try {

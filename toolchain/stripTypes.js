@@ -1,4 +1,3 @@
-// @ts-check
 import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { transform } from "esbuild";

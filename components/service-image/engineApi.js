@@ -1,4 +1,3 @@
-// @ts-check
 import { spawn } from "node:child_process";
 import { request } from "node:http";
 import { Duplex } from "node:stream";

@@ -1,4 +1,3 @@
-// @ts-check
 import { once } from "node:events";
 import { writeSync } from "node:fs";
 import { createInterface } from "node:readline";

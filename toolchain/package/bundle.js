@@ -1,4 +1,3 @@
-// @ts-check
 import { appendFileSync, chmodSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { build } from "esbuild";

@@ -8,7 +8,7 @@ import { presentCli } from "../../../toolchain/cli.ts";
 import { type Archive, cliArchive, providerArchive } from "../../../toolchain/downloads.ts";
 import { pulumiHome } from "../../../toolchain/plugins.ts";
 import { which } from "../../../toolchain/run.ts";
-import { VERSIONS } from "../../../toolchain/versions.ts";
+import { CLI_VERSION, VERSIONS } from "../../../toolchain/versions.ts";
 import { makeClone } from "../../support/clone.ts";
 import { bringImages } from "../../support/images/bring.ts";
 import { publish } from "../../support/online/registry.ts";
@@ -48,7 +48,7 @@ describe("npm start with an empty home folder, behind a proxy, using a local dow
       writeFileSync(join(cwd, checksums), await run("sha256sum", [basename(path)], { cwd }));
     };
     const { pulumi, languageHost } = (await presentCli()) ?? assert.fail("there is no CLI");
-    await pack(cliArchive(VERSIONS.pulumi), "pulumi/", pulumi, languageHost);
+    await pack(cliArchive(CLI_VERSION), "pulumi/", pulumi, languageHost);
     for (const { name, version } of PROVIDERS) {
       const folder = join(pulumiHome()?.home ?? "", "plugins", `resource-${name}-v${version}`);
       await pack(providerArchive(name, version), "", join(folder, `pulumi-resource-${name}`));
@@ -142,7 +142,7 @@ describe("npm start with an empty home folder, behind a proxy, using a local dow
   it("downloads and verifies the CLI and the providers, pulls the images by digest, and passes all checks", async () => {
     await startsGreen();
     const archives = [
-      cliArchive(VERSIONS.pulumi),
+      cliArchive(CLI_VERSION),
       ...PROVIDERS.map(({ name, version }) => providerArchive(name, version)),
     ];
     for (const end of [
@@ -155,7 +155,7 @@ describe("npm start with an empty home folder, behind a proxy, using a local dow
       );
     }
     const chosen = await shell('. .dockernet/machine; echo "$DOCKERNET_ORIGIN $DOCKERNET_PULUMI"');
-    assert.equal(chosen, `official ${home}/.pulumi/versions/${VERSIONS.pulumi}/bin/pulumi`);
+    assert.equal(chosen, `official ${home}/.pulumi/versions/${CLI_VERSION}/bin/pulumi`);
   });
 
   it("installs a provider with the checkout's pulumi wrapper, although the plain CLI refuses to in this folder", async () => {

@@ -12,7 +12,7 @@ import { composeDownloadPath } from "../../../toolchain/compose.ts";
 import { CHECKOUT_COMPOSE, PROJECT } from "../../../toolchain/environment.ts";
 import { pulumiHome } from "../../../toolchain/plugins.ts";
 import { runOrUndefined, which } from "../../../toolchain/run.ts";
-import { VERSIONS } from "../../../toolchain/versions.ts";
+import { CLI_VERSION, VERSIONS } from "../../../toolchain/versions.ts";
 import { eventually } from "../../support/assertions.ts";
 import { PACK } from "../../support/clone.ts";
 import { isPackageFolder } from "../../support/stock.ts";
@@ -145,7 +145,7 @@ async function toolchainFiles(): Promise<(readonly [from: string, to: string])[]
   const builds = (...names: string[]) =>
     names.map((name) => cached(builtBinaryPath(goProgramNamed(name)) ?? assert.fail(name)));
   const downloaded = (file: string) =>
-    [file, join(".pulumi", "versions", VERSIONS.pulumi, "bin", basename(file))] as const;
+    [file, join(".pulumi", "versions", CLI_VERSION, "bin", basename(file))] as const;
   const plugins = (["docker", "command"] as const).map((name) =>
     join("plugins", `resource-${name}-v${VERSIONS[name]}`),
   );
