@@ -18,6 +18,7 @@ import type { Publish } from "./container/parts.ts";
 import { becomeReady } from "./container/ready.ts";
 import { rechecker } from "./container/recheck.ts";
 import type { Outcome } from "./container/release.ts";
+import { warnIfVolumesEndWithVm } from "./container/replacedVm.ts";
 import { lastLines, SHOWN_OUTPUT_LINES } from "./container/report.ts";
 import { declareContainer } from "./container/resource.ts";
 import { restartIfNeeded } from "./container/restart.ts";
@@ -174,6 +175,8 @@ async function declareSteps(
   args: ContainerArgs,
   announceStart: (container: docker.Container) => void,
 ) {
+  // A Compose project guards the data of all its containers.
+  if (!args.release) await warnIfVolumesEndWithVm(context);
   await pullImage(context);
   const volumes = await keepVolumes(context, args.keptVolumeNotice);
   const wasDisconnected = await reconnect(context, args.restartOnReconnect);

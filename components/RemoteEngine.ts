@@ -1,6 +1,7 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import type { SshHost } from "./host-script/HostScript.ts";
+import { whenBooted } from "./host-script/boot.ts";
+import { engineHolderOf, type SshHost } from "./host-script/host.ts";
 import { recordedMachineOfEngine } from "./host-script/identity.ts";
 import { sshOptionsOf } from "./host-script/sshOptionsOf.ts";
 import { childOptions, componentOptions } from "./lib/pulumi/childOptions.ts";
@@ -13,6 +14,7 @@ import {
   refuseChangedMachine,
   refuseMistakenIdentity,
 } from "./machines/refusals.ts";
+import { vmTriggerOf, vmTriggers } from "./machines/vmTrigger.ts";
 
 export interface RemoteEngineArgs {
   /**
@@ -49,8 +51,8 @@ export class RemoteEngine extends pulumi.ComponentResource {
   readonly provider: docker.Provider;
   /**
    * Resource options to pass to every component and Docker provider resource on the remote engine.
-   * Resources with these options are replaced if the host changes. If Pulumi deletes the host,
-   * Pulumi drops these resources from the state without connecting to the host.
+   * Resources with these options are replaced if the host changes. If Pulumi deletes the host, or
+   * the host's `storage`, Pulumi drops these resources from the state without connecting to the host.
    */
   readonly options: Pick<
     pulumi.CustomResourceOptions,
@@ -87,11 +89,16 @@ export class RemoteEngine extends pulumi.ComponentResource {
     providerHosts.set(this.provider, args.host);
     this.options = {
       provider: this.provider,
-      ...(resource ? { deletedWith: resource } : { replacementTrigger: machine }),
+      ...(resource ? { deletedWith: engineHolderOf(args.host) } : { replacementTrigger: machine }),
       ...(storage && { replaceWith: [storage] }),
     };
 
-    this.registerOutputs({});
+    const vmTrigger =
+      resource && !storage
+        ? pulumi.output(vmTriggerOf(name, opts?.parent, resource, machine))
+        : undefined;
+    if (vmTrigger) vmTriggers.set(this.provider, vmTrigger);
+    this.registerOutputs({ vmId: resource?.id, vmTrigger });
   }
 }
 
@@ -111,4 +118,5 @@ async function checkMachine(
     await refuseChangedMachine(host, recorded);
   }
   await allMachinesAccepted();
+  await whenBooted(host);
 }

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { childOptions, componentOptions } from "./lib/pulumi/childOptions.ts";
 import { asImageId } from "./lib/pulumi/imageIds.ts";
+import { replacedWithVm } from "./machines/vmTrigger.ts";
 import type { BuiltImage } from "./service-image/builtImage.ts";
 import { declareBuiltImage } from "./service-image/declareBuiltImage.ts";
 import { declarePulledImage, type PullAction } from "./service-image/pull.ts";
@@ -51,7 +52,7 @@ export class ServiceImage extends pulumi.ComponentResource {
     // Ignore changes to `build`: the image's tag already changes with the build inputs that affect
     // the image, and the other build inputs differ between providers and checkout folders.
     const own = { parent: this, ignoreChanges: ["build"] };
-    const options = childOptions(opts, own);
+    const options = replacedWithVm(this, childOptions(opts, own));
     const { source } = args;
     const image =
       "reference" in source

@@ -23,7 +23,7 @@ export const withAfter = <T extends pulumi.ResourceOptions>(
  * Returns the URN of the parent that a host script's Command resource had in dockernet's first
  * release, for use in an alias. In that release the parent was a `HostScript` component. An etcd
  * member's script had different replacement triggers then, so that script gets the alias only if
- * its last run is recorded in the Pulumi state. `stableTriggers` needs that run's triggers to
+ * its last run is recorded in the Pulumi state. `triggersOf` needs that run's triggers to
  * prevent a replacement, which would delete the member's data.
  */
 export const firstReleaseParentUrn = (

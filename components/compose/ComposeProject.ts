@@ -7,6 +7,7 @@ import { asRefusal, declareChildrenAsync, possibleUrns } from "../lib/pulumi/sdk
 import { wholeNumberProblem } from "../lib/util/numbers.ts";
 import type { ComposeExpectation, ComposeProjectArgs } from "./args.ts";
 import { planAndConnect } from "./connect/connect.ts";
+import { withVms } from "./connect/replacedVms.ts";
 import { ProjectResources } from "./declare/declare.ts";
 import { type ComposeContainer, containerOutputs } from "./declare/outputs.ts";
 import { historyOf } from "./plan/history.ts";
@@ -70,8 +71,9 @@ export class ComposeProject extends pulumi.ComponentResource {
       await refuseWrongExpectations(project.model, args);
       const warnings = [...project.warnings, ...(await plainSecretWarnings(variables))];
       for (const warning of warnings) void pulumi.log.warn(warning, this);
-      const history = historyOf(await possibleUrns(this), await recordedState());
-      const context = { component: this, name, args, opts, history };
+      const recorded = historyOf(await possibleUrns(this), await recordedState());
+      const context = await withVms({ component: this, name, args, opts, history: recorded });
+      const { history } = context;
       const connected = await planAndConnect(context, project);
       await preflight(this, connected, history);
       const images = await chooseImages(this, connected, history);

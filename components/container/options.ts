@@ -1,5 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { childOptions } from "../lib/pulumi/childOptions.ts";
+import { replacedWithVm } from "../machines/vmTrigger.ts";
 
 /**
  * Container properties that no engine can change in place. The official Docker provider would
@@ -28,7 +29,7 @@ export const containerOptions = (
   component: pulumi.ComponentResource,
   given?: pulumi.ComponentResourceOptions,
 ): pulumi.CustomResourceOptions =>
-  childOptions(given, {
+  childOptions(replacedWithVm(component, given ?? {}), {
     parent: component,
     // Delete the old container first, because it holds the container name and the host ports, even
     // if it failed to start.

@@ -6,6 +6,7 @@ import { isImageId } from "../lib/pulumi/imageIds.ts";
 import { unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { nonEmptyOrUndefined } from "../lib/util/lists.ts";
 import { quoteIfNeeded } from "../lib/util/quote.ts";
+import { replacedWithVm } from "../machines/vmTrigger.ts";
 import { existingAnonymousVolumes } from "./adoption.ts";
 import type { ContainerContext } from "./context.ts";
 import {
@@ -48,11 +49,11 @@ export interface KeptVolumes {
 export async function pullImage(context: ContainerContext): Promise<void> {
   const { image, removeVolumes } = context.inputs;
   if (removeVolumes || isImageId(image)) return;
-  const options = {
+  const options = replacedWithVm(context.component, {
     dependsOn: context.opts?.dependsOn,
     replaceWith: context.opts?.replaceWith,
     protect: false,
-  };
+  });
   await valueIfKnown(
     declareContainerStep(
       context,

@@ -10,6 +10,7 @@ import {
 import { childOptions } from "../lib/pulumi/childOptions.ts";
 import { commandOptions, ensureCommandProvider } from "../lib/pulumi/commandProvider.ts";
 import { engineOf } from "../lib/pulumi/engine.ts";
+import { withoutDependencies } from "../lib/pulumi/gated.ts";
 import { labelList } from "../lib/pulumi/labels.ts";
 import { isOnOtherEngine } from "../lib/pulumi/otherEngine.ts";
 import { ownLabels } from "../lib/pulumi/ownLabels.ts";
@@ -51,7 +52,8 @@ export function dataVolume(
         .command;
   return new docker.Volume(
     name,
-    { name: volumeName, labels: labels.apply(labelList) },
+    // The step above already orders the volume after the source of its name.
+    { name: withoutDependencies(volumeName), labels: labels.apply(labelList) },
     // Ignore label changes, because new labels would replace the volume and lose its data.
     childOptions(opts, { parent, dependsOn, deleteBeforeReplace: true, ignoreChanges: ["labels"] }),
   );

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { withAfter } from "../compat/firstRelease.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
-import { gatedExceptInPreview } from "../lib/pulumi/gated.ts";
+import { gatedExceptInPreview, withoutDependencies } from "../lib/pulumi/gated.ts";
 import type { EtcdClusterArgs, EtcdClusterMember } from "./args.ts";
 import { issueCertificates } from "./certificates.ts";
 import { withAcceptedFlags } from "./harmfulFlags.ts";
@@ -74,9 +74,10 @@ export class EtcdCluster extends pulumi.ComponentResource {
     const members = startMembers(cluster, token, certificates, membership);
     const quorumReached = waitForQuorum(cluster, token, membership, members);
 
-    const afterQuorum = <T>(value: pulumi.Input<T>) => gatedExceptInPreview(value, quorumReached);
+    const afterQuorum = <T>(value: pulumi.Input<T>) =>
+      gatedExceptInPreview(withoutDependencies(value), quorumReached);
     this.token = token;
-    this.quorum = describeQuorum(cluster, opts?.parent);
+    this.quorum = withoutDependencies(describeQuorum(cluster, opts?.parent));
     this.clientUrls = afterQuorum(urlsByMember(cluster, clientUrl));
     this.peerUrls = afterQuorum(urlsByMember(cluster, peerUrl));
     this.caCertificate = afterQuorum(certificates?.client.caCertificate ?? "");

@@ -15,6 +15,8 @@ export interface EtcdMemberArgs extends Omit<EtcdSettings, "source" | "enableV2"
   readonly host: Host;
   /** The variables that tell install.sh which etcd to install. */
   readonly installation: Readonly<Record<string, pulumi.Input<string>>>;
+  /** A plain value, because a new name replaces the member, and `member` waits for all hosts. */
+  readonly memberName: string;
   readonly member: pulumi.Output<Required<MemberIdentity>>;
   /**
    * The cluster's token (etcd's `--initial-cluster-token`). Changing the token replaces the member.
@@ -79,7 +81,7 @@ export class EtcdMember extends pulumi.ComponentResource {
         host: args.host,
         script: new URL("member.sh", import.meta.url),
         variables: {
-          NAME: member.memberName,
+          NAME: args.memberName,
           ADDRESS: member.address,
           CLIENT_PORT: member.clientPort.apply(String),
           PEER_PORT: member.peerPort.apply(String),
@@ -100,6 +102,7 @@ export class EtcdMember extends pulumi.ComponentResource {
           ...args.installation,
         },
         identity: ["NAME", "TOKEN"],
+        isOutsideEngine: true,
         hasExisted: args.hasExisted,
         timeoutSec: MEMBER_TIMEOUT_SEC,
         expected: "[A-Za-z0-9-]+: etcd 3[.0-9]+, configuration [0-9a-f]{12}",

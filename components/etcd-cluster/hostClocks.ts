@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { askHost } from "../host-script/ask.ts";
+import { whenBooted } from "../host-script/boot.ts";
 import { type Host, isGone, type SshHost } from "../host-script/host.ts";
 import { probesOn } from "../lib/pulumi/probing.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
@@ -18,7 +19,7 @@ export interface HostClock {
 
 /**
  * Reads the clocks of the members' hosts. An unreachable host only logs a warning on `cluster`,
- * because a new VM may still be booting. If the certificates turn out not to be valid yet, a later
+ * because a new host may still be booting. If the certificates turn out not to be valid yet, a later
  * update replaces them.
  */
 export function readHostClocks(
@@ -51,6 +52,7 @@ async function readOffset(host: SshHost): Promise<number | undefined> {
   if (!probesOn()) return undefined;
   // The wait for a new host must not count as the time that the answer takes.
   await valueIfKnown(host.connection);
+  await whenBooted(host);
   const askedSec = nowSec();
   const time = await askHost({ ...host, sudo: false }, "date +%s");
   if (time === undefined) return undefined;

@@ -34,7 +34,7 @@ export function startMembers(
     const issued = certificates?.memberOf(memberName);
     return new EtcdMember(
       `${name}-${memberName}`,
-      { ...sharedArgs, host, member, issued },
+      { ...sharedArgs, host, memberName, member, issued },
       options,
     );
   });

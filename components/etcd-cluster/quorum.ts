@@ -1,10 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { HostScript } from "../host-script/HostScript.ts";
+import { vmOf } from "../host-script/host.ts";
 import { recordedVariables } from "../host-script/lastRun.ts";
 import { labRecoverCommand } from "../lib/pulumi/commandLines.ts";
 import { recordedAs } from "../lib/pulumi/recorded.ts";
 import type { EtcdMember } from "./EtcdMember.ts";
-import { type Membership, machineOf } from "./roster.ts";
+import type { Membership } from "./roster.ts";
 import { evenSizeWarning, memberLine, quorumText } from "./settings.ts";
 import type { Cluster } from "./validate.ts";
 
@@ -21,7 +22,7 @@ export function waitForQuorum(
   const { name, firstLivingMember, livingIdentities, quorumTimeoutSec, options } = cluster;
   const starts = pulumi.all(members.map(({ started }) => started));
   const repairCounts = Promise.all(members.map(({ repairs }) => repairs));
-  const machineIds = pulumi.all(cluster.members.map(({ host }) => machineOf(host)?.id ?? ""));
+  const machineIds = pulumi.all(cluster.members.map(({ host }) => vmOf(host)?.id ?? ""));
   const rerunTriggers = {
     ROSTER: rosterDigest,
     STARTED: starts.apply((lines) => lines.join("")),
@@ -44,6 +45,7 @@ export function waitForQuorum(
         ...rerunTriggers,
       },
       timeoutSec: quorumTimeoutSec + REMOVALS_SEC,
+      spansHosts: true,
     },
     // Run nothing when this resource is deleted: quorum.sh has nothing to undo, and when
     // quorum.sh moves to another member's host, the previous host may be unreachable.

@@ -2,9 +2,11 @@ import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import { recordedOutput } from "../host-script/frame.ts";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
+import { diskIdOf, vmOf } from "../host-script/host.ts";
 import { parseAssignments } from "../host-script/scriptText.ts";
+import { gated } from "../lib/pulumi/gated.ts";
 import { recordedOfType } from "../lib/pulumi/recorded.ts";
-import { unknown } from "../lib/pulumi/sdk.ts";
+import { unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import {
   lossWarning,
   nextRoster,
@@ -42,9 +44,28 @@ export function recordMembers(cluster: Cluster, token: pulumi.Output<string>): M
   const script = new URL("record.sh", import.meta.url);
   const expected =
     "exists (yes|no|lost)|(token|asked) [^ ]+|alone [^ ]+ [^ ]+|(member|former)( [^ ]+){5}";
-  const variables = { TEXT: text };
+  const variables = { TEXT: gated(text, warnIfAllVmsAreReplaced(cluster, token)) };
   const { stdout } = new HostScript(`${name}-roster`, { script, variables, expected }, options);
   return { roster: stdout.apply(readRoster), rosterDigest: stdout.apply(digestOf) };
+}
+
+/** A preview does not know the ids of new VMs, and so cannot compare the rosters. */
+async function warnIfAllVmsAreReplaced(
+  { component, name, members }: Cluster,
+  token: pulumi.Output<string>,
+): Promise<void> {
+  if (!pulumi.runtime.isDryRun()) return;
+  const vms = members.map(({ host }) =>
+    host.kind === "ssh" && !host.disk ? host.resource : undefined,
+  );
+  const areReplaced = await Promise.all(vms.map(async (vm) => vm && !(await valueIfKnown(vm.id))));
+  if (!areReplaced.every(Boolean)) return;
+  if (!(await recordedRoster((await valueIfKnown(token)) ?? ""))) return;
+  await pulumi.log.warn(
+    `etcd cluster ${name}: the VMs of all members are replaced, so all etcd data will be lost. ` +
+      "To keep the data, replace one VM in each update",
+    component,
+  );
 }
 
 const digestOf = (text: string): string =>
@@ -56,13 +77,10 @@ function membersWithHosts({ members, identities }: Cluster): pulumi.Output<Roste
     all.map((identity, index) => ({
       ...identity,
       hostId: ids[index] ?? "",
-      made: machineOf(members[index]?.host) !== undefined,
+      made: vmOf(members[index]?.host) !== undefined,
     })),
   );
 }
-
-export const machineOf = (host?: Host): pulumi.CustomResource | undefined =>
-  host?.kind === "ssh" ? host.resource : undefined;
 
 /**
  * Returns an id that changes when the host gets a different disk. The output resolves once the host
@@ -71,9 +89,7 @@ export const machineOf = (host?: Host): pulumi.CustomResource | undefined =>
 const hostIdOf = (host: Host): pulumi.Output<string> =>
   host.kind === "local"
     ? pulumi.output("local")
-    : pulumi
-        .all([host.connection.host, host.disk ?? host.resource?.id])
-        .apply(([address, id]) => id ?? address);
+    : pulumi.all([host.connection.host, diskIdOf(host)]).apply(([address, id]) => id ?? address);
 
 interface RecordedRoster extends Roster {
   /**

@@ -73,7 +73,6 @@ const timeWord = (time: Date): string =>
 
 /**
  * Returns the configured etcd member that has the same client URL as the recorded member `old`.
- * Members are matched across updates by client URL.
  */
 const inPlaceOf = (old: RosterMember, members: readonly RosterMember[]): RosterMember | undefined =>
   members.find((each) => clientUrl(each) === clientUrl(old));
@@ -96,8 +95,10 @@ function survivor(
   members: readonly RosterMember[],
 ): string | undefined {
   // A member that the user removed from the settings leaves the cluster in an orderly way, so that
-  // member does not count as lost.
-  const staying = before.filter((old) => inPlaceOf(old, members));
+  // member does not count as lost. A new VM may have another address, but has the member's name.
+  const hasNamesake = (old: RosterMember): boolean =>
+    members.some(({ memberName, made }) => made && memberName === old.memberName);
+  const staying = before.filter((old) => inPlaceOf(old, members) || (old.made && hasNamesake(old)));
   const lost = staying.filter((old) => !mayHaveData(old, members));
   const first = staying.find((old) => !lost.includes(old));
   if (!first || 2 * lost.length < before.length) return undefined;

@@ -20,6 +20,7 @@ export function createToken({ name, tokenPrefix, options }: Cluster): pulumi.Out
       script: new URL("creation.sh", import.meta.url),
       variables: { PREFIX: tokenPrefix, FORMER: formerToken },
       identity: ["PREFIX"],
+      livesOn: [],
       once: true,
       previousOutput: true,
       expected: "[A-Za-z0-9_-]+-[0-9a-f]{12}",

@@ -1,8 +1,9 @@
 import type { local, remote } from "@pulumi/command";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { withAfter } from "../compat/firstRelease.ts";
 import { gatedExceptInPreview } from "../lib/pulumi/gated.ts";
 import { disableDebuggerOfNode20 } from "../lib/pulumi/sdk.ts";
+import { anchored, declareIdentityAnchor } from "./anchors.ts";
 import type { HostScriptArgs } from "./args.ts";
 import { declareCommand } from "./command.ts";
 import { type Host, isGone, type JumpHost, type PinnedConnection, type SshHost } from "./host.ts";
@@ -63,10 +64,17 @@ export class HostScript {
     const step = describeStep(name, args, options?.parent);
     const assessed = assessStepDrift(step);
     this.repairs = assessed.then(({ repairs }) => (isGone(step.host) ? 0 : repairs));
-    this.command = declareCommand(step, this.repairs, options);
-    const reported = reportWhenRegistered(step, assessed, this.command);
-    const printed = outputOf(step, this.command, reported);
-    this.stdout = withPreviewValue(step, printed, assessed, this.command);
-    this.done = gatedExceptInPreview(this.command.id, printed);
+    const identity = declareIdentityAnchor(step, options);
+    const afterAnchor = identity ? pulumi.mergeOptions(options, { dependsOn: identity }) : options;
+    const command = declareCommand(step, this.repairs, afterAnchor);
+    const printed = outputOf(step, command, reportWhenRegistered(step, assessed, command));
+    const outputs = {
+      stdout: withPreviewValue(step, printed, assessed, command),
+      done: gatedExceptInPreview(command.id, printed),
+    };
+    const { stdout, done } = anchored(step, outputs, { command, identity }, options);
+    this.command = command;
+    this.stdout = stdout;
+    this.done = done;
   }
 }

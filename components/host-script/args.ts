@@ -28,6 +28,26 @@ export interface HostScriptArgs {
    */
   readonly identity?: readonly string[];
   /**
+   * The variables of `identity` that come from resources on which the script's object lives. Pulumi
+   * removes the object before it replaces such a resource. Any other variable of `identity`
+   * replaces the object only if the value changes.
+   * @default - all variables of `identity`
+   * @internal
+   */
+  readonly livesOn?: readonly string[];
+  /**
+   * True if the script's object belongs to a cluster, so that resources on other hosts use the
+   * script's outputs (see anchors.ts).
+   * @internal
+   */
+  readonly spansHosts?: boolean;
+  /**
+   * True if the script stores data outside the engine, so that the host's `storage` does not decide
+   * whether `down` runs.
+   * @internal
+   */
+  readonly isOutsideEngine?: boolean;
+  /**
    * Names of the variables that determine what `up` prints, in addition to the variables in
    * `identity`. As long as these variables keep their values, the preview of an update reuses the
    * output recorded in the Pulumi state, and so does not show dependent resources as replaced.

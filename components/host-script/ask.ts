@@ -1,10 +1,10 @@
 import { connection, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { stripControlCharacters } from "../lib/util/controlCharacters.ts";
 import { errorTail } from "../lib/util/run.ts";
-import type { Host, SshHost } from "./host.ts";
+import { whenBooted } from "./boot.ts";
+import type { Host } from "./host.ts";
 import { type HostShell, LOCAL_SHELL, runScript, textOf } from "./hostShell.ts";
-import type { Login } from "./lastRun.ts";
-import { withLogin } from "./login.ts";
+import { loginOf, withLogin } from "./login.ts";
 
 /**
  * The limit is longer than a drift probe's, so that a busy host still answers. A host that is off
@@ -25,14 +25,8 @@ export async function askHost(host: Host, script: string): Promise<string | Erro
 
   const login = await loginOf(host);
   if (!login) return undefined;
+  await whenBooted(host);
   const slowness = (await valueIfKnown(host.slowness)) ?? 1;
   const ask = (shell: HostShell) => runIn({ ...shell, sudo: host.sudo }, slowness);
   return withLogin(login, slowness, ask).catch(cause);
-}
-
-async function loginOf(host: SshHost): Promise<Login | undefined> {
-  const known = await valueIfKnown({ login: host.connection, jump: host.jump });
-  if (!known) return undefined;
-  const { login, jump } = known;
-  return jump ? { ...login, proxy: { ...jump, host: jump.address } } : login;
 }

@@ -1,19 +1,20 @@
 import { local, remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { firstReleaseParentUrn } from "../compat/firstRelease.ts";
-import { refusal } from "../lib/pulumi/sdk.ts";
+import { connection as pulumiConnection, refusal } from "../lib/pulumi/sdk.ts";
 import {
   allMachinesAccepted,
   refuseChangedMachine,
   refuseMistakenIdentity,
 } from "../machines/refusals.ts";
+import { whenBooted } from "./boot.ts";
 import { dialLimits } from "./dialLimits.ts";
-import type { Host, JumpHost, PinnedConnection, SshHost } from "./host.ts";
+import { isGone, type JumpHost, type PinnedConnection, type SshHost } from "./host.ts";
 import { machineOfRun } from "./identity.ts";
-import { stableTriggers } from "./lastRun.ts";
 import { LOCAL_PREAMBLE } from "./scriptText.ts";
 import { loginProblem } from "./sshOptions.ts";
 import type { Step } from "./step.ts";
+import { triggersOf } from "./triggers.ts";
 
 /** Time limit for undoing an `up` that timed out, in seconds. */
 const UNDO_SEC = 30;
@@ -52,9 +53,10 @@ export function declareCommand(
   const { host, resourceName } = step;
   const inputs = inputsOf(step, repairs);
   const options = pulumi.mergeOptions(opts, optionsOf(step, Object.keys(inputs), opts?.parent));
-  const all = { ...inputs, triggers: checkMachine(step, options).then(() => triggersOf(step)) };
+  const triggers = checkMachine(step, options).then(() => triggersOf(step));
+  const all = { ...inputs, triggers: triggers as pulumi.Input<unknown[]> };
   if (host.kind === "local") return new local.Command(resourceName, all, options);
-  return remoteCommand(resourceName, host, all, options);
+  return remoteCommand(resourceName, host, all, pulumi.mergeOptions(optionsOnVm(step), options));
 }
 
 function inputsOf({ args, host, stdin, hasExisted }: Step, repairs: Promise<number>) {
@@ -75,20 +77,14 @@ function inputsOf({ args, host, stdin, hasExisted }: Step, repairs: Promise<numb
 }
 
 async function checkMachine(
-  { host, lastRun, isIdle }: Step,
+  { args, host, lastRun, isIdle }: Step,
   { retainOnDelete }: pulumi.CustomResourceOptions,
 ): Promise<void> {
   const recorded = machineOfRun(await lastRun);
   await refuseMistakenIdentity(host, recorded);
   if (!isIdle && !retainOnDelete) await refuseChangedMachine(host, recorded);
   await allMachinesAccepted();
-}
-
-/** Returns the command resource's triggers: the values whose change replaces the resource. */
-async function triggersOf({ args, host, lastRun }: Step): Promise<unknown[]> {
-  const { identity = [], variables = {} } = args;
-  const identifying = [...hostIdentity(host), ...identity.map((key) => variables[key] ?? "")];
-  return stableTriggers(await lastRun, identifying, identity, variables);
+  await whenBooted(args.reaches ?? host);
 }
 
 function optionsOf(
@@ -108,13 +104,26 @@ function optionsOf(
   };
 }
 
+function optionsOnVm(step: Step): pulumi.CustomResourceOptions {
+  if (!step.holder || isGone(step.host)) return {};
+  return {
+    deletedWith: step.holder.resource,
+    // The mocks of older SDKs refuse transforms.
+    ...(pulumiConnection() && { transforms: [deletingWithReplacedVm(step)] }),
+  };
+}
+
 /**
- * Returns the host's contribution to a script's replacement triggers. The address of a host that
- * Pulumi manages (`host.resource`) is left out, because a replacement would connect to the old
- * host, which may no longer exist.
+ * Pulumi replaces a script together with the script's VM, and skips `down` only while it deletes
+ * that VM too. If the new VM comes first, the old VM is deleted at the end of the update, so the
+ * old script must stay until then. Only a transform can set an option after an output is known.
  */
-const hostIdentity = (host: Host): pulumi.Input<string>[] =>
-  host.kind === "ssh" && !host.resource ? [host.identity ?? host.connection.host] : [];
+const deletingWithReplacedVm =
+  ({ whereabouts }: Step): pulumi.ResourceTransform =>
+  async ({ props, opts }) =>
+    (await whereabouts) === "on replaced VM"
+      ? { props, opts: { ...opts, deleteBeforeReplace: false } }
+      : undefined;
 
 type Process = Omit<remote.CommandArgs, "connection">;
 
@@ -124,7 +133,7 @@ function remoteCommand(
   args: Process,
   options: pulumi.CustomResourceOptions,
 ) {
-  const { connection, resource, gone } = host;
+  const { connection, gone } = host;
   const limited = {
     ...dialLimits(host.bootSec),
     ...pinned(connection),
@@ -141,11 +150,7 @@ function remoteCommand(
       retainOnDelete: true,
     });
   }
-  return new remote.Command(
-    name,
-    { ...args, connection: limited },
-    { deletedWith: resource, ...options },
-  );
+  return new remote.Command(name, { ...args, connection: limited }, options);
 }
 
 /**

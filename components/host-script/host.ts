@@ -20,7 +20,8 @@ export interface SshHost {
   readonly connection: PinnedConnection;
   /**
    * A stable id for a machine whose address may change. Use any fixed string for a new host, and
-   * the machine's first address for a host that is already deployed.
+   * the machine's first address for a host that is already deployed. A VM that the program creates
+   * needs `resource` instead.
    * @default - the address: a new address means a new machine, and everything is deleted from the
    * old machine first. A new address with the same host key is refused
    */
@@ -45,7 +46,7 @@ export interface SshHost {
   readonly sudo?: boolean;
   /**
    * How long to keep retrying while the host is booting and refuses connections, in seconds.
-   * @default 1
+   * @default - 300 for a new machine of `resource`, and otherwise 1
    */
   readonly bootSec?: number;
   /**
@@ -54,16 +55,18 @@ export interface SshHost {
    */
   readonly slowness?: pulumi.Input<number>;
   /**
-   * The Pulumi resource that creates the host, if Pulumi manages the host. When that resource is
-   * replaced, each script's `up` runs again on the new host. When that resource is deleted, `down`
-   * is skipped. Scripts get the resource's id in the variable MACHINE.
+   * The Pulumi resource that creates the host, if Pulumi manages the host
+   * (docs/guides/vms-in-program.md). The machine is known by the resource's id, which scripts get
+   * in the variable MACHINE. When the resource is replaced, each script's `up` runs again on the
+   * new machine. A script's `down` is skipped on a machine that Pulumi deletes.
    * @default - none: the host exists independently of Pulumi
    */
   readonly resource?: pulumi.CustomResource;
   /**
    * The Pulumi resource that holds the data of the host's Docker engine, if the data is separate
    * from `resource`. Containers on the engine then survive a replacement of the host, and are
-   * recreated when the storage is replaced.
+   * recreated when the storage is replaced. A script's `down` is skipped if Pulumi deletes the
+   * storage.
    * @default - none: the engine's data is part of the host
    */
   readonly storage?: pulumi.CustomResource;
@@ -124,3 +127,15 @@ export type PinnedConnection = Omit<types.input.remote.ConnectionArgs, "proxy"> 
 };
 
 export const isGone = (host: Host): boolean => host.kind === "ssh" && host.gone === true;
+
+/** Returns the Pulumi resource that creates a host, or undefined if the host exists without Pulumi. */
+export const vmOf = (host: Host | undefined): pulumi.CustomResource | undefined =>
+  host?.kind === "ssh" ? host.resource : undefined;
+
+/** Returns the Pulumi resource whose deletion ends the containers and volumes of a host's engine. */
+export const engineHolderOf = ({ resource, storage }: SshHost): pulumi.CustomResource | undefined =>
+  resource && (storage ?? resource);
+
+/** Returns the id of the disk on which scripts store their data, if the program knows that disk. */
+export const diskIdOf = ({ disk, resource }: SshHost): pulumi.Input<string> | undefined =>
+  disk ?? resource?.id;

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type RecordedResource, recordedAs, recordedOfType } from "../lib/pulumi/recorded.ts";
-import { valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { perRun, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { recordedOutput } from "./frame.ts";
 import type { Host, PinnedConnection } from "./host.ts";
 import { assignments, parseAssignments } from "./scriptText.ts";
@@ -58,34 +58,13 @@ export async function variablesUnchanged(
   return !(await Promise.all(comparisons)).includes(false);
 }
 
-/**
- * Returns the triggers whose change makes Pulumi replace a script's resource, including the values
- * of the variables in `identity`. If variables were added to or removed from the end of `identity`,
- * the list keeps the length recorded in the Pulumi state until a value changes. The script still
- * manages the same object, and a list of another length would delete and recreate that object.
- */
-export async function stableTriggers(
-  last: LastRun | undefined,
-  triggers: readonly pulumi.Input<string>[],
-  identity: readonly string[],
-  variables: Variables,
-): Promise<unknown[]> {
-  const recorded = last?.triggers ?? triggers;
-  const keepsRecordedLength =
-    last &&
-    recorded.length !== triggers.length &&
-    (await variablesUnchanged(last, identity, variables));
-  if (!keepsRecordedLength) return [...triggers];
-  return recorded.map((value, index) => triggers[index] ?? value);
-}
-
 interface PredictionInputs {
   readonly command: pulumi.CustomResource;
   readonly lastRun: Promise<LastRun | undefined>;
   readonly variables: Variables;
   readonly determinedBy: readonly string[];
   /**
-   * True if the drift probe found that the object that the script created is gone, so the recreated
+   * True if the object that the script created is gone, or ends with its VM, so the recreated
    * object will have a different id.
    */
   readonly isLost: Promise<boolean>;
@@ -122,8 +101,8 @@ export function predictedOutput(
 }
 
 /** Returns the variables of the last successful run of each script in the stack. */
-export async function recordedVariables(): Promise<Record<string, string>[]> {
+export const recordedVariables = perRun(async (): Promise<Record<string, string>[]> => {
   const types = ["command:local:Command", "command:remote:Command"];
   const runs = await Promise.all(types.map((type) => recordedOfType<LastRun>(type)));
   return runs.flat().map(({ stdin }) => parseAssignments(stdin ?? ""));
-}
+});

@@ -1,5 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { valueIfKnown } from "../lib/pulumi/sdk.ts";
+import type { SshHost } from "./host.ts";
 import { type HostShell, sshShell } from "./hostShell.ts";
 import type { Login } from "./lastRun.ts";
 import { privateFolder } from "./privateFolder.ts";
@@ -53,4 +55,12 @@ export async function withLogin<T>(
   } finally {
     remove();
   }
+}
+
+/** Returns undefined in a preview that does not know the login yet. */
+export async function loginOf(host: SshHost): Promise<Login | undefined> {
+  const known = await valueIfKnown({ login: host.connection, jump: host.jump });
+  if (!known) return undefined;
+  const { login, jump } = known;
+  return jump ? { ...login, proxy: { ...jump, host: jump.address } } : login;
 }

@@ -35,14 +35,16 @@ export function outputOf(
  * output recorded in the Pulumi state, provided that the variables in `determinedBy` are unchanged.
  */
 export function withPreviewValue(
-  { args, lastRun }: Step,
+  { args, lastRun, whereabouts }: Step,
   printed: pulumi.Output<string>,
   assessed: Promise<DriftAssessment>,
   command: Command,
 ): pulumi.Output<string> {
   const { determinedBy, variables = {} } = args;
   if (!determinedBy || !pulumi.runtime.isDryRun()) return printed;
-  const isLost = assessed.then(({ answer }) => answer?.kind === "lost");
+  const isLost = Promise.all([assessed, whereabouts]).then(
+    ([{ answer }, place]) => answer?.kind === "lost" || place === "on replaced VM",
+  );
   return predictedOutput(printed, { command, lastRun, variables, determinedBy, isLost });
 }
 

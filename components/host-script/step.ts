@@ -8,6 +8,7 @@ import { type Host, isGone } from "./host.ts";
 import { type LastRun, lastRunOf, resourceNameOf, type Variables } from "./lastRun.ts";
 import { secretsOf } from "./masking.ts";
 import { assignments, LOCAL_PREAMBLE, readScript, withVerbs } from "./scriptText.ts";
+import { type Holder, holderOf, vmVariables, type Whereabouts, whereaboutsOf } from "./vm.ts";
 
 /** The default host of a script: the workstation that runs Pulumi. */
 const LOCAL: Host = { kind: "local" };
@@ -40,6 +41,9 @@ export interface Step {
   readonly isProbed: boolean;
   readonly hasExisted: Promise<boolean>;
   readonly lastRun: Promise<LastRun | undefined>;
+  /** Undefined unless the program creates the script's host. */
+  readonly holder: Holder | undefined;
+  readonly whereabouts: Promise<Whereabouts>;
 }
 
 export function describeStep(
@@ -50,12 +54,18 @@ export function describeStep(
   const { host = LOCAL } = args;
   const resourceName = resourceNameOf(name, host);
   const text = readScript(args.script);
-  const variables = { ...args.variables, ...builtInVariables(name, host, args) };
+  const holder = holderOf(host, args.isOutsideEngine);
+  const variables = {
+    ...args.variables,
+    ...vmVariables(host, holder),
+    ...builtInVariables(name, args),
+  };
   const preamble = host.kind === "local" ? LOCAL_PREAMBLE : "";
   // The variables go into the script text and not into the command line, because every error
   // message repeats the command line.
   const stdin = pulumi.interpolate`${pulumi.all(variables).apply(assignments)}\n${preamble}${withVerbs(text)}`;
   const isIdle = args.once === true || isGone(args.reaches ?? host);
+  const lastRun = lastRunOf(resourceName, host, parent);
   return {
     args,
     host,
@@ -66,18 +76,15 @@ export function describeStep(
     isIdle,
     isProbed: !isIdle && hasProbe(text),
     hasExisted: valueIfKnown(args.hasExisted).then(Boolean),
-    lastRun: lastRunOf(resourceName, host, parent),
+    lastRun,
+    holder,
+    whereabouts: lastRun.then((last) => whereaboutsOf(host, holder, last)),
   };
 }
 
-function builtInVariables(
-  name: string,
-  host: Host,
-  { script, expected }: HostScriptArgs,
-): Variables {
+function builtInVariables(name: string, { script, expected }: HostScriptArgs): Variables {
   const fileName = script.pathname.replace(/.*\//, "");
   return {
-    ...(host.kind === "ssh" && host.resource && { MACHINE: host.resource.id }),
     STEP: stepId(pulumi.getProject(), pulumi.getStack(), fileName, name),
     ...(expected !== undefined && { EXPECTED: expected }),
   };

@@ -26,6 +26,8 @@ export interface Machine {
   readonly name?: string | undefined;
   /** The value whose change replaces a script: the host's `identity`, or else its address. */
   readonly identity?: string | undefined;
+  /** The id of the resource that has created the machine, if the program creates the machine. */
+  readonly vmId?: string | undefined;
   readonly access:
     | { readonly login: Login; readonly sudo: boolean }
     | { readonly user: string; readonly sshOptions: readonly string[] };
@@ -60,6 +62,7 @@ function machineOfCommand(resource: Recorded): Machine | undefined {
     hostKey: keyOf({ hostKey: login.hostKey ?? "" }),
     name: STEP === undefined ? undefined : /@([^@]+)$/.exec(nameIn(resource.urn))?.[1],
     identity: typeof identity === "string" ? identity : undefined,
+    vmId: MACHINE,
     access: { login, sudo: String(create).startsWith("sudo ") },
   };
 }

@@ -2,11 +2,11 @@ import { setImmediate } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { askHost } from "../host-script/ask.ts";
 import type { Host, SshHost } from "../host-script/host.ts";
-import { identityProblem } from "../host-script/identity.ts";
+import { identityProblem, RESOURCE_ADVICE } from "../host-script/identity.ts";
 import { readScript } from "../host-script/scriptText.ts";
 import { keyOf } from "../host-script/sshOptions.ts";
 import { isPlain } from "../lib/pulumi/checked.ts";
-import { isLab, recoverCommand } from "../lib/pulumi/commandLines.ts";
+import { isLab, recoverCommand, upCommand } from "../lib/pulumi/commandLines.ts";
 import { recordedState } from "../lib/pulumi/recorded.ts";
 import { connection, perRun, refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";
@@ -43,8 +43,11 @@ export async function allMachinesAccepted(): Promise<void> {
   await Promise.all(checks().values());
 }
 
-export const ifLostAdvice = (name: string): string =>
-  `If that machine is lost for good, run: ${recoverCommand("--lost", name)}`;
+/** `vmUrn` is set if the program creates the machine. */
+export function ifLostAdvice(name: string, vmUrn?: string): string {
+  const command = vmUrn ? upCommand("--replace", vmUrn) : recoverCommand("--lost", name);
+  return `If that machine is lost for good, run: ${command}`;
+}
 
 /** Throws if a machine from which Pulumi is about to delete does not answer. */
 export function refuseIfDead(machine: Machine): Promise<void> {
@@ -68,8 +71,18 @@ export async function refuseMistakenIdentity(
   if (!isComparable(host) || !recorded?.hostKey || recorded.identity === undefined) return;
   const { host: address, hostKey } = host.connection;
   const now = await valueIfKnown({ address, hostKey, identity: host.identity });
-  const problem = now && identityProblem(recorded, now);
+  if (!now) return warnOfUnknownAddress(host, recorded);
+  const problem = identityProblem(recorded, now, !isPlain(address));
   if (problem) await checkOnce(problem, async () => problem);
+}
+
+/** The update can refuse the new address only after Pulumi has replaced the VM. */
+async function warnOfUnknownAddress(host: SshHost, recorded: Machine): Promise<void> {
+  if (host.identity !== undefined || isLab()) return;
+  if ((await valueIfKnown(host.connection.host)) !== undefined) return;
+  const name = nameOfMachine(recorded, await recordedState());
+  const warning = `the address of ${name} may change, and would then mean another machine. ${RESOURCE_ADVICE}`;
+  await checkOnce(warning, () => pulumi.log.warn(forTerminal(warning)).then(() => undefined));
 }
 
 const isComparable = (host: Host): host is SshHost =>
@@ -84,11 +97,8 @@ export async function refuseChangedMachine(
   const now = await valueIfKnown({ ...host.connection, jump: host.jump, slowness: host.slowness });
   if (!now || keyOf(now) === recorded.hostKey) return;
   const { identity } = recorded;
-  if (identity !== undefined && identity !== (host.identity ?? now.host)) {
-    // This very update may have replaced a cloud's instance, after deleting what was on it.
-    const mayBeJustReplaced = !isPlain(host.connection.host) && !pulumi.runtime.isDryRun();
-    return mayBeJustReplaced ? undefined : refuseIfDead(recorded);
-  }
+  if (identity !== undefined && identity !== (host.identity ?? now.host))
+    return refuseIfDead(recorded);
   // Without the recorded identity, a living former machine may be the start of a regular move.
   if (identity === undefined && !isAway(await knock(recorded))) return;
   await checkOnce(`other ${recorded.hostKey} ${keyOf(now)}`, () =>

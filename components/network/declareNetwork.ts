@@ -8,6 +8,7 @@ import { type RecordedResource, recordedChild } from "../lib/pulumi/recorded.ts"
 import { declareChildrenAsync, possibleUrns, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { refuseInPreviewIfReplaced, veto } from "../lib/pulumi/veto.ts";
 import { manualPage } from "../lib/util/manualPage.ts";
+import { replacedWithVm } from "../machines/vmTrigger.ts";
 import { type NetworkSettings, spelledOutDefaults } from "./defaults.ts";
 
 export const NETWORK_TYPE = "docker:index/network:Network";
@@ -52,7 +53,7 @@ export function declareNetwork(
       aliases: plain && [plain.urn],
     });
     const declared = new docker.Network(name, args, {
-      ...options,
+      ...replacedWithVm(component, options),
       ...veto(`${name} can be replaced`, problem),
     });
     if (plain) await refuseInPreviewIfReplaced(declared, mismatch(plain));

@@ -3,7 +3,7 @@ import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { isGone } from "../host-script/host.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
-import { gated, gatedExceptInPreview } from "../lib/pulumi/gated.ts";
+import { gated, gatedExceptInPreview, withoutDependencies } from "../lib/pulumi/gated.ts";
 import { ownLabels } from "../lib/pulumi/ownLabels.ts";
 import { recordedOfType } from "../lib/pulumi/recorded.ts";
 import { refusal } from "../lib/pulumi/sdk.ts";
@@ -127,7 +127,7 @@ export class OverlayNetwork extends pulumi.ComponentResource {
     const idsOnOtherEngines = waitOnOtherEngines(overlay, network.stdout);
 
     const ready = pulumi.all([network.stdout, ...idsOnOtherEngines]);
-    const { networkName, subnet } = overlay.settings;
+    const { networkName, subnet } = withoutDependencies(overlay.settings);
     this.networkId = gatedExceptInPreview(network.stdout, ready);
     this.networkName = gatedExceptInPreview(gated(networkName, network.done), ready);
     this.subnet = gatedExceptInPreview(subnet, ready);
@@ -174,6 +174,8 @@ function createOnFirstEngine(overlay: Overlay): HostScript {
         ...mtuVariables(name, settings.mtu, peers, childOptions(opts, { parent: component })),
       },
       identity: ["NAME", "SUBNET", "LABELS", "CLUSTER", "MTU"],
+      livesOn: ["CLUSTER"],
+      spansHosts: true,
       determinedBy: [],
       expected: NETWORK_ID,
     },
@@ -190,7 +192,7 @@ function waitOnOtherEngines(
   return overlay.otherEngines.map(({ host, store }, index) => {
     const addresses = addressVariables(overlay, index + 1);
     const variables = { NAME: settings.networkName, ID: networkId, STORE: store, ...addresses };
-    const args = { host, script, variables, expected: NETWORK_ID };
+    const args = { host, script, variables, expected: NETWORK_ID, spansHosts: true };
     const options = childOptions(opts, { parent: component });
     return new HostScript(`${name}-engine-${index + 2}`, args, options).stdout;
   });

@@ -20,10 +20,7 @@ interface OtherHost {
   readonly joined: pulumi.Input<string>;
 }
 
-/**
- * Returns the variables of mtu.sh, and creates a script that reads each other host's MTU. Hosts
- * that Pulumi creates are skipped, because they all share one LAN.
- */
+/** Returns the variables of mtu.sh, and creates a script that reads each other host's MTU. */
 export function mtuVariables(
   name: string,
   mtu: pulumi.Output<number>,
@@ -33,7 +30,6 @@ export function mtuVariables(
   const script = new URL("hostMtu.sh", import.meta.url);
   const otherMtus: pulumi.Output<string>[] = [];
   for (const [index, { host, joined: JOINED }] of others.entries()) {
-    if (host.kind === "ssh" && host.resource) continue;
     const args = { host, script, variables: { JOINED }, expected: "[0-9]+|unknown" };
     const readMtu = new HostScript(`${name}-mtu-${index + 1}`, args, {
       ...opts,

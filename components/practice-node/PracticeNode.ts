@@ -204,7 +204,14 @@ export class PracticeNode extends pulumi.ComponentResource {
     const disk = pulumi.all([lines, container.id]).apply(([[, diskId], id]) => diskId || id);
     const { host, userHost } = nodeHosts(
       { hostname, address: args.address, userKey, hostKey, ready: ready.done },
-      { resource: container, storage: volume, disk, ...(slowness !== 1 && { slowness }) },
+      // ready.sh has already waited for sshd.
+      {
+        resource: container,
+        storage: volume,
+        disk,
+        bootSec: 0,
+        ...(slowness !== 1 && { slowness }),
+      },
     );
     this.host = host;
     this.userHost = userHost;

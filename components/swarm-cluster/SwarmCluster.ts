@@ -5,7 +5,7 @@ import { isGone } from "../host-script/host.ts";
 import { readScript } from "../host-script/scriptText.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
-import { gated, gatedExceptInPreview } from "../lib/pulumi/gated.ts";
+import { gated, gatedExceptInPreview, withoutDependencies } from "../lib/pulumi/gated.ts";
 import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
 import { refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { ownerOf } from "../lib/util/identity.ts";
@@ -207,6 +207,8 @@ export class SwarmCluster extends pulumi.ComponentResource {
             ...variables,
           },
           identity: Object.keys(shape),
+          livesOn: [],
+          spansHosts: member === first,
           determinedBy: ["JOIN", "CLUSTER", "ADDRESS", "DATA_ADDRESS"],
           expected,
           secretOutput: "OTHERS" in variables,
@@ -254,6 +256,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
           WITHIN: String(readyTimeoutSec),
         },
         expected: "[0-9]+ managers, [0-9]+ nodes",
+        spansHosts: true,
       },
       childOptions(opts, { parent: this }),
     );
@@ -276,14 +279,13 @@ export class SwarmCluster extends pulumi.ComponentResource {
           ).stdout,
       );
 
-    this.size = gated(roles.stdout, pulumi.all(demoted));
+    // The step of the roles depends on every node, and so orders a destroy for the swarm's users.
+    this.size = gated(roles.stdout, withoutDependencies(demoted));
     this.clusterId = gatedExceptInPreview(cluster, this.size);
     this.nodeIds = gatedExceptInPreview(
-      pulumi
-        .all(ids)
-        .apply((all) =>
-          Object.fromEntries(nodes.map(({ nodeName }, index) => [nodeName, all[index] ?? ""])),
-        ),
+      withoutDependencies(pulumi.all(ids)).apply((all) =>
+        Object.fromEntries(nodes.map(({ nodeName }, index) => [nodeName, all[index] ?? ""])),
+      ),
       this.size,
     );
     this.registerOutputs({ clusterId: this.clusterId, nodeIds: this.nodeIds, size: this.size });

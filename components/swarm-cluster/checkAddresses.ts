@@ -6,6 +6,7 @@ import { machineOfRun } from "../host-script/identity.ts";
 import { lastRunOf, resourceNameOf } from "../host-script/lastRun.ts";
 import { parseAssignments, readScript } from "../host-script/scriptText.ts";
 import { keyOf } from "../host-script/sshOptions.ts";
+import { holderOf, whereaboutsOf } from "../host-script/vm.ts";
 import { isPlain } from "../lib/pulumi/checked.ts";
 import { refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { refuseMistakenIdentity } from "../machines/refusals.ts";
@@ -54,8 +55,9 @@ async function survey(
 ): Promise<SurveyedNode | undefined> {
   const declared = await valueIfKnown({ nodeName, role, address, dataAddress });
   if (!declared) return undefined;
-  const last = await lastRunOf(resourceNameOf(`${name}-${nodeName}`, host), host, cluster);
-  await refuseMistakenIdentity(host, machineOfRun(last));
+  const run = await lastRunOf(resourceNameOf(`${name}-${nodeName}`, host), host, cluster);
+  await refuseMistakenIdentity(host, machineOfRun(run));
+  const last = (await whereaboutsOf(host, holderOf(host), run)) === "here" ? run : undefined;
   const { ADDRESS, DATA_ADDRESS } = parseAssignments(last?.stdin ?? "");
   const recorded = ADDRESS ? { address: ADDRESS, dataAddress: DATA_ADDRESS ?? ADDRESS } : undefined;
   if (recorded && isSamePair(recorded, declared)) return declared;

@@ -3,7 +3,7 @@ import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { isGone } from "../host-script/host.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
-import { gated, gatedExceptInPreview } from "../lib/pulumi/gated.ts";
+import { gated, gatedExceptInPreview, withoutDependencies } from "../lib/pulumi/gated.ts";
 import { ownLabels } from "../lib/pulumi/ownLabels.ts";
 import { networkNameProblem } from "../lib/util/dockerNames.ts";
 import { labelLines, labelLinesProblem } from "../lib/util/labelLines.ts";
@@ -131,6 +131,8 @@ export class SwarmNetwork extends pulumi.ComponentResource {
           "CLUSTER",
           "INTERNAL",
         ],
+        livesOn: ["CLUSTER"],
+        spansHosts: true,
         determinedBy: [],
         expected: "[a-z0-9]{25}",
       },
@@ -154,10 +156,10 @@ export class SwarmNetwork extends pulumi.ComponentResource {
       if (isEncrypted) await warnOfMixedEngines(this, args);
     });
 
-    const usable = pulumi.all([used, compared]);
+    const usable = withoutDependencies([used, compared]);
     const ready = (value: pulumi.Input<string>) => gatedExceptInPreview(value, usable);
     this.networkId = ready(network.stdout);
-    this.networkName = ready(gated(known.networkName, network.done));
+    this.networkName = ready(gated(withoutDependencies(known.networkName), network.done));
     this.registerOutputs({ networkId: this.networkId, networkName: this.networkName });
   }
 }

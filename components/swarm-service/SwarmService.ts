@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { HostScript } from "../host-script/HostScript.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
-import { gated } from "../lib/pulumi/gated.ts";
+import { gated, withoutDependencies } from "../lib/pulumi/gated.ts";
 import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
 import { ownerOf, stackLabels } from "../lib/util/identity.ts";
 import { wholeNumberProblem } from "../lib/util/numbers.ts";
@@ -84,6 +84,8 @@ export class SwarmService extends pulumi.ComponentResource {
         // A one-off job runs again only when Pulumi replaces the resource, so any change to the
         // job's service specification (SPEC) must cause a replacement.
         identity: ["NAME", "CLUSTER", ...(args.job ? ["SPEC"] : [])],
+        livesOn: ["CLUSTER"],
+        spansHosts: true,
         timeoutSec: healthTimeoutSec + delaySec * MOST_TASKS + MARGIN_SEC,
         determinedBy: [],
         expected: "[a-z0-9]{25}|spec [0-9]+",
@@ -94,7 +96,7 @@ export class SwarmService extends pulumi.ComponentResource {
     // The command provider marks the script's output as secret if any input is secret, but the
     // service's id and name are not secret.
     this.serviceId = pulumi.unsecret(service.stdout.apply((text) => text.split("\n")[0] ?? ""));
-    this.serviceName = gated(args.serviceName, pulumi.unsecret(service.done));
+    this.serviceName = gated(withoutDependencies(args.serviceName), pulumi.unsecret(service.done));
     this.registerOutputs({ serviceId: this.serviceId, serviceName: this.serviceName });
   }
 }

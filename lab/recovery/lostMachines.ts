@@ -63,7 +63,14 @@ export async function lostMachines(
   if (unclear) throw new LabError(`cannot tell whether ${host} is lost: ${unclear.reason}`);
 
   const living = responses.filter((each) => !isAway(each)).map(({ machine }) => machine);
-  const lost = named.filter(({ hostKey }) => !living.some((each) => each.hostKey === hostKey));
+  // A new VM may have the injected host key of the VM that Pulumi has replaced.
+  const hasBeenReplaced = ({ vmId }: Machine): boolean =>
+    vmId !== undefined && !state.some((each) => each.id === vmId && !each.delete);
+  const lost = named.filter((machine) =>
+    hasBeenReplaced(machine)
+      ? !living.includes(machine)
+      : !living.some(({ hostKey }) => hostKey === machine.hostKey),
+  );
   if (lost.length === 0)
     throw new LabError(
       `${host} still answers with its recorded host key, at ${living.map(endpointOf).join(", ")}. ` +

@@ -7,6 +7,8 @@ export interface StateResource {
   readonly urn: string;
   readonly type: string;
   readonly id?: string;
+  /** True for a replaced resource that Pulumi has yet to delete. */
+  readonly delete?: boolean;
   readonly parent?: string | undefined;
   /** `URN::ID` */
   readonly provider?: string;

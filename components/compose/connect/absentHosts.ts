@@ -29,10 +29,12 @@ export async function leaveOutAbsentHosts(
   const absent = absences.map(({ host }) => host);
   const present = plan.sites.map(({ host = "" }) => host).filter((host) => !absent.includes(host));
 
-  const lines = absences.flatMap(({ host, reason }) => [
-    `${host} does not answer: ${reason}`,
-    `Start ${host}, or correct its settings. ${ifLostAdvice(host)}`,
-  ]);
+  const lines: string[] = [];
+  for (const { host, reason } of absences) {
+    const vmUrn = await valueIfKnown(args.hosts?.[host]?.resource?.urn);
+    lines.push(`${host} does not answer: ${reason}`);
+    lines.push(`Start ${host}, or correct its settings. ${ifLostAdvice(host, vmUrn)}`);
+  }
   const manager = history.record?.swarm?.manager;
   const lacksManager = manager !== undefined && absent.includes(manager);
   if (lacksManager) lines.push("No host can be updated without the manager of the overlays");

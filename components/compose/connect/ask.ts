@@ -1,4 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
+import { whenBooted } from "../../host-script/boot.ts";
 import type { SshHost } from "../../host-script/host.ts";
 import { sshShell } from "../../host-script/hostShell.ts";
 import { sshOptionsOf } from "../../host-script/sshOptionsOf.ts";
@@ -16,6 +17,7 @@ async function shellOn(host: SshHost) {
   const options = sshOptionsOf(host);
   const login = await valueIfKnown({ address, user, port, options, slowness: host.slowness });
   if (!login || !connection()) return undefined;
+  await whenBooted(host);
   // A shared connection from before the engine's installation would lack the group docker.
   const shell = sshShell(login, ["-o", "ControlPath=none", ...login.options]);
   return { ...shell, environment: {}, isSecret: false, isRemote: true, slowness: login.slowness };

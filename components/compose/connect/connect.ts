@@ -120,10 +120,13 @@ const recordedMachineOf = ({ history }: ProjectContext, name: string): string | 
 
 async function machineOf(context: ProjectContext, name: string): Promise<string> {
   const { resource, identity, connection } = sshHostNamed(context.args, name);
-  if (resource) return machineId(name);
+  const recorded = recordedMachineOf(context, name);
+  if (resource && context.history.record?.vms?.[name]) return recorded ?? machineId(name);
   const address = identity ?? (await publicValue(connection.host));
-  if (address !== undefined) return machineId(name, address);
-  return recordedMachineOf(context, name) ?? machineId(name);
+  if (address === undefined) return recorded ?? machineId(name);
+  const byAddress = machineId(name, address);
+  // A host that has got its `resource` since the last update is still the same machine.
+  return resource && recorded !== byAddress ? machineId(name) : byAddress;
 }
 
 async function connect(

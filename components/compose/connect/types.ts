@@ -2,6 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { SshHost } from "../../host-script/host.ts";
 import type { ComposeProjectArgs } from "../args.ts";
 import type { History } from "../plan/history.ts";
+import type { ProjectRecord } from "../plan/record.ts";
 import type { ComposePlan, SwarmAccess } from "../plan/types.ts";
 
 /** A `ComposeProject` that is declaring its children. */
@@ -11,6 +12,8 @@ export interface ProjectContext {
   readonly args: ComposeProjectArgs;
   readonly opts: pulumi.ComponentResourceOptions | undefined;
   readonly history: History;
+  /** The data holders of the hosts that the program creates, as of this update. */
+  readonly vms?: ProjectRecord["vms"];
 }
 
 /** How Pulumi reaches the engine of a site, and the settings of the resources there. */

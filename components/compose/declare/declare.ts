@@ -9,6 +9,7 @@ import { gated, gatedExceptInPreview } from "../../lib/pulumi/gated.ts";
 import { asImageId } from "../../lib/pulumi/imageIds.ts";
 import { labelList } from "../../lib/pulumi/labels.ts";
 import { unknown, valueIfKnown } from "../../lib/pulumi/sdk.ts";
+import { replacedWithVm } from "../../machines/vmTrigger.ts";
 import type { ConnectedPlan, Connection, ProjectContext } from "../connect/types.ts";
 import { volumeLendersOf } from "../model/services.ts";
 import type { Dependency } from "../model/types.ts";
@@ -104,8 +105,10 @@ export class ProjectResources {
    * deletes this resource last, which then names the data that has stayed.
    */
   private declareRecord(dependsOn: pulumi.ResourceOptions["dependsOn"]): pulumi.Resource {
+    const { swarm } = this.connected;
+    const { vms } = this.context;
     const environment = {
-      RECORD: JSON.stringify({ ...recordOf(this.plan), swarm: this.connected.swarm }),
+      RECORD: JSON.stringify({ ...recordOf(this.plan), swarm, vms }),
       KEPT: keptDataNotice(this.connected),
     };
     const inputs = { environment, delete: 'printf %s "$KEPT"' };
@@ -171,7 +174,8 @@ export class ProjectResources {
     const keep = { retainOnDelete: true, ignoreChanges: ["driver", "driverOpts", "labels"] };
     const args = { name, driver, driverOpts, labels: labels && labelList(labels) };
     const connection = this.connected.connectionTo(host);
-    const volume = new docker.Volume(resource, args, { ...this.optionsOn(connection), ...keep });
+    const options = replacedWithVm(this.component, this.optionsOn(connection));
+    const volume = new docker.Volume(resource, args, { ...options, ...keep });
     this.volumes.set(resource, volume.name);
     return volume.name;
   }
@@ -248,10 +252,16 @@ export class ProjectResources {
   /**
    * Makes a container stop before its dependencies with `restart: true`, as in Compose. Before
    * Pulumi replaces a container, Pulumi deletes all containers whose name depends on that container.
-   * That would defeat the turns of either service's replicas.
+   * That would defeat the turns of either service's replicas, and would let the replacement of one
+   * VM delete containers on other hosts.
    */
   private stoppingFirst(service: PlannedService, containerName: string): pulumi.Input<string> {
-    const dependencies = this.restartingDependenciesOf(service).filter((each) => !takesTurns(each));
+    const isOnOtherVm = ({ site }: PlannedService): boolean =>
+      site.host !== service.site.host &&
+      Boolean(this.connected.connectionTo(site.host).ssh?.resource);
+    const dependencies = this.restartingDependenciesOf(service).filter(
+      (each) => !takesTurns(each) && !isOnOtherVm(each),
+    );
     if (dependencies.length === 0 || takesTurns(service)) return containerName;
     return gatedExceptInPreview(containerName, this.startedIdsOf(dependencies));
   }

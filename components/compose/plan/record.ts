@@ -1,6 +1,6 @@
 import { ComposeError } from "../read/command.ts";
 import { volumeNamesOf } from "./stores.ts";
-import type { ComposePlan, Holding, Site, SwarmAccess } from "./types.ts";
+import type { ComposePlan, Holding, Site, StoreId, SwarmAccess } from "./types.ts";
 
 // Each update stores the essentials of its plan in the Pulumi state, for the next update to compare
 // with. The record is written first, so after a failed update the engine may lag behind.
@@ -14,7 +14,12 @@ export interface ProjectRecord {
   /** Undefined in a record of 1.1.0. */
   readonly pinnedPaths?: ComposePlan["pinnedPaths"];
   readonly swarm?: SwarmAccess | undefined;
+  /** Keyed by the name of a host that the program creates; by "" for a project without `hosts`. */
+  readonly vms?: Readonly<Record<string, DataHolders>> | undefined;
 }
+
+/** The ids of the resources that hold a host's volumes and folders. Empty before a resource exists. */
+export type DataHolders = Readonly<Record<StoreId["kind"], string>>;
 
 export interface RecordedService extends Pick<Site, "host" | "machine"> {
   /** The named volumes that the service mounts. */

@@ -28,6 +28,10 @@ export const pulumiProgram = (): string => (isLab() ? "npx pulumi" : "pulumi");
 export const upCommand = (...words: readonly string[]): string =>
   onOwnStack(`${pulumiProgram()} up`, words);
 
+/** Pulumi would take a long id for a secret, and refuse the value without `--plaintext`. */
+export const configSetCommand = (key: string, value: string): string =>
+  onOwnStack(`${pulumiProgram()} config set`, ["--plaintext", key, value]);
+
 export const recoverCommand = (...words: readonly string[]): string =>
   onOwnStack("npx dockernet recover", words);
 

@@ -83,6 +83,9 @@ export async function engineShellOf(
 ): Promise<EngineShell | undefined> {
   const host = provider && providerHosts.get(provider);
   if (host?.gone) return undefined;
+  // The provider of a VM that a preview replaces still reports the settings of the former VM.
+  const isNewVm = host?.resource && !host.storage && !(await valueIfKnown(host.resource.id));
+  if (isNewVm) return undefined;
   const names = Object.keys(SETTINGS) as (keyof Settings)[];
   const config = new pulumi.Config("docker");
   // A provider object exposes each of its inputs as an output, even the inputs that its TypeScript

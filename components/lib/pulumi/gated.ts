@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { valueIfKnown } from "./sdk.ts";
+import { valueIfKnown, valueWithUnknowns } from "./sdk.ts";
 
 /**
  * Returns `value` as an output that becomes known only once `gate` is known. A typical gate is the
@@ -21,3 +21,23 @@ export const gatedExceptInPreview = <T>(
   value: pulumi.Input<T>,
   gate: pulumi.Input<unknown>,
 ): pulumi.Output<T> => gated(value, pulumi.runtime.isDryRun() ? valueIfKnown(gate) : gate);
+
+/**
+ * Returns an output that waits for `value`, and is as secret and as known, but that makes no
+ * resource depend on the value's sources.
+ *
+ * Before Pulumi deletes a resource in order to replace it, Pulumi deletes every resource that has a
+ * replacing input with such a dependency, even if the value would stay the same. So a replacing
+ * input must depend only on what its object lives on.
+ */
+export function withoutDependencies<T>(value: pulumi.Input<T>): pulumi.Output<T> {
+  const output = pulumi.output(value);
+  const detached = Promise.all([valueWithUnknowns(output), pulumi.isSecret(output)]).then(
+    ([bare, isSecret]) => {
+      // With `--continue-on-error`, only the dependency makes Pulumi skip the users of a failed source.
+      if (!pulumi.runtime.isDryRun() && pulumi.containsUnknowns(bare)) return output;
+      return isSecret ? pulumi.secret(bare) : bare;
+    },
+  );
+  return pulumi.output(detached) as pulumi.Output<T>;
+}

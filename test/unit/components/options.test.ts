@@ -95,7 +95,7 @@ describe("resource options given to a component", () => {
     );
   });
 
-  it("RemoteEngine.options puts the children on that engine, and deletes them with the host", async () => {
+  it("RemoteEngine.options puts the children on that engine, and deletes them with its storage", async () => {
     const resource = new docker.Container("host", { image: "sha256:1" });
     const storage = new docker.Volume("storage", {});
     const connection = { host: "10.0.0.9", hostKey: "ssh-ed25519 AAAA", privateKey: "k" };
@@ -111,7 +111,7 @@ describe("resource options given to a component", () => {
     const network = request("docker:index/network", "net");
     assert.match(network.getProvider(), /providers:docker::far/);
     assert.deepEqual(names([network.getDeletedwith(), ...network.getReplaceWithList()]), [
-      "host",
+      "storage",
       "storage",
     ]);
     assert.deepEqual(request("BridgeNetwork", "net").getReplaceWithList(), []);

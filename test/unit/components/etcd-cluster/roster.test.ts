@@ -10,6 +10,7 @@ import {
   rosterLine,
   rosterText,
 } from "../../../../components/etcd-cluster/rosterRules.ts";
+import { clientUrl } from "../../../../components/etcd-cluster/settings.ts";
 
 const RELEASED = new URL("../../../support/etcd/releasedRoster.sh", import.meta.url);
 
@@ -58,6 +59,12 @@ describe("the roster of an etcd cluster", () => {
       readRoster(roster([member(1, "d"), member(2, "c")], later)).recovery,
       "node2 lost-a",
     );
+  });
+
+  it("names the survivor when the new VM has another address, but not when the old VM has", () => {
+    const moved = (hostId: string) => [member(1, "a"), member(2, hostId, { address: "10.0.0.9" })];
+    assert.equal(readRoster(roster(moved("c"), roster(both))).recovery, "node1 lost-b");
+    assert.equal(readRoster(roster(moved("b"), roster(both))).recovery, "");
   });
 
   it("names the continueFrom member, with a new timestamp only when the request is made anew", () => {
@@ -180,7 +187,16 @@ describe("the roster code and the roster script of earlier releases", () => {
     return { text: stdout.trimEnd(), warns: stderr !== "" };
   }
 
-  it("store the same text and warn in the same cases, for any sequence of settings", function () {
+  /** The script took such a member for a removed member, and so never recovered the quorum. */
+  const hasVmAtNewUrl = (before: readonly RosterMember[], now: readonly RosterMember[]) =>
+    before.some(
+      (old) =>
+        old.made &&
+        !now.some((each) => clientUrl(each) === clientUrl(old)) &&
+        now.some(({ memberName, made }) => made && memberName === old.memberName),
+    );
+
+  it("store the same text and warn in the same cases, unless a VM gets a new URL", function () {
     this.timeout(60_000);
     const texts: string[] = [];
     const agree = (history: readonly RosterSettings[]): void => {
@@ -190,6 +206,7 @@ describe("the roster code and the roster script of earlier releases", () => {
         const next = nextRoster(last, settings, new Date(second * 1000));
         const expected = released(text, settings, `1970-01-01T00-00-0${second}Z`);
         text = rosterText(next);
+        if (hasVmAtNewUrl(last.members, next.members)) continue;
         assert.deepEqual({ text, warns: lossWarning(last, next) !== undefined }, expected);
         texts.push(text);
       }

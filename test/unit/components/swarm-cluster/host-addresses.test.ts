@@ -38,6 +38,13 @@ describe("the identity of a host", () => {
       assert.equal(problem && /identity: "(.*)"/.exec(problem)?.[1], advised);
     });
   }
+
+  it("advises resource before identity, but only if the new address is an output", () => {
+    const advice = (isOutput: boolean) =>
+      identityProblem(machine(OLD), machine(NEW), isOutput)?.match(/(resource|identity): /g);
+    assert.deepEqual(advice(true), ["resource: ", "identity: "]);
+    assert.deepEqual(advice(false), ["identity: "]);
+  });
 });
 
 describe("the addresses of a swarm node", () => {

@@ -170,3 +170,29 @@ describe("forgetting a lost host, in the states of 1.2.0", function () {
     assert.ok(showsTrace("engine does not answer", expected) instanceof Error);
   });
 });
+
+describe("a lost VM whose successor has the same host key", () => {
+  const hostKey = "ssh-ed25519 AAAA";
+  const stateWith = (formerId: string) => [
+    {
+      urn: "urn:pulumi:production::shop::cloud:index:Vm::node2",
+      type: "cloud:index:Vm",
+      id: "new",
+    },
+    command("a@node2", { host: "10.0.0.1", hostKey }, `MACHINE='${formerId}'\nSTEP='a'\n`),
+    command("b@node2", { host: "10.0.0.2", hostKey }, "MACHINE='new'\nSTEP='b'\n"),
+  ];
+  const ask = async ({ address }: Machine): Promise<Response> => ({
+    kind: address === "10.0.0.2" ? "answers" : "silent",
+    reason: "",
+  });
+
+  it("is told from the successor by its resource's id", async () => {
+    const state = stateWith("old");
+    const lost = await lostMachines("node2", state.map(inPlain), ask);
+    assert.deepEqual(names(resourcesToForget(state, lost)), ["a@node2"]);
+  });
+
+  it("is not lost if only the address of the same VM has changed", () =>
+    assert.rejects(lostMachines("node2", stateWith("new").map(inPlain), ask), LabError));
+});

@@ -1,0 +1,23 @@
+import * as pulumi from "@pulumi/pulumi";
+import { engineHolderOf } from "../host-script/host.ts";
+import { dockerProviderOf, providerHosts } from "../lib/pulumi/engineShell.ts";
+import { valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { forTerminal } from "../lib/util/controlCharacters.ts";
+import type { ContainerContext } from "./context.ts";
+
+/** Warns in a preview that replaces the VM on which the container has volumes. */
+export async function warnIfVolumesEndWithVm({ component, old }: ContainerContext): Promise<void> {
+  const provider = dockerProviderOf(component);
+  const host = provider && providerHosts.get(provider);
+  const holder = host && engineHolderOf(host);
+  if (!pulumi.runtime.isDryRun() || !old || !holder || (await valueIfKnown(holder.id))) return;
+  const volumes = [
+    ...(old.volumes ?? []).flatMap(({ volumeName }) => volumeName || []),
+    ...(old.mounts ?? []).flatMap(({ type, source }) => (type === "volume" && source) || []),
+  ];
+  if (volumes.length === 0) return;
+  const warning =
+    `the container ${old.name} moves to a new VM without the data of its volumes: ` +
+    `${volumes.join(", ")}. Back the data up before the update`;
+  await pulumi.log.warn(forTerminal(warning), component);
+}

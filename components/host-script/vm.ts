@@ -1,0 +1,57 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { type Host, type SshHost, vmOf } from "./host.ts";
+import type { LastRun, Variables } from "./lastRun.ts";
+import { parseAssignments } from "./scriptText.ts";
+import { keyOf } from "./sshOptions.ts";
+
+// Relates a script to the VM that the program has created for the script's host.
+
+/** The resource whose deletion ends a script's object, and the variable that records its id. */
+export interface Holder {
+  readonly resource: pulumi.CustomResource;
+  readonly variable: "MACHINE" | "STORAGE";
+}
+
+export function holderOf(host: Host, isOutsideEngine = false): Holder | undefined {
+  if (host.kind === "local" || !host.resource) return undefined;
+  return host.storage && !isOutsideEngine
+    ? { resource: host.storage, variable: "STORAGE" }
+    : { resource: host.resource, variable: "MACHINE" };
+}
+
+export function vmVariables(host: Host, holder: Holder | undefined): Variables {
+  const vm = vmOf(host);
+  return vm && holder ? { MACHINE: vm.id, [holder.variable]: holder.resource.id } : {};
+}
+
+/**
+ * Where the object of a script's last run is:
+ * - `here`: on the script's present VM, or the script has no VM or no last run.
+ * - `on replaced VM`: the object ends with that VM, which may be dead, so `down` must not run.
+ * - `on former host`: on a machine that Pulumi does not manage, from which the script is moving.
+ */
+export type Whereabouts = "here" | "on replaced VM" | "on former host";
+
+export async function whereaboutsOf(
+  host: Host,
+  holder: Holder | undefined,
+  last: LastRun | undefined,
+): Promise<Whereabouts> {
+  if (host.kind === "local" || !holder || !last) return "here";
+  const recorded = parseAssignments(last.stdin ?? "");
+  if (recorded.MACHINE === undefined) return whereaboutsByLogin(host, last);
+  const formerId = recorded[holder.variable];
+  const isSame = formerId === undefined || formerId === (await valueIfKnown(holder.resource.id));
+  return isSame ? "here" : "on replaced VM";
+}
+
+/** Judges a host that has got its `resource` since the last run. A new VM may get the same key. */
+async function whereaboutsByLogin(host: SshHost, last: LastRun): Promise<Whereabouts> {
+  const { connection: recorded } = last;
+  const address = await valueIfKnown(host.connection.host);
+  if (!recorded || address === recorded.host) return "here";
+  const hostKey = await valueIfKnown(host.connection.hostKey);
+  const hasOtherKey = hostKey !== undefined && keyOf({ hostKey }) !== keyOf(recorded);
+  return hasOtherKey ? "on former host" : "on replaced VM";
+}
