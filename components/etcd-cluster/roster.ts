@@ -4,6 +4,7 @@ import { recordedOutput } from "../host-script/frame.ts";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { diskIdOf, vmOf } from "../host-script/host.ts";
 import { parseAssignments } from "../host-script/scriptText.ts";
+import { awaitsItsVm } from "../host-script/vm.ts";
 import { gated } from "../lib/pulumi/gated.ts";
 import { recordedOfType } from "../lib/pulumi/recorded.ts";
 import { unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
@@ -55,11 +56,8 @@ async function warnIfAllVmsAreReplaced(
   token: pulumi.Output<string>,
 ): Promise<void> {
   if (!pulumi.runtime.isDryRun()) return;
-  const vms = members.map(({ host }) =>
-    host.kind === "ssh" && !host.disk ? host.resource : undefined,
-  );
-  const areReplaced = await Promise.all(vms.map(async (vm) => vm && !(await valueIfKnown(vm.id))));
-  if (!areReplaced.every(Boolean)) return;
+  const losses = members.map(({ host }) => host.kind === "ssh" && !host.disk && awaitsItsVm(host));
+  if (!(await Promise.all(losses)).every(Boolean)) return;
   if (!(await recordedRoster((await valueIfKnown(token)) ?? ""))) return;
   await pulumi.log.warn(
     `etcd cluster ${name}: the VMs of all members are replaced, so all etcd data will be lost. ` +

@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import { connection, perRun, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { asRefusal, connection, perRun, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";
 import { knockWith, type Response } from "../machines/knock.ts";
 import { recordedEngines } from "../machines/vmTrigger.ts";
@@ -37,7 +37,9 @@ async function awaitLogin(host: SshHost, login: Login): Promise<void> {
   const { bootSec = DEFAULT_BOOT_SEC, name = login.host } = host;
   const slowness = (await valueIfKnown(host.slowness)) ?? 1;
   const knock = (): Promise<Response> =>
-    withLogin(login, slowness, (shell) => knockWith(shell, login.host));
+    withLogin(login, slowness, (shell) => knockWith(shell, login.host)).catch((error) => {
+      throw asRefusal(error);
+    });
   const end = Date.now() + bootSec * 1000;
   let response = await knock();
   while (response.kind !== "answers" && Date.now() < end) {

@@ -6,6 +6,7 @@ import { type HostShell, sshShell } from "./hostShell.ts";
 import type { Login } from "./lastRun.ts";
 import { privateFolder } from "./privateFolder.ts";
 import { loginProblem, type SshJump, sshOptions } from "./sshOptions.ts";
+import { awaitsItsVm } from "./vm.ts";
 
 /**
  * Calls the callback `use` with a shell that runs the ssh program with the login of a command
@@ -57,10 +58,10 @@ export async function withLogin<T>(
   }
 }
 
-/** Returns undefined in a preview that does not know the login yet. */
+/** Returns undefined in a preview if the host does not exist yet. */
 export async function loginOf(host: SshHost): Promise<Login | undefined> {
   const known = await valueIfKnown({ login: host.connection, jump: host.jump });
-  if (!known) return undefined;
+  if (!known || (await awaitsItsVm(host))) return undefined;
   const { login, jump } = known;
   return jump ? { ...login, proxy: { ...jump, host: jump.address } } : login;
 }

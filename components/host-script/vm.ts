@@ -20,6 +20,10 @@ export function holderOf(host: Host, isOutsideEngine = false): Holder | undefine
     : { resource: host.resource, variable: "MACHINE" };
 }
 
+/** True in a preview that creates or replaces the host's VM. Its address may still lead to the former VM. */
+export const awaitsItsVm = async ({ resource }: SshHost): Promise<boolean> =>
+  resource !== undefined && (await valueIfKnown(resource.id)) === undefined;
+
 export function vmVariables(host: Host, holder: Holder | undefined): Variables {
   const vm = vmOf(host);
   return vm && holder ? { MACHINE: vm.id, [holder.variable]: holder.resource.id } : {};

@@ -10,7 +10,7 @@ import { unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
 // The trigger is not among the public options of `RemoteEngine`. Pulumi would delete a replaced
 // plain volume or image by its name, which means the successor on the new VM.
 
-export const REMOTE_ENGINE = "dockernet:index:RemoteEngine";
+const REMOTE_ENGINE = "dockernet:index:RemoteEngine";
 
 /** The outputs of a `RemoteEngine` on a VM that the program creates. */
 interface RecordedEngine {
@@ -33,9 +33,12 @@ export async function vmTriggerOf(
   vm: pulumi.CustomResource,
   identity: pulumi.Input<string>,
 ): Promise<pulumi.Output<string>> {
-  const recorded = await recordedAs<RecordedEngine>(REMOTE_ENGINE, name, parent);
   const id = await valueIfKnown(vm.id);
   if (id === undefined) return pulumi.output(unknown as string);
+  // A renamed engine is found by its VM.
+  const recorded =
+    (await recordedAs<RecordedEngine>(REMOTE_ENGINE, name, parent)) ??
+    (await recordedEngines()).find(({ vmId }) => vmId === id);
   if (recorded?.vmId !== undefined && recorded.vmId !== id) return pulumi.output(id);
   const trigger = recorded?.vmTrigger ?? (await valueIfKnown(identity)) ?? id;
   const isSecret = await pulumi.isSecret(pulumi.output(identity));

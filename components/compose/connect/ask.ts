@@ -3,6 +3,7 @@ import { whenBooted } from "../../host-script/boot.ts";
 import type { SshHost } from "../../host-script/host.ts";
 import { sshShell } from "../../host-script/hostShell.ts";
 import { sshOptionsOf } from "../../host-script/sshOptionsOf.ts";
+import { awaitsItsVm } from "../../host-script/vm.ts";
 import { Engine } from "../../lib/pulumi/engine.ts";
 import { providerEnvironment } from "../../lib/pulumi/engineShell.ts";
 import { connection, valueIfKnown } from "../../lib/pulumi/sdk.ts";
@@ -16,7 +17,7 @@ async function shellOn(host: SshHost) {
   const { host: address, user = "root", port = 22 } = host.connection;
   const options = sshOptionsOf(host);
   const login = await valueIfKnown({ address, user, port, options, slowness: host.slowness });
-  if (!login || !connection()) return undefined;
+  if (!login || !connection() || (await awaitsItsVm(host))) return undefined;
   await whenBooted(host);
   // A shared connection from before the engine's installation would lack the group docker.
   const shell = sshShell(login, ["-o", "ControlPath=none", ...login.options]);

@@ -7,6 +7,7 @@ import {
   SETTINGS,
   type Settings,
 } from "../../host-script/providerShell.ts";
+import { awaitsItsVm } from "../../host-script/vm.ts";
 import { commandOptions } from "./commandProvider.ts";
 import {
   connection,
@@ -84,8 +85,7 @@ export async function engineShellOf(
   const host = provider && providerHosts.get(provider);
   if (host?.gone) return undefined;
   // The provider of a VM that a preview replaces still reports the settings of the former VM.
-  const isNewVm = host?.resource && !host.storage && !(await valueIfKnown(host.resource.id));
-  if (isNewVm) return undefined;
+  if (host && !host.storage && (await awaitsItsVm(host))) return undefined;
   const names = Object.keys(SETTINGS) as (keyof Settings)[];
   const config = new pulumi.Config("docker");
   // A provider object exposes each of its inputs as an output, even the inputs that its TypeScript
