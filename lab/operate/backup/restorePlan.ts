@@ -49,7 +49,7 @@ export const isFromOtherCluster = (
 /** An overlay network's scripts print the network's id, except those that read a host's MTU. */
 const printsNetworkId = (resource: Resource): boolean =>
   resource.urn.includes(":OverlayNetwork$") &&
-  resource.type.startsWith("command:") &&
+  resource.type === "command:remote:Command" &&
   !/-mtu-\d+$/.test(scriptNameOf(resource));
 
 /** True if the backup contains every overlay network that is recorded in the Pulumi state. */

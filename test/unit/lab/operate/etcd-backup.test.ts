@@ -372,18 +372,24 @@ describe("the overlay network in an etcd backup", () => {
     const keys = [key(`/docker/network/v1.0/network/${networkId}`, 4)];
     return unpackBackup(packBackup({ ...taken(), keys }), "the.tar");
   };
-  // Only the user's own hosts have this script, and the stored states are those of practice nodes.
+  // The stored states have neither this script, nor the anchors of an overlay on virtual machines.
   const mtuScript = {
     urn: "urn:pulumi:mine::dockernet::dockernet:index:OverlayNetwork$command:remote:Command::demo-mtu-1@h2",
     type: "command:remote:Command",
     outputs: { stdout: "<dockernet:1>\n1500\n</dockernet:1>" },
   };
 
+  const anchor = {
+    urn: "urn:pulumi:mine::dockernet::dockernet:index:OverlayNetwork$command:local:Command::demo-made",
+    type: "command:local:Command",
+    outputs: {},
+  };
+
   for (const { commit } of RELEASES)
-    it(`is current only with the id in a state of ${commit}, also beside a host's MTU`, () => {
+    it(`is current only with the id in a state of ${commit}, also beside other steps`, () => {
       const stored: Resource[] = JSON.parse(readStored(commit).state).deployment.resources;
       const network = stored.find(({ type }) => type === "dockernet:index:OverlayNetwork");
-      for (const resources of [stored, [...stored, mtuScript]]) {
+      for (const resources of [stored, [...stored, mtuScript, anchor]]) {
         assert.equal(backupHasNetworks(backupOf(network?.outputs?.networkId), resources), true);
         assert.equal(backupHasNetworks(backupOf("0".repeat(64)), resources), false);
       }
