@@ -2,13 +2,18 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import * as pulumi from "@pulumi/pulumi";
 import { assignments, readScript, withVerbs } from "../../components/host-script/scriptText.ts";
+import type { StateResource } from "../../lab/recovery/state.ts";
 import { withoutStackTraces } from "../support/stackTraces.ts";
 
 export type Registered = pulumi.runtime.MockResourceArgs;
 
-/** Enables Pulumi's mocks, and returns a list that grows as resources are registered. */
+/**
+ * Enables Pulumi's mocks, and returns a list that grows as resources are registered. `outputsOf`
+ * adds outputs to a resource, or overrides some.
+ */
 export async function recordResources(
   identity = { project: "dockernet", stack: "practice" },
+  outputsOf: (resource: Registered) => object | undefined = () => undefined,
 ): Promise<Registered[]> {
   const seen: Registered[] = [];
   // Issue the certificates up front, because issuing them takes longer than `settled` waits.
@@ -26,6 +31,7 @@ export async function recordResources(
             stdout: args.name.includes("-certificates")
               ? certificatesFor(String(args.inputs.stdin))
               : `<dockernet:1>\n${printedBy(args.name)}\n</dockernet:1>`,
+            ...outputsOf(args),
           },
         };
       },
@@ -121,6 +127,7 @@ export interface Request {
   readonly getParent: () => string;
   readonly getDependenciesList: () => string[];
   readonly getDeletedwith: () => string;
+  readonly getPropertydependenciesMap: () => Map<string, { readonly getUrnsList: () => string[] }>;
   readonly getProvider: () => string;
   readonly getReplaceonchangesList: () => string[];
   readonly getReplaceWithList: () => string[];
@@ -131,16 +138,45 @@ export interface Request {
   }[];
 }
 
+type Response = { readonly getUrn: () => string; readonly getId: () => string };
+type Done = (error: unknown, response: Response) => void;
+
+/** Calls `observe` with each registration request that reaches the mocks from now on. */
+function observeRequests(observe: (request: Request, done: Done) => Done): void {
+  const monitor = pulumi.runtime.getMonitor() as unknown as {
+    registerResource: (request: Request, done: Done) => unknown;
+  };
+  const register = monitor.registerResource.bind(monitor);
+  monitor.registerResource = (request, done) => register(request, observe(request, done));
+}
+
 /** Returns a list that collects every registration request that reaches the mocks from now on. */
 export function recordRequests(): Request[] {
   const requests: Request[] = [];
-  const monitor = pulumi.runtime.getMonitor() as unknown as {
-    registerResource: (request: Request, done: unknown) => unknown;
-  };
-  const register = monitor.registerResource.bind(monitor);
-  monitor.registerResource = (request, done) => {
+  observeRequests((request, done) => {
     requests.push(request);
-    return register(request, done);
-  };
+    return done;
+  });
   return requests;
+}
+
+/** Returns a list that collects the resources, with the edges that a Pulumi state would record. */
+export function recordState(): StateResource[] {
+  const state: StateResource[] = [];
+  observeRequests((request, done) => (error, response) => {
+    const byProperty = [...request.getPropertydependenciesMap().entries()];
+    state.push({
+      urn: response.getUrn(),
+      id: response.getId(),
+      type: request.getType(),
+      provider: request.getProvider(),
+      deletedWith: request.getDeletedwith() || undefined,
+      replaceWith: request.getReplaceWithList(),
+      propertyDependencies: Object.fromEntries(
+        byProperty.map(([key, dependencies]) => [key, dependencies.getUrnsList()]),
+      ),
+    });
+    done(error, response);
+  });
+  return state;
 }

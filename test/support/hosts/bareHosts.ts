@@ -30,7 +30,7 @@ const CONTENTS = `dpkg-query -W -f '\${Package} \${db:Status-Status}\\n' | grep 
   cat /etc/passwd /etc/group; ls /sys/class/net
   find / /var/lib/docker -xdev | grep -Ev '^/var/(log|cache|backups|lib/(apt|dpkg|systemd|sudo|wtmpdb|lastlog))/|^/etc/[a-z]+-$|/.sudo_as_admin' | sort -u`;
 
-async function bareImage(release: Release): Promise<string> {
+export async function bareImage(release: Release): Promise<string> {
   const context = scratchFolder();
   cpSync(join(PROJECT, "test/support/images/bare"), context, { recursive: true });
   for (const file of ["entrypoint.sh", "sshd.conf"])
@@ -46,7 +46,7 @@ async function bareImage(release: Release): Promise<string> {
   return tag;
 }
 
-async function makeKey(file: string): Promise<string> {
+export async function makeKey(file: string): Promise<string> {
   for (const each of [file, `${file}.pub`]) rmSync(each, { force: true });
   await run("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-C", "", "-f", file]);
   return readFileSync(`${file}.pub`, "utf8").trim();

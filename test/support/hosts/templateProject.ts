@@ -94,7 +94,7 @@ export async function createShop(
   const debian = hosts.registry.add("python", await buildTestImage("python"));
   const postgres = hosts.registry.add("postgres", await buildTestImage("postgres"));
   await owner.runs(`tar -xf ../dockernet.tgz -C ..
-    pulumi new ../package/template-hosts --yes --name shop --stack production ${options.join(" ")}
+    pulumi new ~/package/template-hosts --yes --name shop --stack production ${options.join(" ")}
     npm install ../dockernet.tgz ${PEERS.join(" ")}
     printf '%s\\n' NGINX_IMAGE=${nginx} DEBIAN_IMAGE=${debian} POSTGRES_IMAGE=${postgres} >.env`);
 }

@@ -22,10 +22,10 @@ export interface Installed {
  * Builds and packs the npm package, and unpacks the tarball as `npm install` would. The
  * dependencies are symlinks into this checkout's node_modules, so nothing is downloaded.
  */
-export async function installPackage(scratch: string): Promise<Installed> {
+export async function installPackage(scratch: string, sources?: string): Promise<Installed> {
   const program = join(scratch, "program");
   const unpacked = join(program, "node_modules", "dockernet");
-  const tarball = await buildPackage(unpacked);
+  const tarball = await buildPackage(unpacked, sources);
   for (const name of BESIDE)
     symlinkSync(join(PROJECT, "node_modules", name), join(program, "node_modules", name));
   return { tarball, unpacked, program };

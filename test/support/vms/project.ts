@@ -1,0 +1,174 @@
+import assert from "node:assert/strict";
+import { copyFileSync, readFileSync, symlinkSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { hostAddress } from "../../../components/lib/cidr.ts";
+import { run } from "../../../components/lib/util/run.ts";
+import { CAPABILITIES } from "../../../components/practice-node/PracticeNode.ts";
+import type { StateResource } from "../../../lab/recovery/state.ts";
+import { composeProgram, writeFiles } from "../compose/projects.ts";
+import { bareImage } from "../hosts/bareHosts.ts";
+import { bringImages } from "../images/bring.ts";
+import { serveImages } from "../online/hostRegistry.ts";
+import { installPackage } from "../package/built.ts";
+import { writeProject } from "../package/installed.ts";
+import { releasedSources } from "../released/checkout.ts";
+import { conclusivePreview } from "../stacks/previews.ts";
+import { objectsNamedLike, scratchFolder, workshop } from "../workshop.ts";
+import type { Plan } from "./program.ts";
+
+export const ETCD_VMS = ["e1", "e2"] as const;
+export const SWARM_VMS = ["s1", "s2"] as const;
+export const ALL_PARTS = ["overlay", "floating address", "on swarm"] as const;
+export const STACK = "vms";
+export const PASSPHRASE = "test";
+
+/** The time from a VM's start until its sshd listens. */
+const BOOT_SEC = 20;
+export const SMALL_MTU = 1450;
+
+/** A bare host has no `ip`, so the command calls the ioctl SIOCSIFMTU. */
+const lowerMtu = (vm = "") =>
+  `[ "$(uname -n)" != "${vm}" ] ||
+  perl -e 'socket S, 2, 2, 0; ioctl S, 0x8922, $r = pack "a16 i x20", "eth0", ${SMALL_MTU} or die'`;
+
+export const composeFileOf = (image: string) => {
+  const database = (volume: string) => ({
+    image,
+    command: "redis-server --appendonly yes --appendfsync always --protected-mode no",
+    environment: { PASSWORD: "$PASSWORD" },
+    volumes: [`${volume}:/data`],
+    restart: "always",
+  });
+  return {
+    services: { db1: database("first"), db2: database("second") },
+    volumes: { first: null, second: null },
+  };
+};
+
+export type VmProject = Awaited<ReturnType<typeof makeVmProject>>;
+type Options = Pick<Plan, "parts" | "lacksResource" | "bootSec"> & {
+  /** The VM whose interface has {@link SMALL_MTU}. */
+  readonly smallMtuOn?: string;
+  /** A released commit, whose package is installed instead of this checkout's. */
+  readonly release?: string;
+};
+
+/** Provides the project of program.ts, not yet deployed, for the duration of the calling suite. */
+export function vmProjectOfSuite(names: readonly string[], options?: Options): () => VmProject {
+  let project: VmProject;
+  before(async () => {
+    project = await makeVmProject(names, options);
+  });
+  after(() => project?.remove());
+  return () => project;
+}
+
+/** Creates a project in which the packed package runs program.ts, with the named VMs. */
+export async function makeVmProject(names: readonly string[], options: Options = {}) {
+  const { release, smallMtuOn, ...settings } = options;
+  const { name: lan, subnet, work } = workshop("dockernet-vms");
+  const folder = join(work, "shop");
+  const backend = scratchFolder();
+  const vms: Plan["vms"] = {};
+  let lastNumber = 10;
+  for (const name of names) {
+    // Only Debian 12 has an engine with a cluster store.
+    const tag = await bareImage(name.startsWith("e") ? "bookworm" : "trixie");
+    const image = await run("docker", ["image", "inspect", "--format", "{{.Id}}", tag]);
+    lastNumber += 1;
+    vms[name] = { image, number: lastNumber, isOldFirst: true };
+  }
+  await run("docker", ["network", "create", "--subnet", subnet, lan]);
+  const registry = await serveImages(hostAddress(subnet, 1));
+  const { tiny = "", redis = "", web = "" } = registry.hostImages;
+  const [localImage = ""] = await bringImages(["tiny"]);
+  let plan: Plan = {
+    lan,
+    block: subnet.replace(/\.0\/24$/, ""),
+    capabilities: CAPABILITIES,
+    userData: [registry.connect, lowerMtu(smallMtuOn), `sleep ${BOOT_SEC}`].join("\n"),
+    images: { tiny, redis, web },
+    localImage,
+    vms,
+    ...settings,
+  };
+
+  const edit = (changes: Partial<Plan>): void => {
+    plan = { ...plan, ...changes };
+    writeFiles(folder, { "plan.json": JSON.stringify(plan) });
+  };
+  const install = async (commit?: string): Promise<void> => {
+    const sources = commit === undefined ? undefined : await releasedSources(commit);
+    const { program } = await installPackage(scratchFolder(), sources);
+    await run("ln", ["-sfn", join(program, "node_modules"), join(folder, "node_modules")]);
+  };
+  const source = readFileSync(join(import.meta.dirname, "program.ts"), "utf8");
+  writeFiles(folder, {
+    "index.ts": source.replace("../../../components/index.ts", "dockernet"),
+    "package.json": JSON.stringify({ type: "module" }),
+    "compose.yaml": composeFileOf(redis),
+  });
+  writeProject(folder, "index.ts");
+  copyFileSync(join(import.meta.dirname, "../hosts/file.sh"), join(folder, "file.sh"));
+  edit({});
+  await install(release);
+  symlinkSync(await composeProgram(), join(work, "docker-compose"));
+
+  const env = {
+    PATH: `${process.env.PATH}:${dirname(folder)}`,
+    PULUMI_BACKEND_URL: `file://${backend}`,
+    PULUMI_CONFIG_PASSPHRASE: PASSPHRASE,
+  };
+  /** Runs shell commands in the project's folder, and returns their exit code and output. */
+  const tries = (commands: string): Promise<{ code: unknown; printed: string }> =>
+    run("sh", ["-ec", `exec 2>&1\n${commands}`], { cwd: folder, env }).then(
+      (printed) => ({ code: 0, printed }),
+      ({ code, stdout }) => ({ code, printed: String(stdout) }),
+    );
+  const runs = async (commands: string): Promise<string> => {
+    const { code, printed } = await tries(commands);
+    assert.equal(code, 0, `${commands}\n${printed}`);
+    return printed;
+  };
+  await runs(`pulumi stack init ${STACK}`);
+
+  const vmNamed = (name: string) => plan.vms[name] ?? assert.fail(name);
+  const container = (name: string) => `${lan}-${name}-${vmNamed(name).number}`;
+  return {
+    folder,
+    edit,
+    install,
+    runs,
+    /** Asserts that commands fail, and returns their output. */
+    async refusal(commands: string): Promise<string> {
+      const { code, printed } = await tries(commands);
+      assert.notEqual(code, 0, printed);
+      return printed;
+    },
+    /** Runs a script on a VM, as root. */
+    on: (name: string, script: string) =>
+      run("docker", ["exec", container(name), "sh", "-euc", script]),
+    containerOf: container,
+    cutPower: (name: string) => run("docker", ["kill", container(name)]),
+    /** Edits the program, so that the next update replaces a VM with one at a new address. */
+    replace(name: string, isOldFirst: boolean): void {
+      lastNumber += 1;
+      edit({ vms: { ...plan.vms, [name]: { ...vmNamed(name), number: lastNumber, isOldFirst } } });
+    },
+    resources: async (): Promise<StateResource[]> =>
+      JSON.parse(await runs("pulumi stack export")).deployment.resources ?? [],
+    isUnchanged: () => conclusivePreview(() => runs("pulumi preview --expect-no-changes")),
+    /** Destroys the stack, and asserts that nothing is left but the LAN, which the test has made. */
+    async leavesNothing(): Promise<void> {
+      await runs("pulumi destroy --yes --skip-preview");
+      assert.deepEqual(await objectsNamedLike(`${lan}-`), []);
+      assert.equal(await runs("pulumi stack export | grep -c urn:pulumi || :"), "0");
+    },
+    async remove(): Promise<void> {
+      registry.close();
+      const ids = await run("docker", ["ps", "--all", "--quiet", "--filter", `name=${lan}-`]);
+      if (ids) await run("docker", ["rm", "--force", "--volumes", ...ids.split("\n")]);
+      await run("docker", ["network", "rm", lan]);
+    },
+  };
+}

@@ -1,0 +1,82 @@
+import assert from "node:assert/strict";
+import { naming } from "../assertions.ts";
+import { etcdctl } from "../hosts/freshPair.ts";
+import { ETCD_VMS, SWARM_VMS, type VmProject } from "./project.ts";
+
+export interface Replacement {
+  readonly vm: string;
+  readonly order: "old first" | "new first";
+  readonly former: "alive" | "dead";
+}
+
+export const titleOf = ({ vm, order, former }: Replacement) =>
+  `${vm} is replaced ${order}, ${former}`;
+
+/** Returns every way to replace each of the VMs. The VMs take turns. */
+export const replacementsOf = (vms: readonly string[]): Replacement[] =>
+  (["old first", "new first"] as const).flatMap((order) =>
+    (["alive", "dead"] as const).flatMap((former) => vms.map((vm) => ({ vm, order, former }))),
+  );
+
+const UP = "pulumi up --yes";
+
+async function prepare(project: VmProject, { vm, order, former }: Replacement): Promise<void> {
+  if (former === "dead") await project.cutPower(vm);
+  project.replace(vm, order === "old first");
+}
+
+const otherOf = (vms: readonly string[], vm: string) =>
+  vms.find((each) => each !== vm) ?? assert.fail(vm);
+
+/** Replaces the VM of an etcd member with one `up`, and asserts that both members have all keys. */
+export async function replaceEtcdVm(project: VmProject, replacement: Replacement): Promise<void> {
+  const survivor = otherOf(ETCD_VMS, replacement.vm);
+  const ask = (vm: string, words: string) => project.on(vm, etcdctl(vm, words));
+  const containers = () => project.on(survivor, "docker ps --quiet 2>/dev/null || :");
+  await ask(replacement.vm, `put kept/${Date.now()} yes`);
+  const keys = await ask(survivor, "get --prefix kept/");
+  const before = await containers();
+
+  await prepare(project, replacement);
+  const printed = await project.runs(UP);
+  assert.doesNotMatch(printed, new RegExp(`(@|on-)${survivor} +(replac|delet)`));
+
+  for (const vm of ETCD_VMS) assert.equal(await ask(vm, "get --prefix kept/"), keys);
+  assert.equal((await ask(survivor, "member list")).split("\n").length, 2);
+  assert.equal(await containers(), before);
+  await project.isUnchanged();
+}
+
+const databaseOn = (vm: string) => `shop-db${vm.at(-1)}-1`;
+
+export const redisOn = (project: VmProject, vm: string, words: string) =>
+  project.on(vm, `docker exec ${databaseOn(vm)} redis-cli ${words}`);
+
+export const acceptLoss = (project: VmProject, refusal: string) =>
+  project.runs(/pulumi config set .*/.exec(refusal)?.[0] ?? assert.fail(refusal));
+
+/**
+ * Replaces a VM of the swarm as the refusal of the preview advises, and asserts that the other VM
+ * keeps its rows. The manager's database also keeps running.
+ */
+export async function replaceSwarmVm(project: VmProject, replacement: Replacement): Promise<void> {
+  const { vm } = replacement;
+  const survivor = otherOf(SWARM_VMS, vm);
+  const start = () =>
+    project.on(survivor, `docker inspect --format {{.State.StartedAt}} ${databaseOn(survivor)}`);
+  const rows = await redisOn(project, survivor, "incr rows");
+  const startedBefore = await start();
+
+  await prepare(project, replacement);
+  const refused = await project.refusal(UP);
+  naming(vm, vm === "s1" ? "shop_first" : "shop_second")({ message: refused });
+  await acceptLoss(project, refused);
+  await project.runs(UP);
+
+  // The new database asks the old one, through the overlay.
+  assert.equal(await redisOn(project, vm, `-h db${survivor.at(-1)} get rows`), rows);
+  assert.equal(await redisOn(project, survivor, `-h db${vm.at(-1)} exists rows`), "0");
+  assert.equal(await project.on("s1", "docker node ls --format {{.Status}}"), "Ready\nReady");
+  if (survivor === "s1") assert.equal(await start(), startedBefore);
+  await project.isUnchanged();
+}
