@@ -9,9 +9,17 @@ import { makeTeam } from "../hosts/colleague.ts";
 import { createShop, makeShopOwner, type ShopOwner, tarballOf } from "../hosts/templateProject.ts";
 import { bringImages } from "../images/bring.ts";
 import { imagesFrom } from "../images/origin.ts";
+import {
+  ALL_PARTS,
+  ETCD_VMS,
+  makeVmProject,
+  PASSPHRASE,
+  STACK,
+  SWARM_VMS,
+} from "../vms/project.ts";
 import { checkOut } from "./checkout.ts";
 import { LABS } from "./releases.ts";
-import { STORED_COMPOSE_FILE, templateRecording, writeStored } from "./stored.ts";
+import { STORED_COMPOSE_FILE, templateRecording, vmsRecording, writeStored } from "./stored.ts";
 
 /** Returns the files of a Compose project that has a job, a sidecar and every kind of mount. */
 const applicationOf = (image: string) => ({
@@ -93,15 +101,35 @@ async function recordTemplate(commit: string): Promise<void> {
   }
 }
 
+async function recordVms(commit: string): Promise<void> {
+  // 1.3.0 waits for a new VM only with `bootSec`.
+  const options = { release: commit, parts: ALL_PARTS, bootSec: 120 };
+  const project = await makeVmProject([...ETCD_VMS, ...SWARM_VMS], options);
+  try {
+    await project.runs("pulumi up --yes --skip-preview");
+    writeStored(vmsRecording(commit), {
+      environment: STACK,
+      passphrase: PASSPHRASE,
+      settings: await project.runs(`cat Pulumi.${STACK}.yaml`),
+      state: await project.runs("pulumi stack export"),
+    });
+  } finally {
+    await project.remove();
+  }
+}
+
+const RECORDINGS = { template: recordTemplate, labs: recordLabs, vms: recordVms };
+
 /**
- * Implements `npm run record -- COMMIT`: deploys a project from `template-hosts` and an environment
- * with a released commit, and saves both Pulumi states for the tests of upgrades.
+ * Implements `npm run record -- COMMIT [RECORDING]`: deploys a project from `template-hosts`, an
+ * environment and a program with its own VMs with a released commit, and saves their Pulumi states
+ * for the tests of upgrades.
  */
 await main(async () => {
-  const [commit, ...rest] = process.argv.slice(2);
-  if (commit === undefined || rest.length > 0)
-    throw new SetupError("usage: npm run record -- COMMIT");
-  await recordTemplate(commit);
-  await recordLabs(commit);
+  const [commit, only, ...rest] = process.argv.slice(2);
+  const chosen = Object.entries(RECORDINGS).filter(([name]) => name === (only ?? name));
+  if (commit === undefined || chosen.length === 0 || rest.length > 0)
+    throw new SetupError(`usage: npm run record -- COMMIT [${Object.keys(RECORDINGS).join("|")}]`);
+  for (const [, record] of chosen) await record(commit);
   return 0;
 });

@@ -25,6 +25,9 @@ export const STORED_COMPOSE_FILE = "../shop/compose.yaml";
 /** The name of a release's recording of `template-hosts`. The labs' recording is named `commit`. */
 export const templateRecording = (commit: string): string => `${commit}-template-hosts`;
 
+/** The name of a release's recording of a program that creates its own VMs (vms/program.ts). */
+export const vmsRecording = (commit: string): string => `${commit}-vms`;
+
 const fileOf = (name: string): URL => new URL(`states/${name}.json.gz`, import.meta.url);
 
 export const readStored = (name: string): Stored =>

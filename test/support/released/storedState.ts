@@ -5,7 +5,7 @@ import { run } from "../../../components/lib/util/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { writeProject } from "../compose/projects.ts";
 import { scratchFolder } from "../workshop.ts";
-import type { Release } from "./releases.ts";
+import { RELEASES, type Release } from "./releases.ts";
 import { isForNewImage } from "./replacement.ts";
 import { readStored, STORED_COMPOSE_FILE } from "./stored.ts";
 
@@ -27,8 +27,9 @@ interface Step {
   readonly oldState?: { readonly inputs?: { readonly name?: string } };
 }
 
-/** To stay short, the gate has only the first and the last of the four commits of 0.1.0. */
-export const isInGate = ({ commit }: Release): boolean => !["5f900d0", "21b81e5"].includes(commit);
+/** To stay short, the gate has the first state, the first with a Compose project, and the newest. */
+export const isInGate = ({ commit }: Release): boolean =>
+  ["81c5658", "dbe16987", RELEASES.at(-1)?.commit].includes(commit);
 
 export function describeStoredState({ commit, keeps }: Release): void {
   describe(`a preview of the current code against the state from release ${commit}`, function () {

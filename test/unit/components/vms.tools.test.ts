@@ -1,0 +1,141 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import * as pulumi from "@pulumi/pulumi";
+import { historyOf } from "../../../components/compose/plan/history.ts";
+import { dataLostOn } from "../../../components/compose/review/lostData.ts";
+import { withoutDependencies } from "../../../components/lib/pulumi/gated.ts";
+import { nameIn, typeIn } from "../../../components/lib/util/urn.ts";
+import { inPlain, type StateResource } from "../../../lab/recovery/state.ts";
+import { PROJECT } from "../../../toolchain/environment.ts";
+import { composeCommand, writeFiles } from "../../support/compose/projects.ts";
+import { decryptedResources } from "../../support/released/decrypted.ts";
+import { vmsRecording } from "../../support/released/stored.ts";
+import { withoutStackTraces } from "../../support/stackTraces.ts";
+import type { Plan } from "../../support/vms/program.ts";
+import { ALL_PARTS, composeFileOf, ETCD_VMS, SWARM_VMS } from "../../support/vms/project.ts";
+import { harmOfUnrelated, harmToOtherVms, takenAlong } from "../../support/vms/takenAlong.ts";
+import { scratchFolder } from "../../support/workshop.ts";
+import { type Registered, recordResources, recordState, resolved, settled } from "../mocks.ts";
+
+const VMS = [...ETCD_VMS, ...SWARM_VMS];
+const PLAN: Plan = {
+  lan: "lan",
+  block: "10.0.0",
+  capabilities: [],
+  userData: "",
+  images: { tiny: "tiny", redis: "redis", web: "web" },
+  localImage: "sha256:tiny",
+  vms: Object.fromEntries(
+    VMS.map((name, index) => [name, { image: "bare", number: 11 + index, isOldFirst: true }]),
+  ),
+  parts: ALL_PARTS,
+};
+
+function outputsOf({ name, inputs }: Registered) {
+  if (name.startsWith("vm-"))
+    return { networkDatas: [{ ipAddress: inputs.networksAdvanced[0].ipv4Address }] };
+  const node = "<dockernet:1>\ncluster c1\ntoken SWMTKN-1-abc-def\nnode n1\n</dockernet:1>";
+  return /^swarm-s\d@/.test(name) ? { stdout: node } : undefined;
+}
+
+/** Runs the program with its own VMs under Pulumi's mocks, and returns the state to be expected. */
+async function mockedState(): Promise<StateResource[]> {
+  const folder = scratchFolder();
+  const program = readFileSync(join(PROJECT, "test/support/vms/program.ts"), "utf8")
+    .replace("../../../components/index.ts", join(PROJECT, "components/index.ts"))
+    .replace(/"(@pulumi\/\w+)"/g, (_, name) => JSON.stringify(import.meta.resolve(name)))
+    .replace('"plan.json"', JSON.stringify(join(folder, "plan.json")))
+    .replace(
+      '["compose.yaml"]',
+      `["${folder}/compose.yaml"], composeCommand: ${JSON.stringify(composeCommand())}`,
+    );
+  writeFiles(folder, {
+    "program.mts": program,
+    "plan.json": JSON.stringify(PLAN),
+    "compose.yaml": composeFileOf("redis"),
+    "file.sh": readFileSync(join(PROJECT, "test/support/hosts/file.sh")),
+  });
+  const seen = await recordResources({ project: "shop", stack: "vms" }, outputsOf);
+  const state = recordState();
+  await withoutStackTraces(() => import(join(folder, "program.mts")));
+  await settled(seen);
+  return state;
+}
+
+const namesOf = (resources: readonly StateResource[]) => resources.map(({ urn }) => nameIn(urn));
+
+describe("a program that creates its VMs, and uses every component on them", () => {
+  let state: StateResource[];
+  before(async () => {
+    state = await mockedState();
+  });
+
+  it("loses nothing on the other VMs when one VM is replaced", () => {
+    assert.ok(namesOf(state).includes("shop-db2-1-s2-ready"));
+    assert.deepEqual(harmToOtherVms(state), { e1: [], e2: [], s1: [], s2: [] });
+  });
+
+  it("loses no data when a resource that feeds an argument is replaced", () => {
+    assert.deepEqual(harmOfUnrelated(state), []);
+  });
+
+  for (const [replaced, users] of Object.entries({
+    "etcd-creation": ["etcd-e1@e1", "etcd-e2@e2", "demo@e1", "on-e1", "on-e2"],
+    "demo-identity": ["on-e1", "on-e2"],
+    "swarm-s1-identity": ["wide@s1", "idle@s1", "member"],
+  })) {
+    it(`still removes what lives on ${replaced} before that resource is replaced`, () => {
+      const taken = namesOf(takenAlong(state, replaced));
+      assert.deepEqual(
+        users.filter((name) => !taken.includes(name)),
+        [],
+      );
+    });
+  }
+
+  it("keeps a secret value secret when its dependencies are dropped", async () => {
+    const value = withoutDependencies(pulumi.secret("word"));
+    assert.deepEqual([await resolved(value), await pulumi.isSecret(value)], ["word", true]);
+  });
+});
+
+describe("the state that 1.3.0 has recorded for that program", () => {
+  let state: StateResource[];
+  before(() => {
+    state = decryptedResources(vmsRecording("e13297f7"));
+  });
+
+  it("has the dangers of which the changelog warns", () => {
+    const { e2 = [], s2 = [] } = harmToOtherVms(state);
+    assert.ok(e2.includes("Command etcd-e1@e1"));
+    assert.ok(s2.includes("Container shop-db1-1-s1"));
+    assert.ok(harmOfUnrelated(state).includes("Volume hits"));
+  });
+
+  const FORMER = { volume: "old", folder: "old" };
+  for (const [what, former, now, lost] of [
+    ["a new VM", FORMER, { volume: "new", folder: "new" }, ["the volume shop_second"]],
+    [
+      "a VM that a preview replaces",
+      FORMER,
+      { volume: "", folder: "" },
+      ["the volume shop_second"],
+    ],
+    ["the same VM", FORMER, FORMER, []],
+    ["a new VM with the same storage", FORMER, { volume: "old", folder: "new" }, []],
+    ["a VM that had not been created", { volume: "", folder: "" }, FORMER, []],
+  ] as const) {
+    it(`loses [${lost}] of the Compose project on ${what}`, () => {
+      const project = state.filter(({ urn }) => typeIn(urn) === "dockernet:index:ComposeProject");
+      const history = historyOf(
+        project.map(({ urn }) => urn),
+        state.map(inPlain),
+      );
+      assert.deepEqual(
+        dataLostOn("s2", former, now, history).map(({ what }) => what),
+        lost,
+      );
+    });
+  }
+});
