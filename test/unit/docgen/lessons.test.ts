@@ -9,6 +9,14 @@ import { difference } from "../../support/lessons/translate.ts";
 
 const read = (name: string) => readFileSync(join(PROJECT, "docs/course", `${name}.md`), "utf8");
 
+describe("the guide on VMs in the same program", () => {
+  it("has an up-to-date copy of its example", () => {
+    const page = readFileSync(join(PROJECT, "docs/guides/vms-in-program.md"), "utf8");
+    assert.deepEqual(page.match(/(?<=^```ts\n).+/gm), ["// examples/hcloud/index.ts"]);
+    assert.equal(page, withExamples(page));
+  });
+});
+
 describe("the pages of the lessons", () => {
   for (const lesson of LESSONS) {
     it(`docs/course/${lesson}.md has the four sections, and an up-to-date copy of its example`, () => {

@@ -1,0 +1,36 @@
+import * as hcloud from "@pulumi/hcloud";
+import * as pulumi from "@pulumi/pulumi";
+import { EtcdCluster, type SshHost, SshKey } from "dockernet";
+
+const network = new hcloud.Network("lan", { ipRange: "10.0.0.0/16" });
+const networkId = network.id.apply(Number);
+const place = { type: "cloud", networkZone: "eu-central", ipRange: "10.0.8.0/24" };
+const subnet = new hcloud.NetworkSubnet("lan", { networkId, ...place });
+const userKey = new SshKey("user");
+const login = new hcloud.SshKey("user", { publicKey: userKey.publicKey });
+
+function member(memberName: string, address: string) {
+  // The program chooses the host key, so the first login can already verify the server.
+  const hostKey = new SshKey(`${memberName}-host`);
+  const sshKeys = { ed25519_private: hostKey.privateKey, ed25519_public: hostKey.publicKey };
+  const server = new hcloud.Server(
+    memberName,
+    {
+      image: "debian-13",
+      serverType: "cx23",
+      location: "nbg1",
+      sshKeys: [login.id],
+      networks: [{ networkId, ip: address, aliasIps: [] }],
+      userData: pulumi.interpolate`#cloud-config\n${pulumi.jsonStringify({ ssh_keys: sshKeys })}\n`,
+    },
+    // Two servers cannot have the same private address, so the old server must go first.
+    { dependsOn: subnet, deleteBeforeReplace: true, protect: true },
+  );
+  const { privateKey } = userKey;
+  const connection = { host: server.ipv4Address, hostKey: hostKey.publicKey, privateKey };
+  const host: SshHost = { kind: "ssh", name: memberName, connection, resource: server };
+  return { memberName, address, host };
+}
+
+const members = [member("node1", "10.0.8.11"), member("node2", "10.0.8.12")];
+export const { clientUrls } = new EtcdCluster("etcd", { members });

@@ -1,0 +1,130 @@
+import assert from "node:assert/strict";
+import { cpSync, mkdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import * as pulumi from "@pulumi/pulumi";
+import { runCommand, sshShell } from "../../../components/host-script/hostShell.ts";
+import { sshOptions } from "../../../components/host-script/sshOptions.ts";
+import { run } from "../../../components/lib/util/run.ts";
+import { CAPABILITIES } from "../../../components/practice-node/PracticeNode.ts";
+import { PROJECT } from "../../../toolchain/environment.ts";
+import { eventually } from "../../support/assertions.ts";
+import { writeFiles } from "../../support/compose/projects.ts";
+import { bareImage, makeKey } from "../../support/hosts/bareHosts.ts";
+import { installPackage } from "../../support/package/built.ts";
+import { scratchFolder, workshop } from "../../support/workshop.ts";
+import {
+  inputsOf,
+  type Registered,
+  type Request,
+  recordRequests,
+  recordResources,
+  resolved,
+  textOf,
+} from "../../unit/mocks.ts";
+
+const EXAMPLE = join(PROJECT, "examples/hcloud");
+const SERVER = "hcloud:index/server:Server";
+
+/** Puts the example next to the packed package, with the example's version of @pulumi/hcloud. */
+async function installExample(): Promise<string> {
+  const { program } = await installPackage(scratchFolder());
+  const folder = join(program, "example");
+  cpSync(EXAMPLE, folder, { recursive: true });
+  const { dependencies } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
+  // An installation would bring a second SDK, which the mocks do not reach.
+  const pack = ["pack", "--silent", `@pulumi/hcloud@${dependencies["@pulumi/hcloud"]}`];
+  const tarball = await run("npm", pack, { cwd: folder });
+  const target = join(folder, "node_modules/@pulumi/hcloud");
+  mkdirSync(target, { recursive: true });
+  await run("tar", ["-xzf", join(folder, tarball), "-C", target, "--strip-components=1"]);
+  return folder;
+}
+
+describe("the example for Hetzner Cloud", function () {
+  this.timeout(600_000);
+  const { name, work } = workshop("dockernet-cloud-init");
+  const keyFile = (key: string) => join(work, key);
+  const publicKeys: Record<string, string> = {};
+  let folder: string;
+  let seen: Registered[];
+  let requests: Request[];
+  let clientUrls: unknown;
+
+  function outputsOf({ type, name }: Registered) {
+    if (type === SERVER) return { ipv4Address: `203.0.113.${name.at(-1)}` };
+    if (type !== "command:local:Command" || !publicKeys[name]) return undefined;
+    const pair = `${readFileSync(keyFile(name), "utf8")}${publicKeys[name]}`;
+    // The mocks ignore `additionalSecretOutputs`.
+    return { stdout: pulumi.secret(`<dockernet:1>\n${pair}\n</dockernet:1>`) };
+  }
+
+  before(async () => {
+    folder = await installExample();
+    for (const key of ["user", "node1-host", "node2-host"])
+      publicKeys[key] = await makeKey(keyFile(key));
+    seen = await recordResources({ project: "etcd-on-hcloud", stack: "dev" }, outputsOf);
+    requests = recordRequests();
+    cpSync(join(folder, "index.ts"), join(folder, "index.mts"));
+    clientUrls = await resolved((await import(join(folder, "index.mts"))).clientUrls);
+  });
+  after(() => run("sh", ["-c", `docker rm --force --volumes ${name} 2>&1 || :`]));
+
+  it("passes the type checker", () => run("tsc", ["--noEmit", "--project", folder]));
+
+  it("runs each member on a protected server, and reaches the member's host with its own key", () => {
+    assert.deepEqual(clientUrls, {
+      node1: "https://10.0.8.11:2379",
+      node2: "https://10.0.8.12:2379",
+    });
+    const requestOf = (resource: string) => requests.find((each) => each.getName() === resource);
+    for (const node of ["node1", "node2"]) {
+      const member = `etcd-${node}@${node}`;
+      const { connection } = inputsOf(seen, "command:remote:Command", member);
+      const { host, hostKey } = (connection as { value: Record<string, unknown> }).value;
+      assert.equal(host, `203.0.113.${node.at(-1)}`);
+      assert.equal(textOf(hostKey), publicKeys[`${node}-host`]);
+      assert.ok(requestOf(member)?.getDeletedwith().endsWith(`${SERVER}::${node}`));
+      assert.equal(requestOf(node)?.getProtect(), true);
+    }
+  });
+
+  it("has secret user data, from which Debian's cloud-init installs the host key for root alone", async () => {
+    const { userData } = inputsOf(seen, SERVER, "node1");
+    assert.equal(typeof userData, "object");
+    const seed = scratchFolder();
+    writeFiles(seed, {
+      "seed/nocloud/user-data": textOf(userData),
+      "seed/nocloud/meta-data": { "instance-id": "node1", "public-keys": [publicKeys.user] },
+    });
+    const base = `BASE=${await bareImage("trixie")}`;
+    const context = join(PROJECT, "test/support/images/cloud-init");
+    const image = await run("docker", ["build", "--quiet", "--build-arg", base, context], {
+      env: { BUILDX_BUILDER: "default" },
+    });
+    await run("docker", [
+      "create",
+      ...["--name", name, "--tty", "--volume", "/var/lib/docker"],
+      ...CAPABILITIES.flatMap((each) => ["--cap-add", each]),
+      ...["seccomp", "apparmor"].flatMap((each) => ["--security-opt", `${each}=unconfined`]),
+      ...["/run:exec", "/run/lock", "/tmp:exec"].flatMap((each) => ["--tmpfs", each]),
+      image,
+    ]);
+    await run("docker", ["cp", `${seed}/.`, `${name}:/var/lib/cloud`]);
+    await run("docker", ["start", name]);
+
+    const format = "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}";
+    const address = await run("docker", ["inspect", "--format", format, name]);
+    const hostKey = publicKeys["node1-host"] ?? "";
+    const target = { address, user: "root", port: 22, hostKey, keyFile: keyFile("user") };
+    const shell = sshShell(target, ["-o", "ControlPath=none", ...sshOptions(target)]);
+    await eventually(() => runCommand(shell, ["true"]), 120_000, 1_000);
+
+    const keyLine = readFileSync(keyFile("node1-host"), "utf8").split("\n")[3] ?? "";
+    const copies = `cloud-init status --wait >/dev/null; rm -r /var/lib/cloud/seed
+      grep -rlF -e "$1" /etc /run/cloud-init /var/lib/cloud /var/log | xargs stat -c '%U %a' | sort -u`;
+    assert.equal(
+      await runCommand(shell, ["sh", "-c", copies, "sh", keyLine]),
+      "root 400\nroot 600",
+    );
+  });
+});
