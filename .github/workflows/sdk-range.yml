@@ -1,5 +1,6 @@
-# The package uses internals of Pulumi's SDK under an open version range, so a new SDK can break the
-# package without any commit here. Like test.yml, this workflow has not been run.
+# The package uses internals of Pulumi's SDK under an open version range, and relies on what Pulumi's
+# engine replaces together. So a new SDK or CLI can break the package without any commit here. Like
+# test.yml, this workflow has not been run.
 name: sdk-range
 on:
   schedule:
@@ -10,7 +11,7 @@ permissions:
 jobs:
   sdk-range:
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
         with:
@@ -19,7 +20,15 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 24
-      - run: sudo env "PATH=$PATH" npm test -- test/full/integration/sdk-range.test.ts
+      # The set-up prefers a CLI on PATH to the version that it would install.
+      - uses: pulumi/actions@v6
+        with:
+          pulumi-version: latest
+      - run: >-
+          sudo env "PATH=$PATH" npm test --
+          test/full/integration/sdk-range.test.ts
+          test/full/bare-hosts/replaced-vm.test.ts
+          test/full/e2e/practice-node.test.ts
       - if: failure() || cancelled()
         uses: ./.github/actions/upload-logs
         with:
