@@ -110,7 +110,7 @@ describe("the state that 1.3.0 has recorded for that program", () => {
     const { e2 = [], s2 = [] } = harmToOtherVms(state);
     assert.ok(e2.includes("Command etcd-e1@e1"));
     assert.ok(s2.includes("Container shop-db1-1-s1"));
-    assert.ok(harmOfUnrelated(state).includes("Volume hits"));
+    assert.ok(harmOfUnrelated(state).includes("Volume hits-hits"));
   });
 
   const FORMER = { volume: "old", folder: "old" };
