@@ -29,10 +29,13 @@ export const containerOptions = (
   component: pulumi.ComponentResource,
   given?: pulumi.ComponentResourceOptions,
 ): pulumi.CustomResourceOptions =>
-  childOptions(replacedWithVm(component, given ?? {}), {
-    parent: component,
-    // Delete the old container first, because it holds the container name and the host ports, even
-    // if it failed to start.
-    deleteBeforeReplace: true,
-    replaceOnChanges: [...NEVER_IN_PLACE, ...LIMITS, FAILED],
-  });
+  replacedWithVm(
+    component,
+    childOptions(given, {
+      parent: component,
+      // Delete the old container first, because it holds the container name and the host ports, even
+      // if it failed to start.
+      deleteBeforeReplace: true,
+      replaceOnChanges: [...NEVER_IN_PLACE, ...LIMITS, FAILED],
+    }),
+  );

@@ -7,9 +7,11 @@ import {
   LOCAL_PREAMBLE,
   readScriptWithoutComments,
 } from "../host-script/scriptText.ts";
+import { previewableOnNewVm } from "../host-script/vm.ts";
 import { childOptions } from "../lib/pulumi/childOptions.ts";
 import { commandOptions, ensureCommandProvider } from "../lib/pulumi/commandProvider.ts";
 import { engineOf } from "../lib/pulumi/engine.ts";
+import { dockerProviderOf, providerHosts } from "../lib/pulumi/engineShell.ts";
 import { withoutDependencies } from "../lib/pulumi/gated.ts";
 import { labelList } from "../lib/pulumi/labels.ts";
 import { isOnOtherEngine } from "../lib/pulumi/otherEngine.ts";
@@ -50,12 +52,20 @@ export function dataVolume(
       })
     : new HostScript(`${name}-free`, { script: FREE, variables, identity: ["NAME"] }, options)
         .command;
+  const provider = dockerProviderOf(parent);
+  const onVm = previewableOnNewVm(provider && providerHosts.get(provider));
   return new docker.Volume(
     name,
     // The step above already orders the volume after the source of its name.
     { name: withoutDependencies(volumeName), labels: labels.apply(labelList) },
     // Ignore label changes, because new labels would replace the volume and lose its data.
-    childOptions(opts, { parent, dependsOn, deleteBeforeReplace: true, ignoreChanges: ["labels"] }),
+    childOptions(opts, {
+      parent,
+      dependsOn,
+      deleteBeforeReplace: true,
+      ignoreChanges: ["labels"],
+      ...onVm,
+    }),
   );
 }
 

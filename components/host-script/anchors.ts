@@ -4,6 +4,7 @@ import { gated, withoutDependencies } from "../lib/pulumi/gated.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import type { Step } from "./step.ts";
 import { identityOf } from "./triggers.ts";
+import { previewableOnNewVm } from "./vm.ts";
 
 // An overlay belongs to its cluster, but the overlay's script runs on one VM, and Pulumi replaces
 // the script with that VM. Containers on other hosts must not be replaced along with the script. So
@@ -29,7 +30,14 @@ export function declareIdentityAnchor(
   return new local.Command(
     `${step.name}-identity`,
     { triggers: identityOf(step.args) },
-    { parent, provider, replaceWith, replacementTrigger, deleteBeforeReplace: true },
+    {
+      parent,
+      provider,
+      replaceWith,
+      replacementTrigger,
+      deleteBeforeReplace: true,
+      ...previewableOnNewVm(step.host),
+    },
   );
 }
 

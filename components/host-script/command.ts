@@ -1,7 +1,8 @@
 import { local, remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { firstReleaseParentUrn } from "../compat/firstRelease.ts";
-import { connection as pulumiConnection, refusal } from "../lib/pulumi/sdk.ts";
+import { deletingLastIf } from "../lib/pulumi/deletingLast.ts";
+import { refusal } from "../lib/pulumi/sdk.ts";
 import {
   allMachinesAccepted,
   refuseChangedMachine,
@@ -104,26 +105,18 @@ function optionsOf(
   };
 }
 
-function optionsOnVm(step: Step): pulumi.CustomResourceOptions {
-  if (!step.holder || isGone(step.host)) return {};
-  return {
-    deletedWith: step.holder.resource,
-    // The mocks of older SDKs refuse transforms.
-    ...(pulumiConnection() && { transforms: [deletingWithReplacedVm(step)] }),
-  };
-}
-
 /**
  * Pulumi replaces a script together with the script's VM, and skips `down` only while it deletes
  * that VM too. If the new VM comes first, the old VM is deleted at the end of the update, so the
- * old script must stay until then. Only a transform can set an option after an output is known.
+ * old script must stay until then.
  */
-const deletingWithReplacedVm =
-  ({ whereabouts }: Step): pulumi.ResourceTransform =>
-  async ({ props, opts }) =>
-    (await whereabouts) === "on replaced VM"
-      ? { props, opts: { ...opts, deleteBeforeReplace: false } }
-      : undefined;
+function optionsOnVm({ host, holder, whereabouts }: Step): pulumi.CustomResourceOptions {
+  if (!holder || isGone(host)) return {};
+  return {
+    deletedWith: holder.resource,
+    ...deletingLastIf(async () => (await whereabouts) === "on replaced VM"),
+  };
+}
 
 type Process = Omit<remote.CommandArgs, "connection">;
 

@@ -1,4 +1,5 @@
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
+import { deletingLastIf } from "../lib/pulumi/deletingLast.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { type Host, type SshHost, vmOf } from "./host.ts";
 import type { LastRun, Variables } from "./lastRun.ts";
@@ -23,6 +24,17 @@ export function holderOf(host: Host, isOutsideEngine = false): Holder | undefine
 /** True in a preview that creates or replaces the host's VM. Its address may still lead to the former VM. */
 export const awaitsItsVm = async ({ resource }: SshHost): Promise<boolean> =>
   resource !== undefined && (await valueIfKnown(resource.id)) === undefined;
+
+/**
+ * Returns options for a resource whose replacement takes containers on the host along. To delete a
+ * resource first, Pulumi asks the providers of its dependents, and that fails a preview in which the
+ * provider waits for a new VM. Such a preview lists the same replacements in the other order.
+ */
+export function previewableOnNewVm(host: Host | undefined): pulumi.CustomResourceOptions {
+  if (!pulumi.runtime.isDryRun() || host?.kind !== "ssh" || !host.resource || host.storage)
+    return {};
+  return deletingLastIf(() => awaitsItsVm(host));
+}
 
 export function vmVariables(host: Host, holder: Holder | undefined): Variables {
   const vm = vmOf(host);

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { dockerProviderOf } from "../lib/pulumi/engineShell.ts";
+import { previewableOnNewVm } from "../host-script/vm.ts";
+import { dockerProviderOf, providerHosts } from "../lib/pulumi/engineShell.ts";
 import { recordedAs, recordedOfType } from "../lib/pulumi/recorded.ts";
 import { unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
 
@@ -51,6 +52,10 @@ export function replacedWithVm<T extends pulumi.ResourceOptions>(
   options: T,
 ): T {
   const provider = options.provider ?? dockerProviderOf(component);
-  const replacementTrigger = options.replacementTrigger ?? (provider && vmTriggers.get(provider));
-  return replacementTrigger === undefined ? options : { ...options, replacementTrigger };
+  const trigger = provider && vmTriggers.get(provider);
+  if (!trigger) return options;
+  return {
+    ...pulumi.mergeOptions(options, previewableOnNewVm(providerHosts.get(provider))),
+    replacementTrigger: options.replacementTrigger ?? trigger,
+  } as T;
 }

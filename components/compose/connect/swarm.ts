@@ -1,3 +1,4 @@
+import { awaitsItsVm } from "../../host-script/vm.ts";
 import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import type { ComposePlan, SwarmAccess } from "../plan/types.ts";
 import { isEncrypted } from "../read/networkValues.ts";
@@ -5,6 +6,7 @@ import { throwIfComposeProblems } from "../read/readProject.ts";
 import { membershipOf } from "./ask.ts";
 import { encryptionProblems } from "./encryption.ts";
 import { chooseManager } from "./manager.ts";
+import { sshHostNamed } from "./names.ts";
 import { reportHostProblems } from "./preview.ts";
 import type { ProjectContext } from "./types.ts";
 
@@ -41,5 +43,8 @@ export async function findSwarm(
       );
   }
   const manager = swarm.manager || (members[0] ?? "");
-  return args.clusterId === undefined ? { ...swarm, manager } : { manager };
+  // A new manager may have a new swarm, so the recorded id must not pass for the next id.
+  const isIdKnown =
+    args.clusterId === undefined && !(await awaitsItsVm(sshHostNamed(args, manager)));
+  return isIdKnown ? { ...swarm, manager } : { manager };
 }

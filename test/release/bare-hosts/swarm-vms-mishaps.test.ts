@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { QUICK_UP } from "../../support/hosts/runningShop.ts";
 import { SWARM_VMS, vmProjectOfSuite } from "../../support/vms/project.ts";
-import { acceptLoss, redisOn } from "../../support/vms/stories.ts";
+import { acceptLoss, redisOn, replaceSwarmVm } from "../../support/vms/stories.ts";
 
 describe("a swarm whose hosts get `resource` later", function () {
   this.timeout(900_000);
@@ -47,6 +47,9 @@ describe("a swarm whose hosts get `resource` later", function () {
     assert.match(await project().runs(replace), /warning: .*hits-redis.* hits\b/);
     assert.equal(await redisOn(project(), "s2", "-h db1 get rows"), "1");
   });
+
+  it("keeps the worker's rows when the dead manager is replaced new first", () =>
+    replaceSwarmVm(project(), { vm: "s1", order: "new first", former: "dead" }));
 
   it("leaves nothing when it is destroyed", () => project().leavesNothing());
 });

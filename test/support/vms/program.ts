@@ -119,7 +119,11 @@ function declareOverlay(vms: Vm[], etcd: dockernet.EtcdCluster) {
     const { imageId: image } = new dockernet.ImageCopy(name, copy, { dependsOn: options.provider });
     const containerName = `on-${name}`;
     const address = `10.10.0.${250 + index}`;
-    new dockernet.Container(containerName, { containerName, image, network, address }, options);
+    new dockernet.Container(
+      containerName,
+      { containerName, image, network, address, capabilities: ["NET_RAW"] },
+      options,
+    );
     // A preview of new certificates does not know the CA, and so shows this container as replaced.
     const client = { containerName: "etcd-client", image, network: "none" };
     const environment = { CA: caCertificate };
