@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
+import { vmOf } from "../host-script/host.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { gated } from "../lib/pulumi/gated.ts";
 import { ownLabels } from "../lib/pulumi/ownLabels.ts";
@@ -76,6 +77,8 @@ export class LinkedContainer extends pulumi.ComponentResource {
         // Docker cannot change these settings on an existing container, so any change replaces the
         // container.
         identity: ["NAME", "LABELS", "HOST_NAME", "IMAGE", "TARGET", "ALIAS"],
+        // The target's replacement on a new VM would run `down` on the former VM, which may be dead.
+        ...(vmOf(args.host) && { livesOn: [] }),
         determinedBy: [],
         expected: "[0-9a-f]{64}",
       },

@@ -75,11 +75,11 @@ describe("a practice node", function () {
         script: IMAGE,
         variables: { NAME: "tiny" },
       });
-      const { provider } = new RemoteEngine("engine", { host: { ...node.host, keyFile } });
+      const { options } = new RemoteEngine("engine", { host: { ...node.host, keyFile } });
       new docker.Container(
         "on-node",
         { name: "on-node", image: tiny.stdout, networkMode: "bridge", restart: "unless-stopped" },
-        { provider, deletedWith: node.host.resource },
+        options,
       );
       return { image, engineVersion: node.engineVersion };
     };

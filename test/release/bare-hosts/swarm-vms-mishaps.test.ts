@@ -44,6 +44,8 @@ describe("a swarm whose hosts get `resource` later", function () {
     const refused = await project().refusal(QUICK_UP);
     const replace = `${/pulumi up .*--replace .*/.exec(refused)?.[0] ?? assert.fail(refused)} --yes`;
     await acceptLoss(project(), await project().refusal(replace));
+    // A VM that comes first needs a name and an address of its own.
+    project().replace("s2", false);
     assert.match(await project().runs(replace), /warning: .*hits-redis.* hits\b/);
     assert.equal(await redisOn(project(), "s2", "-h db1 get rows"), "1");
   });

@@ -17,9 +17,9 @@ function replacingInputsOf({
   return type.startsWith("docker:") ? inputs.filter((key) => !ignoreChanges.includes(key)) : [];
 }
 
-/** Returns the resources that go with the resource `name`, which is replaced old first. */
+/** Returns the resources that go with the resource of this name or URN, which is replaced old first. */
 export function takenAlong(state: State, name: string): StateResource[] {
-  const taken = state.filter(({ urn }) => nameIn(urn) === name);
+  const taken = state.filter(({ urn }) => urn === name || nameIn(urn) === name);
   assert.equal(taken.length, 1, name);
   const isTaken = (urn: string | undefined) => taken.some((each) => each.urn === urn);
   for (const resource of state) {

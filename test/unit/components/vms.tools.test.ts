@@ -80,6 +80,14 @@ describe("a program that creates its VMs, and uses every component on them", () 
     assert.deepEqual(harmOfUnrelated(state), []);
   });
 
+  it("runs no script's down for a Docker object that a new VM replaces", () => {
+    const objects = state.filter(
+      ({ type, deletedWith }) => type.startsWith("docker:") && deletedWith,
+    );
+    const taken = objects.flatMap(({ urn }) => takenAlong(state, urn));
+    assert.deepEqual(namesOf(taken.filter(({ type }) => type === "command:remote:Command")), []);
+  });
+
   for (const [replaced, users] of Object.entries({
     "etcd-creation": ["etcd-e1@e1", "etcd-e2@e2", "demo@e1", "on-e1", "on-e2"],
     "demo-identity": ["on-e1", "on-e2"],
