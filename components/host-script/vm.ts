@@ -28,7 +28,8 @@ export const awaitsItsVm = async ({ resource }: SshHost): Promise<boolean> =>
 /**
  * Returns options for a resource whose replacement takes containers on the host along. To delete a
  * resource first, Pulumi asks the providers of its dependents, and that fails a preview in which the
- * provider waits for a new VM. Such a preview lists the same replacements in the other order.
+ * provider waits for a new VM. Such a preview has the other order, and may lack the replacements
+ * of containers on other hosts.
  */
 export function previewableOnNewVm(host: Host | undefined): pulumi.CustomResourceOptions {
   if (!pulumi.runtime.isDryRun() || host?.kind !== "ssh" || !host.resource || host.storage)

@@ -1,6 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { isGone } from "../host-script/host.ts";
+import { lastRunOf, resourceNameOf } from "../host-script/lastRun.ts";
+import { awaitsItsVm } from "../host-script/vm.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { gated, gatedExceptInPreview, withoutDependencies } from "../lib/pulumi/gated.ts";
@@ -156,12 +158,24 @@ export class SwarmNetwork extends pulumi.ComponentResource {
       if (isEncrypted) await warnOfMixedEngines(this, args);
     });
 
-    const usable = withoutDependencies([used, compared]);
+    const warned = warnOfNewManager(this, name, args.manager);
+    const usable = withoutDependencies([used, compared, warned]);
     const ready = (value: pulumi.Input<string>) => gatedExceptInPreview(value, usable);
     this.networkId = ready(network.stdout);
     this.networkName = ready(gated(withoutDependencies(known.networkName), network.done));
     this.registerOutputs({ networkId: this.networkId, networkName: this.networkName });
   }
+}
+
+/** A preview cannot list the containers that go with the network (see `previewableOnNewVm`). */
+async function warnOfNewManager(network: SwarmNetwork, name: string, manager: Host): Promise<void> {
+  if (!pulumi.runtime.isDryRun() || manager.kind !== "ssh" || manager.storage) return;
+  if (!(await awaitsItsVm(manager))) return;
+  if (!(await lastRunOf(resourceNameOf(name, manager), manager, network))) return;
+  const warning =
+    "the VM of the overlay's manager is replaced. Unless another manager keeps the swarm, " +
+    "up recreates this overlay's containers on all hosts, with their volumes";
+  await pulumi.log.warn(warning, network);
 }
 
 /** Only warns, because the hosts with the mismatched engines may never share containers. */

@@ -71,10 +71,8 @@ export async function replaceSwarmVm(project: VmProject, replacement: Replacemen
   const refused = await project.refusal(UP);
   naming(vm, vm === "s1" ? "shop_first" : "shop_second")({ message: refused });
   await acceptLoss(project, refused);
-  const [preview = "", update = ""] = (await project.runs(UP)).split("Updating (");
-  const replacesSurvivor = (printed: string) =>
-    new RegExp(`Container ${databaseOn(survivor)}-${survivor} replac`).test(printed);
-  assert.equal(replacesSurvivor(preview), replacesSurvivor(update), preview);
+  const printed = await project.runs(UP);
+  assert.equal(/SwarmNetwork shop-default +warning/.test(printed), vm === "s1", printed);
 
   // The new database asks the old one, through the overlay.
   assert.equal(await redisOn(project, vm, `-h db${survivor.at(-1)} get rows`), rows);
