@@ -6,7 +6,6 @@ import { interruption } from "../toolchain/interruption.ts";
 import { setUp } from "../toolchain/machine.ts";
 import { main } from "../toolchain/main.ts";
 import { SetupError } from "../toolchain/step.ts";
-import { checks } from "./checks.ts";
 import { type BenchmarkRun, report } from "./compare.ts";
 import { containers } from "./containers.ts";
 import { deploy } from "./deploy/deploy.ts";
@@ -18,6 +17,7 @@ import { probes } from "./probes.ts";
 import { releases } from "./releases.ts";
 import { start } from "./start.ts";
 import { swarm } from "./swarm.ts";
+import { template } from "./template/template.ts";
 import { traces } from "./traces.ts";
 
 async function containerTables(run: BenchmarkRun, sizes: readonly number[]): Promise<string> {
@@ -32,7 +32,7 @@ const BENCHMARKS: Readonly<Record<string, (run: BenchmarkRun) => Promise<string>
   compose: (run) => containerTables(run, [40]),
   deploy,
   releases,
-  checks,
+  template,
   overlay: async (run) => report("The overlay lab", await overlay(run)),
   traces: async (run) => report("Stack traces in the program", await traces(run)),
   probes: async (run) => report("Probes for drift", await probes(run)),

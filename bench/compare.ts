@@ -19,6 +19,8 @@ export interface ComparedTool {
   readonly tasks: Readonly<Record<string, () => Promise<unknown>>>;
   /** Prepares the tool before its first task. The preparation is not timed. */
   readonly before?: () => Promise<unknown>;
+  /** Returns a growing number, such as that of logins. A timing has the increase during its task. */
+  readonly counter?: () => number;
   /** Verifies the result after each of the tool's tasks. The verification is not timed. */
   readonly check?: (task: string) => Promise<unknown>;
   /** Cleans up after the tool's tasks, even if a task failed. The cleanup is not timed. */
@@ -33,6 +35,8 @@ export interface Timing {
   readonly seconds: number;
   /** The tool's peak memory during the task, not counting the Docker engine's memory. */
   readonly MiB: number;
+  /** The increase of the tool's `counter`. */
+  readonly count?: number;
 }
 
 /**
@@ -58,7 +62,7 @@ export async function compare(
 }
 
 async function measure(
-  { name, tasks, before, check, after }: ComparedTool,
+  { name, tasks, before, counter = () => 0, check, after }: ComparedTool,
   size: number,
 ): Promise<Timing[]> {
   const timings: Timing[] = [];
@@ -66,13 +70,21 @@ async function measure(
   try {
     for (const [task, work] of Object.entries(tasks)) {
       const peak = watchMemory();
+      const countBefore = counter();
       const began = performance.now();
       await work().catch((error) => {
         throw new SetupError(`${name} ${task} failed: ${errorTail(error)}`);
       });
       const seconds = (performance.now() - began) / 1000;
       console.log(`${name}, N = ${size}, ${task}: ${seconds.toFixed(2)} s`);
-      timings.push({ subject: name, size, task, seconds, MiB: peak() });
+      timings.push({
+        subject: name,
+        size,
+        task,
+        seconds,
+        MiB: peak(),
+        count: counter() - countBefore,
+      });
       await check?.(task);
     }
   } finally {
@@ -88,7 +100,7 @@ async function measure(
 export function report(
   title: string,
   timings: readonly Timing[],
-  unit: "seconds" | "MiB" = "seconds",
+  unit: "seconds" | "MiB" | "count" = "seconds",
 ): string {
   const distinct = <T>(field: (timing: Timing) => T) => [...new Set(timings.map(field))];
   const [firstTool = "", ...otherTools] = distinct(({ subject }) => subject);
@@ -97,7 +109,7 @@ export function report(
     median(
       timings
         .filter((t) => t.subject === subject && t.size === size && t.task === task)
-        .map((t) => t[unit]),
+        .map((t) => t[unit] ?? 0),
     );
   const rows = distinct(({ size }) => size).flatMap((size) =>
     distinct(({ task }) => task).map((task) => {

@@ -1,14 +1,19 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { whenBooted } from "./host-script/boot.ts";
+import { refuseRejectedLogin } from "./host-script/firstLogin.ts";
 import { engineHolderOf, type SshHost } from "./host-script/host.ts";
+import { engineLoginOf } from "./host-script/hostSessions.ts";
 import { recordedMachineOfEngine } from "./host-script/identity.ts";
+import { planLogins } from "./host-script/plannedLogins.ts";
 import { sshOptionsOf } from "./host-script/sshOptionsOf.ts";
+import { awaitsItsVm } from "./host-script/vm.ts";
 import { childOptions, componentOptions } from "./lib/pulumi/childOptions.ts";
 import { engineChainKey, lastInChain } from "./lib/pulumi/dependencyChain.ts";
-import { providerHosts } from "./lib/pulumi/engineShell.ts";
+import { providerEnvironment, providerHosts } from "./lib/pulumi/engineShell.ts";
 import { gated } from "./lib/pulumi/gated.ts";
-import { valueIfKnown } from "./lib/pulumi/sdk.ts";
+import { waitsForOthers } from "./lib/pulumi/independent.ts";
+import { connection as pulumiConnection, valueIfKnown } from "./lib/pulumi/sdk.ts";
 import {
   allMachinesAccepted,
   refuseChangedMachine,
@@ -65,7 +70,7 @@ export class RemoteEngine extends pulumi.ComponentResource {
     // Encode the user name for the URL, because the name of a domain user contains a backslash.
     const user = pulumi.output(connection.user ?? "root").apply(encodeURI);
     const machine = identity ?? args.address ?? connection.host;
-    const address = gated(connection.host, checkMachine(this, name, args));
+    const address = gated(connection.host, checkMachine(this, name, args, opts));
 
     this.provider = new docker.Provider(
       name,
@@ -106,6 +111,7 @@ async function checkMachine(
   engine: RemoteEngine,
   name: string,
   { host, address = host.connection.host }: RemoteEngineArgs,
+  opts: pulumi.ComponentResourceOptions | undefined,
 ): Promise<void> {
   const ofProvider = host.resource ? undefined : await recordedMachineOfEngine(name, engine);
   if (ofProvider) {
@@ -119,4 +125,22 @@ async function checkMachine(
   }
   await allMachinesAccepted();
   await whenBooted(host);
+  await checkLogin(engine, host, opts);
+}
+
+async function checkLogin(
+  engine: RemoteEngine,
+  host: SshHost,
+  opts: pulumi.ComponentResourceOptions | undefined,
+): Promise<void> {
+  if (!pulumiConnection() || (await awaitsItsVm(host))) return;
+  await refuseRejectedLogin({
+    host,
+    name: host.name,
+    login: await engineLoginOf(host, await providerEnvironment(engine)),
+    needsSudo: false,
+    waitsForOthers: waitsForOthers(opts),
+  });
+  // The providers of a host share a connection.
+  await planLogins(host, "the Docker provider", 1);
 }

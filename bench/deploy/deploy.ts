@@ -1,11 +1,9 @@
 import assert from "node:assert/strict";
-import { mkdirSync, writeFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
-import { quote } from "../../components/lib/util/quote.ts";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { run } from "../../components/lib/util/run.ts";
 import { bringImages } from "../../test/support/images/bring.ts";
 import { compose, presentCompose } from "../../toolchain/compose.ts";
-import { which } from "../../toolchain/run.ts";
 import { runSetupSteps } from "../../toolchain/step.ts";
 import {
   type BenchmarkRun,
@@ -15,18 +13,13 @@ import {
   median,
   report,
 } from "../compare.ts";
+import { dockerOverSsh } from "../dockerOverSsh.ts";
 import { makeNodes } from "../nodes.ts";
 import { benchmarkProject } from "../project.ts";
 import { startRequests } from "../requests.ts";
 
 const SERVICES = 10;
 const FIRST_PORT = 8080;
-
-export interface Host {
-  readonly address: string;
-  readonly hostKey: string;
-  readonly keyFile: string;
-}
 
 export type Application = ReturnType<typeof applicationOf>;
 
@@ -120,25 +113,4 @@ function releasingTool(
       assert.ok(page.includes(`RELEASE=${release}\n`), `${name} has not deployed the release`);
     },
   };
-}
-
-/**
- * Returns the variables with which the docker command reaches a host. That command takes no options
- * for ssh, so a wrapper adds the keys, and shares a connection as `RemoteEngine` does.
- */
-function dockerOverSsh({ address, hostKey, keyFile }: Host, work: string) {
-  const folder = join(work, "ssh");
-  mkdirSync(folder);
-  writeFileSync(join(folder, "known_hosts"), `${address} ${hostKey}\n`);
-  const options = [
-    `IdentityFile=${keyFile}`,
-    `UserKnownHostsFile=${folder}/known_hosts`,
-    "ControlMaster=auto",
-    `ControlPath=${folder}/socket`,
-    "ControlPersist=10",
-  ];
-  const command = [which("ssh") ?? assert.fail(), ...options.map((option) => `-o${option}`)];
-  const wrapper = `#!/bin/sh\nexec ${command.map(quote).join(" ")} "$@"\n`;
-  writeFileSync(join(folder, "ssh"), wrapper, { mode: 0o755 });
-  return { DOCKER_HOST: `ssh://root@${address}`, PATH: [folder, process.env.PATH].join(delimiter) };
 }

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
+import { noteHarmless } from "../lib/pulumi/independent.ts";
 import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
 import { refusal } from "../lib/pulumi/sdk.ts";
 import { urlVariable } from "../lib/pulumi/urlVariable.ts";
@@ -50,12 +51,6 @@ export interface DockerEngineArgs {
 /** Time limit, in seconds: cloud-init, another apt process and a download may each take minutes. */
 const INSTALL_SEC = 1800;
 
-const independentEngines = new WeakSet<object>();
-
-/** True for a `DockerEngine` that waits for no other resource. */
-export const installsOnlyEngine = (dependency: object): boolean =>
-  independentEngines.has(dependency);
-
 /**
  * Installs a Docker engine on a host that has none, together with the engine's prerequisites:
  * iptables, the AppArmor parser, a systemd unit and the group `docker`. An existing engine of any
@@ -93,7 +88,7 @@ export class DockerEngine extends pulumi.ComponentResource {
     const source = { clusterStore: args.clusterStore, anyVersion: args.anyVersion, archive };
     const problem = engineSourceProblem(source) ?? peersProblem(peers);
     if (problem) throw refusal(problem, this);
-    if (!opts?.parent && !opts?.dependsOn) independentEngines.add(this);
+    noteHarmless(this, opts);
 
     const script = new HostScript(
       name,

@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { withAfter } from "../compat/firstRelease.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { gatedExceptInPreview, withoutDependencies } from "../lib/pulumi/gated.ts";
+import { noteHarmless } from "../lib/pulumi/independent.ts";
 import type { EtcdClusterArgs, EtcdClusterMember } from "./args.ts";
 import { issueCertificates } from "./certificates.ts";
 import { withAcceptedFlags } from "./harmfulFlags.ts";
@@ -66,6 +67,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
 
   constructor(name: string, args: EtcdClusterArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:EtcdCluster", name, {}, componentOptions(opts));
+    noteHarmless(this, withAfter(opts, args.after));
     const options = childOptions(withAfter(opts, args.after), { parent: this });
     const cluster = withAcceptedFlags(validateCluster(this, name, args, options));
     const token = createToken(cluster);

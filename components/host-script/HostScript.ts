@@ -9,6 +9,7 @@ import { declareCommand } from "./command.ts";
 import { type Host, isGone, type JumpHost, type PinnedConnection, type SshHost } from "./host.ts";
 import { outputOf, withPreviewValue } from "./output.ts";
 import { assessStepDrift, describeStep, reportWhenRegistered } from "./step.ts";
+import { checkLoginOfStep, planLoginsOfStep } from "./stepLogin.ts";
 import { checkTimeLimits } from "./timeLimits.ts";
 
 export type { Host, HostScriptArgs, JumpHost, PinnedConnection, SshHost };
@@ -25,6 +26,9 @@ export type { Host, HostScriptArgs, JumpHost, PinnedConnection, SshHost };
  * runs again. If the probe fails or the host does not respond, Pulumi prints a warning and changes
  * nothing. Probing a remote host needs OpenSSH 8.5 or newer on the workstation. The setting
  * `dockernet:probes: false` turns all probes off.
+ *
+ * If the script has to run, and the host rejects its login, the preview fails
+ * (docs/guides/ssh-logins.md).
  *
  * @example
  * ```ts
@@ -64,10 +68,14 @@ export class HostScript {
     const step = describeStep(name, args, options?.parent);
     const assessed = assessStepDrift(step);
     this.repairs = assessed.then(({ repairs }) => (isGone(step.host) ? 0 : repairs));
+    const checkLogin = async () => checkLoginOfStep(step, await assessed, options ?? {});
     const identity = declareIdentityAnchor(step, options);
     const afterAnchor = identity ? pulumi.mergeOptions(options, { dependsOn: identity }) : options;
-    const command = declareCommand(step, this.repairs, afterAnchor);
-    const printed = outputOf(step, command, reportWhenRegistered(step, assessed, command));
+    const command = declareCommand(step, this.repairs, checkLogin, afterAnchor);
+    const reported = reportWhenRegistered(step, assessed, command).then(() =>
+      planLoginsOfStep(step, command),
+    );
+    const printed = outputOf(step, command, reported);
     const outputs = {
       stdout: withPreviewValue(step, printed, assessed, command),
       done: gatedExceptInPreview(command.id, printed),

@@ -1,10 +1,10 @@
-import { connection, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { connection } from "../lib/pulumi/sdk.ts";
 import { stripControlCharacters } from "../lib/util/controlCharacters.ts";
 import { errorTail } from "../lib/util/run.ts";
 import { whenBooted } from "./boot.ts";
-import type { Host } from "./host.ts";
-import { type HostShell, LOCAL_SHELL, runScript, textOf } from "./hostShell.ts";
-import { loginOf, withLogin } from "./login.ts";
+import type { Host, SshHost } from "./host.ts";
+import { scriptLoginOf, sessionOf } from "./hostSessions.ts";
+import { LOCAL_SHELL, runScript, type ScriptShell, textOf } from "./hostShell.ts";
 
 /**
  * The limit is longer than a drift probe's, so that a busy host still answers. A host that is off
@@ -18,15 +18,20 @@ const TIMEOUT_MS = 30_000;
  */
 export async function askHost(host: Host, script: string): Promise<string | Error | undefined> {
   if (!connection()) return undefined;
-  const runIn = async (shell: HostShell, slowness: number): Promise<string> =>
-    textOf(await runScript(shell, script, { timeoutMs: Math.ceil(TIMEOUT_MS * slowness) }));
-  const cause = (error: unknown): Error => new Error(stripControlCharacters(errorTail(error, 1)));
-  if (host.kind === "local") return runIn(LOCAL_SHELL, 1).catch(cause);
+  const shell = host.kind === "local" ? LOCAL_SHELL : await shellOn(host);
+  return shell && askIn(shell, script);
+}
 
-  const login = await loginOf(host);
-  if (!login) return undefined;
-  await whenBooted(host);
-  const slowness = (await valueIfKnown(host.slowness)) ?? 1;
-  const ask = (shell: HostShell) => runIn({ ...shell, sudo: host.sudo }, slowness);
-  return withLogin(login, slowness, ask).catch(cause);
+async function shellOn(host: SshHost): Promise<ScriptShell | undefined> {
+  const session = sessionOf(await scriptLoginOf(host));
+  if (session) await whenBooted(host);
+  return session?.shell(host.sudo);
+}
+
+export function askIn(shell: ScriptShell, script: string): Promise<string | Error> {
+  const timeoutMs = Math.ceil(TIMEOUT_MS * (shell.slowness ?? 1));
+  return runScript(shell, script, { timeoutMs }).then(
+    textOf,
+    (error) => new Error(stripControlCharacters(errorTail(error, 1))),
+  );
 }

@@ -1,12 +1,12 @@
 import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import { asRefusal, connection, perRun, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { connection, perRun, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";
-import { knockWith, type Response } from "../machines/knock.ts";
 import { recordedEngines } from "../machines/vmTrigger.ts";
+import type { LoginError, Session } from "../ssh-session/session.ts";
 import type { Host, SshHost } from "./host.ts";
-import { type Login, recordedVariables } from "./lastRun.ts";
-import { loginOf, withLogin } from "./login.ts";
+import { scriptLoginOf, sessionOf } from "./hostSessions.ts";
+import { recordedVariables } from "./lastRun.ts";
 
 const DEFAULT_BOOT_SEC = 300;
 const PAUSE_MS = 2_000;
@@ -20,35 +20,44 @@ const boots = perRun(() => new Map<string, Promise<void>>());
 export async function whenBooted(host: Host): Promise<void> {
   if (host.kind === "local" || !host.resource || host.gone || host.bootSec === 0) return;
   if (!connection() || pulumi.runtime.isDryRun()) return;
-  const [id, login] = await Promise.all([valueIfKnown(host.resource.id), loginOf(host)]);
-  if (!id || !login || (await hasBeenUsed(id))) return;
-  const key = JSON.stringify([id, login.host, login.port]);
-  if (!boots().has(key)) boots().set(key, awaitLogin(host, login));
+  const login = await scriptLoginOf(host);
+  const session = sessionOf(login);
+  if (!login || !session || !(await isNewVm(host))) return;
+  const key = JSON.stringify([login.vmId, login.address, login.port]);
+  if (!boots().has(key)) boots().set(key, awaitLogin(host, session));
   await boots().get(key);
 }
 
-async function hasBeenUsed(id: string): Promise<boolean> {
+/** True if the host's VM exists, and the stack has never used that VM. */
+export async function isNewVm({ resource }: SshHost): Promise<boolean> {
+  const id = await valueIfKnown(resource?.id);
+  if (!id) return false;
   const [scripts, engines] = await Promise.all([recordedVariables(), recordedEngines()]);
-  return scripts.some(({ MACHINE }) => MACHINE === id) || engines.some(({ vmId }) => vmId === id);
+  return !scripts.some(({ MACHINE }) => MACHINE === id) && !engines.some(({ vmId }) => vmId === id);
 }
 
 /** Only warns at the end, because the command provider may log in where the program ssh cannot. */
-async function awaitLogin(host: SshHost, login: Login): Promise<void> {
-  const { bootSec = DEFAULT_BOOT_SEC, name = login.host } = host;
-  const slowness = (await valueIfKnown(host.slowness)) ?? 1;
-  const knock = (): Promise<Response> =>
-    withLogin(login, slowness, (shell) => knockWith(shell, login.host)).catch((error) => {
-      throw asRefusal(error);
-    });
+async function awaitLogin(host: SshHost, session: Session): Promise<void> {
+  const { bootSec = DEFAULT_BOOT_SEC, name = session.login.address } = host;
   const end = Date.now() + bootSec * 1000;
-  let response = await knock();
-  while (response.kind !== "answers" && Date.now() < end) {
+  let failure = await tryLogin(session);
+  while (failure && Date.now() < end) {
     await setTimeout(PAUSE_MS);
-    response = await knock();
+    failure = await tryLogin(session);
   }
-  if (response.kind === "answers") return;
+  if (!failure) return;
   const warning =
-    `the new VM ${name} has not answered within ${bootSec} s: ${response.reason}\n` +
+    `the new VM ${name} has not answered within ${bootSec} s: ${failure.message}\n` +
     "Check its firewall and its host key. If the VM boots slowly, raise bootSec of the host";
   await pulumi.log.warn(forTerminal(warning), host.resource);
+}
+
+/** Returns undefined once sshd listens. Further attempts with a denied key would get us shut out. */
+async function tryLogin(session: Session): Promise<LoginError | undefined> {
+  session.forgetFailure();
+  const failure = await session.failure();
+  const isDenied = failure?.response.kind === "denied" && !failure.response.isOfJump;
+  // The VM may still be adding the user's key.
+  if (isDenied) session.forgetFailure();
+  return isDenied ? undefined : failure;
 }

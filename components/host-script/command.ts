@@ -49,12 +49,13 @@ export type Command = local.Command | remote.Command;
 export function declareCommand(
   step: Step,
   repairs: Promise<number>,
+  checkLogin: () => Promise<void>,
   opts: pulumi.CustomResourceOptions | undefined,
 ): Command {
   const { host, resourceName } = step;
   const inputs = inputsOf(step, repairs);
   const options = pulumi.mergeOptions(opts, optionsOf(step, Object.keys(inputs), opts?.parent));
-  const triggers = checkMachine(step, options).then(() => triggersOf(step));
+  const triggers = checkMachine(step, options, checkLogin).then(() => triggersOf(step));
   const all = { ...inputs, triggers: triggers as pulumi.Input<unknown[]> };
   if (host.kind === "local") return new local.Command(resourceName, all, options);
   return remoteCommand(resourceName, host, all, pulumi.mergeOptions(optionsOnVm(step), options));
@@ -80,12 +81,14 @@ function inputsOf({ args, host, stdin, hasExisted }: Step, repairs: Promise<numb
 async function checkMachine(
   { args, host, lastRun, isIdle }: Step,
   { retainOnDelete }: pulumi.CustomResourceOptions,
+  checkLogin: () => Promise<void>,
 ): Promise<void> {
   const recorded = machineOfRun(await lastRun);
   await refuseMistakenIdentity(host, recorded);
   if (!isIdle && !retainOnDelete) await refuseChangedMachine(host, recorded);
   await allMachinesAccepted();
   await whenBooted(args.reaches ?? host);
+  await checkLogin();
 }
 
 function optionsOf(

@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { probeRunState, probesOn, reportDrift, reportUnknown } from "../lib/pulumi/probing.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import type { Host, SshHost } from "./host.ts";
+import { recordedLoginOf } from "./hostSessions.ts";
 import type { LastRun } from "./lastRun.ts";
 import { maskProbeSecrets } from "./masking.ts";
 import { type DriftProbeAnswer, PROBE_MARK, type ProbeTarget, runDriftProbe } from "./probe.ts";
@@ -92,15 +93,16 @@ export async function assessDrift(script: Script): Promise<DriftAssessment> {
   }
 }
 
-const probeTargetOf = async (
+async function probeTargetOf(
   host: Host,
   subject: SshHost | undefined,
-  { connection }: LastRun,
-): Promise<ProbeTarget> => ({
-  name: subject?.name,
-  slowness: (await valueIfKnown(subject?.slowness)) ?? 1,
-  ...(host.kind === "ssh" && { login: connection, sudo: host.sudo }),
-});
+  last: LastRun,
+): Promise<ProbeTarget> {
+  const slowness = (await valueIfKnown(subject?.slowness)) ?? 1;
+  const place = { name: subject?.name, slowness };
+  if (host.kind === "local") return place;
+  return { ...place, login: recordedLoginOf(last, slowness), sudo: host.sudo };
+}
 
 /**
  * Starts a script's drift probe, and returns a function `latest` that gives the result. If other
@@ -127,5 +129,5 @@ export async function reportAssessment(
 ): Promise<void> {
   if (answer === undefined || answer.kind === "holds") return;
   if (isDrift(answer)) await reportDrift(answer.reason, command);
-  else if (!isChanged) await reportUnknown(answer.reason, command);
+  else if (!isChanged) await reportUnknown(answer.reason, command, answer.topic);
 }

@@ -33,6 +33,24 @@ export interface HostShell {
   readonly slowness?: number | undefined;
 }
 
+/** A script for `sh -s`. */
+export interface Question extends Limits {
+  readonly input: string;
+  readonly sudo?: boolean | undefined;
+  readonly changesHost?: boolean | undefined;
+  /** Gets each line of the output at once, and only the line's first 450 bytes. */
+  readonly onLine?: (line: string) => void;
+}
+
+/** A shell that runs its scripts over a login that is already open (ssh-session/). */
+export interface SessionShell extends Pick<HostShell, "login" | "sudo" | "slowness"> {
+  /** True if a script must not run again after the connection was lost. */
+  readonly changesHost?: boolean;
+  readonly session: { ask(question: Question): Promise<Buffer> };
+}
+
+export type ScriptShell = HostShell | SessionShell;
+
 export const LOCAL_SHELL: HostShell = { interpreter: ["/bin/sh", "-c"] };
 
 interface Destination {
@@ -99,18 +117,13 @@ export class ScriptError extends Error {}
  * is stripped from both the script's output and the error.
  */
 export async function runScript(
-  shell: HostShell,
+  shell: ScriptShell,
   script: string,
   limits: Limits = {},
 ): Promise<ShellOutput> {
-  const [program = "", ...args] = stdinShellCommand(shell);
   const exportLine = `export LC_ALL=C SLOWNESS=${Math.ceil(shell.slowness ?? 1)}`;
   const input = `${exportLine}\n${PREAMBLE}\nbody() {\n${script}\n}\nrun_framed body\n`;
-  const printed = await runForBytes(program, args, {
-    ...limits,
-    env: shell.environment,
-    input,
-  }).catch((error) => {
+  const printed = await feed(shell, input, limits).catch((error) => {
     throw withoutNoise(shell, error);
   });
   const bytes = unframedBytes(printed);
@@ -121,13 +134,22 @@ export async function runScript(
   };
 }
 
+function feed(shell: ScriptShell, input: string, limits: Limits): Promise<Buffer> {
+  if ("session" in shell) {
+    const { session, sudo, changesHost } = shell;
+    return session.ask({ ...limits, input, sudo, changesHost });
+  }
+  const [program = "", ...args] = stdinShellCommand(shell);
+  return runForBytes(program, args, { ...limits, env: shell.environment, input });
+}
+
 /** Runs one command on a host and returns the output. Throws if the command fails. */
 export async function runCommand(
-  shell: HostShell,
+  shell: ScriptShell,
   command: readonly string[],
   limits: Limits = {},
 ): Promise<string> {
-  if (shell.login !== undefined || shell.sudo)
+  if ("session" in shell || shell.login !== undefined || shell.sudo)
     return textOf(await runScript(shell, scriptOf(command), limits));
   // `exec` replaces the shell with the command, so that a timeout kills the command and not just
   // the shell.
@@ -145,7 +167,7 @@ export function scriptOf(command: readonly string[], input?: string): string {
   return `${commandLine} <<'END OF INPUT'\n${input}\nEND OF INPUT`;
 }
 
-function withoutNoise(shell: HostShell, error: CommandFailure): Error {
+function withoutNoise(shell: ScriptShell, error: CommandFailure): Error {
   const { stdout = "", stderr = "", code } = error;
   const out = unframed(stdout);
   const err = unframed(stderr);
@@ -163,7 +185,7 @@ function withoutNoise(shell: HostShell, error: CommandFailure): Error {
   return loginShellEnded(shell, code, lastLines.join(" / "));
 }
 
-const loginShellEnded = ({ login = "this host" }: HostShell, code: number, said: string): Error =>
+const loginShellEnded = ({ login = "this host" }: ScriptShell, code: number, said: string): Error =>
   new LoginShellError(
     `the login shell of ${login} ended with exit code ${code} ` +
       `before it ran a command; it printed ${JSON.stringify(said.slice(0, 100))}`,

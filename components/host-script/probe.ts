@@ -1,13 +1,14 @@
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import * as pulumi from "@pulumi/pulumi";
-import { probeRunState } from "../lib/pulumi/probing.ts";
 import { perRun } from "../lib/pulumi/sdk.ts";
 import { stripControlCharacters } from "../lib/util/controlCharacters.ts";
 import { quote } from "../lib/util/quote.ts";
-import { type HostShell, LOCAL_SHELL, openShell } from "./hostShell.ts";
-import type { Login } from "./lastRun.ts";
-import { withLogin } from "./login.ts";
+import { errorTail } from "../lib/util/run.ts";
+import type { PinnedLogin } from "../ssh-session/account.ts";
+import { pinnedLogin } from "../ssh-session/login.ts";
+import { sessionFor } from "../ssh-session/sessions.ts";
+import { LOCAL_SHELL, openShell } from "./hostShell.ts";
 import { startProbeDeadline } from "./probeDeadline.ts";
 import { LOCAL_PREAMBLE, readScript } from "./scriptText.ts";
 
@@ -20,13 +21,18 @@ export const PROBE_MARK = "<dockernet:probe>";
  */
 export type DriftProbeAnswer =
   | { readonly kind: "holds" }
-  | { readonly kind: "drifted" | "lost" | "unknown"; readonly reason: string };
+  | {
+      readonly kind: "drifted" | "lost" | "unknown";
+      readonly reason: string;
+      /** The beginning of the reason, if all probes of the host have failed alike. */
+      readonly topic?: string;
+    };
 
 /** The host on which a drift probe runs. Without `login`, the probe runs on the workstation. */
 export interface ProbeTarget {
   /** The host's name in messages. */
   readonly name?: string;
-  readonly login?: Login;
+  readonly login?: PinnedLogin;
   readonly sudo?: boolean;
   readonly slowness: number;
 }
@@ -46,7 +52,7 @@ const batches = perRun(() => new Map<string, Question[]>());
 
 /**
  * Runs a host script's drift probe, which is the script's function `holds`. The probes of one host
- * share a connection and run in parallel.
+ * share a shell and run in parallel.
  */
 export function runDriftProbe({
   script,
@@ -77,21 +83,10 @@ export function runDriftProbe({
 }
 
 async function askAll(place: ProbeTarget, questions: readonly Question[]): Promise<void> {
-  const { name, login, sudo } = place;
-  const address = login && `${login.host}:${login.port ?? 22}`;
-  const run = async (): Promise<string> => {
-    if (!login || !address) return (await runProbes(LOCAL_SHELL, place, questions)).problem;
-    const known = probeRunState().silent.get(address);
-    if (known !== undefined) return known;
-    const { problem, isSilent } = await withLogin(login, place.slowness, (shell, onAnswer) =>
-      runProbes({ ...shell, sudo }, place, questions, onAnswer),
-    );
-    if (isSilent) probeRunState().silent.set(address, problem);
-    return problem;
-  };
-  const problem = await run().catch((error: Error) => error.message);
-  const reason = `cannot check for drift on ${name ?? login?.host ?? "this host"}: ${stripControlCharacters(problem)}`;
-  for (const { settle } of questions) settle({ kind: "unknown", reason });
+  const problem = await runProbes(place, questions).catch((error: Error) => error.message);
+  const topic = `cannot check for drift on ${place.name ?? place.login?.address ?? "this host"}`;
+  const reason = `${topic}: ${stripControlCharacters(problem)}`;
+  for (const { settle } of questions) settle({ kind: "unknown", reason, topic });
 }
 
 /**
@@ -99,51 +94,60 @@ async function askAll(place: ProbeTarget, questions: readonly Question[]): Promi
  * Returns the reason why any remaining probes got no result.
  */
 async function runProbes(
-  shell: HostShell,
-  { slowness, login }: ProbeTarget,
+  { slowness, login, sudo }: ProbeTarget,
   questions: readonly Question[],
-  onAnswer?: () => void,
-): Promise<{ readonly problem: string; readonly isSilent: boolean }> {
-  const child = openShell(shell);
+): Promise<string> {
+  const session = login && sessionFor(pinnedLogin(login));
   const deadline = startProbeDeadline(slowness, pulumi.runtime.isDryRun());
-  let hasAnswered = false;
-  let errors = "";
-  child.stderr.on("data", (part) => {
-    errors = `${errors}${part}`.slice(-1000);
-  });
-  const lines = createInterface({ input: child.stdout });
-  lines.on("line", (line) => {
+  const onLine = (line: string): void => {
     const [mark, index, kind, ...words] = line.split(" ");
     if (mark !== PROBE_MARK) return;
-    if (!hasAnswered) onAnswer?.();
-    hasAnswered = true;
     deadline.noteAnswer();
     questions[Number(index)]?.settle(readAnswer(kind, stripControlCharacters(words.join(" "))));
-  });
+  };
   const asked = questions.map(
     ({ script }, index) => `printf '%s' ${quote(script)} | answer ${index} &`,
   );
-  const preamble = login ? PROBES : LOCAL_PREAMBLE + PROBES;
+  const preamble = session ? PROBES : LOCAL_PREAMBLE + PROBES;
   const limitSec = Math.ceil(deadline.limitMs / 1000) + 1;
-  child.stdin.end([`LIMIT_SEC=${limitSec}`, preamble, ...asked, "wait\n"].join("\n"));
+  const input = [`LIMIT_SEC=${limitSec}`, preamble, ...asked, "wait\n"].join("\n");
 
-  const ended = once(child, "close").then(
-    ([code]) => errors.trim().split("\n").at(-1) || `exit code ${code}`,
+  const withdrawal = new AbortController();
+  const { signal } = withdrawal;
+  const ended = (
+    session?.ask({ input, sudo, onLine, signal }) ?? runLocally(input, onLine, signal)
+  ).then(
+    () => "the probes have ended without a result",
+    (error) => errorTail(error, 1),
   );
   const answered = Promise.all(questions.map(({ answer }) => answer)).then(() => "");
   try {
-    const problem = await Promise.race([deadline.passed, ended, answered]);
-    return {
-      problem,
-      isSilent: !hasAnswered && /no answer within|timed out|No route to host/.test(problem),
-    };
+    return await Promise.race([deadline.passed, ended, answered]);
   } finally {
-    lines.close();
     deadline.cancel();
-    // Probes that are still running on the host will be stopped by their own time limit.
+    // Probes that are still running will be stopped by their own time limit.
+    withdrawal.abort();
+  }
+}
+
+async function runLocally(
+  input: string,
+  onLine: (line: string) => void,
+  signal: AbortSignal,
+): Promise<void> {
+  const child = openShell(LOCAL_SHELL);
+  let stderr = "";
+  child.stderr.on("data", (part) => {
+    stderr = `${stderr}${part}`.slice(-1000);
+  });
+  createInterface({ input: child.stdout }).on("line", onLine);
+  signal.addEventListener("abort", () => {
     child.kill();
     for (const stream of child.stdio) stream?.destroy();
-  }
+  });
+  child.stdin.end(input);
+  const [code] = await once(child, "close");
+  if (code !== 0) throw Object.assign(new Error(`exit code ${code}`), { stderr });
 }
 
 function readAnswer(kind: string | undefined, reason: string): DriftProbeAnswer {

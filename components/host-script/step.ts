@@ -2,9 +2,10 @@ import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import { noteChange } from "../lib/pulumi/probing.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { forgetFailedLogins } from "../ssh-session/sessions.ts";
 import type { HostScriptArgs } from "./args.ts";
 import { assessDrift, type DriftAssessment, hasProbe, isDrift, reportAssessment } from "./drift.ts";
-import { type Host, isGone } from "./host.ts";
+import { type Host, isGone, type SshHost } from "./host.ts";
 import { type LastRun, lastRunOf, resourceNameOf, type Variables } from "./lastRun.ts";
 import { secretsOf } from "./masking.ts";
 import { assignments, LOCAL_PREAMBLE, readScript, withVerbs } from "./scriptText.ts";
@@ -90,17 +91,20 @@ function builtInVariables(name: string, { script, expected }: HostScriptArgs): V
   };
 }
 
+/** Returns the remote host that a script runs on, or reaches from the workstation. */
+const subjectOf = ({ args, host }: Step): SshHost | undefined =>
+  args.reaches ?? (host.kind === "ssh" ? host : undefined);
+
 /**
  * Decides whether drift on the host requires a host script to run again, although nothing in the
  * Pulumi program has changed.
  */
 export async function assessStepDrift(step: Step): Promise<DriftAssessment> {
   const { args, host, stdin, isProbed, hasExisted } = step;
-  const subject = args.reaches ?? (host.kind === "ssh" ? host : undefined);
   const secretsIn = (last: LastRun) => secretsOf(last, step.variables, args.secretOutput === true);
   return assessDrift({
     host,
-    subject,
+    subject: subjectOf(step),
     last: await step.lastRun,
     stdin,
     isProbed,
@@ -121,6 +125,9 @@ export async function reportWhenRegistered(
 ): Promise<void> {
   const [assessment] = await Promise.all([assessed, valueIfKnown(command.urn)]);
   const hasRun = !step.isIdle && (assessment.isChanged || isDrift(assessment.answer));
-  if (hasRun && !pulumi.runtime.isDryRun()) noteChange();
+  if (hasRun && !pulumi.runtime.isDryRun()) {
+    noteChange();
+    forgetFailedLogins(await valueIfKnown(subjectOf(step)?.connection.host));
+  }
   await reportAssessment(assessment, command);
 }

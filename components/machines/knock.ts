@@ -1,66 +1,73 @@
-import { type HostShell, runCommand, SSH_FAILED, sshShell } from "../host-script/hostShell.ts";
-import { withLogin } from "../host-script/login.ts";
-import { stripControlCharacters } from "../lib/util/controlCharacters.ts";
-import { type CommandFailure, errorTail } from "../lib/util/run.ts";
+import { setTimeout } from "node:timers/promises";
+import { loginOfConnection } from "../host-script/hostSessions.ts";
+import { type ScriptShell, sshShell } from "../host-script/hostShell.ts";
+import { connection } from "../lib/pulumi/sdk.ts";
+import { loginOfShell, pinnedLogin, type SessionLogin } from "../ssh-session/login.ts";
+import type { LoginResponse } from "../ssh-session/response.ts";
+import { Session } from "../ssh-session/session.ts";
+import { sessionFor } from "../ssh-session/sessions.ts";
 import type { Machine } from "./recorded.ts";
 
-/** What has come of dialling a machine. `unclear` says nothing about the machine. */
+/** What a login says about a recorded machine. `unclear` says nothing. */
 export interface Response {
   readonly kind: "answers" | "silent" | "other key" | "unclear";
   readonly reason: string;
 }
 
-const TIMEOUT_MS = 30_000;
+/** `ufw limit` forgets a connection after 30 s. */
+const RATE_LIMIT_MS = 31_000;
 
 export const isAway = ({ kind }: Response): boolean => kind === "silent" || kind === "other key";
 
-/** Calls `use` with a shell that logs in to a machine as the state has recorded. */
-export function onMachine<T>(machine: Machine, use: (shell: HostShell) => Promise<T>): Promise<T> {
-  const { access } = machine;
-  if ("login" in access)
-    return withLogin(access.login, 1, (shell) => use({ ...shell, sudo: access.sudo }));
-  const options = ["-o", "ControlPath=none", ...access.sshOptions];
-  return use(sshShell({ ...machine, user: access.user }, options));
+function loginOn(machine: Machine): SessionLogin {
+  const { access, vmId } = machine;
+  if ("sshOptions" in access)
+    return loginOfShell(sshShell({ ...machine, user: access.user }, access.sshOptions), "fresh");
+  const agentSocket = process.env.SSH_AUTH_SOCK;
+  return pinnedLogin(loginOfConnection(access.login, { agentSocket, slowness: 1, vmId }));
 }
 
-/** Asks whether a machine still answers with its recorded host key. */
-export const knock = (machine: Machine): Promise<Response> =>
-  onMachine(machine, (shell) => knockWith({ ...shell, sudo: false }, machine.address));
-
-export async function knockWith(shell: HostShell, address: string): Promise<Response> {
-  const timeoutMs = Math.ceil(TIMEOUT_MS * (shell.slowness ?? 1));
-  try {
-    await runCommand(shell, ["true"], { timeoutMs });
-    return { kind: "answers", reason: "the login works" };
-  } catch (error) {
-    const { code, stderr = "" } = error as CommandFailure;
-    if (code === SSH_FAILED) return responseIn(stderr, address);
-    return { kind: "unclear", reason: stripControlCharacters(errorTail(error, 1)) };
-  }
+/** Outside a run of a Pulumi program, the session ends with `use`. */
+async function inSession<T>(machine: Machine, use: (session: Session) => Promise<T>): Promise<T> {
+  if (connection()) return use(sessionFor(loginOn(machine)));
+  const session = new Session(loginOn(machine));
+  return use(session).finally(() => session.close());
 }
 
-/** ssh has one exit code for all failures. A group captures the host that a message is about. */
-const MESSAGES: readonly (readonly [RegExp, Response["kind"]])[] = [
-  [/@([^@\s]+): Permission denied/, "answers"],
-  [/Host key for \[?([^\s\]]+)\S* has changed/, "other key"],
-  [/connect to host (\S+) port \d+: (?:.* timed out|.* refused|No route|Host is down)/, "silent"],
-  [/resolve hostname (\S+): (?:Name or service not known|nodename nor|No address)/, "silent"],
-  [/connect to host|resolve hostname|administratively prohibited/, "unclear"],
-  // Behind a jump host, ssh calls the host UNKNOWN.
-  [/open failed: connect failed|Connection to UNKNOWN port \d+ timed out/, "silent"],
-  [/Connection to (\S+) port \d+ timed out/, "silent"],
-  [/Timeout, server (\S+) not responding/, "silent"],
-];
+/** Calls `use` with a shell that logs in as the state has recorded, and runs no command twice. */
+export function onMachine<T>(
+  machine: Machine,
+  use: (shell: ScriptShell) => Promise<T>,
+): Promise<T> {
+  const sudo = "sudo" in machine.access && machine.access.sudo;
+  return inSession(machine, (session) => use({ ...session.shell(sudo), changesHost: true }));
+}
 
-/** Judges ssh's error output. The failure of a jump host says nothing about the host behind. */
-export function responseIn(stderr: string, address: string): Response {
-  const lines = stderr.trim().split("\n").map(stripControlCharacters);
-  for (const [pattern, kind] of MESSAGES) {
-    const line = lines.find((each) => pattern.test(each));
-    if (line === undefined) continue;
-    const subject = pattern.exec(line)?.[1] ?? address;
-    if (subject.toLowerCase() !== address.toLowerCase()) return { kind: "unclear", reason: line };
-    return { kind, reason: kind === "other key" ? `${address} has another host key` : line.trim() };
-  }
-  return { kind: "unclear", reason: lines.at(-1) ?? "" };
+/**
+ * Asks whether a machine still answers with its recorded host key. A refusal counts as silence only
+ * if the refusal outlasts a firewall's rate limit.
+ */
+export const knock = (machine: Machine, pauseMs = RATE_LIMIT_MS): Promise<Response> =>
+  inSession(machine, async (session) => {
+    const first = (await session.failure())?.response;
+    if (first?.kind !== "refuses" || first.isOfJump) return verdictOn(first);
+    await setTimeout(pauseMs);
+    session.forgetFailure((response) => response === first);
+    return verdictOn((await session.failure())?.response);
+  });
+
+const VERDICTS = {
+  answers: "answers",
+  denied: "answers",
+  "no shell": "answers",
+  "other key": "other key",
+  refuses: "silent",
+  silent: "silent",
+  "cut off": "unclear",
+  unclear: "unclear",
+} as const;
+
+export function verdictOn(failure: LoginResponse | undefined): Response {
+  if (!failure) return { kind: "answers", reason: "the login works" };
+  return { kind: failure.isOfJump ? "unclear" : VERDICTS[failure.kind], reason: failure.reason };
 }

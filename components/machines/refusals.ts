@@ -22,7 +22,10 @@ const TRACES = readScript(new URL("traces.sh", import.meta.url));
 /** All resources of a host share a check and its error object, which Pulumi prints once. */
 const checks = perRun(() => new Map<string, Promise<void>>());
 
-function checkOnce(key: string, findProblem: () => Promise<string | undefined>): Promise<void> {
+export function checkOnce(
+  key: string,
+  findProblem: () => Promise<string | undefined>,
+): Promise<void> {
   const check =
     checks().get(key) ??
     findProblem().then((problem) => {

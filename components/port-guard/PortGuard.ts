@@ -6,6 +6,7 @@ import { type LastRun, lastRunOf, resourceNameOf } from "../host-script/lastRun.
 import { parseAssignments, readScriptWithoutComments } from "../host-script/scriptText.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
+import { noteHarmless } from "../lib/pulumi/independent.ts";
 import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
 import { declareChildrenAsync, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { digest } from "../lib/util/digest.ts";
@@ -34,6 +35,7 @@ const RESTORE = readScriptWithoutComments(new URL("restore.sh", import.meta.url)
 export class PortGuard extends pulumi.ComponentResource {
   constructor(name: string, args: PortGuardArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:PortGuard", name, {}, componentOptions(opts));
+    noteHarmless(this, opts);
     const { host, kind } = args;
     const own = pulumi.all([...args.addresses]);
     const others = checked(this, args.members ?? [], peersProblem);

@@ -13,7 +13,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
-import { privateFolder } from "../host-script/privateFolder.ts";
+import { privateFolder } from "../lib/util/privateFolder.ts";
 import type { BuiltImage } from "./builtImage.ts";
 import { contextFiles, ignoreRulesOf, ownIgnoreFileOf } from "./contextFiles.ts";
 

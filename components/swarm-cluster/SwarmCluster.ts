@@ -6,6 +6,7 @@ import { readScript } from "../host-script/scriptText.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { gated, gatedExceptInPreview, withoutDependencies } from "../lib/pulumi/gated.ts";
+import { noteHarmless } from "../lib/pulumi/independent.ts";
 import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
 import { refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { ownerOf } from "../lib/util/identity.ts";
@@ -13,9 +14,9 @@ import { wholeNumberProblem } from "../lib/util/numbers.ts";
 import { PORTS } from "../lib/util/ports.ts";
 import { refuseDeadSwarmLeavers } from "../machines/leavers.ts";
 import { PortGuard } from "../port-guard/PortGuard.ts";
-import { checkAddresses, waitsForOthers } from "./checkAddresses.ts";
+import { checkAddresses, hasPlainAddresses } from "./checkAddresses.ts";
 import { checkJoin } from "./checkJoin.ts";
-import { noteDeclaredNode, noteIndependentSwarm } from "./declaredNodes.ts";
+import { noteDeclaredNode } from "./declaredNodes.ts";
 import { refuseRemovedNodes } from "./removedNodes.ts";
 import {
   dataPortProblem,
@@ -138,7 +139,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
     checked(this, readyTimeoutSec, (seconds) => wholeNumberProblem("readyTimeoutSec", seconds));
     for (const { host } of nodes) noteDeclaredNode(host);
     const validPlaces = checked(this, nodes.map(placeOf), swarmProblem);
-    if (!waitsForOthers(nodes, opts ?? {})) noteIndependentSwarm(this);
+    if (hasPlainAddresses(nodes)) noteHarmless(this, opts);
     const accepted = valueIfKnown(validPlaces).then(async () => {
       await refuseDeadSwarmLeavers(
         name,

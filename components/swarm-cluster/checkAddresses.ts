@@ -1,5 +1,4 @@
 import * as pulumi from "@pulumi/pulumi";
-import { installsOnlyEngine } from "../docker-engine/DockerEngine.ts";
 import { askHost } from "../host-script/ask.ts";
 import { type Host, isGone } from "../host-script/host.ts";
 import { machineOfRun } from "../host-script/identity.ts";
@@ -8,6 +7,7 @@ import { parseAssignments, readScript } from "../host-script/scriptText.ts";
 import { keyOf } from "../host-script/sshOptions.ts";
 import { holderOf, whereaboutsOf } from "../host-script/vm.ts";
 import { isPlain } from "../lib/pulumi/checked.ts";
+import { waitsForOthers } from "../lib/pulumi/independent.ts";
 import { refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { refuseMistakenIdentity } from "../machines/refusals.ts";
 import {
@@ -39,7 +39,7 @@ export async function checkAddresses(
 
   const missing = surveyed.flatMap((node) => missingAddressProblem(node) ?? []);
   if (missing.length > 0) {
-    if (!waitsForOthers(nodes, opts)) throw refusal(missing.join("\n"));
+    if (hasPlainAddresses(nodes) && !waitsForOthers(opts)) throw refusal(missing.join("\n"));
     if (pulumi.runtime.isDryRun()) await pulumi.log.warn(missing.join("\n"), cluster);
   }
   const changed = changedAddressProblem(surveyed);
@@ -73,17 +73,8 @@ async function survey(
   return { ...declared, answer, recorded, sshMove };
 }
 
-/** True if the swarm waits for a resource that might change a host's network, as a VPN does. */
-export function waitsForOthers(
-  nodes: readonly Node[],
-  { parent, dependsOn = [] }: pulumi.ComponentResourceOptions,
-): boolean {
-  const addresses = nodes.map(({ address, dataAddress, host }) => [
-    address,
-    dataAddress,
-    host.kind === "ssh" && host.connection.host,
-  ]);
-  return (
-    parent !== undefined || !isPlain(addresses) || ![dependsOn].flat().every(installsOnlyEngine)
+/** An address that is an output may come from a resource that changes the network, as a VPN does. */
+export const hasPlainAddresses = (nodes: readonly Node[]): boolean =>
+  nodes.every(({ address, dataAddress, host }) =>
+    isPlain([address, dataAddress, host.kind === "ssh" && host.connection.host]),
   );
-}

@@ -11,12 +11,3 @@ export function noteDeclaredNode(host: Host | undefined): void {
 /** True if a `SwarmCluster` of this program has been given the host. */
 export const isDeclaredNode = (host: Host | undefined): boolean =>
   host?.kind === "ssh" && connections().has(host.connection);
-
-const independentSwarms = new WeakSet<object>();
-
-export function noteIndependentSwarm(swarm: object): void {
-  independentSwarms.add(swarm);
-}
-
-/** True for a `SwarmCluster` that waits for nothing but its engines. */
-export const makesOnlySwarm = (dependency: object): boolean => independentSwarms.has(dependency);

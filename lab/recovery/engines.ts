@@ -1,4 +1,9 @@
-import { type HostShell, LOCAL_SHELL, runCommand } from "../../components/host-script/hostShell.ts";
+import {
+  type HostShell,
+  LOCAL_SHELL,
+  runCommand,
+  type ScriptShell,
+} from "../../components/host-script/hostShell.ts";
 import { providerShell, type Settings } from "../../components/host-script/providerShell.ts";
 import type { Finding } from "../../components/lib/util/finding.ts";
 import type { InspectedContainer, InspectedNetwork } from "../../components/lib/util/inspected.ts";
@@ -19,7 +24,7 @@ export interface EngineAccess {
 /** A database may have a long grace period for its stop. */
 const TIMEOUT_MS = 600_000;
 
-const runIn = (shell: HostShell, command: readonly string[]): Promise<string> =>
+const runIn = (shell: ScriptShell, command: readonly string[]): Promise<string> =>
   runCommand(shell, command, { timeoutMs: TIMEOUT_MS });
 
 const through = (name: string, shell: HostShell): EngineAccess => ({

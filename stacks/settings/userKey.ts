@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { relative } from "node:path";
+import { agentKeys, agentProblem, fingerprintsIn } from "../../components/ssh-session/agent.ts";
 import { accountHome } from "../../toolchain/home.ts";
 import { hasPassphrase, isPublicKey, keyFileProblem } from "./keyFile.ts";
 import { expandHomePath, pathOf, SSH_TOOL_TIMEOUT_MS, type SshConfig } from "./sshConfig.ts";
@@ -65,29 +66,6 @@ export function keyOfAgent(who: string, config?: SshConfig): UserKey {
     `keyFile: expected the path of a private key, or one in the ssh agent (ssh-add FILE); ssh-add -l: ${problem}${configHint ?? ""}`,
   );
 }
-
-/**
- * Returns the error from ssh-add(1) if the SSH agent cannot be used, or undefined if the agent
- * holds a key.
- */
-export function agentProblem(): string | undefined {
-  const { status, stdout, stderr, error } = listAgentKeys();
-  if (status === 0) return undefined;
-  const message = error?.message ?? (stderr.trim() || stdout.trim());
-  return message.replace(/\.$/, "");
-}
-
-const listAgentKeys = () =>
-  spawnSync("ssh-add", ["-l"], { encoding: "utf8", timeout: SSH_TOOL_TIMEOUT_MS });
-
-const fingerprintsIn = (printed: string | null): string[] =>
-  printed?.match(/(?<=^\d+ )SHA256:\S+/gm) ?? [];
-
-/**
- * Returns the fingerprints of the SSH agent's keys, in the order in which the keys are offered to a
- * host.
- */
-export const agentKeys = (): string[] => fingerprintsIn(listAgentKeys().stdout);
 
 /** True if the SSH agent holds the key that is stored in `file`. */
 export function isInAgent(file: string): boolean {

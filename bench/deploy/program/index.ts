@@ -2,7 +2,8 @@ import { readFileSync } from "node:fs";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { RemoteEngine } from "../../../components/RemoteEngine.ts";
-import type { Application, Host } from "../deploy.ts";
+import type { Host } from "../../dockerOverSsh.ts";
+import type { Application } from "../deploy.ts";
 
 const config = new pulumi.Config();
 const { address, hostKey, keyFile } = config.requireObject<Host>("host");

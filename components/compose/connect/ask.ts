@@ -1,38 +1,41 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { whenBooted } from "../../host-script/boot.ts";
 import type { SshHost } from "../../host-script/host.ts";
+import { engineLoginOf, sessionOf } from "../../host-script/hostSessions.ts";
 import { sshShell } from "../../host-script/hostShell.ts";
-import { sshOptionsOf } from "../../host-script/sshOptionsOf.ts";
+import { sshOptions } from "../../host-script/sshOptions.ts";
 import { awaitsItsVm } from "../../host-script/vm.ts";
 import { Engine } from "../../lib/pulumi/engine.ts";
 import { providerEnvironment } from "../../lib/pulumi/engineShell.ts";
-import { connection, valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { causeOf } from "../../lib/util/userError.ts";
+import type { PinnedLogin } from "../../ssh-session/account.ts";
+import type { Session } from "../../ssh-session/session.ts";
 import type { Answer } from "./manager.ts";
 
-// Asks hosts directly over SSH, because a manager without services has no Docker provider.
+// Asks hosts without a Docker provider, because a manager that runs no service has none.
 
-/** Returns undefined if the host does not exist yet. */
-async function shellOn(host: SshHost) {
-  const { host: address, user = "root", port = 22 } = host.connection;
-  const options = sshOptionsOf(host);
-  const login = await valueIfKnown({ address, user, port, options, slowness: host.slowness });
-  if (!login || !connection() || (await awaitsItsVm(host))) return undefined;
-  await whenBooted(host);
-  // A shared connection from before the engine's installation would lack the group docker.
-  const shell = sshShell(login, ["-o", "ControlPath=none", ...login.options]);
-  return { ...shell, environment: {}, isSecret: false, isRemote: true, slowness: login.slowness };
-}
-
-export async function engineOnHost(
+/** Returns undefined if the host is gone, or does not exist yet. */
+export async function loginOnHost(
   component: pulumi.Resource,
   host: SshHost,
-): Promise<Engine | undefined> {
-  const shell = await shellOn(host);
-  return shell && new Engine(shell, await providerEnvironment(component));
+): Promise<PinnedLogin | undefined> {
+  if (host.gone || (await awaitsItsVm(host))) return undefined;
+  const login = await engineLoginOf(host, await providerEnvironment(component));
+  if (login) await whenBooted(host);
+  return login;
 }
 
+export const sessionOnHost = async (
+  component: pulumi.Resource,
+  host: SshHost,
+): Promise<Session | undefined> => sessionOf(await loginOnHost(component, host));
+
 export async function membershipOf(component: pulumi.Resource, host: SshHost): Promise<Answer> {
-  const engine = await engineOnHost(component, host);
-  return engine?.swarm().catch((error) => new Error(causeOf(error)));
+  const login = await loginOnHost(component, host);
+  const session = sessionOf(login);
+  if (!login || !session) return undefined;
+  const { slowness } = login;
+  const shell = { ...sshShell(login, sshOptions(login)), slowness, environment: {} };
+  const engine = new Engine({ ...shell, isSecret: false, isRemote: true }, {}, session);
+  return engine.swarm().catch((error) => new Error(causeOf(error)));
 }

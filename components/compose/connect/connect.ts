@@ -14,8 +14,9 @@ import { type Project, throwIfComposeProblems } from "../read/readProject.ts";
 import { leaveOutAbsentHosts } from "./absentHosts.ts";
 import { membershipOf } from "./ask.ts";
 import { checkFormerMachines } from "./formerMachines.ts";
+import { refuseRejectedLogins, retryLogins } from "./logins.ts";
 import { givenEngineOf, hostOfService, placementProblems, sshHostNamed } from "./names.ts";
-import { mayBePreparedLater } from "./preview.ts";
+import { mayBePreparedLater, mayHostsBeStartedFirst } from "./preview.ts";
 import { findSwarm } from "./swarm.ts";
 import type { ConnectedPlan, Connection, ProjectContext } from "./types.ts";
 
@@ -100,6 +101,8 @@ async function onHosts(context: ProjectContext, project: Project): Promise<Conne
   };
   const plan = planProject(project, siteOf, args, history);
   await checkFormerMachines(context, plan);
+  const waitsForOthers = mayHostsBeStartedFirst(context);
+  await refuseRejectedLogins(context, plan, waitsForOthers);
 
   const entries = plan.sites.map(
     async (site) => [site.host, await connect(context, site)] as const,
@@ -110,6 +113,10 @@ async function onHosts(context: ProjectContext, project: Project): Promise<Conne
     if (!connection) throw new Error(`the plan has no service on ${host}`);
     return connection;
   };
+  if (waitsForOthers && !pulumi.runtime.isDryRun()) {
+    await retryLogins(context);
+    await refuseRejectedLogins(context, plan, false);
+  }
   const gone = Object.keys(args.hosts ?? {}).filter((host) => sshHostNamed(args, host).gone);
   const absentHosts = [...gone, ...(await leaveOutAbsentHosts(context, { plan, connectionTo }))];
   return { plan, connectionTo, absentHosts, swarm: await findSwarm(context, plan, absentHosts) };

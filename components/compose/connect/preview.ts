@@ -1,9 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
-import { DockerEngine, installsOnlyEngine } from "../../docker-engine/DockerEngine.ts";
+import { DockerEngine } from "../../docker-engine/DockerEngine.ts";
 import { isPlain } from "../../lib/pulumi/checked.ts";
+import { dependsOnOthers } from "../../lib/pulumi/independent.ts";
 import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { forTerminal } from "../../lib/util/controlCharacters.ts";
-import { isDeclaredNode, makesOnlySwarm } from "../../swarm-cluster/declaredNodes.ts";
+import { isDeclaredNode } from "../../swarm-cluster/declaredNodes.ts";
 import { SwarmCluster } from "../../swarm-cluster/SwarmCluster.ts";
 import { throwIfComposeProblems } from "../read/readProject.ts";
 import type { HostProblem } from "./manager.ts";
@@ -16,15 +17,10 @@ export const mayBePreparedLater = ({ args, opts }: ProjectContext): boolean =>
   pulumi.runtime.isDryRun() &&
   ([opts?.dependsOn ?? []].flat().length > 0 || args.clusterId !== undefined);
 
-/** True in a preview if some resource, such as a firewall's rule, may still bring a host back. */
-export function mayHostsBeStartedLater({ args, opts }: ProjectContext): boolean {
-  if (!pulumi.runtime.isDryRun()) return false;
+/** True if some resource, such as a firewall's rule, may bring a host back before the project. */
+export function mayHostsBeStartedFirst({ args, opts }: ProjectContext): boolean {
   const addresses = Object.values(args.hosts ?? {}).map(({ connection }) => connection.host);
-  const dependencies = [opts?.dependsOn ?? []].flat();
-  return (
-    !isPlain([addresses, args.clusterId]) ||
-    !dependencies.every((each) => installsOnlyEngine(each) || makesOnlySwarm(each))
-  );
+  return !isPlain([addresses, args.clusterId]) || dependsOnOthers(opts);
 }
 
 interface Prospect {

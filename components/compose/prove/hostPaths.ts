@@ -7,19 +7,18 @@ import {
   portFaultsBothWays,
   sourceAddressOf,
 } from "../../host-path/testPath.ts";
-import { askHost } from "../../host-script/ask.ts";
-import { runScript, textOf } from "../../host-script/hostShell.ts";
+import { askIn } from "../../host-script/ask.ts";
 import { readScript } from "../../host-script/scriptText.ts";
 import { isAddress } from "../../lib/cidr.ts";
 import { type Finding, problem } from "../../lib/util/finding.ts";
 import { PORTS } from "../../lib/util/ports.ts";
+import { sessionOnHost } from "../connect/ask.ts";
 import { sshHostNamed } from "../connect/names.ts";
-import { engineOn, type Surroundings } from "./surroundings.ts";
+import type { Surroundings } from "./surroundings.ts";
 
 // Finds out why the hosts of an overlay do not reach each other. Only reads, and sends packets.
 
 const ADDRESSES = readScript(new URL("pathEnd.sh", import.meta.url));
-const TIMEOUT_MS = 20_000;
 
 /**
  * Why a path is tested: an overlay is about to use the path, a service has failed, or an overlay has
@@ -93,19 +92,13 @@ async function nodeOf(surroundings: Surroundings, name: string): Promise<Node | 
   return { control: { name, address, run }, data: { name, address: dataAddress, run } };
 }
 
-/** Prefers the engine's shared connection, because `ufw limit` refuses the sixth login in a row. */
-async function runnerOn(surroundings: Surroundings, name: string): Promise<PathEnd["run"]> {
-  const { context, connected } = surroundings;
+async function runnerOn({ context }: Surroundings, name: string): Promise<PathEnd["run"]> {
   const host = sshHostNamed(context.args, name);
-  const hasServices = connected.plan.sites.some((site) => site.host === name);
-  if (!hasServices)
-    return (script) =>
-      askHost(host, script).then((said) => (said instanceof Error ? undefined : said));
-  const engine = await engineOn(surroundings, name);
-  if (!engine) return async () => undefined;
-  const shell = { ...engine.shell, environment: engine.environment, sudo: host.sudo };
-  const timeoutMs = Math.ceil(TIMEOUT_MS * (shell.slowness ?? 1));
-  return (script) => runScript(shell, script, { timeoutMs }).then(textOf, () => undefined);
+  const shell = (await sessionOnHost(context.component, host))?.shell(host.sudo);
+  return async (script) => {
+    const said = shell && (await askIn(shell, script));
+    return said instanceof Error ? undefined : said;
+  };
 }
 
 async function dataPortOf(surroundings: Surroundings): Promise<number | undefined> {

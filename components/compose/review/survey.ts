@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import { isCdiName } from "../../container/devices.ts";
-import { type HostShell, LOCAL_SHELL, runScript, textOf } from "../../host-script/hostShell.ts";
+import { LOCAL_SHELL, runScript, type ScriptShell, textOf } from "../../host-script/hostShell.ts";
 import { assignments, readScript } from "../../host-script/scriptText.ts";
 import type { Engine } from "../../lib/pulumi/engine.ts";
 import { quote } from "../../lib/util/quote.ts";
@@ -43,13 +43,13 @@ export async function surveySite(
   const overlays = listed.filter(({ Scope }) => Scope !== "local");
   const facts = { containers, networks, overlays, volumes, platform, cdi, version, logDriver };
   if (site.access === "api") return facts;
-  const shell = site.access === "ssh" ? { ...engine.shell, sudo } : LOCAL_SHELL;
+  const shell = site.access === "ssh" ? { ...engine.askingShell, sudo } : LOCAL_SHELL;
   return { ...facts, files: await surveyFiles({ ...context, facts }, shell) };
 }
 
 export async function surveyFiles(
   context: RuleInput,
-  shell: HostShell,
+  shell: ScriptShell,
 ): Promise<FileFacts | undefined> {
   const paths = pathsToInspect(context);
   if (paths.length === 0) return undefined;

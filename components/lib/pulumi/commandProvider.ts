@@ -8,8 +8,8 @@ const declared = new WeakMap<pulumi.Resource, Provider>();
  * Returns true if the stack has disabled the default command provider, and the program passes no
  * explicit command provider to the component.
  */
-function lacksProvider(component: pulumi.Resource): boolean {
-  if (component.getProvider("command:local:Command")) return false;
+function lacksProvider(component: pulumi.Resource | undefined): boolean {
+  if (component?.getProvider("command:local:Command")) return false;
   const config = new pulumi.Config("pulumi");
   // Pulumi's CLI treats an empty string in `pulumi:disable-default-providers` as an empty list, so
   // do not parse an empty string as JSON.
@@ -38,9 +38,9 @@ export function ensureCommandProvider(component: pulumi.Resource, name: string):
  * has no command provider.
  */
 export function commandOptions(
-  component: pulumi.Resource,
+  component: pulumi.Resource | undefined,
 ): { readonly provider?: Provider } | undefined {
-  const provider = declared.get(component);
+  const provider = component && declared.get(component);
   if (provider) return { provider };
   return lacksProvider(component) ? undefined : {};
 }

@@ -1,7 +1,9 @@
 import { setImmediate } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import { runCommand } from "../../host-script/hostShell.ts";
+import { sessionOfProvider } from "../../host-script/engineSession.ts";
+import { runCommand, type ScriptShell } from "../../host-script/hostShell.ts";
 import type { EngineShell } from "../../host-script/providerShell.ts";
+import type { Session } from "../../ssh-session/session.ts";
 import { hostAddress } from "../cidr.ts";
 import { forTerminal } from "../util/controlCharacters.ts";
 import { GWBRIDGE } from "../util/dockerNames.ts";
@@ -16,8 +18,13 @@ import type {
 import { inspectObjects, type ObjectKind } from "../util/inspectObjects.ts";
 import { quote } from "../util/quote.ts";
 import { type CommandFailure, TimeoutError } from "../util/run.ts";
-import { dockerProviderOf, engineShellOf, providerEnvironment } from "./engineShell.ts";
-import { FIRST_RESPONSE_TIMEOUT_MS, probeRunState } from "./probing.ts";
+import {
+  dockerProviderOf,
+  engineShellOf,
+  providerEnvironment,
+  providerHosts,
+} from "./engineShell.ts";
+import { FIRST_RESPONSE_TIMEOUT_MS } from "./probing.ts";
 import { connection, perRun } from "./sdk.ts";
 
 const TIMEOUT_MS = 60_000;
@@ -27,7 +34,10 @@ const TIMEOUT_MS = 60_000;
  * expose. This class only reads; changes to the engine must be made by Pulumi resources.
  */
 export class Engine {
+  /** The shell for steps, which logs in as the provider does. */
   readonly shell: EngineShell;
+  /** The shell for the program's own questions. */
+  readonly askingShell: ScriptShell;
   readonly environment: NodeJS.ProcessEnv;
   private readonly images = new Map<string, Promise<Config | undefined>>();
   private batch?: {
@@ -36,9 +46,10 @@ export class Engine {
   };
   private busy: Promise<unknown> = Promise.resolve();
 
-  constructor(shell: EngineShell, environment: NodeJS.ProcessEnv) {
+  constructor(shell: EngineShell, environment: NodeJS.ProcessEnv, session?: Session) {
     this.shell = shell;
     this.environment = { ...environment, ...shell.environment };
+    this.askingShell = session?.shell() ?? { ...shell, environment: this.environment };
   }
 
   /**
@@ -189,22 +200,18 @@ export class Engine {
   }
 
   private async read(words: readonly string[]): Promise<string> {
-    const silence = probeRunState().silent.get(this.shell.sshHost ?? "");
-    if (silence !== undefined) throw new Error(silence);
     const timeoutMs = Math.ceil(
       (pulumi.runtime.isDryRun() ? FIRST_RESPONSE_TIMEOUT_MS : TIMEOUT_MS) *
         (this.shell.slowness ?? 1),
     );
-    return runCommand({ ...this.shell, environment: this.environment }, words, { timeoutMs }).catch(
-      (error: CommandFailure) => {
-        // The error's default message begins with the whole command line, so replace the message
-        // with just the cause.
-        const lastLine = error.stderr?.trim().split("\n").at(-1);
-        const cause =
-          error instanceof TimeoutError ? `no answer within ${timeoutMs / 1000} s` : lastLine;
-        throw Object.assign(error, cause ? { message: cause.replace(/\p{Cc}/gu, "") } : {});
-      },
-    );
+    return runCommand(this.askingShell, words, { timeoutMs }).catch((error: CommandFailure) => {
+      // The error's default message begins with the whole command line, so replace the message
+      // with just the cause.
+      const lastLine = error.stderr?.trim().split("\n").at(-1);
+      const cause =
+        error instanceof TimeoutError ? `no answer within ${timeoutMs / 1000} s` : lastLine;
+      throw Object.assign(error, cause ? { message: cause.replace(/\p{Cc}/gu, "") } : {});
+    });
   }
 }
 
@@ -224,12 +231,22 @@ export async function engineOf(
   provider = dockerProviderOf(component),
 ): Promise<Engine | undefined> {
   if (!connection()) return undefined;
-  if (!engines().has(provider)) {
-    const both = Promise.all([engineShellOf(component, provider), providerEnvironment(component)]);
-    engines().set(
-      provider,
-      both.then(([shell, environment]) => shell && new Engine(shell, environment)),
-    );
-  }
+  if (!engines().has(provider)) engines().set(provider, findEngine(component, provider));
   return engines().get(provider);
+}
+
+async function findEngine(
+  component: pulumi.Resource,
+  provider: pulumi.ProviderResource | undefined,
+): Promise<Engine | undefined> {
+  const [shell, environment] = await Promise.all([
+    engineShellOf(component, provider),
+    providerEnvironment(component),
+  ]);
+  if (!shell) return undefined;
+  const host = provider && providerHosts.get(provider);
+  const session = await sessionOfProvider(shell, host, environment);
+  // The provider's dependencies have run by now, and may have mended the login.
+  if (!pulumi.runtime.isDryRun()) session?.forgetFailure();
+  return new Engine(shell, environment, session);
 }

@@ -45,10 +45,13 @@ const providerEnvironmentCache = perRun((): { variables?: Promise<NodeJS.Process
  * `process.env`, because an inline program (Automation API) does not get the variables of its
  * workspace.
  */
-export function providerEnvironment(parent: pulumi.Resource): Promise<NodeJS.ProcessEnv> {
+export function providerEnvironment(
+  parent: pulumi.Resource | undefined,
+  provider?: pulumi.ProviderResource,
+): Promise<NodeJS.ProcessEnv> {
   const run = providerEnvironmentCache();
   if (run.variables) return run.variables;
-  const options = commandOptions(parent);
+  const options = provider ? { provider } : commandOptions(parent);
   if (!connection() || !options) return Promise.resolve(process.env);
   const command = `printf '%s${SEPARATOR}' ${VARIABLES.map((name) => `"$${name}"`).join(" ")}`;
   run.variables = local

@@ -26,17 +26,11 @@ export const probeRunState = perRun(() => ({
    * result of an earlier drift probe out of date.
    */
   changes: 0,
-  /**
-   * Maps each unresponsive host (`ADDRESS:PORT`) to its error, so that the run does not wait for
-   * the same host twice. The map is cleared whenever a script runs.
-   */
-  silent: new Map<string, string>(),
   warnings: new Set<string>(),
 }));
 
 export function noteChange(): void {
   probeRunState().changes += 1;
-  probeRunState().silent.clear();
 }
 
 /**
@@ -55,15 +49,19 @@ const STRICT_FAILURE = "a drift probe gave no result, and dockernet:probes is st
 const strictFailure = perRun(() => refusal(STRICT_FAILURE));
 
 /**
- * Reports that a drift probe gave no result. Each distinct reason is logged only once, because all
- * resources on an unreachable host fail for the same reason. If `dockernet:probes` is `strict`,
+ * Reports that a drift probe gave no result. Each `topic` is logged only once, because all
+ * resources on an unreachable host fail alike. If `dockernet:probes` is `strict`,
  * this function also throws, because logging an error does not fail a run.
  */
-export async function reportUnknown(reason: string, resource: pulumi.Resource): Promise<void> {
+export async function reportUnknown(
+  reason: string,
+  resource: pulumi.Resource,
+  topic = reason,
+): Promise<void> {
   const { warnings } = probeRunState();
   const isStrict = probesSetting() === "strict";
-  if (!warnings.has(reason)) {
-    warnings.add(reason);
+  if (!warnings.has(topic)) {
+    warnings.add(topic);
     await (isStrict
       ? pulumi.log.error(reason, resource)
       : pulumi.log.warn(`left unchanged: ${reason}`, resource));

@@ -5,10 +5,15 @@ import { type Finding, problem } from "../../../components/lib/util/finding.ts";
 import { counted } from "../../../components/lib/util/lists.ts";
 import { quoteIfNeeded } from "../../../components/lib/util/quote.ts";
 import { errorTail, run, TimeoutError } from "../../../components/lib/util/run.ts";
+import {
+  LOGIN_SHELL_FIX,
+  loginArguments,
+  sudoRefusal,
+} from "../../../components/ssh-session/advice.ts";
+import { agentKeys, agentProblem } from "../../../components/ssh-session/agent.ts";
 import type { HostAccess, JumpAccess } from "../../../stacks/settings/access.ts";
 import { keyFileProblem } from "../../../stacks/settings/keyFile.ts";
 import type { LoginStep } from "../../../stacks/settings/loginAdvice.ts";
-import { agentKeys, agentProblem } from "../../../stacks/settings/userKey.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import { askOverSsh, withAbsoluteKeyFile } from "../../hosts/overSsh.ts";
 import { readSshBanner, type SshBanner } from "../../hosts/sshBanner.ts";
@@ -86,9 +91,7 @@ export async function runOrDiagnoseSsh(access: HostAccess, script: string): Prom
 const loginShellExited = ({ message }: LoginShellError): Finding =>
   problem("login-shell", message, {
     why: "all scripts run over SSH",
-    fix:
-      "on the host, remove the exit from ~/.bashrc or a similar file, " +
-      "or the forced command from ~/.ssh/authorized_keys",
+    fix: LOGIN_SHELL_FIX,
   });
 
 const scriptFailed = ({ user, address }: HostAccess, error: ScriptError): Finding =>
@@ -278,9 +281,6 @@ function noServer(
   return problem("ssh", what, { why: "all scripts run over SSH", fix });
 }
 
-/** Matches the errors that sudo and sudo-rs print when they need a password. */
-const ASKS_FOR_PASSWORD = /sudo(-rs)?: .*(password|askpass|terminal|interactive authentication)/i;
-
 /** Diagnoses why a script did not run on a host, from the error output of ssh or sudo. */
 async function refusal(access: HostAccess, said: string, label = ""): Promise<SshRefusal> {
   const login = { isJump: label === JUMP_LABEL, user: access.user };
@@ -300,12 +300,6 @@ async function refusal(access: HostAccess, said: string, label = ""): Promise<Ss
     };
   }
   return { refused: otherRefusal(access, said, label) };
-}
-
-/** Returns the ssh arguments that a user would type to log in to the host. */
-function loginArguments({ address, user, port, jump }: HostAccess): string {
-  const through = jump ? ["-o", `ProxyJump=${jump.user}@${jump.address}:${jump.port}`] : [];
-  return [...through, "-p", String(port), `${user}@${address}`].map(quoteIfNeeded).join(" ");
 }
 
 function rejectedKey(access: HostAccess, label: string): Finding {
@@ -343,25 +337,13 @@ function tooManyKeys({ address, user }: HostAccess, label: string): Finding {
 
 function otherRefusal(access: HostAccess, said: string, label: string): Finding {
   const { address, user } = access;
-  const wrong = (id: string, what: string, why: string, fix: string) =>
-    problem(id, `${label}${what}`, { why, fix });
-  if (ASKS_FOR_PASSWORD.test(said)) {
-    // sudo ignores files in /etc/sudoers.d whose names contain a dot, so replace the dots of the
-    // user name.
-    const file = `/etc/sudoers.d/${user.replaceAll(".", "_")}`;
-    const fix = `echo ${quoteIfNeeded(`${user} ALL=(ALL) NOPASSWD: ALL`)} | sudo tee -a ${quoteIfNeeded(file)}`;
-    return wrong("sudo", `sudo asks ${user} for a password`, "scripts run without a terminal", fix);
-  }
-  if (/sudo.*not found/i.test(said)) {
-    const fix = "apt-get install sudo, or log in as root";
-    return wrong("sudo", "sudo is not installed", "the settings have sudo: true", fix);
-  }
-  if (/sudo|sudoers/i.test(said)) {
-    return wrong("sudo", `sudo refuses ${user}: ${said}`, "the labs need root", "see sudoers(5)");
-  }
-  const what = `SSH to ${user}@${address} failed: ${said}`;
-  const fix = `test the login alone: ssh -v ${loginArguments(access)}`;
-  return wrong("ssh", what, "all scripts run over SSH", fix);
+  const found =
+    sudoRefusal(user, said) ??
+    problem("ssh", `SSH to ${user}@${address} failed: ${said}`, {
+      why: "all scripts run over SSH",
+      fix: `test the login alone: ssh -v ${loginArguments(access)}`,
+    });
+  return { ...found, what: `${label}${found.what}` };
 }
 
 /** Returns the fingerprint of a public key, in the format of `ssh-keygen -l`. */

@@ -1,11 +1,14 @@
-import { isIPv4 } from "node:net";
+import {
+  isRateLimit,
+  loginLimit,
+  parseSshConnection,
+} from "../../../components/firewall/loginLimit.ts";
 import { FIREWALL_FACTS, readFirewall } from "../../../components/firewall/read.ts";
 import { type Facts, readFacts, shellScript } from "../../../components/host-script/facts.ts";
 import { type Finding, skipped, withHostInFixes } from "../../../components/lib/util/finding.ts";
 import { errorTail } from "../../../components/lib/util/run.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { accessToOwnHost } from "../../../stacks/settings/hosts.ts";
-import { isRateLimit, loginLimit } from "../../hosts/firewall/loginLimit.ts";
 import { runOverSsh } from "../../hosts/overSsh.ts";
 import { hostsOfSettings } from "../state/logins.ts";
 
@@ -29,14 +32,14 @@ export async function judgeSshLimit(
   const said = await ask({ ...access, sudo: false }, "printenv SSH_CONNECTION").catch((error) =>
     errorTail(error, 1),
   );
-  const [client = "", , server = "", port = ""] = said.split(" ");
-  if (!isIPv4(client) || !isIPv4(server) || !/^\d+$/.test(port)) {
+  const login = parseSshConnection(said);
+  if (!login) {
     const what =
       `cannot tell whether a rate limit, such as ufw limit, ` +
       `applies to this login: ${JSON.stringify(said)}`;
     return [skipped("ssh-limit", what)];
   }
-  const limit = loginLimit(firewall, { client, server, port });
+  const limit = loginLimit(firewall, login);
   return limit ? withHostInFixes(name, [limit]) : [];
 }
 

@@ -76,13 +76,14 @@ export const privateAddressAnswers = ({ settings }: BareHosts): string[] =>
   settings.map(({ address }, index) => `node${index + 1}PrivateAddress=${address}`);
 
 /**
- * Creates the project `shop` with the stack `production` from the package's `template-hosts`.
+ * Creates the project `shop` with a stack from the package's `template-hosts`.
  * `answers` are further answers to the template's prompts, as `KEY=VALUE`.
  */
 export async function createShop(
   owner: ShopOwner,
   hosts: BareHosts,
   answers: readonly string[],
+  stack = "production",
 ): Promise<void> {
   const logins = hosts.settings.flatMap(({ name, hostKey }, index) => [
     `node${index + 1}Address=${hosts.sshAddress(name)}`,
@@ -94,7 +95,7 @@ export async function createShop(
   const debian = hosts.registry.add("python", await buildTestImage("python"));
   const postgres = hosts.registry.add("postgres", await buildTestImage("postgres"));
   await owner.runs(`tar -xf ../dockernet.tgz -C ..
-    pulumi new ~/package/template-hosts --yes --name shop --stack production ${options.join(" ")}
+    pulumi new ~/package/template-hosts --yes --name shop --stack ${stack} ${options.join(" ")}
     npm install ../dockernet.tgz ${PEERS.join(" ")}
     printf '%s\\n' NGINX_IMAGE=${nginx} DEBIAN_IMAGE=${debian} POSTGRES_IMAGE=${postgres} >.env`);
 }

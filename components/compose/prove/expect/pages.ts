@@ -78,11 +78,11 @@ async function pageProblem(
  */
 const mayPassSoon = (page: Page | undefined): boolean => !page || page.status >= 500;
 
-async function fetchOn({ shell, environment }: Engine, url: string): Promise<Page | undefined> {
+async function fetchOn({ askingShell: shell }: Engine, url: string): Promise<Page | undefined> {
   const timeoutSec = Math.ceil(PAGE_TIMEOUT_SEC * (shell.slowness ?? 1));
   if (shell.login === undefined) return fetchLocally(url, timeoutSec);
   const command = curlCommand(["--include", url], timeoutSec);
-  const printed = await runCommand({ ...shell, environment }, command, {
+  const printed = await runCommand(shell, command, {
     timeoutMs: 5000 * timeoutSec,
   }).catch((error) => {
     throw new Error(`curl could not run on the service's host: ${errorTail(error, 1)}`);

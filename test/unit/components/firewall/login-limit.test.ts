@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readIptables } from "../../../../components/firewall/iptables.ts";
+import { loginLimit } from "../../../../components/firewall/loginLimit.ts";
 import type { Level } from "../../../../components/lib/util/finding.ts";
-import { loginLimit } from "../../../../lab/hosts/firewall/loginLimit.ts";
 import { UFW_LIMIT } from "../../../support/hosts/ufwLimit.ts";
 
 const LOGIN = { client: "192.0.2.1", server: "192.0.2.11", port: "22" };

@@ -1,11 +1,8 @@
-import {
-  managerOf,
-  managerOfRule,
-  openPortCommand,
-} from "../../../components/firewall/managers.ts";
-import { reachableRulesIn } from "../../../components/firewall/reach.ts";
-import type { Firewall, Rule } from "../../../components/firewall/rules.ts";
-import { type Finding, problem, warning } from "../../../components/lib/util/finding.ts";
+import { isIPv4 } from "node:net";
+import { type Finding, problem, warning } from "../lib/util/finding.ts";
+import { managerOf, managerOfRule, openPortCommand } from "./managers.ts";
+import { reachableRulesIn } from "./reach.ts";
+import type { Firewall, Rule } from "./rules.ts";
 
 /**
  * The addresses and port of an SSH connection as the SSH server sees them, after any NAT or jump
@@ -15,6 +12,13 @@ export interface SshConnection {
   readonly client: string;
   readonly server: string;
   readonly port: string;
+}
+
+/** Parses the variable SSH_CONNECTION (ssh(1)). Returns undefined unless the connection is IPv4. */
+export function parseSshConnection(text: string): SshConnection | undefined {
+  const [client = "", , server = "", port = ""] = text.split(" ");
+  const isValid = isIPv4(client) && isIPv4(server) && /^\d+$/.test(port);
+  return isValid ? { client, server, port } : undefined;
 }
 
 /**

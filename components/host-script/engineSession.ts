@@ -1,0 +1,26 @@
+import { isDeepStrictEqual } from "node:util";
+import { loginOfShell } from "../ssh-session/login.ts";
+import type { Session } from "../ssh-session/session.ts";
+import { sessionFor } from "../ssh-session/sessions.ts";
+import type { SshHost } from "./host.ts";
+import { engineLoginOf, sessionOf } from "./hostSessions.ts";
+import { sshShell } from "./hostShell.ts";
+import type { EngineShell } from "./providerShell.ts";
+import { sshOptions } from "./sshOptions.ts";
+
+/**
+ * Returns the session for the questions to a Docker provider's engine, if the provider uses SSH.
+ * `host` is set for the provider of a `RemoteEngine`.
+ */
+export async function sessionOfProvider(
+  shell: EngineShell,
+  host: SshHost | undefined,
+  environment: NodeJS.ProcessEnv,
+): Promise<Session | undefined> {
+  if (shell.login === undefined) return undefined;
+  const login = host && (await engineLoginOf(host, environment));
+  const declared = login && sshShell(login, sshOptions(login));
+  // A transformation may have changed the provider's settings.
+  if (isDeepStrictEqual(declared?.interpreter, shell.interpreter)) return sessionOf(login);
+  return sessionFor(loginOfShell({ ...shell, environment }, "use an open connection"));
+}

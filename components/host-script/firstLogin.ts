@@ -1,0 +1,86 @@
+import * as pulumi from "@pulumi/pulumi";
+import { isPlain } from "../lib/pulumi/checked.ts";
+import { probesOn } from "../lib/pulumi/probing.ts";
+import { perRun } from "../lib/pulumi/sdk.ts";
+import { forTerminal } from "../lib/util/controlCharacters.ts";
+import { type Finding, findingsInWords, withHostInFixes } from "../lib/util/finding.ts";
+import { errorTail } from "../lib/util/run.ts";
+import { checkOnce } from "../machines/refusals.ts";
+import type { PinnedLogin } from "../ssh-session/account.ts";
+import { NO_KEY, sudoRefusal } from "../ssh-session/advice.ts";
+import { isRejection } from "../ssh-session/response.ts";
+import type { Session } from "../ssh-session/session.ts";
+import { isNewVm } from "./boot.ts";
+import type { SshHost } from "./host.ts";
+import { sessionOf } from "./hostSessions.ts";
+
+// Judges the first login to a host, before the providers try the same login for each step.
+
+const SUDO_MS = 30_000;
+
+/** What a resource is about to do on a host. */
+export interface Use {
+  readonly host: SshHost;
+  readonly name: string | undefined;
+  readonly login: PinnedLogin | undefined;
+  readonly needsSudo: boolean;
+  /** True if the resource waits for a resource that might mend the login. */
+  readonly waitsForOthers: boolean;
+}
+
+const sudoChecks = perRun(() => new Map<Session, Promise<Finding | undefined>>());
+
+/**
+ * Returns why the login is rejected, or undefined if the update may go on. A host that does not
+ * answer may still be booting, and so is not judged here.
+ */
+export async function rejectionOf(use: Use): Promise<Finding | undefined> {
+  const { host, login, needsSudo } = use;
+  const session = sessionOf(login);
+  if (!session || !login || host.gone || !probesOn()) return undefined;
+  const isEarly = use.waitsForOthers || (await mayStillBePrepared(host));
+  if (isEarly && !pulumi.runtime.isDryRun()) return undefined;
+
+  const failure = await session.failure();
+  if (failure && !isRejection(failure.response)) return undefined;
+  const found = failure ? failure.advice : needsSudo && (await sudoProblemOf(session, login));
+  if (!found) return undefined;
+  return isEarly && found.id !== NO_KEY ? { ...found, level: "warning" } : found;
+}
+
+async function mayStillBePrepared(host: SshHost): Promise<boolean> {
+  const { bootSec = 0, resource, connection } = host;
+  if (pulumi.runtime.isDryRun() && (resource || !isPlain(connection.host))) return true;
+  return bootSec > 0 || (await isNewVm(host));
+}
+
+function sudoProblemOf(session: Session, login: PinnedLogin): Promise<Finding | undefined> {
+  const timeoutMs = Math.ceil(SUDO_MS * login.slowness);
+  const check =
+    sudoChecks().get(session) ??
+    session.ask({ input: ":", sudo: true, timeoutMs }).then(
+      () => undefined,
+      (error) => {
+        const refused = sudoRefusal(login.user, error.stderr ? errorTail(error, 1) : "");
+        return refused && withHostInFixes(login.address, [refused])[0];
+      },
+    );
+  sudoChecks().set(session, check);
+  return check;
+}
+
+export function rejectionInWords({ name, login }: Use, found: Finding): string {
+  return forTerminal(
+    `cannot use the login to ${name ?? login?.address}\n${findingsInWords([found])}`,
+  );
+}
+
+/** Throws if the login is rejected. Only warns if a dependency may still mend the login. */
+export async function refuseRejectedLogin(use: Use): Promise<void> {
+  const found = await rejectionOf(use);
+  if (!found) return;
+  const message = rejectionInWords(use, found);
+  if (found.level === "problem") return checkOnce(message, async () => message);
+  const warning = `up will fail, unless a dependency mends this first: ${message}`;
+  await checkOnce(warning, () => pulumi.log.warn(warning).then(() => undefined));
+}

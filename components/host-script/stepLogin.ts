@@ -1,0 +1,58 @@
+import { isDeepStrictEqual } from "node:util";
+import * as pulumi from "@pulumi/pulumi";
+import { isPlain } from "../lib/pulumi/checked.ts";
+import { providerEnvironment } from "../lib/pulumi/engineShell.ts";
+import { waitsForOthers } from "../lib/pulumi/independent.ts";
+import { connection, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import type { Command } from "./command.ts";
+import { type DriftAssessment, isDrift } from "./drift.ts";
+import { refuseRejectedLogin } from "./firstLogin.ts";
+import { recordedLoginOf, scriptLoginOf } from "./hostSessions.ts";
+import { planLogins } from "./plannedLogins.ts";
+import type { Step } from "./step.ts";
+
+// The command provider logs in for each run of a script. These checks come before that login.
+
+/** Throws if a script is about to run, and its login is rejected. An idle script needs no login. */
+export async function checkLoginOfStep(
+  step: Step,
+  assessment: DriftAssessment,
+  opts: pulumi.CustomResourceOptions,
+): Promise<void> {
+  const { host, args } = step;
+  if (host.kind === "local" || !connection() || !(await willRun(step, assessment))) return;
+  const hasOwnInputs = !opts.parent && !isPlain(args.variables);
+  await refuseRejectedLogin({
+    host,
+    name: host.name,
+    login: await scriptLoginOf(host, await providerEnvironment(opts.parent, opts.provider)),
+    needsSudo: host.sudo === true,
+    waitsForOthers: waitsForOthers(opts) || hasOwnInputs,
+  });
+}
+
+async function willRun(
+  { host, isIdle, lastRun }: Step,
+  { isChanged, answer }: DriftAssessment,
+): Promise<boolean> {
+  const last = await lastRun;
+  if (!last) return true;
+  if (isIdle || host.kind === "local") return false;
+  if (isChanged || isDrift(answer)) return true;
+  const declared = await scriptLoginOf(host);
+  const recorded = recordedLoginOf(last, declared?.slowness);
+  return !isDeepStrictEqual(declared, recorded);
+}
+
+/** Counts the logins of the step that a preview has planned for a script, if it has planned any. */
+export async function planLoginsOfStep(step: Step, command: Command): Promise<void> {
+  const { host, lastRun, whereabouts } = step;
+  if (host.kind === "local" || !connection() || !pulumi.runtime.isDryRun()) return;
+  const [urn, id, stdout, echo] = await Promise.all(
+    [command.urn, command.id, command.stdout, command.delete].map(valueIfKnown),
+  );
+  // The provider echoes the inputs, unless `--target` skips the step.
+  if (stdout !== undefined || echo === undefined) return;
+  const runsDown = id === undefined && (await lastRun) && (await whereabouts) === "here";
+  await planLogins(host, String(urn), runsDown ? 2 : 1);
+}

@@ -1,0 +1,166 @@
+import type { ChildProcessWithoutNullStreams } from "node:child_process";
+import type { Socket } from "node:net";
+import { createInterface } from "node:readline";
+import { openShell, type Question, SSH_FAILED } from "../host-script/hostShell.ts";
+import { readScriptWithoutComments } from "../host-script/scriptText.ts";
+import { stripControlCharacters } from "../lib/util/controlCharacters.ts";
+import { quote } from "../lib/util/quote.ts";
+import type { SessionLogin } from "./login.ts";
+import { type LoginResponse, responseIn } from "./response.ts";
+
+// All questions travel through one shell on the host. With ssh's own sharing (ControlMaster), each
+// question would cost a process, a login shell and three round trips, and sshd may allow only one
+// question at a time (MaxSessions).
+
+const SERVE = readScriptWithoutComments(new URL("serve.sh", import.meta.url));
+/** The prefix of the lines that serve.sh prints. */
+const MARK = "<dockernet:session>";
+/** Ends a login whose shell hangs. ssh gives up much earlier on a host that is off. */
+const LOGIN_MS = 30_000;
+const KEPT_CHARACTERS = 4000;
+
+/** Thrown for a question that the connection has ended without answering. */
+export class ConnectionLost extends Error {
+  readonly code = SSH_FAILED;
+}
+
+interface Pending {
+  readonly question: Question;
+  readonly out: string[];
+  readonly err: string[];
+  readonly resolve: (output: Buffer) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+const running = new Set<ChildProcessWithoutNullStreams>();
+// ssh would wait for a question that hangs on the host.
+process.on("exit", () => {
+  for (const ssh of running) ssh.kill();
+});
+
+/** One ssh process. An idle connection does not keep Node.js running. */
+export class Connection {
+  private readonly ssh: ChildProcessWithoutNullStreams;
+  private readonly login: SessionLogin;
+  private readonly pending = new Map<number, Pending>();
+  private readonly opening: Promise<LoginResponse>;
+  private respond: (response: LoginResponse) => void = () => undefined;
+  private lastNumber = 0;
+  private errors = "";
+  private noise = "";
+  private whyClosed: string | undefined;
+
+  /** Logs in. Returns ssh's response instead of a connection if the login fails. */
+  static async open(
+    login: SessionLogin,
+    signal?: AbortSignal,
+  ): Promise<Connection | LoginResponse> {
+    const { shell, removeKeys } = await login.prepare();
+    const connection = new Connection(openShell({ ...shell, sudo: false }), login);
+    const limitSec = Math.ceil((LOGIN_MS * login.slowness) / 1000);
+    const tooLate = () => connection.close(`no answer within ${limitSec} s`);
+    const timer = setTimeout(tooLate, 1000 * limitSec);
+    if (signal?.aborted) connection.close();
+    signal?.addEventListener("abort", () => connection.close(), { once: true });
+    const response = await connection.opening;
+    clearTimeout(timer);
+    removeKeys();
+    return response.kind === "answers" ? connection : response;
+  }
+
+  private constructor(ssh: ChildProcessWithoutNullStreams, login: SessionLogin) {
+    this.ssh = ssh;
+    this.login = login;
+    this.opening = new Promise((resolve) => {
+      this.respond = resolve;
+    });
+    running.add(ssh);
+    ssh.on("error", ({ message }) => this.close(message));
+    ssh.on("close", (code) => this.onEnd(code));
+    ssh.stderr.on("data", (part) => {
+      this.errors = `${this.errors}${part}`.slice(-KEPT_CHARACTERS);
+    });
+    createInterface({ input: ssh.stdout }).on("line", (line) => this.onLine(line));
+    ssh.stdin.write(`${SERVE}\n`);
+    ssh.unref();
+    for (const stream of [ssh.stdin, ssh.stdout, ssh.stderr]) (stream as Socket).unref?.();
+  }
+
+  get isOpen(): boolean {
+    return this.whyClosed === undefined;
+  }
+
+  /**
+   * Returns the question's standard output, or throws a `CommandFailure`. The caller must keep
+   * Node.js running, as with the timer of a time limit.
+   */
+  ask(question: Question): Promise<Buffer> {
+    const { input, sudo, signal, onLine } = question;
+    if (!this.isOpen) return Promise.reject(new ConnectionLost(this.whyClosed));
+    if (signal?.aborted) return Promise.reject(signal.reason);
+    this.lastNumber += 1;
+    const number = this.lastNumber;
+    const relay = onLine ? "by_line" : "in_pieces";
+    const command = sudo ? "sudo -n sh -s" : "sh -s";
+    this.ssh.stdin.write(`printf '%s' ${quote(input)} | ask ${number} ${relay} ${command} &\n`);
+    return new Promise<Buffer>((resolve, reject) => {
+      this.pending.set(number, { question, out: [], err: [], resolve, reject });
+      signal?.addEventListener("abort", () => reject(signal.reason), { once: true });
+    }).finally(() => this.pending.delete(number));
+  }
+
+  close(reason = "the session has ended"): void {
+    if (!this.isOpen) return;
+    this.whyClosed = reason;
+    running.delete(this.ssh);
+    this.ssh.kill();
+    for (const stream of this.ssh.stdio) stream?.destroy();
+    this.respond({ kind: "unclear", reason });
+    for (const { reject } of this.pending.values()) reject(new ConnectionLost(reason));
+  }
+
+  private onLine(line: string): void {
+    const [mark, number, kind, ...words] = line.split(" ");
+    if (mark !== MARK) {
+      this.noise = line.trim().slice(0, 100) || this.noise;
+      return;
+    }
+    const text = words.join(" ");
+    const pending = this.pending.get(Number(number));
+    if (kind === "ready") this.respond({ kind: "answers", reason: "the login works" });
+    else if (kind === "stale") this.close("the user's groups have changed");
+    else if (kind === "out" || kind === "err") pending?.[kind].push(text);
+    else if (kind === "line") pending?.question.onLine?.(text);
+    else if (kind === "end" && pending) this.finish(pending, text);
+  }
+
+  private finish({ out, err, resolve, reject }: Pending, exitCode: string): void {
+    const output = Buffer.from(out.join(""), "base64");
+    if (exitCode === "0") {
+      resolve(output);
+      return;
+    }
+    const stderr = String(Buffer.from(err.join(""), "base64"));
+    const error = new Error(`a command failed on ${this.login.name}, with exit code ${exitCode}`);
+    reject(Object.assign(error, { code: Number(exitCode), stdout: String(output), stderr }));
+  }
+
+  private onEnd(code: number | null): void {
+    const response =
+      code === SSH_FAILED || code === null
+        ? responseIn(this.errors, this.login.address)
+        : this.endOfLoginShell(code);
+    const reason = response.reason || "the connection has ended";
+    this.respond({ ...response, reason });
+    this.close(reason);
+  }
+
+  /** Cloud images turn root away with a forced command that names the right user. */
+  private endOfLoginShell(code: number): LoginResponse {
+    const said = this.noise || this.errors.trim().split("\n").at(-1)?.slice(0, 100);
+    const reason =
+      `the login shell of ${this.login.name} ended with exit code ${code} ` +
+      `before it ran a command; it printed ${JSON.stringify(said)}`;
+    return { kind: "no shell", reason: stripControlCharacters(reason) };
+  }
+}

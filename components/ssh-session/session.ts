@@ -1,0 +1,106 @@
+import { type Question, type SessionShell, SSH_FAILED } from "../host-script/hostShell.ts";
+import type { Finding } from "../lib/util/finding.ts";
+import { TimeoutError } from "../lib/util/run.ts";
+import { Connection, ConnectionLost } from "./connection.ts";
+import type { SessionLogin } from "./login.ts";
+import type { LoginResponse } from "./response.ts";
+
+/** The limit of a question that has none of its own. */
+const LONGEST_MS = 600_000;
+
+/** Thrown for each question to a host whose login has failed. */
+export class LoginError extends Error {
+  readonly code = SSH_FAILED;
+  readonly response: LoginResponse;
+  readonly advice: Finding | undefined;
+
+  constructor(response: LoginResponse, advice: Finding | undefined) {
+    const parts = advice ? [advice.what, advice.why, `Fix: ${advice.fix}`] : [response.reason];
+    super(parts.filter(Boolean).join(". "));
+    this.response = response;
+    this.advice = advice;
+  }
+}
+
+/**
+ * Carries all questions to one host. The session logs in with the first question, and again only
+ * after the connection was lost. A failed login stays the answer to every question until
+ * {@link forgetFailure}, because servers shut out a client that keeps trying.
+ */
+export class Session {
+  readonly login: SessionLogin;
+  private readonly ending = new AbortController();
+  private attempt: Promise<Connection | LoginError> | undefined;
+  private outcome: Connection | LoginError | undefined;
+
+  constructor(login: SessionLogin) {
+    this.login = login;
+  }
+
+  shell(sudo = false): SessionShell {
+    return { session: this, login: this.login.name, slowness: this.login.slowness, sudo };
+  }
+
+  /** Logs in if necessary. Returns undefined if the login works. */
+  async failure(): Promise<LoginError | undefined> {
+    const outcome = await this.connect();
+    return outcome instanceof LoginError ? outcome : undefined;
+  }
+
+  /** Lets the next question try again, if the login has failed in a way that `mayBeMended`. */
+  forgetFailure(mayBeMended: (response: LoginResponse) => boolean = () => true): void {
+    if (this.outcome instanceof LoginError && mayBeMended(this.outcome.response)) this.reset();
+  }
+
+  /** The time limit includes the login. */
+  async ask(question: Question): Promise<Buffer> {
+    const { timeoutMs = LONGEST_MS } = question;
+    const limit = new AbortController();
+    const { signal } = limit;
+    const timer = setTimeout(
+      () => limit.abort(new TimeoutError(`no answer within ${timeoutMs / 1000} s`)),
+      timeoutMs,
+    );
+    const withdraw = () => limit.abort(question.signal?.reason);
+    if (question.signal?.aborted) withdraw();
+    question.signal?.addEventListener("abort", withdraw, { once: true });
+    try {
+      return await this.askOnce({ ...question, signal }, signal).catch((error) => {
+        if (!(error instanceof ConnectionLost) || question.changesHost) throw error;
+        // The host may have rebooted, or a step has changed the user's groups.
+        return this.askOnce({ ...question, signal }, signal);
+      });
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  close(): void {
+    this.ending.abort();
+  }
+
+  private async askOnce(question: Question, signal: AbortSignal): Promise<Buffer> {
+    signal.throwIfAborted();
+    const aborted = new Promise<never>((_, reject) =>
+      signal.addEventListener("abort", () => reject(signal.reason), { once: true }),
+    );
+    const outcome = await Promise.race([this.connect(), aborted]);
+    if (outcome instanceof LoginError) throw outcome;
+    return outcome.ask(question);
+  }
+
+  private connect(): Promise<Connection | LoginError> {
+    if (this.outcome instanceof Connection && !this.outcome.isOpen) this.reset();
+    this.attempt ??= Connection.open(this.login, this.ending.signal).then((opened) => {
+      this.outcome =
+        opened instanceof Connection ? opened : new LoginError(opened, this.login.adviceOn(opened));
+      return this.outcome;
+    });
+    return this.attempt;
+  }
+
+  private reset(): void {
+    this.attempt = undefined;
+    this.outcome = undefined;
+  }
+}
