@@ -27,6 +27,7 @@
 #   ALONE                   the member to recover the cluster from (alone.sh); may be empty
 #   FLAGS                   additional etcd flags; may be empty
 #   OWNER                   project/stack; may be empty
+#   MACHINE                 the id of the host's VM; unset unless the program creates the VM
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/look.sh
@@ -160,6 +161,7 @@ up() {
   own_urls
   echo "$TOKEN" >"$STATE/token"
   echo "${OWNER-}" >"$STATE/owner"
+  echo "${MACHINE-}" >"$STATE/machine"
   if has_data; then existed; fi
   locked install_tools
   locked keep_packaged_off
@@ -218,9 +220,16 @@ go_back() {
   exit "$1"
 }
 
+# Succeeds if the member's last up ran for another VM. A floating address, and a host key that the
+# program injects, may lead the down of a replaced VM to its successor.
+is_on_other_vm() {
+  last_vm=$(grep -s . "$STATE/machine") && [ -n "${MACHINE-}" ] && [ "$last_vm" != "$MACHINE" ]
+}
+
 down() {
   : "${NAME:?}"
   as_root
+  if is_on_other_vm; then return; fi
   if [ -n "${TOKEN-}" ] && ! (check_data); then return; fi
   own_urls
   leave
