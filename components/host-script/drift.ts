@@ -2,10 +2,10 @@ import * as pulumi from "@pulumi/pulumi";
 import { probeRunState, probesOn, reportDrift, reportUnknown } from "../lib/pulumi/probing.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import type { Host, SshHost } from "./host.ts";
-import { recordedLoginOf } from "./hostSessions.ts";
 import type { LastRun } from "./lastRun.ts";
 import { maskProbeSecrets } from "./masking.ts";
 import { type DriftProbeAnswer, PROBE_MARK, type ProbeTarget, runDriftProbe } from "./probe.ts";
+import { recordedLoginOf } from "./recordedLogin.ts";
 import { assignments, withoutComments } from "./scriptText.ts";
 
 // A drift probe runs a script with the text, variables and SSH login that are recorded in the

@@ -4,44 +4,12 @@ import { pinnedLogin } from "../ssh-session/login.ts";
 import type { Session } from "../ssh-session/session.ts";
 import { sessionFor } from "../ssh-session/sessions.ts";
 import type { SshHost } from "./host.ts";
-import type { LastRun, Login } from "./lastRun.ts";
-import { parseAssignments } from "./scriptText.ts";
+import { loginOfConnection, type Surroundings } from "./recordedLogin.ts";
 import { withoutPrivateKey } from "./sshOptions.ts";
 import { awaitsItsVm } from "./vm.ts";
 
 // Scripts log in as the command provider does, and questions to an engine as the Docker provider
 // does. Both get the same session, unless the host gives the two providers different keys.
-
-type Surroundings = Pick<PinnedLogin, "agentSocket" | "slowness" | "vmId">;
-
-/** Translates a connection of the command provider. */
-export function loginOfConnection(login: Login, surroundings: Surroundings): PinnedLogin {
-  const accountOf = ({ host, port = 22, user = "root", hostKey, privateKey }: Login) => ({
-    address: host,
-    port,
-    user,
-    hostKey,
-    privateKey,
-  });
-  return {
-    ...accountOf(login),
-    ...surroundings,
-    jump: login.proxy && accountOf(login.proxy),
-    passphrase: login.privateKeyPassword,
-    password: login.password,
-    agentSocket: login.agentSocketPath ?? surroundings.agentSocket,
-  };
-}
-
-/** Returns the login of a script's last run. */
-export function recordedLoginOf(
-  { connection: login, stdin = "" }: Pick<LastRun, "connection" | "stdin">,
-  slowness = 1,
-): PinnedLogin | undefined {
-  const vmId = parseAssignments(stdin).MACHINE;
-  const agentSocket = process.env.SSH_AUTH_SOCK;
-  return login && loginOfConnection(login, { agentSocket, slowness, vmId });
-}
 
 /** Returns undefined in a preview if the host does not exist yet. */
 export async function scriptLoginOf(

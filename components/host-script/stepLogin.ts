@@ -7,8 +7,9 @@ import { connection, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import type { Command } from "./command.ts";
 import { type DriftAssessment, isDrift } from "./drift.ts";
 import { refuseRejectedLogin } from "./firstLogin.ts";
-import { recordedLoginOf, scriptLoginOf } from "./hostSessions.ts";
+import { scriptLoginOf } from "./hostSessions.ts";
 import { planLogins } from "./plannedLogins.ts";
+import { recordedLoginOf } from "./recordedLogin.ts";
 import type { Step } from "./step.ts";
 
 // The command provider logs in for each run of a script. These checks come before that login.

@@ -1,11 +1,9 @@
 import { setTimeout } from "node:timers/promises";
-import { loginOfConnection } from "../host-script/hostSessions.ts";
 import { type ScriptShell, sshShell } from "../host-script/hostShell.ts";
-import { connection } from "../lib/pulumi/sdk.ts";
+import { loginOfConnection } from "../host-script/recordedLogin.ts";
 import { loginOfShell, pinnedLogin, type SessionLogin } from "../ssh-session/login.ts";
 import type { LoginResponse } from "../ssh-session/response.ts";
 import { Session } from "../ssh-session/session.ts";
-import { sessionFor } from "../ssh-session/sessions.ts";
 import type { Machine } from "./recorded.ts";
 
 /** What a login says about a recorded machine. `unclear` says nothing. */
@@ -19,7 +17,7 @@ const RATE_LIMIT_MS = 31_000;
 
 export const isAway = ({ kind }: Response): boolean => kind === "silent" || kind === "other key";
 
-function loginOn(machine: Machine): SessionLogin {
+export function loginOn(machine: Machine): SessionLogin {
   const { access, vmId } = machine;
   if ("sshOptions" in access)
     return loginOfShell(sshShell({ ...machine, user: access.user }, access.sshOptions), "fresh");
@@ -27,34 +25,32 @@ function loginOn(machine: Machine): SessionLogin {
   return pinnedLogin(loginOfConnection(access.login, { agentSocket, slowness: 1, vmId }));
 }
 
-/** Outside a run of a Pulumi program, the session ends with `use`. */
-async function inSession<T>(machine: Machine, use: (session: Session) => Promise<T>): Promise<T> {
-  if (connection()) return use(sessionFor(loginOn(machine)));
+/** For commands. A Pulumi program has a session for the whole run. */
+function inOwnSession<T>(machine: Machine, use: (session: Session) => Promise<T>): Promise<T> {
   const session = new Session(loginOn(machine));
   return use(session).finally(() => session.close());
 }
 
 /** Calls `use` with a shell that logs in as the state has recorded, and runs no command twice. */
-export function onMachine<T>(
+export async function onMachine<T>(
   machine: Machine,
   use: (shell: ScriptShell) => Promise<T>,
 ): Promise<T> {
   const sudo = "sudo" in machine.access && machine.access.sudo;
-  return inSession(machine, (session) => use({ ...session.shell(sudo), changesHost: true }));
+  return inOwnSession(machine, (session) => use({ ...session.shell(sudo), changesHost: true }));
 }
 
-/**
- * Asks whether a machine still answers with its recorded host key. A refusal counts as silence only
- * if the refusal outlasts a firewall's rate limit.
- */
-export const knock = (machine: Machine, pauseMs = RATE_LIMIT_MS): Promise<Response> =>
-  inSession(machine, async (session) => {
-    const first = (await session.failure())?.response;
-    if (first?.kind !== "refuses" || first.isOfJump) return verdictOn(first);
-    await setTimeout(pauseMs);
-    session.forgetFailure((response) => response === first);
-    return verdictOn((await session.failure())?.response);
-  });
+/** Asks whether a machine still answers with its recorded host key. */
+export const knock = async (machine: Machine): Promise<Response> => inOwnSession(machine, knockIn);
+
+/** A refusal counts as silence only if the refusal outlasts a firewall's rate limit. */
+export async function knockIn(session: Session, pauseMs = RATE_LIMIT_MS): Promise<Response> {
+  const first = (await session.failure())?.response;
+  if (first?.kind !== "refuses" || first.isOfJump) return verdictOn(first);
+  await setTimeout(pauseMs);
+  session.forgetFailure((response) => response === first);
+  return verdictOn((await session.failure())?.response);
+}
 
 const VERDICTS = {
   answers: "answers",

@@ -10,7 +10,8 @@ import { isLab, recoverCommand, upCommand } from "../lib/pulumi/commandLines.ts"
 import { recordedState } from "../lib/pulumi/recorded.ts";
 import { connection, perRun, refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";
-import { isAway, knock } from "./knock.ts";
+import { sessionFor } from "../ssh-session/sessions.ts";
+import { isAway, knockIn, loginOn } from "./knock.ts";
 import { endpointOf, type Machine, nameOfMachine } from "./recorded.ts";
 import { expectedTraces, showsTrace } from "./traces.ts";
 
@@ -18,6 +19,8 @@ import { expectedTraces, showsTrace } from "./traces.ts";
 // machine. Labs are exempt, because their wrapper of `pulumi` adapts the state to the hosts.
 
 const TRACES = readScript(new URL("traces.sh", import.meta.url));
+
+const knock = (machine: Machine) => knockIn(sessionFor(loginOn(machine)));
 
 /** All resources of a host share a check and its error object, which Pulumi prints once. */
 const checks = perRun(() => new Map<string, Promise<void>>());

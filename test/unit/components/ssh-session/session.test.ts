@@ -4,7 +4,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { runScript } from "../../../../components/host-script/hostShell.ts";
 import { TimeoutError } from "../../../../components/lib/util/run.ts";
-import { knock } from "../../../../components/machines/knock.ts";
+import { knockIn } from "../../../../components/machines/knock.ts";
 import type { PinnedLogin } from "../../../../components/ssh-session/account.ts";
 import { ConnectionLost } from "../../../../components/ssh-session/connection.ts";
 import { pinnedLogin } from "../../../../components/ssh-session/login.ts";
@@ -141,10 +141,8 @@ describe("a session", function () {
 
   it("calls a machine silent only if its refusal outlasts a rate limit", async () => {
     const refused = fails("ssh: connect to host node1 port 22: Connection refused");
-    const machine = { ...LOGIN, access: { user: "admin", sshOptions: [] } };
-    ssh(`[ -e ${file("note")} ] || { : >${file("note")}; ${refused}; }; ${RUNS_HERE}`);
-    assert.equal((await knock(machine, 1)).kind, "answers");
-    ssh(refused);
-    assert.equal((await knock(machine, 1)).kind, "silent");
+    const once = `[ -e ${file("note")} ] || { : >${file("note")}; ${refused}; }; ${RUNS_HERE}`;
+    assert.equal((await knockIn(open(once), 1)).kind, "answers");
+    assert.equal((await knockIn(open(refused), 1)).kind, "silent");
   });
 });
