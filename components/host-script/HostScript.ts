@@ -9,7 +9,7 @@ import { declareCommand } from "./command.ts";
 import { type Host, isGone, type JumpHost, type PinnedConnection, type SshHost } from "./host.ts";
 import { outputOf, withPreviewValue } from "./output.ts";
 import { assessStepDrift, describeStep, reportWhenRegistered } from "./step.ts";
-import { checkLoginOfStep, planLoginsOfStep } from "./stepLogin.ts";
+import { checkLoginOfStep, logInEarly, planLoginsOfStep } from "./stepLogin.ts";
 import { checkTimeLimits } from "./timeLimits.ts";
 
 export type { Host, HostScriptArgs, JumpHost, PinnedConnection, SshHost };
@@ -66,6 +66,7 @@ export class HostScript {
     const options = withAfter(opts, args.after);
     checkTimeLimits(args, options?.parent);
     const step = describeStep(name, args, options?.parent);
+    logInEarly(step, options ?? {});
     const assessed = assessStepDrift(step);
     this.repairs = assessed.then(({ repairs }) => (isGone(step.host) ? 0 : repairs));
     const checkLogin = async () => checkLoginOfStep(step, await assessed, options ?? {});

@@ -3,16 +3,30 @@ import * as pulumi from "@pulumi/pulumi";
 import { isPlain } from "../lib/pulumi/checked.ts";
 import { providerEnvironment } from "../lib/pulumi/engineShell.ts";
 import { waitsForOthers } from "../lib/pulumi/independent.ts";
+import { probesOn } from "../lib/pulumi/probing.ts";
 import { connection, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import type { Command } from "./command.ts";
 import { type DriftAssessment, isDrift } from "./drift.ts";
 import { refuseRejectedLogin } from "./firstLogin.ts";
-import { scriptLoginOf } from "./hostSessions.ts";
+import { scriptLoginOf, sessionOf } from "./hostSessions.ts";
 import { planLogins } from "./plannedLogins.ts";
 import { recordedLoginOf } from "./recordedLogin.ts";
 import type { Step } from "./step.ts";
 
 // The command provider logs in for each run of a script. These checks come before that login.
+
+/**
+ * Begins the login that a script's probe or check will need, so that the login's dozen round trips
+ * pass while the program reads its state.
+ */
+export function logInEarly({ host, isProbed }: Step, opts: pulumi.CustomResourceOptions): void {
+  if (host.kind === "local" || !isProbed || !connection() || !probesOn()) return;
+  if (host.resource || !isPlain(host.connection.host) || waitsForOthers(opts)) return;
+  // The script itself reports a malformed login.
+  scriptLoginOf(host)
+    .then((login) => sessionOf(login)?.failure())
+    .catch(() => undefined);
+}
 
 /** Throws if a script is about to run, and its login is rejected. An idle script needs no login. */
 export async function checkLoginOfStep(

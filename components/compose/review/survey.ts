@@ -29,22 +29,29 @@ export async function surveySite(
   const devices = declared.flatMap((each) => each.devices ?? []).map(({ source }) => source);
   const hasLogOptions = declared.some(({ logging }) => logging?.options);
 
-  const listed = await engine.networks();
-  const localIds = listed.filter(({ Scope }) => Scope === "local").map(({ ID }) => ID);
-  const [containers, networks, volumes, platform, cdi, version, logDriver] = await Promise.all([
-    engine.containers(),
-    engine.inspectNetworks(localIds),
-    engine.volumes([...new Set(volumeNames)]),
-    declared.some((each) => each.platform || each.build?.platforms) ? engine.platform() : undefined,
-    devices.some(isCdiName) ? engine.cdi() : undefined,
-    engineNeedsOf(site).length > 0 || hasLogOptions ? engine.version() : undefined,
-    hasLogOptions ? engine.logDriver() : undefined,
-  ]);
-  const overlays = listed.filter(({ Scope }) => Scope !== "local");
+  const [containers, { networks, overlays }, volumes, platform, cdi, version, logDriver] =
+    await Promise.all([
+      engine.containers(),
+      surveyNetworks(engine),
+      engine.volumes([...new Set(volumeNames)]),
+      declared.some((each) => each.platform || each.build?.platforms)
+        ? engine.platform()
+        : undefined,
+      devices.some(isCdiName) ? engine.cdi() : undefined,
+      engineNeedsOf(site).length > 0 || hasLogOptions ? engine.version() : undefined,
+      hasLogOptions ? engine.logDriver() : undefined,
+    ]);
   const facts = { containers, networks, overlays, volumes, platform, cdi, version, logDriver };
   if (site.access === "api") return facts;
   const shell = site.access === "ssh" ? { ...engine.askingShell, sudo } : LOCAL_SHELL;
   return { ...facts, files: await surveyFiles({ ...context, facts }, shell) };
+}
+
+async function surveyNetworks(engine: Engine): Promise<Pick<Survey, "networks" | "overlays">> {
+  const listed = await engine.networks();
+  const localIds = listed.filter(({ Scope }) => Scope === "local").map(({ ID }) => ID);
+  const overlays = listed.filter(({ Scope }) => Scope !== "local");
+  return { networks: await engine.inspectNetworks(localIds), overlays };
 }
 
 export async function surveyFiles(

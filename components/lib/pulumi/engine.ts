@@ -40,6 +40,12 @@ export class Engine {
   readonly askingShell: ScriptShell;
   readonly environment: NodeJS.ProcessEnv;
   private readonly images = new Map<string, Promise<Config | undefined>>();
+  /** Nothing changes during a preview, so a preview asks each question once. */
+  private readonly previewed = {
+    answers: new Map<string, Promise<string>>(),
+    /** By full id and by name. */
+    containers: new Map<string, InspectedContainer>(),
+  };
   private batch?: {
     readonly names: Set<string>;
     readonly found: Promise<readonly InspectedContainer[]>;
@@ -73,8 +79,14 @@ export class Engine {
   }
 
   /** Inspects the named containers, skipping any container that does not exist on the engine. */
-  inspectAll(names: readonly string[]): Promise<readonly InspectedContainer[]> {
-    return this.existing("container", names);
+  async inspectAll(names: readonly string[]): Promise<readonly InspectedContainer[]> {
+    if (!pulumi.runtime.isDryRun()) return this.existing("container", names);
+    const { containers } = this.previewed;
+    const known = names.flatMap((name) => containers.get(name) ?? []);
+    const others = names.filter((name) => !containers.has(name));
+    const found = await this.existing<InspectedContainer>("container", others);
+    for (const each of found) containers.set(each.Id, each).set(each.Name.slice(1), each);
+    return [...known, ...found];
   }
 
   /** Returns an image's default container settings, or undefined if the engine lacks the image. */
@@ -199,7 +211,16 @@ export class Engine {
     return JSON.parse(await inspectObjects((command) => this.read(command), kind, names));
   }
 
-  private async read(words: readonly string[]): Promise<string> {
+  private read(words: readonly string[]): Promise<string> {
+    if (!pulumi.runtime.isDryRun()) return this.ask(words);
+    const { answers } = this.previewed;
+    const question = JSON.stringify(words);
+    const answer = answers.get(question) ?? this.ask(words);
+    answers.set(question, answer);
+    return answer;
+  }
+
+  private ask(words: readonly string[]): Promise<string> {
     const timeoutMs = Math.ceil(
       (pulumi.runtime.isDryRun() ? FIRST_RESPONSE_TIMEOUT_MS : TIMEOUT_MS) *
         (this.shell.slowness ?? 1),

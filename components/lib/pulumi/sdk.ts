@@ -299,6 +299,10 @@ export function withFinalTransformation<T>(
   }
 }
 
+/** Declares a child resource, and spares the SDK a stack trace for each of its properties. */
+export const withoutStackTraces = <T>(parent: pulumi.Resource, declare: () => T): T =>
+  withFinalTransformation(parent, () => undefined, declare);
+
 /**
  * Returns an `ignoreChanges` list that can be filled after the resource is declared. The SDK reads
  * the list once all of the resource's inputs are resolved, so one input must wait until `fill` has

@@ -1,10 +1,12 @@
 import assert from "node:assert/strict";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { Engine } from "../../../../../components/lib/pulumi/engine.ts";
 import { engineShellOf } from "../../../../../components/lib/pulumi/engineShell.ts";
 import { RemoteEngine } from "../../../../../components/RemoteEngine.ts";
+import { scratchFolder } from "../../../../support/workshop.ts";
 import { fakeProgramsOnPath } from "../../../fakes.ts";
 import { recordResources } from "../../../mocks.ts";
 
@@ -34,6 +36,23 @@ describe("Engine, which queries the engine of a Docker provider", () => {
     );
     assert.equal(await engine.inspect("a"), undefined);
     await assert.rejects(engine.inspectAll(["a", "b"]));
+  });
+
+  it("asks each question once in a preview, and every time in an update", async () => {
+    const questionsIn = async (isPreview: boolean) => {
+      const log = join(scratchFolder(), "log");
+      const engine = await engineWith(`echo >>${log}; echo '[{"Id":"1","Name":"/a"}]'`);
+      await pulumi.runtime.setMocks(
+        { newResource: assert.fail, call: assert.fail },
+        "p",
+        "s",
+        isPreview,
+      );
+      for (const name of ["a", "1", "a"]) assert.equal((await engine.inspect(name))?.Id, "1");
+      for (const _ of [1, 2]) await engine.version();
+      return readFileSync(log, "utf8").length;
+    };
+    assert.deepEqual([await questionsIn(true), await questionsIn(false)], [2, 5]);
   });
 
   it("scales its timeout by the host's `slowness`", async () => {
