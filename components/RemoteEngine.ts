@@ -140,6 +140,8 @@ async function checkLogin(
     login: await engineLoginOf(host, await providerEnvironment(engine)),
     needsSudo: false,
     waitsForOthers: waitsForOthers(opts),
+    // A `ComposeProject` judges the keys of the engines that it declares.
+    leavesHostKeyToCaller: opts?.parent !== undefined,
   });
   // The providers of a host share a connection.
   await planLogins(host, "the Docker provider", 1);

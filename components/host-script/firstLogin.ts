@@ -19,13 +19,14 @@ import { sessionOf } from "./hostSessions.ts";
 const SUDO_MS = 30_000;
 
 /** What a resource is about to do on a host. */
-export interface Use {
+interface Use {
   readonly host: SshHost;
   readonly name: string | undefined;
   readonly login: PinnedLogin | undefined;
   readonly needsSudo: boolean;
   /** True if the resource waits for a resource that might mend the login. */
   readonly waitsForOthers: boolean;
+  readonly leavesHostKeyToCaller?: boolean;
 }
 
 const sudoChecks = perRun(() => new Map<Session, Promise<Finding | undefined>>());
@@ -34,7 +35,7 @@ const sudoChecks = perRun(() => new Map<Session, Promise<Finding | undefined>>()
  * Returns why the login is rejected, or undefined if the update may go on. A host that does not
  * answer may still be booting, and so is not judged here.
  */
-export async function rejectionOf(use: Use): Promise<Finding | undefined> {
+async function rejectionOf(use: Use): Promise<Finding | undefined> {
   const { host, login, needsSudo } = use;
   const session = sessionOf(login);
   if (!session || !login || host.gone || !probesOn()) return undefined;
@@ -69,18 +70,21 @@ function sudoProblemOf(session: Session, login: PinnedLogin): Promise<Finding | 
   return check;
 }
 
-export function rejectionInWords({ name, login }: Use, found: Finding): string {
-  return forTerminal(
-    `cannot use the login to ${name ?? login?.address}\n${findingsInWords([found])}`,
-  );
-}
-
-/** Throws if the login is rejected. Only warns if a dependency may still mend the login. */
+/**
+ * Throws if the login is rejected, with one error for all users of that login. Only warns if a
+ * dependency may still mend the login.
+ */
 export async function refuseRejectedLogin(use: Use): Promise<void> {
+  const { name, login, leavesHostKeyToCaller } = use;
   const found = await rejectionOf(use);
-  if (!found) return;
-  const message = rejectionInWords(use, found);
-  if (found.level === "problem") return checkOnce(message, async () => message);
-  const warning = `up will fail, unless a dependency mends this first: ${message}`;
-  await checkOnce(warning, () => pulumi.log.warn(warning).then(() => undefined));
+  if (!login || !found || (found.id === "host-key" && leavesHostKeyToCaller)) return;
+  const message = forTerminal(
+    `cannot use the login to ${name ?? login.address}\n${findingsInWords([found])}`,
+  );
+  const key = JSON.stringify([login.address, login.port, found]);
+  await checkOnce(key, async () => {
+    if (found.level === "problem") return message;
+    await pulumi.log.warn(`up will fail, unless a dependency mends this first: ${message}`);
+    return undefined;
+  });
 }

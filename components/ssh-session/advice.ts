@@ -43,7 +43,7 @@ export function adviceOn(login: PinnedLogin, response: LoginResponse): Finding |
       fix: "read /etc/ssh/ssh_host_ed25519_key.pub on that machine, and set hostKey to that key",
     });
   if (kind === "no shell")
-    return problem("login-shell", what, `correct user. Or ${LOGIN_SHELL_FIX}`);
+    return problem("login-shell", what, `set the right user. Or ${LOGIN_SHELL_FIX}`);
   if (kind !== "denied") return undefined;
 
   const usesAgent = (account.privateKey ?? account.keyFile) === undefined;
@@ -63,7 +63,7 @@ export function adviceOn(login: PinnedLogin, response: LoginResponse): Finding |
     });
   return problem("ssh-key", what, {
     why: `${account.user} is the wrong user, or does not accept ${hasPassword ? "the password" : keyInWords(account)}`,
-    fix: `correct user, or ${hasPassword ? "password" : keyFix(account)}`,
+    fix: `set the right user, or ${hasPassword ? "the right password" : keyFix(account)}`,
   });
 }
 

@@ -15,8 +15,8 @@ export class LoginError extends Error {
   readonly advice: Finding | undefined;
 
   constructor(response: LoginResponse, advice: Finding | undefined) {
-    const parts = advice ? [advice.what, advice.why, `Fix: ${advice.fix}`] : [response.reason];
-    super(parts.filter(Boolean).join(". "));
+    const cause = [advice?.what, advice?.why].filter(Boolean).join("; ");
+    super(advice ? `${cause}. Fix: ${advice.fix}` : response.reason);
     this.response = response;
     this.advice = advice;
   }

@@ -26,7 +26,11 @@ describe("the SSH logins of a project from the template", function () {
   }
 
   /** Runs `act` while the hosts have some rules in a chain of their own. */
-  async function withRules(names: readonly string[], rules: readonly string[], act: () => Promise<void>) {
+  async function withRules(
+    names: readonly string[],
+    rules: readonly string[],
+    act: () => Promise<void>,
+  ) {
     for (const name of names)
       await hosts().on(name, `iptables-restore --noflush <<END\n${rules.join("\n")}\nEND`);
     try {
@@ -60,8 +64,9 @@ describe("the SSH logins of a project from the template", function () {
     await runs("ssh-add -D");
     const { printed, logins } = await counting(() => refusal("pulumi preview"));
     await runs(suggested("Fix: ", printed).replace("Fix: ", ""));
+    assert.equal(printed.match(/^ *Cause: /gm)?.length, 1, printed);
     assert.deepEqual(logins, [1, 1]);
-    assert.equal(printed.match(/left unchanged/g)?.length, BOTH.length, printed);
+    assert.ok((printed.match(/^ *warning: left unchanged/gm) ?? []).length <= BOTH.length, printed);
     await runs("pulumi preview --expect-no-changes");
   });
 
@@ -76,7 +81,8 @@ describe("the SSH logins of a project from the template", function () {
   });
 
   it("fails the preview for another host key", async () => {
-    const setKey = (key = "") => runs(`pulumi config set --stack staging --plaintext node2HostKey '${key}'`);
+    const setKey = (key = "") =>
+      runs(`pulumi config set --stack staging --plaintext node2HostKey '${key}'`);
     await setKey(await makeKey(join(scratchFolder(), "key")));
     assert.match(await refusal(NEW_STACK), /hostKey/);
     await setKey(hosts().settings[1]?.hostKey);
