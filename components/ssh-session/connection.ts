@@ -51,17 +51,16 @@ export class Connection {
   private whyClosed: string | undefined;
 
   /** Logs in. Returns ssh's response instead of a connection if the login fails. */
-  static async open(
-    login: SessionLogin,
-    signal?: AbortSignal,
-  ): Promise<Connection | LoginResponse> {
+  static async open(login: SessionLogin, signal: AbortSignal): Promise<Connection | LoginResponse> {
     const { shell, removeKeys } = await login.prepare();
     const connection = new Connection(openShell({ ...shell, sudo: false }), login);
     const limitSec = Math.ceil((LOGIN_MS * login.slowness) / 1000);
     const tooLate = () => connection.close(`no answer within ${limitSec} s`);
     const timer = setTimeout(tooLate, 1000 * limitSec);
-    if (signal?.aborted) connection.close();
-    signal?.addEventListener("abort", () => connection.close(), { once: true });
+    const end = () => connection.close();
+    signal.addEventListener("abort", end);
+    connection.ssh.on("close", () => signal.removeEventListener("abort", end));
+    if (signal.aborted) end();
     const response = await connection.opening;
     clearTimeout(timer);
     removeKeys();

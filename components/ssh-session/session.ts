@@ -91,12 +91,17 @@ export class Session {
 
   private connect(): Promise<Connection | LoginError> {
     if (this.outcome instanceof Connection && !this.outcome.isOpen) this.reset();
-    this.attempt ??= Connection.open(this.login, this.ending.signal).then((opened) => {
-      this.outcome =
-        opened instanceof Connection ? opened : new LoginError(opened, this.login.adviceOn(opened));
-      return this.outcome;
-    });
+    this.attempt ??= this.logIn();
     return this.attempt;
+  }
+
+  private async logIn(): Promise<Connection | LoginError> {
+    const opened = await Connection.open(this.login, this.ending.signal).catch(
+      ({ message }: Error): LoginResponse => ({ kind: "unclear", reason: message }),
+    );
+    this.outcome =
+      opened instanceof Connection ? opened : new LoginError(opened, this.login.adviceOn(opened));
+    return this.outcome;
   }
 
   private reset(): void {
