@@ -4,14 +4,15 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { secret } from "@pulumi/pulumi";
+import { local } from "@pulumi/command";
+import { type CustomResourceOptions, secret } from "@pulumi/pulumi";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { type Host, HostScript } from "../../../components/host-script/HostScript.ts";
 import { scriptOf } from "../../../components/host-script/hostShell.ts";
 import { run } from "../../../components/lib/util/run.ts";
 import { runOverSsh } from "../../../lab/hosts/overSsh.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
-import { messageOf } from "../../support/assertions.ts";
+import { eventually, messageOf } from "../../support/assertions.ts";
 import { previewChanges } from "../../support/environment/drift.ts";
 import { type SshServer, startSshServer } from "../../support/hosts/sshServer.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
@@ -19,8 +20,9 @@ import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
 import { uniqueName } from "../../support/workshop.ts";
 
+const ROOTS_LOGINS = "grep -ls '^sshd: root' /proc/[0-9]*/cmdline";
 /** Shell code that cuts root's SSH connections by killing their sshd processes on the server. */
-const CUT = "kill -9 $(grep -l '^sshd: root' /proc/[0-9]*/cmdline | cut -d / -f 3)";
+const CUT = `kill -9 $(${ROOTS_LOGINS} | cut -d / -f 3)`;
 /** The time limit, in seconds, of the script that keeps running after its SSH connection is cut. */
 const LOST_SEC = 12;
 const SCRIPT = new URL("../../support/hosts/file.sh", import.meta.url);
@@ -34,12 +36,13 @@ describe("HostScript, run locally and over SSH", function () {
   const one = join(work, "one");
   const two = join(work, "two");
   const journal = join(work, "journal");
+  const password = randomBytes(12).toString("hex");
   let server: SshServer;
   let stack: TestStack;
 
   before(async () => {
     mkdirSync(work, { mode: 0o700 });
-    server = await startSshServer(container, work, randomBytes(12).toString("hex"));
+    server = await startSshServer(container, work, password);
     await server.exec("mkdir", "-p", work);
     stack = await inlineStack("host-script", "test", work);
   });
@@ -288,12 +291,12 @@ describe("HostScript, run locally and over SSH", function () {
       runOverSsh(access(), "true"),
       /root@127\.0\.0\.1 .*code 3 .*"Please log in as the user debian/,
     );
-    assert.match(
-      await failure(program),
-      /status 3: running .*:\s+Please log in as the user debian\n/,
-    );
+    await assert.rejects(stack.preview({ program }), /code 3 .*"Please log in as the user debian"/);
     await login("bash", "echo Please log in as the user debian", "exit 0");
+    // Without probes, the command provider is the first to log in.
+    await stack.setConfig("dockernet:probes", { value: "false" });
     const said = await failure(program);
+    await stack.removeConfig("dockernet:probes");
     const urn = /there: .* "Please log in as the user debian".* --replace '(\S+)'/.exec(said)?.[1];
     // If the shell exits before the provider has sent the whole script, the command fails with EOF
     // and the error has no URN to replace.
@@ -304,6 +307,50 @@ describe("HostScript, run locally and over SSH", function () {
     assert.equal(await server.exec("cat", one), "text");
     await stack.destroy();
     await server.exec("rm", journal);
+  });
+
+  const loggingInWith =
+    (credentials: object, opts?: CustomResourceOptions): PulumiFn =>
+    async () => {
+      const connection = { ...server.connection, privateKey: undefined, ...credentials };
+      const variables = { FILE: one, TEXT: "text", JOURNAL: journal };
+      new HostScript(
+        "there",
+        { host: { kind: "ssh", connection }, script: SCRIPT, variables },
+        opts,
+      );
+    };
+
+  it("probes with a passphrase, a password or an agent, and leaves no connection after the run", async () => {
+    for (const credentials of [
+      { privateKey: server.lockedKey, privateKeyPassword: password },
+      { password },
+      { agentSocketPath: server.agentSocket },
+    ]) {
+      const program = loggingInWith(credentials);
+      await stack.up({ program });
+      await unchanged({ stack }, { program });
+    }
+    await eventually(async () =>
+      assert.equal(await server.exec("sh", "-c", `${ROOTS_LOGINS} || :`), ""),
+    );
+    await stack.destroy();
+    await server.exec("rm", journal);
+  });
+
+  it("fails the preview for a rejected key after one attempt, unless a dependency may mend the login", async () => {
+    const credentials = { privateKey: server.strangerKey };
+    const attempts = async () =>
+      (await server.log()).match(/authenticating user root/g)?.length ?? 0;
+    const before = await attempts();
+    await assert.rejects(
+      stack.preview({ program: loggingInWith(credentials) }),
+      /Permission denied/,
+    );
+    assert.equal(await attempts(), before + 1);
+    const program: PulumiFn = () =>
+      loggingInWith(credentials, { dependsOn: new local.Command("authorize") })();
+    assert.match((await stack.preview({ program })).stdout, /warning: .*Permission denied/s);
   });
 
   it("refuses an RSA host key before connecting", async () => {
