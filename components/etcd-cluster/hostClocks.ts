@@ -1,9 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import { askHost } from "../host-script/ask.ts";
-import { whenBooted } from "../host-script/boot.ts";
+import { askIn, shellOn } from "../host-script/ask.ts";
 import { type Host, isGone, type SshHost } from "../host-script/host.ts";
 import { probesOn } from "../lib/pulumi/probing.ts";
-import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { stripControlCharacters } from "../lib/util/controlCharacters.ts";
 import { errorTail } from "../lib/util/run.ts";
 import { clockOffset, nowSec } from "./clocks.ts";
@@ -51,11 +49,10 @@ export function readHostClocks(
 async function readOffset(host: SshHost): Promise<number | undefined> {
   if (!probesOn()) return undefined;
   // The wait for a new host must not count as the time that the answer takes.
-  await valueIfKnown(host.connection);
-  await whenBooted(host);
+  const shell = await shellOn({ ...host, sudo: false });
+  if (!shell) return undefined;
   const askedSec = nowSec();
-  const time = await askHost({ ...host, sudo: false }, "date +%s");
-  if (time === undefined) return undefined;
+  const time = await askIn(shell, "date +%s");
   if (time instanceof Error) throw time;
   if (!/^\d+$/.test(time)) throw new Error(`date +%s printed ${JSON.stringify(time)}`);
   return clockOffset(Number(time), [askedSec, nowSec()]);

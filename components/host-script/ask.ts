@@ -1,10 +1,17 @@
-import { connection } from "../lib/pulumi/sdk.ts";
+import * as pulumi from "@pulumi/pulumi";
+import { connection, perRun } from "../lib/pulumi/sdk.ts";
 import { stripControlCharacters } from "../lib/util/controlCharacters.ts";
 import { errorTail } from "../lib/util/run.ts";
 import { whenBooted } from "./boot.ts";
 import type { Host, SshHost } from "./host.ts";
 import { scriptLoginOf, sessionOf } from "./hostSessions.ts";
-import { LOCAL_SHELL, runScript, type ScriptShell, textOf } from "./hostShell.ts";
+import {
+  LOCAL_SHELL,
+  runScript,
+  type ScriptShell,
+  type SessionShell,
+  textOf,
+} from "./hostShell.ts";
 
 /**
  * The limit is longer than a drift probe's, so that a busy host still answers. A host that is off
@@ -18,11 +25,21 @@ const TIMEOUT_MS = 30_000;
  */
 export async function askHost(host: Host, script: string): Promise<string | Error | undefined> {
   if (!connection()) return undefined;
-  const shell = host.kind === "local" ? LOCAL_SHELL : await shellOn(host);
-  return shell && askIn(shell, script);
+  if (host.kind === "local") return askIn(LOCAL_SHELL, script);
+  const shell = await shellOn(host);
+  if (!shell || !pulumi.runtime.isDryRun()) return shell && askIn(shell, script);
+  const answers = previewed().get(shell.session) ?? new Map();
+  const question = JSON.stringify([shell.sudo, script]);
+  const answer = answers.get(question) ?? askIn(shell, script);
+  previewed().set(shell.session, answers.set(question, answer));
+  return answer;
 }
 
-async function shellOn(host: SshHost): Promise<ScriptShell | undefined> {
+/** Nothing changes during a preview, so a preview asks each question once. */
+const previewed = perRun(() => new Map<object, Map<string, Promise<string | Error>>>());
+
+/** Waits for a new VM. Returns undefined where {@link askHost} does. */
+export async function shellOn(host: SshHost): Promise<SessionShell | undefined> {
   const session = sessionOf(await scriptLoginOf(host));
   if (session) await whenBooted(host);
   return session?.shell(host.sudo);

@@ -22,14 +22,17 @@ export function mixedEnginesProblem(versions: ReadonlyMap<string, string>): stri
   );
 }
 
+const VERSION = "docker version --format '{{.Server.Version}}' </dev/null";
+
 /** Asks the hosts for their engines' versions. `unanswered` has a message for each silent engine. */
 export async function compareEngines(
   hosts: readonly (readonly [name: string, host: Host])[],
 ): Promise<{ readonly problem: string | undefined; readonly unanswered: string[] }> {
   const versions = new Map<string, string>();
   const unanswered: string[] = [];
-  for (const [name, host] of hosts) {
-    const answer = await askHost(host, "docker version --format '{{.Server.Version}}' </dev/null");
+  const answers = await Promise.all(hosts.map(([, host]) => askHost(host, VERSION)));
+  for (const [index, [name]] of hosts.entries()) {
+    const answer = answers[index];
     if (typeof answer === "string") versions.set(name, answer);
     else if (answer)
       unanswered.push(`cannot read the engine's version on ${name}: ${answer.message}`);

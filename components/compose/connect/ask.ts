@@ -3,10 +3,12 @@ import { whenBooted } from "../../host-script/boot.ts";
 import type { SshHost } from "../../host-script/host.ts";
 import { engineLoginOf, sessionOf } from "../../host-script/hostSessions.ts";
 import { sshShell } from "../../host-script/hostShell.ts";
+import type { EngineShell } from "../../host-script/providerShell.ts";
 import { sshOptions } from "../../host-script/sshOptions.ts";
 import { awaitsItsVm } from "../../host-script/vm.ts";
 import { Engine } from "../../lib/pulumi/engine.ts";
 import { providerEnvironment } from "../../lib/pulumi/engineShell.ts";
+import { perRun } from "../../lib/pulumi/sdk.ts";
 import { causeOf } from "../../lib/util/userError.ts";
 import type { PinnedLogin } from "../../ssh-session/account.ts";
 import type { Session } from "../../ssh-session/session.ts";
@@ -30,12 +32,21 @@ export const sessionOnHost = async (
   host: SshHost,
 ): Promise<Session | undefined> => sessionOf(await loginOnHost(component, host));
 
+const engines = perRun(() => new Map<Session, Engine>());
+
 export async function membershipOf(component: pulumi.Resource, host: SshHost): Promise<Answer> {
   const login = await loginOnHost(component, host);
   const session = sessionOf(login);
   if (!login || !session) return undefined;
-  const { slowness } = login;
-  const shell = { ...sshShell(login, sshOptions(login)), slowness, environment: {} };
-  const engine = new Engine({ ...shell, isSecret: false, isRemote: true }, {}, session);
+  const engine = engines().get(session) ?? new Engine(engineShellFor(login), {}, session);
+  engines().set(session, engine);
   return engine.swarm().catch((error) => new Error(causeOf(error)));
 }
+
+const engineShellFor = (login: PinnedLogin): EngineShell => ({
+  ...sshShell(login, sshOptions(login)),
+  slowness: login.slowness,
+  environment: {},
+  isSecret: false,
+  isRemote: true,
+});

@@ -13,8 +13,15 @@ export async function encryptionProblems(
 ): Promise<{ readonly problems: string[]; readonly unanswered: string[] }> {
   const problems: string[] = [];
   const unanswered: string[] = [];
-  for (const [name, host] of hosts) {
-    const answer = await lacksEsp(host);
+  const compare = async (overlay: PlannedNetwork) => ({
+    overlay,
+    engines: await compareEngines(hosts.filter(([name]) => overlay.hosts.includes(name))),
+  });
+  const [kernels, comparisons] = await Promise.all([
+    Promise.all(hosts.map(async ([name, host]) => ({ name, answer: await lacksEsp(host) }))),
+    Promise.all(overlays.map(compare)),
+  ]);
+  for (const { name, answer } of kernels) {
     if (answer instanceof Error)
       unanswered.push(`hosts.${name}: cannot check the kernel for ESP: ${answer.message}`);
     if (answer !== true) continue;
@@ -23,8 +30,7 @@ export async function encryptionProblems(
         "An encrypted overlay needs ESP: provide the module, or remove driver_opts.encrypted",
     );
   }
-  for (const overlay of overlays) {
-    const engines = await compareEngines(hosts.filter(([name]) => overlay.hosts.includes(name)));
+  for (const { overlay, engines } of comparisons) {
     if (engines.problem) problems.push(`network ${overlay.name}: ${engines.problem}`);
     unanswered.push(...engines.unanswered);
   }
