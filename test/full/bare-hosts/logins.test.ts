@@ -12,7 +12,7 @@ const NEW_STACK = "pulumi preview --stack staging";
 
 describe("the SSH logins of a project from the template", function () {
   this.timeout(1_800_000);
-  const { hosts, runs, refusal, hasItsRows, url } = shopOfSuite();
+  const { hosts, runs, refusal, url } = shopOfSuite();
   const onBoth = (script: string) => Promise.all(BOTH.map((name) => hosts().on(name, script)));
 
   /** Runs `act`, and returns its output and the number of connections to each host's sshd. */
@@ -98,7 +98,7 @@ describe("the SSH logins of a project from the template", function () {
   it("releases under ufw's rate limit, and refuses a first update until the workstation is exempt", () =>
     withRules(BOTH, UFW_LIMIT, async () => {
       await runs("sed -i 's/Hello[^!]*/Hello limit/' web/app.py; pulumi up --yes");
-      assert.match(await (await fetch(url())).text(), /Hello limit/);
+      assert.match(await (await fetch(url())).text(), /Hello limit.*seen 2 times/s);
       await onBoth("echo / >/proc/net/xt_recent/DEFAULT");
       const exemption = `ufw prepend allow from ${hosts().gateway} to any port 22 proto tcp`;
       assert.equal(suggested("ufw prepend", await refusal(NEW_STACK)), exemption);
@@ -119,6 +119,4 @@ describe("the SSH logins of a project from the template", function () {
       assert.match(printed, /VPN/);
       assert.doesNotMatch(printed, /--lost/);
     }));
-
-  it("has kept its rows", hasItsRows);
 });
