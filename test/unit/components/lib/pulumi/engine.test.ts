@@ -43,7 +43,7 @@ describe("Engine, which queries the engine of a Docker provider", () => {
       const log = join(scratchFolder(), "log");
       const engine = await engineWith(`echo >>${log}; echo '[{"Id":"1","Name":"/a"}]'`);
       await pulumi.runtime.setMocks(
-        { newResource: assert.fail, call: assert.fail },
+        { newResource: () => assert.fail(), call: () => assert.fail() },
         "p",
         "s",
         isPreview,
