@@ -14,8 +14,3 @@ export default async () => {
   if (hidesOutputs()) showDirections(outputs);
   return published;
 };
-
-// Pulumi's SDK captures a stack trace for every property of every resource, which takes a third of
-// a preview's time. To get stack traces back, put --stack-trace-limit=20 into NODE_OPTIONS.
-const DEFAULT_STACK_TRACE_LIMIT = 10;
-if (Error.stackTraceLimit === DEFAULT_STACK_TRACE_LIMIT) Error.stackTraceLimit = 0;

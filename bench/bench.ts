@@ -18,7 +18,6 @@ import { releases } from "./releases.ts";
 import { start } from "./start.ts";
 import { swarm } from "./swarm.ts";
 import { template } from "./template/template.ts";
-import { traces } from "./traces.ts";
 
 async function containerTables(run: BenchmarkRun, sizes: readonly number[]): Promise<string> {
   const timings = await containers(run, sizes);
@@ -34,7 +33,6 @@ const BENCHMARKS: Readonly<Record<string, (run: BenchmarkRun) => Promise<string>
   releases,
   template,
   overlay: async (run) => report("The overlay lab", await overlay(run)),
-  traces: async (run) => report("Stack traces in the program", await traces(run)),
   probes: async (run) => report("Probes for drift", await probes(run)),
   explain: async (run) => report("One answer", await explain(run)),
   crowd: async (run) => report("One answer among many containers", await explainAmongMany(run)),

@@ -2,7 +2,7 @@ import type { local, remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { withAfter } from "../compat/firstRelease.ts";
 import { gatedExceptInPreview } from "../lib/pulumi/gated.ts";
-import { disableDebuggerOfNode20 } from "../lib/pulumi/sdk.ts";
+import { prepareSdk } from "../lib/pulumi/sdk.ts";
 import { anchored, declareIdentityAnchor } from "./anchors.ts";
 import type { HostScriptArgs } from "./args.ts";
 import { declareCommand } from "./command.ts";
@@ -62,7 +62,7 @@ export class HostScript {
 
   constructor(name: string, args: HostScriptArgs, opts?: pulumi.CustomResourceOptions) {
     // A program may have scripts and no component.
-    void disableDebuggerOfNode20();
+    prepareSdk();
     const options = withAfter(opts, args.after);
     checkTimeLimits(args, options?.parent);
     const step = describeStep(name, args, options?.parent);

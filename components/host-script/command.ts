@@ -2,7 +2,7 @@ import { local, remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { firstReleaseParentUrn } from "../compat/firstRelease.ts";
 import { deletingLastIf } from "../lib/pulumi/deletingLast.ts";
-import { refusal, withoutStackTraces } from "../lib/pulumi/sdk.ts";
+import { refusal } from "../lib/pulumi/sdk.ts";
 import {
   allMachinesAccepted,
   refuseChangedMachine,
@@ -57,11 +57,8 @@ export function declareCommand(
   const options = pulumi.mergeOptions(opts, optionsOf(step, Object.keys(inputs), opts?.parent));
   const triggers = checkMachine(step, options, checkLogin).then(() => triggersOf(step));
   const all = { ...inputs, triggers: triggers as pulumi.Input<unknown[]> };
-  const declare = (): Command =>
-    host.kind === "local"
-      ? new local.Command(resourceName, all, options)
-      : remoteCommand(resourceName, host, all, pulumi.mergeOptions(optionsOnVm(step), options));
-  return options.parent ? withoutStackTraces(options.parent, declare) : declare();
+  if (host.kind === "local") return new local.Command(resourceName, all, options);
+  return remoteCommand(resourceName, host, all, pulumi.mergeOptions(optionsOnVm(step), options));
 }
 
 function inputsOf({ args, host, stdin, hasExisted }: Step, repairs: Promise<number>) {

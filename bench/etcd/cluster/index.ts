@@ -3,9 +3,6 @@ import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster } from "../../../components/etcd-cluster/EtcdCluster.ts";
 import type { EtcdHost } from "../byHand.ts";
 
-// Turn off stack traces, as the project's main index.ts does, because they slow Pulumi down.
-Error.stackTraceLimit = 0;
-
 const config = new pulumi.Config();
 const privateKey = pulumi.secret(readFileSync(config.require("keyFile"), "utf8"));
 const hosts = config.requireObject<EtcdHost[]>("hosts").slice(0, config.requireNumber("members"));

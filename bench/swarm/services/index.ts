@@ -5,9 +5,6 @@ import { COMMAND } from "../../sleeper.ts";
 import type { Swarm } from "../swarm.ts";
 import { REPLICAS, serviceNames } from "../workload.ts";
 
-// Turn off stack traces, as the project's main index.ts does, because they slow Pulumi down.
-Error.stackTraceLimit = 0;
-
 const config = new pulumi.Config();
 const { address, hostKey, keyFile, clusterId, network, image } =
   config.requireObject<Swarm>("swarm");

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { withoutPlainAliases } from "./plainAliases.ts";
 import { portableTrigger } from "./portableTrigger.ts";
-import { disableDebuggerOfNode20 } from "./sdk.ts";
+import { prepareSdk } from "./sdk.ts";
 
 /**
  * The resource options that Pulumi's SDK does not pass from a component to its children. The SDK
@@ -23,8 +23,7 @@ export const componentOptions = (
   formerTypes: readonly string[] = [],
   plainType?: string,
 ): pulumi.ComponentResourceOptions => {
-  // Each exported component calls componentOptions before an asynchronous check can throw.
-  void disableDebuggerOfNode20();
+  prepareSdk();
   const options = plainType === undefined ? given : withoutPlainAliases(given, plainType);
   const own = Object.entries(options).filter(([key]) => !FOR_CHILDREN.some((each) => each === key));
   const aliases = formerTypes.map((type) => ({ type }));

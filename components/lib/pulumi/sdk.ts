@@ -207,6 +207,36 @@ export async function readState(): Promise<StoredResource[]> {
  */
 const sdkRequire = createRequire(createRequire(import.meta.url).resolve("@pulumi/pulumi"));
 
+/** Every exported component calls this function before an asynchronous check can throw. */
+export function prepareSdk(): void {
+  void disableDebuggerOfNode20();
+  dropPromiseTraces();
+}
+
+let hasDroppedTraces = false;
+
+/**
+ * Stops the SDK from formatting a stack trace for each property and each log message, which takes a
+ * quarter of a program's CPU time. The SDK prints those traces only with PULUMI_DEBUG_PROMISE_LEAKS.
+ * Errors keep their traces. An SDK that has changed is left alone, because only time is at stake.
+ */
+function dropPromiseTraces(): void {
+  if (hasDroppedTraces || process.env.PULUMI_DEBUG_PROMISE_LEAKS) return;
+  hasDroppedTraces = true;
+  const debuggable = sdkRequire("./runtime/debuggable.js");
+  const track: unknown = debuggable.debuggablePromise;
+  if (typeof track !== "function") return;
+  Reflect.set(debuggable, "debuggablePromise", (...args: unknown[]) => {
+    const { stackTraceLimit } = Error;
+    Error.stackTraceLimit = 0;
+    try {
+      return track(...args);
+    } finally {
+      Error.stackTraceLimit = stackTraceLimit;
+    }
+  });
+}
+
 /**
  * Switches off the debugger that the SDK enables in every program, if the program runs on Node.js
  * 20. With a debugger, Node.js 20 visits every path through the promises that wait for an async
@@ -283,25 +313,13 @@ export function withFinalTransformation<T>(
   declare: () => T,
 ): T {
   const inherited = internal<pulumi.ResourceTransformation[]>(parent, "__transformations");
-  const { stackTraceLimit } = Error;
-  inherited.push((args) => {
-    const result = last(args);
-    // The SDK now captures stack traces for each property, which takes about 0.1 s per container.
-    // The user's transformations have already run, so their errors keep their stack traces.
-    Error.stackTraceLimit = 0;
-    return result;
-  });
+  inherited.push(last);
   try {
     return declare();
   } finally {
-    Error.stackTraceLimit = stackTraceLimit;
     inherited.pop();
   }
 }
-
-/** Declares a child resource, and spares the SDK a stack trace for each of its properties. */
-export const withoutStackTraces = <T>(parent: pulumi.Resource, declare: () => T): T =>
-  withFinalTransformation(parent, () => undefined, declare);
 
 /**
  * Returns an `ignoreChanges` list that can be filled after the resource is declared. The SDK reads

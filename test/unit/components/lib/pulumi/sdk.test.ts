@@ -63,6 +63,15 @@ describe("the Pulumi SDK's internals", function () {
     assert.deepEqual(seen, ["22.12.0"]);
   });
 
+  it("let dockernet drop the traces of the SDK's promises, and keep the traces of errors", async () => {
+    const debuggable = createRequire(import.meta.url)("@pulumi/pulumi/runtime/debuggable.js");
+    sdk.prepareSdk();
+    const promise = Promise.resolve(7);
+    assert.equal(await debuggable.debuggablePromise(promise, "context"), 7);
+    assert.equal(Reflect.get(promise, "_debugStackTrace"), "Error");
+    assert.match(String(new Error().stack), /sdk\.test\.ts/);
+  });
+
   it("cause an error if a private field is missing, or ignoreChanges is read too early", () => {
     const changed = component("App", "changed");
     Reflect.deleteProperty(changed, "__data");
