@@ -72,6 +72,16 @@ const surveys = perRun(
     >(),
 );
 
+/** Returns all containers of an engine, and spares {@link inspectRecordedContainer} its request. */
+export async function surveyContainers(engine: Engine): Promise<readonly InspectedContainer[]> {
+  const { changes } = probeRunState();
+  const all = await engine.containers();
+  // An earlier result stays, because it may have a container that this update has replaced since.
+  if ((surveys().get(engine)?.changes ?? -1) < changes)
+    surveys().set(engine, { changes, all: Promise.resolve(all) });
+  return all;
+}
+
 /**
  * Returns the `docker inspect` result for a container that is recorded in the Pulumi state, or
  * undefined if the container no longer exists. All recorded containers are inspected in one request

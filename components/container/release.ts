@@ -11,6 +11,8 @@ export interface Outcome extends Pick<ContainerContext, "engine" | "old" | "life
   readonly isStarted: boolean;
   /** The existing container, as the update has found it. */
   readonly former: InspectedContainer | undefined;
+  /** The container as the last look of the release has found it, if the container was fine. */
+  readonly latest?: InspectedContainer | undefined;
   /** Looks at the container again, and fails the update if the container does not recover. */
   recheck(): Promise<Recheck>;
   /** Returns the container's last lines since a time of `Date.now()`, without secrets. */

@@ -43,9 +43,12 @@ export interface End {
   readonly isOnHost: boolean;
 }
 
+/** A container's name or id, or what the engine has just said about the container. */
+type Given = string | InspectedContainer;
+
 /** Throws an EndProblem, which names `argument`, if the container is missing or stopped. */
-export async function readEnd(engine: Engine, argument: string, name: string): Promise<End> {
-  const joined = await withNetworkOwner(engine, argument, name);
+export async function readEnd(engine: Engine, argument: string, given: Given): Promise<End> {
+  const joined = await withNetworkOwner(engine, argument, given);
   const isOnHost = joined.owner.HostConfig.NetworkMode === "host";
   return { engine, id: joined.container.Id, endpoint: endOf(joined), isOnHost };
 }
@@ -104,8 +107,8 @@ interface Joined {
   readonly owner: InspectedContainer;
 }
 
-async function withNetworkOwner(engine: Engine, argument: string, name: string): Promise<Joined> {
-  const container = await running(engine, argument, name);
+async function withNetworkOwner(engine: Engine, argument: string, given: Given): Promise<Joined> {
+  const container = await running(engine, argument, given);
   const joined = /^container:(.+)$/.exec(container.HostConfig.NetworkMode)?.[1];
   return {
     container,
@@ -116,12 +119,12 @@ async function withNetworkOwner(engine: Engine, argument: string, name: string):
 async function running(
   engine: Engine,
   argument: string,
-  name: string,
+  given: Given,
 ): Promise<InspectedContainer> {
-  const found = await engine.inspect(name);
+  const found = typeof given === "string" ? await engine.inspect(given) : given;
   if (!found) {
     throw new EndProblem(
-      `${argument}: the engine has no container ${JSON.stringify(name)}. Give the containerId of a container on this resource's engine, ` +
+      `${argument}: the engine has no container ${JSON.stringify(given)}. Give the containerId of a container on this resource's engine, ` +
         "or run pulumi up --refresh if the container was removed",
     );
   }

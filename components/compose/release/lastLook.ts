@@ -1,24 +1,31 @@
 import { judgeAtAGlance, resemblesServer } from "../../container/life.ts";
 import type { Outcome } from "../../container/release.ts";
-import type { InspectedContainer } from "../../lib/util/inspected.ts";
 import { quoteIfNeeded } from "../../lib/util/quote.ts";
+import type { Outcomes } from "./outcomes.ts";
 
 /**
  * Looks at every container once more, because a service may have died while the update waited for
- * another service. A container that has failed fails the update by itself. Returns warnings.
+ * another service. A container that has failed fails the update by itself. Returns the outcomes
+ * with `latest`.
  */
-export async function takeLastLook(outcomes: readonly Outcome[]): Promise<string[]> {
-  const lookAtAll = () => Promise.all(outcomes.map(({ recheck }) => recheck()));
+export async function takeLastLook(outcomes: Outcomes): Promise<Outcomes> {
+  const all = [...outcomes.values()].flat();
+  const lookAtAll = () => Promise.all(all.map(({ recheck }) => recheck()));
   const first = await lookAtAll();
   const hasWaited = first.some(({ state }) => state === "recovered");
   const last = hasWaited ? await lookAtAll() : first;
-  return outcomes.flatMap((outcome, index) => doubtAbout(outcome, last[index]?.found) ?? []);
+  const withLatest = (outcome: Outcome) => ({
+    ...outcome,
+    latest: last[all.indexOf(outcome)]?.found,
+  });
+  return new Map([...outcomes].map(([service, replicas]) => [service, replicas.map(withLatest)]));
 }
 
-function doubtAbout(
-  { life, isStarted }: Outcome,
-  found: InspectedContainer | undefined,
-): string | undefined {
+/** Returns a warning for each container that has passed the last look, but may not be well. */
+export const doubtsAbout = (outcomes: Outcomes): string[] =>
+  [...outcomes.values()].flat().flatMap((outcome) => doubtAbout(outcome) ?? []);
+
+function doubtAbout({ life, isStarted, latest: found }: Outcome): string | undefined {
   if (!found || !isStarted) return undefined;
   const name = found.Name.slice(1);
   const verdict = judgeAtAGlance(life, found);

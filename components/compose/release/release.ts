@@ -10,7 +10,7 @@ import type { ComposePlan, PlannedService } from "../plan/types.ts";
 import type { PathTests } from "../prove/pathTests.ts";
 import { changedAddressWarnings } from "./addresses.ts";
 import { excuseOf, isSurelyHealthy, possibleDependenciesOf } from "./dependencies.ts";
-import { takeLastLook } from "./lastLook.ts";
+import { doubtsAbout, takeLastLook } from "./lastLook.ts";
 import { type Outage, outageOf } from "./outages.ts";
 import type { Outcomes } from "./outcomes.ts";
 import { Rollout } from "./rollout.ts";
@@ -84,8 +84,9 @@ export class Release {
     // A changed address may be the reason why the last look fails.
     await warn(await this.addressWarnings(outcomes));
     if (hasFailed) return undefined;
-    await warn(await takeLastLook([...outcomes.values()].flat()));
-    return outcomes;
+    const latest = await takeLastLook(outcomes);
+    await warn(doubtsAbout(latest));
+    return latest;
   }
 
   private async addressWarnings(outcomes: Outcomes): Promise<string[]> {

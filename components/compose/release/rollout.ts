@@ -19,6 +19,9 @@ export interface RolloutArgs {
   outcomeOf(replica: string): Promise<Outcome>;
 }
 
+/** Keyed by container name. A replica that does not exist is undefined. */
+type Replicas = ReadonlyMap<string, InspectedContainer | undefined>;
+
 /**
  * Makes the replicas of a service take turns, by holding back their declaration. `dependsOn` would
  * store the order in the Pulumi state, but each update needs its own order.
@@ -26,6 +29,8 @@ export interface RolloutArgs {
 export class Rollout {
   private readonly args: RolloutArgs;
   private turns?: Promise<string[][]>;
+  /** The replicas as they were when the turns were planned. */
+  private planned: Replicas = new Map();
   /** For each turn, the replicas of earlier turns that were not serving when the turn began. */
   private readonly beginnings = new Map<number, Promise<string[]>>();
 
@@ -74,6 +79,7 @@ export class Rollout {
     await prepared();
     const names = service.containers.map(({ name }) => name);
     const found = await this.inspect(names, engine);
+    this.planned = found;
     const conditions = new Map(
       names.map((name) => [name, conditionOf(judgeAtAGlance(service.life, found.get(name)))]),
     );
@@ -95,13 +101,13 @@ export class Rollout {
     const earlier = earlierTurns.flat();
     const outcomes = await Promise.all(earlier.map(this.args.outcomeOf));
     const started = earlier.filter((_, index) => outcomes[index]?.isStarted);
-    if (pulumi.runtime.isDryRun()) {
+    if (pulumi.runtime.isDryRun() || started.length === 0) {
       const kept = earlier.filter((name) => !started.includes(name));
-      return this.notServing(kept, engine);
+      return this.notServing(this.planned).filter((name) => kept.includes(name));
     }
     const newest = started.find((name) => earlierTurns.at(-1)?.includes(name));
     if (newest !== undefined) await this.pauseAfter(newest, engine);
-    const down = await this.notServing(earlier, engine);
+    const down = this.notServing(await this.inspect(earlier, engine));
     const failed = down.find((name) => started.includes(name));
     if (failed === undefined) return down;
     const note = await this.failureNote(earlier.at(-1) ?? failed);
@@ -117,17 +123,13 @@ export class Rollout {
       await setTimeout(Math.min(500, end - Date.now()));
   }
 
-  private async notServing(names: readonly string[], engine: Engine): Promise<string[]> {
-    const all = await this.inspect(names, engine);
+  private notServing(all: Replicas): string[] {
     return [...all.keys()].filter(
       (name) => !isFine(judgeAtAGlance(this.args.service.life, all.get(name))),
     );
   }
 
-  private async inspect(
-    names: readonly string[],
-    engine: Engine,
-  ): Promise<Map<string, InspectedContainer | undefined>> {
+  private async inspect(names: readonly string[], engine: Engine): Promise<Replicas> {
     try {
       const entries = names.map(async (name) => [name, await engine.inspect(name)] as const);
       return new Map(await Promise.all(entries));

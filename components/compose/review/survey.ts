@@ -1,4 +1,5 @@
 import { posix } from "node:path";
+import { surveyContainers } from "../../container/context.ts";
 import { isCdiName } from "../../container/devices.ts";
 import { LOCAL_SHELL, runScript, type ScriptShell, textOf } from "../../host-script/hostShell.ts";
 import { assignments, readScript } from "../../host-script/scriptText.ts";
@@ -31,7 +32,7 @@ export async function surveySite(
 
   const [containers, { networks, overlays }, volumes, platform, cdi, version, logDriver] =
     await Promise.all([
-      engine.containers(),
+      surveyContainers(engine),
       surveyNetworks(engine),
       engine.volumes([...new Set(volumeNames)]),
       declared.some((each) => each.platform || each.build?.platforms)

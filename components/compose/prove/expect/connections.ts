@@ -103,9 +103,9 @@ async function hasDrifted(
 }
 
 async function endsOf(outcomes: Outcomes, { from, to }: Expectation): Promise<Ends> {
-  const read = async (service: string, { engine, id }: Outcome): Promise<End> => {
+  const read = async (service: string, { engine, id, latest }: Outcome): Promise<End> => {
     if (!engine || !id) throw new EndProblem(`${service} has no container`);
-    return readEnd(engine, service, id);
+    return readEnd(engine, service, latest ?? id);
   };
   const [senders = [], targets = []] = await Promise.all(
     [from, to].map((service) =>

@@ -50,11 +50,12 @@ export async function checkPage(
 async function pageProblem(
   { connected }: Surroundings,
   { site }: PlannedService,
-  { engine, id }: Outcome,
+  { engine, id, latest }: Outcome,
   { port, path, status, text }: ExpectedPage,
 ): Promise<string | undefined> {
   if (!engine || !id) throw new Error("the service has no container");
-  const [binding] = (await engine.inspect(id))?.NetworkSettings.Ports?.[`${port}/tcp`] ?? [];
+  const found = latest ?? (await engine.inspect(id));
+  const [binding] = found?.NetworkSettings.Ports?.[`${port}/tcp`] ?? [];
   if (!binding)
     throw new Error(
       `the engine has not published port ${port}. The container must run, on a network that is not internal`,
