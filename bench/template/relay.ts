@@ -10,6 +10,7 @@ export interface Relay {
   roundTripMs: number;
   /** The number of connections so far. */
   logins: number;
+  cutConnections(): void;
   close(): void;
 }
 
@@ -22,9 +23,12 @@ export async function startRelay(target: string): Promise<Relay> {
     address,
     roundTripMs: 0,
     logins: 0,
+    cutConnections() {
+      for (const socket of sockets) socket.destroy();
+    },
     close() {
       server.close();
-      for (const socket of sockets) socket.destroy();
+      relay.cutConnections();
     },
   };
 

@@ -1,6 +1,4 @@
 import assert from "node:assert/strict";
-import { setTimeout } from "node:timers/promises";
-import { SSH_CONTROL_PERSIST_SEC } from "../../components/host-script/sshOptions.ts";
 import { type BareHosts, makeBareHosts } from "../../test/support/hosts/bareHosts.ts";
 import { NEWEST } from "../../test/support/released/releases.ts";
 import { compose } from "../../toolchain/compose.ts";
@@ -47,6 +45,7 @@ export async function template(benchmark: BenchmarkRun): Promise<string> {
       await composeOverSsh(relayed, owner, benchmark.work, 8082),
     ];
     for (const subject of subjects) await subject.up();
+    for (const relay of [first, second]) relay.cutConnections();
 
     const tools = subjects.map(
       (subject) => (roundTripMs: number) => toolOf(subject, hosts, [first, second], roundTripMs),
@@ -78,11 +77,11 @@ function toolOf(
     tasks: { ...(site && { "a release of web": up }), "no change": up },
     counter: () => relays[0].logins,
     async check() {
+      // The next task must not find this task's shared connection.
+      for (const relay of relays) relay.cutConnections();
       if (!site) return;
       const page = await fetch(`http://${hosts.sshAddress("h1")}:${site.port}/`);
       assert.ok((await page.text()).includes(`${greeting}!`));
-      // The next task must not find this task's shared connection.
-      await setTimeout(1000 * (SSH_CONTROL_PERSIST_SEC + 1));
     },
   };
 }
