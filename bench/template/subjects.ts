@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { quote } from "../../components/lib/util/quote.ts";
 import { run } from "../../components/lib/util/run.ts";
 import type { BareHosts } from "../../test/support/hosts/bareHosts.ts";
 import { makeTeam } from "../../test/support/hosts/colleague.ts";
@@ -65,8 +66,9 @@ export async function composeOverSsh(
   for (const path of ["compose.yaml", "nginx.conf", "web", ".env"])
     cpSync(join(owner.home, "shop", path), join(folder, path), { recursive: true });
   // Compose does not copy the files that a service mounts.
-  await hosts.on("h1", `mkdir -p ${folder}`);
-  await hosts.copyTo("h1", join(folder, "nginx.conf"), folder);
+  const mounted = join(folder, "nginx.conf");
+  const text = readFileSync(mounted, "utf8");
+  await hosts.on("h1", `mkdir -p ${quote(folder)}; printf %s ${quote(text)} >${quote(mounted)}`);
 
   const { user, hostKey, keyFile } = hosts.settings[0] ?? assert.fail();
   const login = { address: hosts.sshAddress("h1"), hostKey, keyFile };
