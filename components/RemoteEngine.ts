@@ -138,7 +138,7 @@ async function checkLogin(
     host,
     name: host.name,
     login: await engineLoginOf(host, await providerEnvironment(engine)),
-    needsSudo: false,
+    runsScripts: false,
     waitsForOthers: waitsForOthers(opts),
     // A `ComposeProject` judges the keys of the engines that it declares.
     leavesHostKeyToCaller: opts?.parent !== undefined,

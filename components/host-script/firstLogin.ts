@@ -23,7 +23,8 @@ interface Use {
   readonly host: SshHost;
   readonly name: string | undefined;
   readonly login: PinnedLogin | undefined;
-  readonly needsSudo: boolean;
+  /** False for the Docker provider, whose key may be limited to `docker system dial-stdio`. */
+  readonly runsScripts: boolean;
   /** True if the resource waits for a resource that might mend the login. */
   readonly waitsForOthers: boolean;
   readonly leavesHostKeyToCaller?: boolean;
@@ -36,7 +37,7 @@ const sudoChecks = perRun(() => new Map<Session, Promise<Finding | undefined>>()
  * answer may still be booting, and so is not judged here.
  */
 async function rejectionOf(use: Use): Promise<Finding | undefined> {
-  const { host, login, needsSudo } = use;
+  const { host, login, runsScripts } = use;
   const session = sessionOf(login);
   if (!session || !login || host.gone || !probesOn()) return undefined;
   const isEarly = use.waitsForOthers || (await mayStillBePrepared(host));
@@ -44,6 +45,8 @@ async function rejectionOf(use: Use): Promise<Finding | undefined> {
 
   const failure = await session.failure();
   if (failure && !isRejection(failure.response)) return undefined;
+  if (failure?.response.kind === "no shell" && !runsScripts) return undefined;
+  const needsSudo = runsScripts && host.sudo;
   const found = failure ? failure.advice : needsSudo && (await sudoProblemOf(session, login));
   if (!found) return undefined;
   return isEarly && found.id !== NO_KEY ? { ...found, level: "warning" } : found;

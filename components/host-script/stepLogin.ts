@@ -41,7 +41,7 @@ export async function checkLoginOfStep(
     host,
     name: host.name,
     login: await scriptLoginOf(host, await providerEnvironment(opts.parent, opts.provider)),
-    needsSudo: host.sudo === true,
+    runsScripts: true,
     waitsForOthers: waitsForOthers(opts) || hasOwnInputs,
   });
 }

@@ -20,7 +20,7 @@ export async function refuseRejectedLogins(
       host,
       name,
       login: await loginOnHost(component, host),
-      needsSudo: host.sudo === true,
+      runsScripts: true,
       waitsForOthers,
       // An update may go on without a machine that has been replaced (absentHosts.ts).
       leavesHostKeyToCaller: used.has(machine),

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
+import { eventually } from "../../support/assertions.ts";
 import { makeKey } from "../../support/hosts/bareHosts.ts";
 import { QUICK_UP, shopOfSuite, suggested } from "../../support/hosts/runningShop.ts";
 import { UFW_LIMIT } from "../../support/hosts/ufwLimit.ts";
@@ -14,6 +15,7 @@ describe("the SSH logins of a project from the template", function () {
   this.timeout(1_800_000);
   const { hosts, runs, refusal, url } = shopOfSuite();
   const onBoth = (script: string) => Promise.all(BOTH.map((name) => hosts().on(name, script)));
+  const hostKeyOfH2 = () => hosts().settings[1]?.hostKey;
 
   /** Runs `act`, and returns its output and the number of connections to each host's sshd. */
   async function counting(act: () => Promise<string>) {
@@ -85,7 +87,7 @@ describe("the SSH logins of a project from the template", function () {
       runs(`pulumi config set --stack staging --plaintext node2HostKey '${key}'`);
     await setKey(await makeKey(join(scratchFolder(), "key")));
     assert.match(await refusal(NEW_STACK), /hostKey/);
-    await setKey(hosts().settings[1]?.hostKey);
+    await setKey(hostKeyOfH2());
   });
 
   it("fails the preview if sudo wants a password, and passes after the fix", async () => {
@@ -93,6 +95,27 @@ describe("the SSH logins of a project from the template", function () {
     const fix = suggested("echo 'admin", await refusal("pulumi preview"));
     await hosts().on("h2", fix);
     await runs("pulumi preview --expect-no-changes");
+  });
+
+  it("accepts a key that may only reach the engine, for a RemoteEngine with plain resources", async () => {
+    const connection = { host: hosts().sshAddress("h2"), user: "admin", hostKey: hostKeyOfH2() };
+    await runs(`mkdir plain; cd plain; cp ../package.json ../tsconfig.json .
+      printf '%s\\n' 'name: plain' 'runtime: nodejs' >Pulumi.yaml; pulumi stack init plain
+      cat >index.ts <<'END'
+        import * as docker from "@pulumi/docker";
+        import { RemoteEngine } from "dockernet";
+        const connection = ${JSON.stringify(connection)};
+        const engine = new RemoteEngine("h2", { host: { kind: "ssh", connection, sudo: true } });
+        new docker.Volume("plain", { name: "plain" }, engine.options);\nEND`);
+    const limit = "/etc/ssh/sshd_config.d/limit.conf";
+    const reload = "systemctl restart ssh";
+    await hosts().on("h2", `echo ForceCommand docker system dial-stdio >${limit}; ${reload}`);
+    try {
+      await runs(`cd plain; ${QUICK_UP}`);
+    } finally {
+      await hosts().on("h2", `rm ${limit}; ${reload}`);
+    }
+    assert.equal(await hosts().on("h2", "docker volume ls -qf name=plain"), "plain");
   });
 
   it("releases under ufw's rate limit, and refuses a first update until the workstation is exempt", () =>
@@ -119,4 +142,28 @@ describe("the SSH logins of a project from the template", function () {
       assert.match(printed, /VPN/);
       assert.doesNotMatch(printed, /--lost/);
     }));
+
+  it("logs in again if a step reboots a host in the middle of an update", async () => {
+    // The probes have used the session by the time that this step runs.
+    const step = `new local.Command("reboot", { create: "touch ~/off; until [ -e ~/on ]; do sleep 1; done" }, { dependsOn: swarm })`;
+    await runs(`sed -i -e '1a import { local } from "@pulumi/command";' \\
+      -e 's#{ dependsOn: swarm }#{ dependsOn: ${step} }#' index.ts`);
+    const reboot = async () => {
+      await eventually(() => runs("test -e ~/off"), 300_000, 500);
+      try {
+        await hosts().stop("h2");
+        await hosts().start("h2");
+        await eventually(
+          () => hosts().on("h2", "docker ps --quiet --filter health=healthy | grep ."),
+          300_000,
+          1000,
+        );
+      } finally {
+        await runs("touch ~/on");
+      }
+    };
+    const [printed] = await Promise.all([runs(QUICK_UP), reboot()]);
+    assert.doesNotMatch(printed, /left unchanged/);
+    assert.match(await (await fetch(url())).text(), /seen 3 times/);
+  });
 });
