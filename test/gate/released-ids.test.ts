@@ -27,6 +27,7 @@ const SOURCES = [
   "components/firewall/*.ts",
   "components/host-path/*.ts",
   "components/reachability/*.ts",
+  "components/ssh-session/*.ts",
 ];
 
 const sourceAt = (...commit: string[]) =>
