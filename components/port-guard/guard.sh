@@ -55,6 +55,12 @@ find_doubt() {
   [ -n "$doubt" ] || doubt=$(other_software_doubts && member_doubts "${MEMBERS?} $members" && source_doubts)
 }
 
+# Software on a port that the guard closes already has no traffic to lose.
+new_port_doubts() (
+  PORTS=$(for port in $PORTS; do all_claims | grep -Fqx "port ${port%/*} ${port#*/}" || echo "$port"; done)
+  [ -z "$PORTS" ] || other_software_doubts
+)
+
 first_line() { echo "$1" | head -n 1; }
 
 refuse_if() {
@@ -68,7 +74,7 @@ up() {
   if [ -e "$CLAIM" ]; then existed; fi
   if has_rules iptables; then
     # The cluster works behind the guard, so a change must neither open the ports nor cut a member.
-    doubt=$(host_doubts && member_doubts "$MEMBERS" && source_doubts)
+    doubt=$(host_doubts && new_port_doubts && member_doubts "$MEMBERS" && source_doubts)
     refuse_if "$doubt"
     close_ports
     return
@@ -100,10 +106,11 @@ close_ports() {
   fi
 }
 
-# leave_open RESULT: withdraws an earlier claim, whose rules the next boot would bring back.
+# leave_open RESULT: keeps the next boot from bringing back the rules of any claim. The drift probe
+# of another claim's stack misses the unit, and that stack's up checks the host again.
 leave_open() {
   rm -f "$CLAIM"
-  [ -n "$(all_claims)" ] || remove_guard
+  if [ -n "$(all_claims)" ]; then remove_unit; else remove_guard; fi
   first_line "$1"
 }
 

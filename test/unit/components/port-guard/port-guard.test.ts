@@ -66,6 +66,31 @@ describe("the port guard's script", () => {
     assert.deepEqual(stdout.match(/dockerd|sshd|local|vx-|calico|flannel/g), ["sshd", "calico"]);
   });
 
+  describe("beside a claim that closes udp/4789", () => {
+    const { folder, sh, program } = fakePrograms();
+    const beside = (code: string) =>
+      sh(`${GUARD}\nSTATE=${folder} CLAIM=${folder}/own.claim UNIT_FILE=${folder}/unit
+        echo 'port udp 4789' >${folder}/other.claim; touch $CLAIM $UNIT_FILE
+        ${code}`);
+
+    it("refuses a new data port that other software uses", () => {
+      program("ss", "");
+      program("nsenter", "exit 1");
+      program("ip", "printf '%s dstport %s ttl\\n' '6: calico:' 4789 '7: flannel.1:' 8472");
+      const update = (port: number) =>
+        beside(`has_rules() { :; }; host_doubts() { :; }; lock_claims() { :; }; existed() { :; }
+          close_ports() { echo closed; }; ADDRESSES=${PRIVATE} MEMBERS= PORTS=udp/${port}; up`);
+      assert.deepEqual([update(4789).stdout, update(4790).stdout], ["closed\n", "closed\n"]);
+      assert.deepEqual([update(8472).status, /flannel/.test(update(8472).stderr)], [1, true]);
+    });
+
+    it("keeps that claim, but lets no boot restore a guard that up has left open", () => {
+      program("systemctl", "");
+      const { stdout } = beside(`leave_open "open why"; ls ${folder} | grep -E 'claim|unit'`);
+      assert.equal(stdout, "open why\nother.claim\n");
+    });
+  });
+
   it("reports no drift if iptables cannot list the rules", () => {
     const { folder, sh, program } = fakePrograms();
     program("iptables", "exit 4");
