@@ -11,6 +11,7 @@ import { type AskedHost, judgeAbsences } from "./absences.ts";
 import { sessionOnHost } from "./ask.ts";
 import { containersByMachine } from "./formerMachines.ts";
 import { mayHostsBeStartedFirst } from "./preview.ts";
+import { targetsOn } from "./targets.ts";
 import type { ConnectedPlan, ProjectContext } from "./types.ts";
 
 // A program cannot read `--target`. So a step fails the update for a host that does not answer, and
@@ -33,7 +34,8 @@ export async function leaveOutAbsentHosts(
     lines.push("No host can be updated without the manager of the overlays");
   if (lacksManager || present.length === 0) throw new ComposeError(forTerminal(lines.join("\n")));
 
-  const targets = targetsOn(name, present, args.copyImages).flatMap((each) => ["--target", each]);
+  const patterns = targetsOn(name, present, { plan, history, copiesImages: args.copyImages });
+  const targets = patterns.flatMap((each) => ["--target", each]);
   lines.push(`To update only ${present.join(", ")}, run: ${upCommand(...targets)}`);
   await failUnlessSkipped(component, `${name}-hosts-failed`, forTerminal(lines.join("\n")));
   await pulumi.log.warn(`going on without ${absent.join(", ")}, which does not answer`, component);
@@ -58,11 +60,4 @@ async function askUsedHosts(
     return [{ name, failure, ifLost: ifLostAdvice(name, await valueIfKnown(host.resource?.urn)) }];
   });
   return (await Promise.all(questions)).flat();
-}
-
-/** Returns URN patterns for the project's record, and for its resources on some hosts. */
-function targetsOn(project: string, hosts: readonly string[], copiesImages = false): string[] {
-  const names = hosts.flatMap((host) => [`**-${host}`, `**-${host}-*`, `**@${host}`]);
-  const patterns = ["record", ...names].map((name) => `**::${project}-${name}`);
-  return copiesImages ? [...patterns, `**ServiceImage**::${project}-**`] : patterns;
 }

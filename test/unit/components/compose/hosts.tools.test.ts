@@ -3,11 +3,14 @@ import * as pulumi from "@pulumi/pulumi";
 import { type Answer, chooseManager } from "../../../../components/compose/connect/manager.ts";
 import { placementProblems } from "../../../../components/compose/connect/names.ts";
 import { severityInPreview } from "../../../../components/compose/connect/preview.ts";
+import { targetsOn } from "../../../../components/compose/connect/targets.ts";
+import { historyOf } from "../../../../components/compose/plan/history.ts";
 import { readProject } from "../../../../components/compose/read/readProject.ts";
 import { type MarkKind, markOf } from "../../../../components/compose/read/variables/marks.ts";
 import { ComposeProject, type SshHost } from "../../../../components/index.ts";
 import { naming } from "../../../support/assertions.ts";
 import { composeCommand, writeProject } from "../../../support/compose/projects.ts";
+import { planOf } from "../../../support/compose/simulated.ts";
 import { inputsOf, recordResources, resolved, settled, textOf } from "../../mocks.ts";
 
 const image = "example/web";
@@ -18,6 +21,37 @@ const hostAt = (address: string): SshHost => ({
 
 describe("ComposeProject with hosts and variables", function () {
   this.timeout(30_000);
+
+  it("targets all resources of one host, and none of the hosts with similar names", async () => {
+    const seen = await recordResources();
+    const on = (network: string) => ({ image, networks: [network] });
+    const services = { web: { ...on("a"), volumes: ["data:/data"] }, db: on("b"), cache: on("c") };
+    const volumes = { data: { labels: { kept: "yes" } } };
+    const networks = { a: {}, b: {}, c: {} };
+    const placement = { web: "prod", db: "prod-db", cache: "eu-prod" };
+    const args = {
+      files: [writeProject({ name: "shop", services, networks, volumes })],
+      composeCommand: composeCommand(),
+    };
+    const hosts = Object.fromEntries(
+      Object.values(placement).map((name, index) => [name, hostAt(`10.0.0.${index + 1}`)]),
+    );
+    await resolved(
+      new ComposeProject("shop", { ...args, hosts, host: "prod", placement }).services,
+    );
+    await settled(seen);
+
+    const plan = planOf(await readProject(args, composeCommand(), "/"), { placement });
+    const patterns = targetsOn("shop", ["prod"], { plan, history: historyOf([], []) });
+    const isTargeted = (name: string) =>
+      patterns.some((each) => new RegExp(`^${each.replace(/\*+/g, ".*")}$`).test(`::${name}`));
+    const names = seen.map(({ name }) => name);
+    const expected = names.filter(
+      (name) => /record|prod/.test(name) && !/prod-db|eu-prod/.test(name),
+    );
+    assert.ok(expected.length > 8, String(expected));
+    assert.deepEqual(names.filter(isTargeted), expected);
+  });
 
   it("spreads services over an encrypted overlay, and keeps a secret out of every plain input", async () => {
     const seen = await recordResources();
