@@ -27,6 +27,17 @@ export function nodesListedBy(resource: Recorded): ListedNode[] {
   return [...lines].map(([, id = "", nodeName = "", role = ""]) => ({ id, nodeName, role }));
 }
 
+/** Returns the nodes of the last update that are not among the nodes `staying`. */
+export function swarmLeaversIn(
+  state: readonly Recorded[],
+  swarm: string,
+  staying: readonly string[],
+): ListedNode[] {
+  const roles = state.filter((each) => stepNameOf(each) === `${swarm}-roles`);
+  if (roles.length !== 1) return [];
+  return roles.flatMap(nodesListedBy).filter(({ nodeName }) => !staying.includes(nodeName));
+}
+
 /** Returns the etcd members that a run of quorum.sh has seen healthy. */
 export function membersListedBy(resource: Recorded): string[] {
   if (!isScriptOf("EtcdCluster", resource)) return [];

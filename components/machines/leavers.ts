@@ -1,5 +1,5 @@
 import { recordedState } from "../lib/pulumi/recorded.ts";
-import { isScriptOf, membersListedBy, nodesListedBy, stepNameOf } from "./clusters.ts";
+import { isScriptOf, membersListedBy, stepNameOf, swarmLeaversIn } from "./clusters.ts";
 import { machineOf } from "./recorded.ts";
 import { refuseIfDead } from "./refusals.ts";
 
@@ -10,10 +10,9 @@ export async function refuseDeadSwarmLeavers(
   swarm: string,
   staying: readonly string[],
 ): Promise<void> {
-  const roles = (await recordedState()).filter((each) => stepNameOf(each) === `${swarm}-roles`);
-  const listed = roles.flatMap(nodesListedBy).map(({ nodeName }) => nodeName);
-  const leavers = listed.filter((name) => !staying.includes(name));
-  if (roles.length === 1) await refuseDead("SwarmCluster", swarm, leavers);
+  const leavers = swarmLeaversIn(await recordedState(), swarm, staying);
+  const names = leavers.map(({ nodeName }) => nodeName);
+  await refuseDead("SwarmCluster", swarm, names);
 }
 
 export async function refuseDeadEtcdLeavers(

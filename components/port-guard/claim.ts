@@ -1,3 +1,4 @@
+import { isInside } from "../lib/cidr.ts";
 import { digest } from "../lib/util/digest.ts";
 import { isPublic, NOT_PUBLIC } from "../lib/util/ranges.ts";
 
@@ -15,6 +16,10 @@ export function admittedLines(own: readonly string[], members: readonly string[]
   });
   return [...new Set(lines)].sort();
 }
+
+/** True if a line of ADMITTED has the sender's address. */
+export const admits = (lines: readonly string[], sender: string): boolean =>
+  lines.some((line) => isInside(line.split(" ")[0] ?? "", sender));
 
 /** The variables of guard.sh that describe a step's claim on a host. */
 export interface Claim {

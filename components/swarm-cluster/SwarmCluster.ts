@@ -17,6 +17,8 @@ import { PortGuard } from "../port-guard/PortGuard.ts";
 import { checkAddresses, hasPlainAddresses } from "./checkAddresses.ts";
 import { checkJoin } from "./checkJoin.ts";
 import { noteDeclaredNode } from "./declaredNodes.ts";
+import { refuseGuardedHandover } from "./handover.ts";
+import { declareRejoin } from "./rejoin.ts";
 import { refuseRemovedNodes } from "./removedNodes.ts";
 import {
   dataPortProblem,
@@ -41,8 +43,8 @@ export interface SwarmClusterArgs {
    * The nodes of the swarm: 1 to 7 managers and any number of workers. The first manager creates
    * the swarm, and the other nodes join through that manager. Changing the list adds, promotes,
    * demotes, drains or removes nodes of the running swarm, and a node is drained before it is
-   * removed. A node whose host was lost joins again after `dockernet recover --lost`. If the lost
-   * host is the first of several managers, list another manager first. A node whose host is marked
+   * removed. A node whose host was lost joins again after `dockernet recover --lost`, and a first
+   * manager on a new machine joins through another manager. A node whose host is marked
    * `gone` is removed from the swarm. A node that a person has joined stays.
    */
   readonly nodes: readonly SwarmNode[];
@@ -140,11 +142,16 @@ export class SwarmCluster extends pulumi.ComponentResource {
     for (const { host } of nodes) noteDeclaredNode(host);
     const validPlaces = checked(this, nodes.map(placeOf), swarmProblem);
     if (hasPlainAddresses(nodes)) noteHarmless(this, opts);
+    const isGuarded = args.guardPorts !== false;
+    const declaredMembers = pulumi
+      .all([nodes.filter(isAlive).flatMap(addressesOf), args.peers ?? []])
+      .apply(([ofNodes, peers]) => [...ofNodes, ...peers]);
     const accepted = valueIfKnown(validPlaces).then(async () => {
       await refuseDeadSwarmLeavers(
         name,
         nodes.map(({ nodeName }) => nodeName),
       );
+      await refuseGuardedHandover(name, nodes, isGuarded ? declaredMembers : undefined);
       await checkAddresses(this, name, nodes, opts);
       await refuseRemovedNodes(this, name, nodes);
     });
@@ -169,11 +176,9 @@ export class SwarmCluster extends pulumi.ComponentResource {
       POOLS: pools.apply((known) => known.pools.join(" ")),
       POOL_PREFIX: pools.apply((known) => String(known.poolPrefix)),
     };
-    const members = pulumi
-      .all([nodes.filter(isAlive).flatMap(addressesOf), args.peers ?? [], accepted])
-      .apply(([ofNodes, peers]) => [...ofNodes, ...peers]);
+    const members = gated(declaredMembers, accepted);
     // Every node waits for all guards, because the other nodes must admit a node before it joins.
-    const guards = (args.guardPorts === false ? [] : nodes).map(
+    const guards = (isGuarded ? nodes : []).map(
       (member) =>
         new PortGuard(
           `${name}-guard-of-${member.nodeName}`,
@@ -187,6 +192,25 @@ export class SwarmCluster extends pulumi.ComponentResource {
           childOptions(opts, { parent: this }),
         ),
     );
+    const afterGuards = childOptions(opts, { parent: this, dependsOn: guards });
+    const memberVariables = (member: SwarmNode) => ({
+      ADDRESS: member.address,
+      DATA_ADDRESS: member.dataAddress ?? member.address,
+      OWNER: args.owner ?? "",
+      PEERS: addresses.apply((known) => peerVariables(known).PEERS),
+    });
+    const rejoined = accepted.then(async () => {
+      const step = await declareRejoin({
+        cluster: this,
+        name,
+        nodes,
+        first,
+        variables: memberVariables(first),
+        clusterOptions: opts,
+        stepOptions: afterGuards,
+      });
+      return [step?.done];
+    });
     const node = (
       member: SwarmNode,
       variables: Record<string, pulumi.Input<string>>,
@@ -198,12 +222,9 @@ export class SwarmCluster extends pulumi.ComponentResource {
           host: member.host,
           script: new URL("node.sh", import.meta.url),
           variables: {
-            ADDRESS: member.address,
-            DATA_ADDRESS: member.dataAddress ?? member.address,
-            OWNER: args.owner ?? "",
+            ...memberVariables(member),
             STACK: ownerOf(ownIdentity()),
             REATTACH,
-            PEERS: addresses.apply((known) => peerVariables(known).PEERS),
             ...shape,
             ...variables,
           },
@@ -214,14 +235,14 @@ export class SwarmCluster extends pulumi.ComponentResource {
           expected,
           secretOutput: "OTHERS" in variables,
         },
-        childOptions(opts, { parent: this, dependsOn: guards }),
+        afterGuards,
       ).stdout;
     const created = node(
       first,
       // The script variable NODES lists all swarm nodes, so that adding a node reruns the first
       // manager's script, which prints the current join token.
       {
-        OTHERS: addressList(otherManagers.filter(isAlive)),
+        OTHERS: gated(addressList(otherManagers.filter(isAlive)), rejoined),
         NODES: addressList(nodes),
       },
       `cluster ${SWARM_ID}|token SWMTKN-1-[a-z0-9]+-[a-z0-9]+|node ${SWARM_ID}`,

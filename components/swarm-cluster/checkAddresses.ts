@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { askHost } from "../host-script/ask.ts";
-import { type Host, isGone } from "../host-script/host.ts";
+import { isGone } from "../host-script/host.ts";
 import { machineOfRun } from "../host-script/identity.ts";
 import { lastRunOf, resourceNameOf } from "../host-script/lastRun.ts";
 import { parseAssignments, readScript } from "../host-script/scriptText.ts";
@@ -17,9 +17,7 @@ import {
   parseHostAddresses,
   type SurveyedNode,
 } from "./addresses.ts";
-import type { SwarmPlace } from "./settings.ts";
-
-type Node = SwarmPlace & { readonly host: Host };
+import type { HostedNode } from "./settings.ts";
 
 const ADDRESSES = readScript(new URL("addresses.sh", import.meta.url));
 
@@ -30,7 +28,7 @@ const ADDRESSES = readScript(new URL("addresses.sh", import.meta.url));
 export async function checkAddresses(
   cluster: pulumi.Resource,
   name: string,
-  nodes: readonly Node[],
+  nodes: readonly HostedNode[],
   opts: pulumi.ComponentResourceOptions = {},
 ): Promise<void> {
   const alive = nodes.filter(({ host }) => !isGone(host));
@@ -51,7 +49,7 @@ export async function checkAddresses(
 async function survey(
   cluster: pulumi.Resource,
   name: string,
-  { nodeName, role, host, address, dataAddress = address }: Node,
+  { nodeName, role, host, address, dataAddress = address }: HostedNode,
 ): Promise<SurveyedNode | undefined> {
   const declared = await valueIfKnown({ nodeName, role, address, dataAddress });
   if (!declared) return undefined;
@@ -74,7 +72,7 @@ async function survey(
 }
 
 /** An address that is an output may come from a resource that changes the network, as a VPN does. */
-export const hasPlainAddresses = (nodes: readonly Node[]): boolean =>
+export const hasPlainAddresses = (nodes: readonly HostedNode[]): boolean =>
   nodes.every(({ address, dataAddress, host }) =>
     isPlain([address, dataAddress, host.kind === "ssh" && host.connection.host]),
   );

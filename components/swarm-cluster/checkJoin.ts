@@ -2,19 +2,17 @@ import * as pulumi from "@pulumi/pulumi";
 import { USES } from "../host-path/hostPorts.ts";
 import type { PathEnd } from "../host-path/testPath.ts";
 import { askHost } from "../host-script/ask.ts";
-import { type Host, isGone } from "../host-script/host.ts";
+import { isGone } from "../host-script/host.ts";
 import { lastRunOf, resourceNameOf, variablesUnchanged } from "../host-script/lastRun.ts";
 import { failInStep } from "../lib/pulumi/failingStep.ts";
 import { connection, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { findingsInWords } from "../lib/util/finding.ts";
 import { PORTS } from "../lib/util/ports.ts";
-import type { SwarmPlace } from "./settings.ts";
-
-type Node = SwarmPlace & { readonly host: Host };
+import type { HostedNode } from "./settings.ts";
 
 interface Join {
-  readonly node: Node;
-  readonly manager: Node;
+  readonly node: HostedNode;
+  readonly manager: HostedNode;
   /** Known once the manager listens, and its guard admits the node. */
   readonly clusterId: pulumi.Output<string>;
   readonly dataPort: pulumi.Output<number>;
@@ -43,7 +41,7 @@ export async function checkJoin(
   await failInStep(cluster, `${step}-join`, `${node.nodeName} can join the swarm`, reason);
 }
 
-const pathEndOf = async ({ nodeName, address, host }: Node): Promise<PathEnd> => ({
+const pathEndOf = async ({ nodeName, address, host }: HostedNode): Promise<PathEnd> => ({
   name: nodeName,
   address: (await valueIfKnown(address)) ?? "",
   async run(script) {

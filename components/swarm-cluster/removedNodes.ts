@@ -6,9 +6,7 @@ import { upCommand } from "../lib/pulumi/commandLines.ts";
 import { refusal } from "../lib/pulumi/sdk.ts";
 import { nodesListedBy } from "../machines/clusters.ts";
 import { leaveStep } from "./addresses.ts";
-import type { SwarmPlace } from "./settings.ts";
-
-type Node = SwarmPlace & { readonly host: Host };
+import type { HostedNode } from "./settings.ts";
 
 const OWN_NODE = `docker info --format '{{.Swarm.NodeID}} {{range .Swarm.RemoteManagers}}{{.NodeID}} {{end}}' </dev/null`;
 const ALL_NODES = "docker node ls --quiet </dev/null";
@@ -20,7 +18,7 @@ const ALL_NODES = "docker node ls --quiet </dev/null";
 export async function refuseRemovedNodes(
   cluster: pulumi.Resource,
   name: string,
-  nodes: readonly Node[],
+  nodes: readonly HostedNode[],
 ): Promise<void> {
   const manager = nodes.find(({ role }) => role === "manager");
   if (!manager || isGone(manager.host)) return;
@@ -30,7 +28,7 @@ export async function refuseRemovedNodes(
   if (!roles) return;
   const listed = nodesListedBy({ urn: roles.urn, outputs: roles }).map(({ nodeName }) => nodeName);
 
-  const removed: Node[] = [];
+  const removed: HostedNode[] = [];
   for (const node of nodes.filter(({ host }) => !isGone(host))) {
     const hasStayed = listed.includes(node.nodeName) && (await lastRun(node.nodeName, node.host));
     if (!hasStayed && (await isRemoved(node, manager))) removed.push(node);
@@ -45,7 +43,7 @@ export async function refuseRemovedNodes(
   throw refusal(lines.join("\n"));
 }
 
-async function isRemoved(node: Node, manager: Node): Promise<boolean> {
+async function isRemoved(node: HostedNode, manager: HostedNode): Promise<boolean> {
   const own = await askHost(node.host, OWN_NODE);
   if (typeof own !== "string" || own === "") return false;
   const all = await askHost(manager.host, ALL_NODES);

@@ -1,5 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { failureTolerance } from "../etcd-cluster/settings.ts";
+import type { Host } from "../host-script/host.ts";
 import { isAddress } from "../lib/cidr.ts";
 import { counted, firstDuplicate } from "../lib/util/lists.ts";
 import { reservedProblem } from "../lib/util/ranges.ts";
@@ -40,6 +41,8 @@ export interface SwarmPlace {
    */
   readonly labels?: Readonly<Record<string, string>>;
 }
+
+export type HostedNode = SwarmPlace & { readonly host: Host };
 
 /**
  * Maximum number of managers in a swarm. Docker's documentation advises against more, because each

@@ -14,8 +14,13 @@ import { pulumi, replace } from "../state/pulumi.ts";
 import { type Resource, readExport, scriptNameOf, urnsOf } from "../state/stackExport.ts";
 import { type FoundSwarm, lanAddress, type NodeState } from "./swarmNodes.ts";
 
-const NODE = new URL("../../../components/swarm-cluster/node.sh", import.meta.url);
-/** The time limit of one call to the swarm's node.sh, before scaling by the host's slowness. */
+/** The script that has each function. */
+const SCRIPTS = {
+  go_alone: new URL("../../../components/swarm-cluster/alone.sh", import.meta.url),
+  rejoin: new URL("../../../components/swarm-cluster/rejoin.sh", import.meta.url),
+  leave: new URL("../../../components/swarm-cluster/membership.sh", import.meta.url),
+};
+/** The time limit of one call to such a function, before scaling by the host's slowness. */
 const NODE_MS = 240_000;
 /** How long to wait for a promoted swarm node to start working as a manager. */
 const ROLE_MS = 60_000;
@@ -219,18 +224,18 @@ const nodeScriptsOf = (name: string, resources: readonly Resource[]): Resource[]
     (each) => each.urn.includes("SwarmCluster$command:") && scriptNameOf(each) === `swarm-${name}`,
   );
 
-/** Runs one function of the swarm's node.sh on the named host, and returns the facts it prints. */
+/** Runs one function of the swarm's scripts on the named host, and returns the facts it prints. */
 async function onNode(
   outputs: Outputs,
   name: string,
-  verb: "go_alone" | "rejoin" | "leave",
+  verb: keyof typeof SCRIPTS,
   variables: Readonly<Record<string, string>> = {},
 ): Promise<Facts> {
   const access = hostNamed(outputs.hosts, name);
   const address = lanAddress(outputs, name);
   const all = { ADDRESS: address, DATA_ADDRESS: address, ...variables };
   const { slowness = 1 } = access;
-  const script = shellScript([{ script: NODE, variables: all, call: `set -e\n${verb}` }]);
+  const script = shellScript([{ script: SCRIPTS[verb], variables: all, call: `set -e\n${verb}` }]);
   const printed = await runOverSsh(access, script, { timeoutMs: NODE_MS * slowness }).catch(
     (error) => {
       throw new LabError(`${name}: ${errorTail(error, 3)}`);

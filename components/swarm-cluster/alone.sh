@@ -1,0 +1,69 @@
+# shellcheck shell=sh
+# The function go_alone makes this manager the only manager of a swarm that has no quorum, and keeps
+# the services and networks. Prints `copy FOLDER`, the location of a backup of the managers' old data.
+#
+# Variables:
+#   ADDRESS, DATA_ADDRESS  as in node.sh
+# shellcheck source=components/swarm-cluster/membership.sh
+. ./membership.sh
+
+# copy_data TO: copies the manager's swarm data to the folder TO while the engine is running. This
+# is safe because a manager without a quorum writes nothing but its election votes.
+copy_data() {
+  for _ in 1 2 3 4 5; do
+    rm -rf "$1"
+    (umask 077 && cp -a "$SWARM_DATA" "$1")
+    if diff -rq "$SWARM_DATA" "$1" >/dev/null 2>&1; then return; fi
+  done
+  refuse "its data changes while it is copied to $1; stop the engine and copy $SWARM_DATA by hand"
+}
+
+has_quorum() { said=$(engine node ls --quiet 2>&1); }
+
+require_lone_manager() {
+  [ "$(info '{{.Swarm.ControlAvailable}}')" = true ] || refuse "this host is not a swarm manager"
+  if has_quorum; then refuse "its managers have a quorum, so it stays one of them"; fi
+  case $said in
+  *leader* | *deadline*) ;;
+  *) refuse "cannot determine whether its managers have a quorum: $(echo "$said" | tail -n 1)" ;;
+  esac
+}
+
+# force_new_cluster COPY: makes this node the only manager of its swarm. COPY is the folder with a
+# backup of the swarm's data, and is used only in the error message.
+force_new_cluster() {
+  # Do not print the output of a successful `docker swarm init`, because it contains a join token.
+  said=$(engine swarm init --force-new-cluster --advertise-addr "${ADDRESS:?}" --data-path-addr "${DATA_ADDRESS:?}" 2>&1) ||
+    refuse "it could not become the only manager (its old data is in $1): $(echo "$said" | tail -n 1)"
+  await 30 has_quorum || :
+}
+
+# restart_attached: restarts the standalone containers on the swarm's networks. Nodes that join
+# after `docker swarm init --force-new-cluster` learn about all service tasks, but only about the
+# standalone containers that were started after that command.
+restart_attached() {
+  for network in $(engine network ls --quiet --filter scope=swarm); do engine ps --quiet --filter "network=$network"; done |
+    sort -u | while read -r id; do
+    task=$(engine container inspect --format '{{index .Config.Labels "com.docker.swarm.task.id"}}' "$id")
+    [ -n "$task" ] || docker restart "$id" </dev/null >/dev/null
+  done
+}
+
+go_alone() {
+  as_root
+  require_lone_manager
+  copy=$STATE/before-$(date -u +%Y-%m-%dT%H-%M-%SZ)
+  copy_data "$copy"
+  force_new_cluster "$copy"
+  restart_attached
+  echo "copy $copy"
+}
+
+# leave_former_swarm: for each other surviving manager, after go_alone. Until an engine restarts,
+# its containers stay attached to the former overlays.
+leave_former_swarm() {
+  as_root
+  require_lone_manager
+  leave
+  if systemctl --quiet is-active docker.service 2>/dev/null; then systemctl restart docker.service; fi
+}

@@ -1,0 +1,118 @@
+import { setTimeout } from "node:timers/promises";
+import * as pulumi from "@pulumi/pulumi";
+import { askHost } from "../host-script/ask.ts";
+import { HostScript } from "../host-script/HostScript.ts";
+import { isGone } from "../host-script/host.ts";
+import { lastRunOf, resourceNameOf, type Variables } from "../host-script/lastRun.ts";
+import { parseAssignments } from "../host-script/scriptText.ts";
+import { recoverCommand } from "../lib/pulumi/commandLines.ts";
+import { waitsForOthers } from "../lib/pulumi/independent.ts";
+import { recordedState } from "../lib/pulumi/recorded.ts";
+import { refusal } from "../lib/pulumi/sdk.ts";
+import { forTerminal } from "../lib/util/controlCharacters.ts";
+import { isScriptOf, stepNameOf } from "../machines/clusters.ts";
+import { hasPlainAddresses } from "./checkAddresses.ts";
+import type { HostedNode } from "./settings.ts";
+import { type AskedSurvivor, askSurvivors, recordOfNode } from "./survivors.ts";
+import { chooseWayBack, type WayBack } from "./wayBack.ts";
+
+/** The managers may be electing a leader, because the first manager's VM has just been deleted. */
+const ELECTION_MS = 20_000;
+const MANAGER_TOKEN = "docker swarm join-token --quiet manager </dev/null";
+
+interface Rejoin {
+  readonly cluster: pulumi.Resource;
+  readonly name: string;
+  readonly nodes: readonly HostedNode[];
+  readonly first: HostedNode;
+  /** The variables of rejoin.sh that describe the first manager. */
+  readonly variables: Variables;
+  readonly clusterOptions: pulumi.ComponentResourceOptions | undefined;
+  readonly stepOptions: pulumi.CustomResourceOptions;
+}
+
+/**
+ * Declares the step that brings a first manager on a new machine into the swarm of the other
+ * managers. Throws if that swarm may live, and cannot be joined. Later runs go on declaring the
+ * step, so that they change nothing.
+ */
+export async function declareRejoin(rejoin: Rejoin): Promise<HostScript | undefined> {
+  const { cluster, name, first } = rejoin;
+  const lastNumber = await lastStepNumber(name, first);
+  const { isOnRecordedMachine } = await recordOfNode(cluster, name, first);
+  if (isOnRecordedMachine || isGone(first.host)) {
+    const step = resourceNameOf(stepName(name, first, lastNumber), first.host);
+    const last = await lastRunOf(step, first.host, cluster);
+    const { JOIN, TOKEN } = parseAssignments(last?.stdin ?? "");
+    return JOIN && TOKEN ? declareStep(rejoin, lastNumber, JOIN, TOKEN) : undefined;
+  }
+
+  const manager = await managerToJoin(rejoin);
+  if (!manager) return undefined;
+  const token = await askHost(manager.host, MANAGER_TOKEN);
+  if (typeof token !== "string")
+    throw refusal(`the manager ${manager.nodeName} gives no join token: ${token?.message}`);
+  return declareStep(rejoin, lastNumber + 1, manager.address, token);
+}
+
+/** Each new machine gets a step of its own, because only the creation of a step joins the swarm. */
+const stepName = (name: string, { nodeName }: HostedNode, number: number): string =>
+  `${name}-rejoin-of-${nodeName}-${number}`;
+
+async function lastStepNumber(name: string, first: HostedNode): Promise<number> {
+  const numbers = (await recordedState())
+    .filter((each) => isScriptOf("SwarmCluster", each))
+    .map(stepNameOf)
+    .flatMap((step) => {
+      const number = Number(step.split("-").at(-1));
+      return step === stepName(name, first, number) ? number : [];
+    });
+  return Math.max(0, ...numbers);
+}
+
+function declareStep(
+  { name, first, variables, stepOptions }: Rejoin,
+  number: number,
+  managerAddress: pulumi.Input<string>,
+  token: string,
+): HostScript {
+  return new HostScript(
+    stepName(name, first, number),
+    {
+      host: first.host,
+      script: new URL("rejoin.sh", import.meta.url),
+      variables: { ...variables, JOIN: managerAddress, TOKEN: pulumi.secret(token) },
+    },
+    { ...stepOptions, retainOnDelete: true },
+  );
+}
+
+async function managerToJoin(rejoin: Rejoin): Promise<AskedSurvivor | undefined> {
+  const { cluster, nodes, clusterOptions } = rejoin;
+  const isPreview = pulumi.runtime.isDryRun();
+  let way = await findWayBack(rejoin);
+  if (way.kind === "refuse" && !isPreview) {
+    await setTimeout(ELECTION_MS);
+    way = await findWayBack(rejoin);
+  }
+  if (way.kind !== "refuse") return way.kind === "join" ? way.through : undefined;
+
+  const reason = forTerminal(way.reason);
+  const mayChangeFirst = !hasPlainAddresses(nodes) || waitsForOthers(clusterOptions);
+  if (!isPreview || !mayChangeFirst) throw refusal(reason);
+  await pulumi.log.warn(reason, cluster);
+  return undefined;
+}
+
+async function findWayBack({
+  cluster,
+  name,
+  nodes,
+  first,
+}: Rejoin): Promise<WayBack<AskedSurvivor>> {
+  return chooseWayBack(await askSurvivors(cluster, name, nodes, first), {
+    firstName: first.nodeName,
+    managerNames: nodes.filter(({ role }) => role === "manager").map(({ nodeName }) => nodeName),
+    recover: (hosts) => recoverCommand(...hosts.flatMap((host) => ["--lost", host])),
+  });
+}

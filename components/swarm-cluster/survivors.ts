@@ -1,0 +1,100 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { askHost } from "../host-script/ask.ts";
+import { type Host, isGone } from "../host-script/host.ts";
+import { machineOfRun } from "../host-script/identity.ts";
+import { type LastRun, lastRunOf, resourceNameOf } from "../host-script/lastRun.ts";
+import { parseAssignments } from "../host-script/scriptText.ts";
+import { holderOf, whereaboutsOf } from "../host-script/vm.ts";
+import { valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { PORTS } from "../lib/util/ports.ts";
+import { reachIn, reachScript } from "../machines/reach.ts";
+import { parseStanding, STANDING, type Standing } from "../machines/standing.ts";
+import type { HostedNode } from "./settings.ts";
+import type { Survivor } from "./wayBack.ts";
+
+export type AskedSurvivor = Survivor & HostedNode;
+
+/** What the state has recorded about a declared node. */
+interface NodeRecord {
+  readonly node: HostedNode;
+  readonly isOnRecordedMachine: boolean;
+  readonly address: string | undefined;
+  readonly clusterId: string | undefined;
+  readonly wasManager: boolean;
+}
+
+export async function recordOfNode(
+  cluster: pulumi.Resource,
+  name: string,
+  node: HostedNode,
+): Promise<NodeRecord> {
+  const { nodeName, host } = node;
+  const lastRun = (step: string) =>
+    lastRunOf(resourceNameOf(`${name}-${step}`, host), host, cluster);
+  const last = await lastRun(nodeName);
+  const { ADDRESS, CLUSTER, JOIN } = parseAssignments(last?.stdin ?? "");
+  const { ROLE = node.role } = parseAssignments(
+    (await lastRun(`role-of-${nodeName}`))?.stdin ?? "",
+  );
+  return {
+    node,
+    isOnRecordedMachine: last !== undefined && (await isSameMachine(host, last)),
+    address: ADDRESS,
+    clusterId: CLUSTER ?? /^cluster (\w+)$/m.exec(last?.stdout ?? "")?.[1],
+    wasManager: JOIN === undefined || ROLE === "manager",
+  };
+}
+
+async function isSameMachine(host: Host, last: LastRun): Promise<boolean> {
+  if (host.kind === "local") return true;
+  if (host.resource) return (await whereaboutsOf(host, holderOf(host), last)) === "here";
+  const recorded = machineOfRun(last)?.identity;
+  const identity = host.identity ?? (await valueIfKnown(host.connection.host));
+  return recorded === undefined || identity === undefined || identity === recorded;
+}
+
+/** Asks the nodes beside `first` that the state records on their present machines. */
+export async function askSurvivors(
+  cluster: pulumi.Resource,
+  name: string,
+  nodes: readonly HostedNode[],
+  first: HostedNode,
+): Promise<AskedSurvivor[]> {
+  const records = await Promise.all(nodes.map((node) => recordOfNode(cluster, name, node)));
+  const survivors = records.filter(
+    ({ node, isOnRecordedMachine }) => isOnRecordedMachine && node !== first && !isGone(node.host),
+  );
+  if (survivors.length === 0) return [];
+  // A manager's replaced VM may run until the end of the update.
+  const knownAddresses = [
+    ...records.map(({ address }) => address),
+    ...(await Promise.all(nodes.map(({ address }) => valueIfKnown(address)))),
+  ];
+  const questions = survivors.map(async ({ node, wasManager, clusterId }) => {
+    const standing = await standingOf(node.host);
+    const strangeManagers = await strangeManagersOf(node.host, standing, knownAddresses);
+    return { ...node, wasManager, recordedClusterId: clusterId, standing, strangeManagers };
+  });
+  return Promise.all(questions);
+}
+
+async function standingOf(host: Host): Promise<Standing | Error> {
+  const printed = (await askHost(host, STANDING)) ?? new Error("its host does not exist yet");
+  return printed instanceof Error ? printed : parseStanding(printed);
+}
+
+async function strangeManagersOf(
+  host: Host,
+  standing: Standing | Error,
+  knownAddresses: readonly (string | undefined)[],
+): Promise<string[]> {
+  if (standing instanceof Error || standing.isManager) return [];
+  const endpoints = standing.managers
+    .filter(({ address }) => !knownAddresses.includes(address))
+    .map(({ address }) => ({ address, port: PORTS.managers }));
+  if (endpoints.length === 0) return [];
+  const printed = await askHost(host, reachScript(endpoints));
+  return endpoints
+    .filter((endpoint) => typeof printed !== "string" || reachIn(printed, endpoint) === "open")
+    .map(({ address }) => address);
+}
