@@ -1,7 +1,13 @@
 import { setTimeout } from "node:timers/promises";
-import { type ScriptShell, sshShell } from "../host-script/hostShell.ts";
+import { runScript, type ScriptShell, sshShell, textOf } from "../host-script/hostShell.ts";
 import { loginOfConnection } from "../host-script/recordedLogin.ts";
-import { loginOfShell, pinnedLogin, type SessionLogin } from "../ssh-session/login.ts";
+import { errorTail } from "../lib/util/run.ts";
+import {
+  loginOfShell,
+  pinnedLogin,
+  type SessionLogin,
+  withAnyHostKey,
+} from "../ssh-session/login.ts";
 import type { LoginResponse } from "../ssh-session/response.ts";
 import { Session } from "../ssh-session/session.ts";
 import type { Machine } from "./recorded.ts";
@@ -36,8 +42,38 @@ export async function onMachine<T>(
   machine: Machine,
   use: (shell: ScriptShell) => Promise<T>,
 ): Promise<T> {
-  const sudo = "sudo" in machine.access && machine.access.sudo;
+  const sudo = usesSudo(machine);
   return inOwnSession(machine, (session) => use({ ...session.shell(sudo), changesHost: true }));
+}
+
+export const usesSudo = ({ access }: Machine): boolean => "sudo" in access && access.sudo;
+
+/** Runs a script that only reads, and returns the output. */
+export type AskMachine = (
+  machine: Machine,
+  script: string,
+  trust?: "any host key",
+) => Promise<string | Error>;
+
+const QUESTION_MS = 60_000;
+
+/** For commands: gives `use` a way to ask machines, with one login for each machine. */
+export async function askingMachines<T>(use: (ask: AskMachine) => Promise<T>): Promise<T> {
+  const sessions = new Map<string, Session>();
+  const ask: AskMachine = (machine, script, trust) => {
+    const login = trust ? withAnyHostKey(loginOn(machine)) : loginOn(machine);
+    const session = sessions.get(login.id) ?? new Session(login);
+    sessions.set(login.id, session);
+    return runScript(session.shell(usesSudo(machine)), script, { timeoutMs: QUESTION_MS }).then(
+      textOf,
+      (error) => new Error(errorTail(error, 1)),
+    );
+  };
+  try {
+    return await use(ask);
+  } finally {
+    await Promise.all([...sessions.values()].map((session) => session.close()));
+  }
 }
 
 /** Asks whether a machine still answers with its recorded host key. */

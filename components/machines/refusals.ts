@@ -3,7 +3,6 @@ import * as pulumi from "@pulumi/pulumi";
 import { askHost } from "../host-script/ask.ts";
 import type { Host, SshHost } from "../host-script/host.ts";
 import { identityProblem, RESOURCE_ADVICE } from "../host-script/identity.ts";
-import { readScript } from "../host-script/scriptText.ts";
 import { keyOf } from "../host-script/sshOptions.ts";
 import { isPlain } from "../lib/pulumi/checked.ts";
 import { isLab, recoverCommand, upCommand } from "../lib/pulumi/commandLines.ts";
@@ -13,12 +12,10 @@ import { forTerminal } from "../lib/util/controlCharacters.ts";
 import { sessionFor } from "../ssh-session/sessions.ts";
 import { isAway, knockIn, loginOn } from "./knock.ts";
 import { endpointOf, type Machine, nameOfMachine } from "./recorded.ts";
-import { expectedTraces, showsTrace } from "./traces.ts";
+import { expectedTraces, showsTrace, TRACES } from "./traces.ts";
 
 // Stops an update that would take a new machine for the recorded machine, or delete from a dead
 // machine. Labs are exempt, because their wrapper of `pulumi` adapts the state to the hosts.
-
-const TRACES = readScript(new URL("traces.sh", import.meta.url));
 
 const knock = (machine: Machine) => knockIn(sessionFor(loginOn(machine)));
 

@@ -1,8 +1,11 @@
+import { readScript } from "../host-script/scriptText.ts";
 import { typeIn } from "../lib/util/urn.ts";
 import { etcdMemberOf, swarmNodeIdOf } from "./clusters.ts";
 import { DOCKER_PROVIDER, type Machine, type Recorded, resourcesOn } from "./recorded.ts";
 
 // A new host key alone does not prove another machine, because people rotate keys.
+
+export const TRACES = readScript(new URL("traces.sh", import.meta.url));
 
 const DOCKER_OBJECTS = ["docker:index/container:Container", "docker:index/network:Network"];
 

@@ -122,3 +122,25 @@ export function loginOfShell(
     adviceOn: () => undefined,
   };
 }
+
+/** The unknown server gets no password and no agent. A jump host stays pinned. */
+const ANY_HOST_KEY = [
+  "KnownHostsCommand=none",
+  "UserKnownHostsFile=/dev/null",
+  "GlobalKnownHostsFile=/dev/null",
+  "StrictHostKeyChecking=no",
+  "PreferredAuthentications=publickey",
+  "ForwardAgent=no",
+  "ClearAllForwardings=yes",
+].flatMap((option) => ["-o", option]);
+
+/** Only for a question without secrets, to a server that has shown another host key. */
+export const withAnyHostKey = (login: SessionLogin): SessionLogin => ({
+  ...login,
+  id: `any host key ${login.id}`,
+  async prepare() {
+    const { shell, removeKeys } = await login.prepare();
+    const [ssh = "", ...words] = shell.interpreter;
+    return { shell: { ...shell, interpreter: [ssh, ...ANY_HOST_KEY, ...words] }, removeKeys };
+  },
+});

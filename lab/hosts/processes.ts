@@ -5,6 +5,8 @@ import { setTimeout } from "node:timers/promises";
 /** A process on this machine, as read from /proc (proc_pid_stat(5)). */
 export interface Process {
   readonly pid: number;
+  /** The id by which a process in a container knows itself. */
+  readonly pidInContainer?: number | undefined;
   readonly parent: number;
   readonly session: number;
   /** When the process started, in milliseconds since the epoch. */
@@ -40,6 +42,14 @@ const POLL_MS = 100;
 export const visibleProcesses = (): Process[] | undefined =>
   existsSync("/proc/stat") ? processes() : undefined;
 
+/** The kernel gives its first PID namespace a fixed number (PROC_PID_INIT_INO). */
+const MACHINES_NAMESPACE = "pid:[4026531836]";
+
+/** False in a container, and if /proc hides the processes of other users (hidepid in proc(5)). */
+export const seesAllProcesses = (): boolean =>
+  readOrDefault("", () => readlinkSync("/proc/self/ns/pid")) === MACHINES_NAMESPACE &&
+  readOrDefault("", () => readFileSync("/proc/1/stat", "utf8")) !== "";
+
 export function processes(): Process[] {
   const boot = Number(/^btime (\d+)$/m.exec(readFileSync("/proc/stat", "utf8"))?.[1]) * 1000;
   return readdirSync("/proc")
@@ -59,8 +69,10 @@ function readProcess(pid: string, boot: number): Process | undefined {
         .split("\0")
         .filter(Boolean);
     const kernelName = stat.slice(stat.indexOf("(") + 1, stat.lastIndexOf(")"));
+    const innerPid = /^NSpid:\t.*\t(\d+)$/m.exec(readFileSync(file("status"), "utf8"))?.[1];
     return {
       pid: Number(pid),
+      pidInContainer: innerPid === undefined ? undefined : Number(innerPid),
       parent: Number(fields[1]),
       session: Number(fields[3]),
       started: boot + (Number(fields[19]) * 1000) / TICKS,

@@ -62,6 +62,9 @@ function lostSites(
   const sites = new Set(Object.values(record.services).map(({ machine }) => machine));
   return [...sites].filter((site) => {
     const onSite = own.filter((each) => belongsTo(site, each));
-    return onSite.length > 0 && onSite.every((each) => forgotten.includes(each));
+    // A refused update may have registered the provider of the next machine, under the same name.
+    const objects = onSite.filter(({ type }) => type !== DOCKER_PROVIDER);
+    const isForgotten = (each: StateResource): boolean => forgotten.includes(each);
+    return onSite.some(isForgotten) && objects.every(isForgotten);
   });
 }

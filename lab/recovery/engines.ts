@@ -13,6 +13,7 @@ import { onMachine } from "../../components/machines/knock.ts";
 import { machineOf, nameOfMachine, resourcesOn } from "../../components/machines/recorded.ts";
 import { LabError } from "../hosts/errors.ts";
 import { logIn, parseDestination } from "../hosts/ownSsh.ts";
+import { removeContainer, STOP_MS } from "./removeContainer.ts";
 import type { StateResource } from "./state.ts";
 import { step } from "./step.ts";
 
@@ -21,11 +22,8 @@ export interface EngineAccess {
   run(command: readonly string[]): Promise<string>;
 }
 
-/** A database may have a long grace period for its stop. */
-const TIMEOUT_MS = 600_000;
-
 const runIn = (shell: ScriptShell, command: readonly string[]): Promise<string> =>
-  runCommand(shell, command, { timeoutMs: TIMEOUT_MS });
+  runCommand(shell, command, { timeoutMs: STOP_MS });
 
 const through = (name: string, shell: HostShell): EngineAccess => ({
   name,
@@ -96,10 +94,7 @@ export function removalSteps(
           ? "the container runs, and stops serving until the next pulumi up"
           : undefined,
       fix: `stops and removes ${Name.slice(1)}, and keeps its volumes`,
-      async repair() {
-        await run(["docker", "stop", Id]);
-        await run(["docker", "rm", "--force", Id]);
-      },
+      repair: () => removeContainer(run, Id),
     }),
   );
   const ofNetworks = networks.map(({ Id, Name }) =>

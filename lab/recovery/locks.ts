@@ -1,6 +1,10 @@
 import { hostname } from "node:os";
-import { LabError } from "../hosts/errors.ts";
-import { isPulumiCli, type Process } from "../hosts/processes.ts";
+import {
+  isPulumiCli,
+  type Process,
+  seesAllProcesses,
+  visibleProcesses,
+} from "../hosts/processes.ts";
 
 export interface Lock {
   /** The lock's path, or its URL in the backend. */
@@ -17,53 +21,47 @@ export interface Lock {
  */
 const SLACK_MS = 2000;
 
-/**
- * Returns the running Pulumi process that holds a local lock. The process must have started before
- * the lock was taken, which rules out a reused process id.
- */
-export const lockHolder = ({ owner, since }: Lock, all: readonly Process[]): Process | undefined =>
-  all.find(
-    (each) =>
-      each.pid === owner?.pid && isPulumiCli(each) && each.started <= since.getTime() + SLACK_MS,
-  );
+/** What this machine can tell about running processes. */
+export interface ProcessView {
+  readonly hostName: string;
+  /** Undefined on a system without Linux's /proc. */
+  readonly processes: readonly Process[] | undefined;
+  /** False in a container, which does not see the processes of other containers. */
+  readonly isWhole: boolean;
+}
 
-/**
- * Throws if a Pulumi run may still hold a lock on the stack. A lock counts as held if its process
- * is still running, if the lock was taken on another machine, or if processes cannot be listed.
- */
-export function refuseHeldLocks(
-  stack: string,
-  locks: readonly Lock[],
-  all: readonly Process[] | undefined,
-  backendUrl: string,
-): void {
-  for (const lock of locks) {
-    const { owner, file, since } = lock;
-    if (owner && owner.host !== hostname()) {
-      throw new LabError(
-        `environment ${stack} was locked ${age(since)} ago by process ${owner.pid} ` +
-          `of ${owner.user} on the host ${owner.host}; check on that host whether ` +
-          `it still runs (ps ${owner.pid}), and if it does not, remove ${file}`,
-      );
-    }
-    if (!all) {
-      throw new LabError(
-        `environment ${stack} was locked ${age(since)} ago; check with ps whether ` +
-          `pulumi still runs, and if it does not, remove ${file}`,
-      );
-    }
-    const run = owner
-      ? lockHolder(lock, all)
-      : all.find((each) => isPulumiCli(each) && usesBackend(each, backendUrl));
-    if (run) {
-      throw new LabError(
-        `environment ${stack} is being worked on by process ${run.pid} ` +
-          `(${run.command.join(" ").slice(0, 120)}), ` +
-          `which started ${age(new Date(run.started))} ago; ` +
-          `wait for it, or stop it with kill -INT ${run.pid}`,
-      );
-    }
-  }
+export const ownProcessView = (): ProcessView => ({
+  hostName: hostname(),
+  processes: visibleProcesses(),
+  isWhole: seesAllProcesses(),
+});
+
+export type LockVerdict =
+  | { readonly kind: "held"; readonly run: Process }
+  | { readonly kind: "stale" }
+  | { readonly kind: "unproven"; readonly why: string };
+
+/** Decides whether the run that has taken a lock is alive. A missing process proves little. */
+export function judgeLock(lock: Lock, backend: string, view: ProcessView): LockVerdict {
+  const { owner } = lock;
+  const unproven = (why: string): LockVerdict => ({ kind: "unproven", why });
+  const isFolder = backend.startsWith("file:");
+  if (!owner && !isFolder) return unproven("the backend does not say who runs the update");
+  if (owner && owner.host !== view.hostName) return unproven("that is another machine");
+  if (!view.processes) return unproven("this system does not list its processes");
+  const run = view.processes.find((each) => isPulumiCli(each) && mayHold(each, lock, backend));
+  if (run) return { kind: "held", run };
+  if (!view.isWhole) return unproven("not all processes of this machine are visible from here");
+  // The machines of a CI service often come from one image, with one host name.
+  if (!isFolder) return unproven("another machine with this host name may use the backend");
+  return { kind: "stale" };
+}
+
+/** A process that has started after the lock has only reused the id. */
+function mayHold(run: Process, { owner, since }: Lock, backend: string): boolean {
+  if (!owner) return usesBackend(run, backend);
+  const hasId = run.pid === owner.pid || run.pidInContainer === owner.pid;
+  return hasId && run.started <= since.getTime() + SLACK_MS;
 }
 
 const usesBackend = ({ environment }: Process, backendUrl: string): boolean =>

@@ -1,15 +1,13 @@
 import { mayHoldData } from "../../components/compose/plan/stores.ts";
 import type { Mounts } from "../../components/container/mounts.ts";
 import type { Finding } from "../../components/lib/util/finding.ts";
-import { counted } from "../../components/lib/util/lists.ts";
+import { abridged, counted } from "../../components/lib/util/lists.ts";
+import { quoteIfNeeded } from "../../components/lib/util/quote.ts";
 import { nameIn } from "../../components/lib/util/urn.ts";
-import {
-  etcdMemberOf,
-  membersListedBy,
-  nodesListedBy,
-  swarmNodeIdOf,
-} from "../../components/machines/clusters.ts";
-import { endpointOf, type Machine, variablesOf } from "../../components/machines/recorded.ts";
+import { etcdMemberOf, membersListedBy } from "../../components/machines/clusters.ts";
+import { variablesOf } from "../../components/machines/recorded.ts";
+import { LabError } from "../hosts/errors.ts";
+import type { LostHost } from "./lostHosts.ts";
 import { CONTAINER, type StateResource } from "./state.ts";
 import { stepFor } from "./step.ts";
 
@@ -62,31 +60,6 @@ export function etcdAdvice(kept: readonly StateResource[]): string[] {
   });
 }
 
-/** Returns what becomes of each swarm that has lost a manager. */
-export function swarmAdvice(
-  state: readonly StateResource[],
-  forgotten: readonly StateResource[],
-): string[] {
-  const lostIds = forgotten.map(swarmNodeIdOf);
-  return state.flatMap((roles) => {
-    const managers = nodesListedBy(roles).filter(({ role }) => role === "manager");
-    const survivors = managers.filter(({ id }) => !lostIds.includes(id));
-    if (survivors.length === managers.length) return [];
-    const swarm = `SwarmCluster "${nameIn(roles.parent ?? "")}"`;
-    const [survivor] = survivors;
-    if (!survivor)
-      return `${swarm} has no manager left. pulumi up makes a new swarm and reconnects the containers. Services and secrets that no stack declares are lost`;
-    const advice: string[] = [];
-    if (2 * survivors.length <= managers.length)
-      advice.push(
-        `${swarm} has lost its quorum. On ${survivor.nodeName}, run: docker swarm init --force-new-cluster`,
-      );
-    if (survivor !== managers[0])
-      advice.push(`${swarm} has lost its first manager. List ${survivor.nodeName} first in nodes`);
-    return advice;
-  });
-}
-
 export function dataAdvice(forgotten: readonly StateResource[]): string[] {
   if (lostData(forgotten).length === 0) return [];
   return [
@@ -94,15 +67,31 @@ export function dataAdvice(forgotten: readonly StateResource[]): string[] {
   ];
 }
 
+/** Pulumi's own `state delete` refuses a protected resource too. */
+export function refuseProtected(stack: string, forgotten: readonly StateResource[]): void {
+  const guarded = forgotten.filter(({ protect }) => protect).map(({ urn }) => urn);
+  if (guarded.length === 0) return;
+  const command = ["pulumi", "state", "unprotect", "--yes", "--stack", stack, ...new Set(guarded)];
+  throw new LabError(
+    `the host's resources have the option protect: ${abridged(guarded.map(nameIn))}. ` +
+      `To forget them, first run:\n${command.map(quoteIfNeeded).join(" ")}`,
+  );
+}
+
 export function lossSteps(
-  lost: readonly Machine[],
+  lost: readonly LostHost[],
   forgotten: readonly StateResource[],
   repair: Finding["repair"],
 ): Finding[] {
   const data = lostData(forgotten);
+  const findings = lost.map(({ host, verdict }) =>
+    verdict.kind === "lost"
+      ? `${host} is lost: ${verdict.reason}`
+      : `${host} does not answer as recorded, but may be alive: ${verdict.reason}`,
+  );
   return stepFor(forgotten, {
     id: "host-lost",
-    what: `the recorded machine no longer answers at ${[...new Set(lost.map(endpointOf))].join(", ")}`,
+    what: findings.join("; "),
     caution: data.length > 0 ? `lost with the machine: ${data.join(", ")}` : undefined,
     fix: `forgets its ${counted(forgotten.length, "resource")}, and keeps those of the other hosts`,
     repair,

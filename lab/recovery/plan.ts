@@ -1,24 +1,23 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Finding } from "../../components/lib/util/finding.ts";
-import { LabError } from "../hosts/errors.ts";
+import { askingMachines } from "../../components/machines/knock.ts";
 import { copyStep } from "./copy.ts";
-import { deadNodeSteps } from "./deadNodes.ts";
-import { lockSteps, orphanStepsIn } from "./deadRun.ts";
+import { orphanStepsIn, staleLockStep, unprovenLockStep } from "./deadRun.ts";
 import { forgetMachines, resourcesToForget } from "./forget.ts";
-import { dataAdvice, etcdAdvice, lossSteps, swarmAdvice } from "./losses.ts";
-import { lostMachines } from "./lostMachines.ts";
+import { outdatedPlan, type PassedGate, passLockGate } from "./lockGate.ts";
+import { dataAdvice, etcdAdvice, lossSteps, refuseProtected } from "./losses.ts";
+import { lostHosts } from "./lostHosts.ts";
 import { pendingSteps, surveyPending, withoutDeleted } from "./pending.ts";
 import { projectFolder } from "./project.ts";
-import { backendInUse, exportState, fullNameOf, importState, locksOf } from "./stack.ts";
-import { inPlain } from "./state.ts";
-import { unrecordedSteps } from "./unrecorded.ts";
+import { backendInUse, cancelRun, exportState, fullNameOf, importState, locksOf } from "./stack.ts";
+import { inPlain, type StateResource } from "./state.ts";
+import { planSwarmLosses } from "./swarmLoss.ts";
+import { type UnrecordedRequest, unrecordedSteps } from "./unrecorded.ts";
 
-export interface RecoveryRequest {
+export interface RecoveryRequest extends UnrecordedRequest {
   readonly stack?: string;
   readonly lost?: readonly string[];
   readonly unrecorded?: boolean;
-  /** The SSH destinations that `unrecorded` searches. */
-  readonly host?: readonly string[];
 }
 
 export interface RecoveryPlan {
@@ -27,34 +26,66 @@ export interface RecoveryPlan {
   readonly steps: readonly Finding[];
   /** What the user must know before the next `pulumi up`. */
   readonly advice: readonly string[];
+  /** True if the plan only ends a run that may be alive. The rest needs a new plan. */
+  readonly cancelsRun: boolean;
+  /** The hosts that the plan forgets on the user's word alone. */
+  readonly unwitnessed: readonly string[];
   /** Throws if a run has worked on the stack since the plan was made. */
   refuseIfOutdated(): Promise<void>;
 }
+
+type Plan = Omit<RecoveryPlan, "stack" | "backend">;
 
 /** Plans `dockernet recover`, without changing anything. */
 export async function planRecovery(request: RecoveryRequest): Promise<RecoveryPlan> {
   const folder = projectFolder();
   const stack = await fullNameOf(request.stack);
   const backend = await backendInUse();
+  const gate = await passLockGate({
+    name: stack,
+    backend,
+    readLocks: () => locksOf(stack, backend),
+  });
+  const plan =
+    gate.unproven.length > 0
+      ? planCancellation(stack, folder, gate)
+      : await planRepairs(stack, folder, gate, request);
+  return { stack, backend, ...plan };
+}
+
+/** The state says little before the run has ended: Pulumi Cloud even rebuilds it after a cancel. */
+const planCancellation = (stack: string, folder: string, gate: PassedGate): Plan => ({
+  steps: [
+    ...orphanStepsIn(folder),
+    ...gate.unproven.map((lock) => unprovenLockStep(lock, () => cancelRun(stack))),
+  ],
+  advice: [],
+  cancelsRun: true,
+  unwitnessed: [],
+  refuseIfOutdated: gate.refuseNewRun,
+});
+
+async function planRepairs(
+  stack: string,
+  folder: string,
+  gate: PassedGate,
+  request: RecoveryRequest,
+): Promise<Plan> {
   const exported = await exportState(stack);
-  const locks = await locksOf(stack, backend);
-  const unlocking = lockSteps(stack, locks, backend);
   const resources = exported.deployment?.resources ?? [];
   const operations = exported.deployment?.pending_operations ?? [];
-  const state = resources.map(inPlain);
-
-  const lost = (
-    await Promise.all((request.lost ?? []).map((host) => lostMachines(host, state)))
-  ).flat();
-  const forgotten = resourcesToForget(resources, lost).map(inPlain);
-  const kept = forgetMachines(resources, lost);
+  const { lost, forgotten, kept, swarms } = await surveyLosses(
+    stack,
+    resources,
+    request.lost ?? [],
+  );
   const pending = await surveyPending(operations, kept.map(inPlain));
   const unrecorded = request.unrecorded
-    ? await unrecordedSteps(stack, request.host ?? [], state, operations)
+    ? await unrecordedSteps(stack, request, resources.map(inPlain), operations)
     : [];
 
   const refuseChangedState = async (): Promise<void> => {
-    if (!isDeepStrictEqual(await exportState(stack), exported)) throw outdated();
+    if (!isDeepStrictEqual(await exportState(stack), exported)) throw outdatedPlan();
   };
   const rewrite = async (): Promise<void> => {
     await refuseChangedState();
@@ -62,29 +93,38 @@ export async function planRecovery(request: RecoveryRequest): Promise<RecoveryPl
   };
   // The pending operations are the proof for the removals, so the state changes last.
   const steps = [
-    ...(locks.length + operations.length > 0 ? orphanStepsIn(folder) : []),
+    ...(gate.stale.length + operations.length > 0 ? orphanStepsIn(folder) : []),
     ...pending.steps,
     ...unrecorded,
-    ...(await deadNodeSteps(state, forgotten)),
-    ...unlocking,
+    ...swarms.steps,
+    ...gate.stale.map((lock) => staleLockStep(lock, () => cancelRun(stack))),
     ...pendingSteps(operations, forgotten.length === 0 ? rewrite : undefined),
     ...lossSteps(lost, forgotten, rewrite),
   ];
   return {
-    stack,
-    backend,
     steps: steps.length === 0 ? [] : [copyStep(stack), ...steps],
-    advice: [
-      ...dataAdvice(forgotten),
-      ...swarmAdvice(state, forgotten),
-      ...etcdAdvice(kept.map(inPlain)),
-    ],
+    advice: [...dataAdvice(forgotten), ...swarms.advice, ...etcdAdvice(kept.map(inPlain))],
+    cancelsRun: false,
+    unwitnessed: lost.filter(({ verdict }) => verdict.kind !== "lost").map(({ host }) => host),
     async refuseIfOutdated() {
-      if (!isDeepStrictEqual(await locksOf(stack, backend), locks)) throw outdated();
+      await gate.refuseNewRun();
       await refuseChangedState();
     },
   };
 }
 
-const outdated = (): LabError =>
-  new LabError("a run has worked on the stack since the plan was made; run recover again");
+function surveyLosses(
+  stack: string,
+  resources: readonly StateResource[],
+  hosts: readonly string[],
+) {
+  const state = resources.map(inPlain);
+  return askingMachines(async (ask) => {
+    const lost = await lostHosts(hosts, state, ask);
+    const machines = lost.flatMap((each) => each.machines);
+    const forgotten = resourcesToForget(resources, machines).map(inPlain);
+    refuseProtected(stack, forgotten);
+    const swarms = await planSwarmLosses(state, forgotten, ask);
+    return { lost, forgotten, kept: forgetMachines(resources, machines), swarms };
+  });
+}

@@ -1,4 +1,9 @@
-import { type CommandFailure, errorTail, run } from "../../components/lib/util/run.ts";
+import {
+  type CommandFailure,
+  errorTail,
+  type RunOptions,
+  run,
+} from "../../components/lib/util/run.ts";
 import { LabError } from "../hosts/errors.ts";
 import { type Lock, locksInError } from "./locks.ts";
 import type { ExportedState, StateResource } from "./state.ts";
@@ -8,9 +13,11 @@ import type { ExportedState, StateResource } from "./state.ts";
 /** True if a backend's URL refers to Pulumi Cloud, whether managed or self-hosted. */
 export const isCloud = (url: string): boolean => url === "" || /^https?:/.test(url);
 
-async function pulumi(args: readonly string[], input = ""): Promise<string> {
-  const env = { PULUMI_SKIP_UPDATE_CHECK: "true" };
-  return run("pulumi", [...args, "--non-interactive"], { input, env }).catch(
+type PulumiOptions = Pick<RunOptions, "cwd" | "env" | "input">;
+
+async function pulumi(args: readonly string[], options: PulumiOptions = {}): Promise<string> {
+  const env = { ...options.env, PULUMI_SKIP_UPDATE_CHECK: "true" };
+  return run("pulumi", [...args, "--non-interactive"], { input: "", ...options, env }).catch(
     (error: CommandFailure) => {
       if (error.code === "ENOENT") throw new LabError("the program pulumi is not on the PATH");
       // The standard output may be a state with its secrets.
@@ -46,7 +53,7 @@ export async function importState<Resource>(
   resources: readonly Resource[],
 ): Promise<void> {
   const state = { ...exported, deployment: { ...exported.deployment, resources } };
-  await pulumi(["stack", "import", "--stack", stack], JSON.stringify(state));
+  await pulumi(["stack", "import", "--stack", stack], { input: JSON.stringify(state) });
 }
 
 export const cancelRun = (stack: string): Promise<string> =>
@@ -54,29 +61,28 @@ export const cancelRun = (stack: string): Promise<string> =>
 
 const NO_RESOURCE = "urn:pulumi:none::none::none::none";
 
-/** Pulumi Cloud does not say who runs an update, so its lock has no owner. */
-export async function locksOf(stack: string, backend: string): Promise<Lock[]> {
-  if (isCloud(backend)) {
-    const history = await pulumi([
-      "stack",
-      "history",
-      "--json",
-      "--page-size",
-      "1",
-      "--stack",
-      stack,
-    ]);
-    const [last] = JSON.parse(history) as { result?: string; startTime: string }[];
-    return last?.result === "in-progress"
-      ? [{ file: backend, since: new Date(last.startTime) }]
-      : [];
-  }
-  // No command lists locks. This refresh asks for the lock, and then fails in its preview.
-  const said = await pulumi(["refresh", "--yes", "--target", NO_RESOURCE, "--stack", stack]).then(
-    () => "",
-    (error: Error) => error.message,
+/** Reads the locks of a stack in any backend. Throws unless the backend gives a clear answer. */
+export async function locksOf(
+  stack: string,
+  backend: string,
+  options: PulumiOptions = {},
+): Promise<Lock[]> {
+  // No command lists the locks of a self-managed backend. This refresh asks for the lock, and then
+  // fails in its preview.
+  const question = isCloud(backend)
+    ? ["stack", "history", "--json", "--page-size", "1"]
+    : ["refresh", "--yes", "--target", NO_RESOURCE];
+  const answer = await pulumi([...question, "--stack", stack], options).catch(
+    (error: Error) => error,
   );
-  const locks = locksInError(said);
-  if (said === "" || locks.length > 0 || said.includes("no resource named")) return locks;
-  throw new LabError(`cannot tell whether a run holds the stack's lock: ${said}`);
+  if (typeof answer === "string") return isCloud(backend) ? runningUpdateIn(answer, backend) : [];
+  const locks = locksInError(answer.message);
+  if (locks.length > 0 || /no (resource|stack) named/.test(answer.message)) return locks;
+  throw new LabError(`cannot tell whether a run holds the stack's lock: ${answer.message}`);
+}
+
+/** Pulumi Cloud does not say who runs an update, so its lock has no owner. */
+function runningUpdateIn(history: string, backend: string): Lock[] {
+  const [last] = JSON.parse(history) as { result?: string; startTime: string }[];
+  return last?.result === "in-progress" ? [{ file: backend, since: new Date(last.startTime) }] : [];
 }

@@ -9,6 +9,7 @@ export interface StateResource {
   readonly id?: string;
   /** True for a replaced resource that Pulumi has yet to delete. */
   readonly delete?: boolean;
+  readonly protect?: boolean;
   readonly parent?: string | undefined;
   /** `URN::ID` */
   readonly provider?: string;

@@ -4,8 +4,56 @@ import type { Finding } from "../../components/lib/util/finding.ts";
 import { CREATOR_LABEL } from "../../components/lib/util/identity.ts";
 import type { InspectedContainer } from "../../components/lib/util/inspected.ts";
 import { LabError } from "../hosts/errors.ts";
-import { type EngineObjects, enginesAt, membersOf, objectsOn, removalSteps } from "./engines.ts";
-import type { PendingOperation, StateResource } from "./state.ts";
+import {
+  type EngineAccess,
+  type EngineObjects,
+  enginesAt,
+  membersOf,
+  objectsOn,
+  removalSteps,
+} from "./engines.ts";
+import { labelsOf, type PendingOperation, type StateResource } from "./state.ts";
+
+export interface UnrecordedRequest {
+  /** The SSH destinations to search. */
+  readonly host?: readonly string[];
+  /** The names of the stack's Compose projects. */
+  readonly projectName?: readonly string[];
+}
+
+const unrecordedContainers = (
+  owner: string,
+  state: readonly StateResource[],
+  { containers }: EngineObjects,
+): InspectedContainer[] =>
+  containers.filter(
+    ({ Id, Config }) =>
+      Config.Labels?.[CREATOR_LABEL] === owner && !state.some((each) => each.id === Id),
+  );
+
+const projectOf = ({ Config }: InspectedContainer): string =>
+  Config.Labels?.[COMPOSE_PROJECT] ?? "";
+
+/**
+ * Returns the names of the Compose projects whose containers may be removed. A container's mark
+ * names no backend, so a stack of the same name in another backend may own another project.
+ */
+export function ownProjects(
+  owner: string,
+  state: readonly StateResource[],
+  engines: readonly EngineObjects[],
+): string[] {
+  const containers = engines.flatMap((objects) => unrecordedContainers(owner, state, objects));
+  const found = [...new Set(containers.map(projectOf))].sort();
+  const recorded = state.flatMap((each) => labelsOf(each)[COMPOSE_PROJECT] ?? []);
+  const isClear =
+    recorded.length === 0 ? found.length <= 1 : found.every((name) => recorded.includes(name));
+  if (isClear) return found;
+  throw new LabError(
+    `stacks named ${owner}, perhaps in several backends, have containers of the Compose projects ${found.join(", ")}. ` +
+      "Name each project of this stack with --project-name",
+  );
+}
 
 /**
  * Returns the containers of Compose projects that `owner` has created and the state lacks, with the
@@ -13,12 +61,13 @@ import type { PendingOperation, StateResource } from "./state.ts";
  */
 export function unrecordedObjects(
   owner: string,
+  projects: readonly string[],
   state: readonly StateResource[],
   objects: EngineObjects,
 ): EngineObjects {
   const isRecorded = (id: string): boolean => state.some((each) => each.id === id);
-  const containers = objects.containers.filter(
-    ({ Id, Config }) => Config.Labels?.[CREATOR_LABEL] === owner && !isRecorded(Id),
+  const containers = unrecordedContainers(owner, state, objects).filter((each) =>
+    projects.includes(projectOf(each)),
   );
   refuseAnonymousVolumes(containers, state);
   // A bridge does not name its stack, and an external network may be anybody's.
@@ -60,7 +109,7 @@ function refuseAnonymousVolumes(
 
 export async function unrecordedSteps(
   stack: string,
-  hosts: readonly string[],
+  { host: hosts = [], projectName }: UnrecordedRequest,
   state: readonly StateResource[],
   operations: readonly PendingOperation[],
 ): Promise<Finding[]> {
@@ -71,10 +120,11 @@ export async function unrecordedSteps(
     throw new LabError(
       "this backend keeps its stacks without projects; first run pulumi state upgrade",
     );
-  const steps: Finding[] = [];
-  for (const engine of await enginesAt(hosts)) {
-    const found = unrecordedObjects(`${project}/${name}`, state, await objectsOn(engine));
-    steps.push(...removalSteps(engine, found));
-  }
-  return steps;
+  const owner = `${project}/${name}`;
+  const searched = new Map<EngineAccess, EngineObjects>();
+  for (const engine of await enginesAt(hosts)) searched.set(engine, await objectsOn(engine));
+  const projects = projectName ?? ownProjects(owner, state, [...searched.values()]);
+  return [...searched].flatMap(([engine, objects]) =>
+    removalSteps(engine, unrecordedObjects(owner, projects, state, objects)),
+  );
 }

@@ -45,14 +45,17 @@ export async function preflight(
   };
   await Promise.all(plan.sites.map(survey));
 
-  const ownStack = { name: ownerOf(ownIdentity()), recovery: recoveryAdvice(shells) };
+  const ownStack = {
+    name: ownerOf(ownIdentity()),
+    recovery: recoveryAdvice(shells, plan.project.model.name),
+  };
   const { problems, warnings, notes } = reviewPlan(plan, history, surveys, ownStack);
   for (const note of notes) await pulumi.log.info(note, component);
   for (const warning of warnings) await pulumi.log.warn(warning, component);
   throwIfComposeProblems(problems.map(({ message }) => message));
 }
 
-function recoveryAdvice(shells: readonly EngineShell[]): string[] {
+function recoveryAdvice(shells: readonly EngineShell[], project: string): string[] {
   if (isLab()) return [`Then run: ${labRecoverCommand()}`];
   const destinations = shells.some(({ isSecret }) => isSecret)
     ? ["HOST"]
@@ -60,6 +63,6 @@ function recoveryAdvice(shells: readonly EngineShell[]): string[] {
   const hosts = destinations.sort().flatMap((each) => ["--host", each]);
   return [
     `If a run was killed, run: ${recoverCommand()}`,
-    `If the state is lost, run: ${recoverCommand("--unrecorded", ...hosts)}`,
+    `If the state is lost, run: ${recoverCommand("--unrecorded", "--project-name", project, ...hosts)}`,
   ];
 }

@@ -4,6 +4,7 @@ import { planFor, type RepairPlan } from "../../operate/repair/plan.ts";
 import { requireSettings } from "../../operate/state/environments.ts";
 import { askToProceed } from "../terminal/confirm.ts";
 import { jsonOf } from "../terminal/json.ts";
+import { outliveReader } from "../terminal/pipe.ts";
 import { resultTable, tally } from "../terminal/results.ts";
 import { type RecoveryResult, recover } from "./run.ts";
 import { listed, numbered } from "./steps.ts";
@@ -41,6 +42,7 @@ export const recoverCommand = (): Command =>
     .addOption(new Option("--dry-run", "show the plan only").conflicts("yes"))
     .addOption(new Option("--json", "show the plan only, as JSON").conflicts("yes"))
     .action(async (environment: string, options: Options) => {
+      outliveReader();
       process.exitCode = await run(environment, options);
     });
 
@@ -52,6 +54,7 @@ async function run(environment: string, options: Options, afterDrill = false): P
   const { steps, first } = plan;
   if (steps.length === 0) return first.length > 0 ? 1 : 0;
   if (dryRun || json || !(yes || (await askToProceed()))) return 1;
+  await plan.refuseNewRun();
   if (steps[0]?.id === "drill") {
     await steps[0].repair?.();
     return run(environment, options, true);

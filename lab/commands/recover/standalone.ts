@@ -3,14 +3,15 @@ import { errorTail } from "../../../components/lib/util/run.ts";
 import { sh } from "../../../components/lib/util/shell.ts";
 import { isProgrammingError } from "../../../components/lib/util/userError.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { FOREIGN_LOCK } from "../../recovery/deadRun.ts";
 import { planRecovery, type RecoveryPlan, type RecoveryRequest } from "../../recovery/plan.ts";
-import { askToProceed, isAtTerminal } from "../terminal/confirm.ts";
+import { answerTo, askToProceed, isAtTerminal } from "../terminal/confirm.ts";
+import { outliveReader } from "../terminal/pipe.ts";
 import { carryOut, numbered } from "./steps.ts";
 
 interface Options extends RecoveryRequest {
   readonly yes?: true;
   readonly dryRun?: true;
+  readonly withoutWitness?: readonly string[];
 }
 
 const repeated = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
@@ -31,6 +32,11 @@ export const standaloneRecover = (): Command =>
       repeated,
     )
     .option(
+      "--without-witness <host>",
+      "confirm a host of --lost whose loss no other host can confirm; may be repeated",
+      repeated,
+    )
+    .option(
       "--unrecorded",
       "after a lost state, remove the stack's Compose containers that the state lacks",
     )
@@ -39,15 +45,34 @@ export const standaloneRecover = (): Command =>
       "a host for --unrecorded, such as admin@node1; may be repeated",
       repeated,
     )
+    .option(
+      "--project-name <name>",
+      "a Compose project of this stack, for --unrecorded; may be repeated",
+      repeated,
+    )
     .option("-y, --yes", "carry out the plan without asking")
     .addOption(new Option("--dry-run", "show the plan only").conflicts("yes"))
     .action(async (options: Options) => {
+      refuseStrayOptions(options);
+      outliveReader();
       process.exitCode = await run(options);
     });
 
-async function run(options: Options): Promise<number> {
-  if (options.host && !options.unrecorded)
+function refuseStrayOptions({
+  host,
+  projectName,
+  unrecorded,
+  lost,
+  withoutWitness,
+}: Options): void {
+  if (host && !unrecorded)
     throw new LabError("--host belongs to --unrecorded. For a lost host, use --lost");
+  if (projectName && !unrecorded) throw new LabError("--project-name belongs to --unrecorded");
+  const stray = withoutWitness?.find((each) => !lost?.includes(each));
+  if (stray !== undefined) throw new LabError(`--without-witness ${stray} needs --lost ${stray}`);
+}
+
+async function run(options: Options): Promise<number> {
   const plan = await planRecovery(options);
   const { stack, backend, steps, advice } = plan;
   const heading = `Stack ${stack} in ${backend}`;
@@ -63,6 +88,7 @@ async function run(options: Options): Promise<number> {
     if (isProgrammingError(error) || error instanceof LabError) throw error;
     throw new LabError(`${errorTail(error, 3)}\nMend that, and run recover again`);
   });
+  if (plan.cancelsRun) return run(options);
   const next = options.lost
     ? "Give the stack the new machine's address and host key, and run"
     : "Now run";
@@ -70,13 +96,34 @@ async function run(options: Options): Promise<number> {
   return 0;
 }
 
-async function isConfirmed({ stack, steps }: RecoveryPlan, { yes }: Options): Promise<boolean> {
-  if (!steps.some(({ id }) => id === FOREIGN_LOCK)) return yes ?? askToProceed();
-  if (isAtTerminal())
-    return askToProceed("Has the run with the lock ended, and shall the plan proceed?");
+async function isConfirmed(plan: RecoveryPlan, options: Options): Promise<boolean> {
+  if (plan.cancelsRun) return isRunConfirmedDead(plan.stack);
+  const doubtful = plan.unwitnessed.filter((host) => !options.withoutWitness?.includes(host));
+  if (doubtful.length > 0) return areConfirmedLost(doubtful);
+  return options.yes ?? askToProceed();
+}
+
+async function isRunConfirmedDead(stack: string): Promise<boolean> {
+  if (isAtTerminal()) return askToProceed("Has the run with the lock ended?");
   const cancel = sh`pulumi cancel --yes --stack ${stack}`;
   console.log(
     `Nothing changed. If you know that the run with the lock has ended, first run: ${cancel}`,
   );
   return false;
+}
+
+async function areConfirmedLost(hosts: readonly string[]): Promise<boolean> {
+  if (!isAtTerminal()) {
+    const flags = hosts.map((host) => sh`--without-witness ${host}`).join(" ");
+    console.log(
+      `Nothing changed, because nothing proves the loss of ${hosts.join(", ")}. ` +
+        `Check your own connection. If you know of the loss, add: ${flags}`,
+    );
+    return false;
+  }
+  for (const host of hosts) {
+    const question = `Nothing proves the loss of ${host}. To carry out the plan, type that name:`;
+    if ((await answerTo(question)) !== host) return false;
+  }
+  return true;
 }

@@ -30,6 +30,7 @@ import { hasStore } from "../../verify/declared/outputs.ts";
 import { contextOf } from "../../verify/findings/context.ts";
 import { recover } from "../recover/run.ts";
 import { askToProceed } from "../terminal/confirm.ts";
+import { outliveReader } from "../terminal/pipe.ts";
 import { resultTable, tally } from "../terminal/results.ts";
 
 /**
@@ -65,6 +66,7 @@ export const restoreCommand = (): Command =>
     .addOption(new Option("--dry-run", "show the plan only").conflicts("yes"))
     .addOption(new Option("--json", "show the plan only, as JSON").conflicts("yes"))
     .action(async (environment: string, file: string | undefined, options: Options) => {
+      outliveReader();
       process.exitCode = await run(environment, file, options);
     });
 

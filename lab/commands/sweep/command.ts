@@ -2,6 +2,7 @@ import { Command } from "commander";
 import { LabError } from "../../hosts/errors.ts";
 import { type Removal, removeLeftovers } from "../../operate/orphans/remove.ts";
 import { surveyOrphans } from "../../operate/orphans/survey.ts";
+import { outliveReader } from "../terminal/pipe.ts";
 import { removalLine, surveyJson, surveyTables } from "./report.ts";
 
 interface Options {
@@ -33,6 +34,7 @@ export const sweepCommand = (): Command =>
 async function sweep(environment: string | undefined, { all, yes, json }: Options): Promise<void> {
   if (environment !== undefined && all)
     throw new LabError("name an environment or pass --all, not both");
+  outliveReader();
   const found = await surveyOrphans({ environment, all });
   if (!json) console.log(surveyTables(found));
   let removals: Removal[] = [];

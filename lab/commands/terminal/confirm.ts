@@ -9,12 +9,17 @@ export async function askToProceed(question = "Proceed?"): Promise<boolean> {
     console.log("Nothing changed: not a terminal; pass --yes to confirm");
     return false;
   }
+  return /^y(es)?$/i.test(await answerTo(`${question} [y/N]`));
+}
+
+/** Asks at the terminal, and returns the line that the user has typed. */
+export async function answerTo(question: string): Promise<string> {
   const terminal = createInterface({ input: process.stdin, output: process.stdout });
   try {
-    return /^y(es)?$/i.test(await terminal.question(`\n${question} [y/N] `));
+    return (await terminal.question(`\n${question} `)).trim();
   } catch (error) {
-    // Ctrl-C or Ctrl-D at the prompt raises an AbortError, which counts as "no".
-    if ((error as Error).name === "AbortError") return false;
+    // Ctrl-C or Ctrl-D at the prompt raises an AbortError, which counts as no answer.
+    if ((error as Error).name === "AbortError") return "";
     throw error;
   } finally {
     terminal.close();

@@ -1,5 +1,4 @@
 import { existsSync } from "node:fs";
-import { hostname } from "node:os";
 import { dirname, join } from "node:path";
 import { DEFAULT_ENGINE } from "../../../components/lib/util/dockerNames.ts";
 import { type Finding, ok, problem, warning } from "../../../components/lib/util/finding.ts";
@@ -8,8 +7,7 @@ import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { engineSettingProblem } from "../../../stacks/settings/engineSetting.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { backendFolder } from "../../../toolchain/fileBackend.ts";
-import { type Process, visibleProcesses } from "../../hosts/processes.ts";
-import { type Lock, lockHolder } from "../../recovery/locks.ts";
+import { judgeLock, type Lock, ownProcessView, type ProcessView } from "../../recovery/locks.ts";
 import { isCloud } from "../../recovery/stack.ts";
 import { backendUrl } from "../state/backend.ts";
 import { engineProblem, isEngineOrStateMismatch } from "../state/engineIdentity.ts";
@@ -82,7 +80,7 @@ export async function readDeployment(
   findings.push(...judgeWritable(writtenFolders));
   if (stateFolder) {
     const locks = readLocks(stateFolder, environment);
-    findings.push(...judgeLocks(environment, locks, visibleProcesses()));
+    findings.push(...judgeLocks(environment, locks, ownProcessView()));
   }
   findings.push(...judgePending(environment, deployment?.pending.length ?? 0));
   // Leave out the finding that the Docker engine does not respond, because the doctor reports that
@@ -145,7 +143,7 @@ export function judgePassphraseGiven(
 export function judgeLocks(
   environment: string,
   locks: readonly Lock[],
-  all: readonly Process[] | undefined,
+  view: ProcessView,
 ): Finding[] {
   const fix = `npx lab recover ${environment}`;
   return locks.map((lock): Finding => {
@@ -155,15 +153,16 @@ export function judgeLocks(
       return problem("lock", `the stack has an unreadable lock from ${time}: ${file}`, fix);
     const { pid, user, host } = owner;
     const what = `the stack is locked by process ${pid} of ${user} on ${host}, since ${time}`;
-    return host !== hostname() || !all || lockHolder(lock, all)
-      ? problem("lock", what, {
-          why: "only one pulumi command can work on a stack at a time",
-          fix: "wait for it to end",
-        })
-      : problem("lock", what, {
-          why: "that process exited, and its changes may be incomplete",
-          fix,
-        });
+    const { kind } = judgeLock(lock, "file:", view);
+    if (kind === "stale")
+      return problem("lock", what, {
+        why: "that process exited, and its changes may be incomplete",
+        fix,
+      });
+    return problem("lock", what, {
+      why: "only one pulumi command can work on a stack at a time",
+      fix: kind === "held" ? "wait for it to end" : `wait for it to end. If it has ended: ${fix}`,
+    });
   });
 }
 

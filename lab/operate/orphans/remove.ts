@@ -1,6 +1,7 @@
 import { assignments, readScript, withVerbs } from "../../../components/host-script/scriptText.ts";
 import { COMPOSE_PROJECT } from "../../../components/lib/util/dockerNames.ts";
 import { errorTail } from "../../../components/lib/util/run.ts";
+import { removeContainer } from "../../recovery/removeContainer.ts";
 import { environmentOwnerMark } from "../../verify/declared/ours.ts";
 import { ORPHAN_KINDS, type SweptKind } from "./kinds.ts";
 import type { Leftover } from "./survey.ts";
@@ -59,14 +60,12 @@ async function remove(leftover: Leftover): Promise<Removal> {
  * removed by the verb `down` of its script, as in a destroy, and the script checks the owner mark
  * again.
  */
-function run({ kind, id, name, environment, on, labels = {} }: Leftover): Promise<string> {
+function run({ kind, id, name, environment, on, labels = {} }: Leftover): Promise<unknown> {
+  // Keep the anonymous volumes of a Compose service, because they may hold the user's data.
+  if (kind === "container")
+    return removeContainer(on.run, id, { withAnonymousVolumes: !(COMPOSE_PROJECT in labels) });
   const marked = ORPHAN_KINDS[kind];
-  if (!marked) {
-    // Keep the anonymous volumes of a Compose service, because they may hold the user's data.
-    const volumes = COMPOSE_PROJECT in labels ? [] : ["--volumes"];
-    const options = kind === "container" ? ["--force", ...volumes] : [];
-    return on.run(["docker", kind, "rm", ...options, id], DOCKER_MS);
-  }
+  if (!marked) return on.run(["docker", kind, "rm", id], DOCKER_MS);
   const variables = assignments({
     NAME: name,
     FILE: name,

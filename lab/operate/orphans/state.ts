@@ -5,7 +5,6 @@ import { recordedOwner } from "../../../stacks/settings/renamed.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { BACKEND_TIMEOUT_MS } from "../state/backend.ts";
-import { readLocks } from "../state/locks.ts";
 import { type OwnHosts, ownHosts } from "../state/ownHosts.ts";
 import { parseStackConfig, stackConfigArguments } from "../state/stackConfig.ts";
 import {
@@ -59,31 +58,16 @@ async function pulumi(
   return JSON.parse(text);
 }
 
-const Stacks = z.array(z.object({ name: z.string(), updateInProgress: z.boolean().optional() }));
+const Stacks = z.array(z.object({ name: z.string() }));
 
-/**
- * Returns the environments in the Pulumi backend, each mapped to true if an update is in progress.
- * `backend` is the folder of a file backend, and undefined for other backends.
- */
-export async function listStacks(
-  backend: string | undefined,
-  env: NodeJS.ProcessEnv,
-): Promise<ReadonlyMap<string, boolean>> {
+/** Returns the environments in the Pulumi backend. */
+export async function listStacks(env: NodeJS.ProcessEnv): Promise<ReadonlySet<string>> {
   const listed = await pulumi(
     ["stack", "ls", "--json"],
     env,
     "is a state damaged? npx lab recover ENVIRONMENT",
   );
-  return new Map(
-    Stacks.parse(listed).map(({ name, updateInProgress = false }) => {
-      const stack = name.slice(name.lastIndexOf("/") + 1);
-      // Pulumi does not report updateInProgress for file backends, so look for lock files as well.
-      return [
-        stack,
-        updateInProgress || (backend !== undefined && readLocks(backend, stack).length > 0),
-      ];
-    }),
-  );
+  return new Set(Stacks.parse(listed).map(({ name }) => name.slice(name.lastIndexOf("/") + 1)));
 }
 
 /** Reads the objects in the state of an environment; secrets stay encrypted. */

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { errorTail } from "../../../components/lib/util/run.ts";
 import { vmName } from "../../../stacks/environment/unlabelled.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
@@ -8,6 +9,7 @@ import { engineAnswers } from "../../hosts/sessions.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";
 import { environmentOwnerMark, identityOf } from "../../verify/declared/ours.ts";
 import { backendUrl } from "../state/backend.ts";
+import { passGateOf } from "../state/locks.ts";
 import { hostsOfSettings } from "../state/logins.ts";
 import { checkoutFix } from "../state/lost.ts";
 import type { OwnHosts } from "../state/ownHosts.ts";
@@ -99,9 +101,10 @@ export async function surveyOrphans(
     );
   }
   const here: SweptHost = { host: undefined, on: hostSessions()(undefined) };
-  const backend = backendFolder(await backendUrl(env));
+  const url = await backendUrl(env);
+  const backend = backendFolder(url);
   const [stacks, look] = await Promise.all([
-    listStacks(backend, env),
+    listStacks(env),
     hasEngine ? lookHere(here.on) : { found: [], unseen: [] },
   ]);
   const found = [...look.found, ...keyFiles()];
@@ -110,7 +113,7 @@ export async function surveyOrphans(
     named ? [scope.environment] : [...stacks.keys(), ...found.map(owningEnvironmentOf)],
   );
 
-  const leftovers: Omit<Leftover, "stays">[] = [];
+  let leftovers: Omit<Leftover, "stays">[] = [];
   const alone: OrphanSurvey["alone"][number][] = [];
   const warnings: string[] = [];
   const unseen = look.unseen.map((what) => `this host: ${what}`);
@@ -122,11 +125,9 @@ export async function surveyOrphans(
       if (named) throw new LabError(problem);
       leave(problem);
     };
-    if (stacks.get(environment)) {
-      refuse(
-        `an update of environment ${environment} is in progress, ` +
-          `or died and left its lock: wait for it, or npx lab recover ${environment}`,
-      );
+    const locked = stacks.has(environment) ? await lockProblem(environment, url, env) : undefined;
+    if (locked !== undefined) {
+      refuse(locked);
       continue;
     }
     const [known, own] = stacks.has(environment)
@@ -185,11 +186,47 @@ export async function surveyOrphans(
         unseen.push(`${host}: ${errorTail(error, 1)}`);
       }
     }
+    const isSwept = (each: Pick<Leftover, "environment">) => each.environment === environment;
+    const overtaken =
+      known && leftovers.some(isSwept) && (await runSince(environment, known, url, env));
+    if (overtaken) {
+      leftovers = leftovers.filter((each) => !isSwept(each));
+      refuse(overtaken);
+    }
   }
   const sorted = leftovers
     .map((each) => ({ ...each, stays: removalBlocker(each, leftovers) }))
     .sort((a, b) => SWEPT_KINDS.indexOf(a.kind) - SWEPT_KINDS.indexOf(b.kind));
   return { leftovers: sorted, alone, warnings, unseen };
+}
+
+/** Says why a lock forbids a sweep. The objects of a dead run are for `lab recover`. */
+async function lockProblem(
+  environment: string,
+  backend: string,
+  env: NodeJS.ProcessEnv,
+): Promise<string | undefined> {
+  try {
+    const { stale } = await passGateOf(environment, backend, env);
+    if (stale.length === 0) return undefined;
+    return `an update of environment ${environment} died and left its lock: npx lab recover ${environment}`;
+  } catch (error) {
+    if (error instanceof LabError) return error.message;
+    throw error;
+  }
+}
+
+/** An update that has begun during the search has objects that the state `known` lacks. */
+async function runSince(
+  environment: string,
+  known: StateObjects,
+  backend: string,
+  env: NodeJS.ProcessEnv,
+): Promise<string | undefined> {
+  const locked = await lockProblem(environment, backend, env);
+  if (locked !== undefined) return locked;
+  if (isDeepStrictEqual(await readInventory(environment, env), known)) return undefined;
+  return `environment ${environment} was updated during the search; search again`;
 }
 
 /**

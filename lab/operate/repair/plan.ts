@@ -13,7 +13,7 @@ import {
 import { orphans, visibleProcesses } from "../../hosts/processes.ts";
 import { localHostSession } from "../../hosts/sessions.ts";
 import { orphanSteps, staleLockStep } from "../../recovery/deadRun.ts";
-import { refuseHeldLocks } from "../../recovery/locks.ts";
+import type { PassedGate } from "../../recovery/lockGate.ts";
 import { step } from "../../recovery/step.ts";
 import { type CheckResult, verify } from "../../verify/checks/verify.ts";
 import { environmentOwnerMark } from "../../verify/declared/ours.ts";
@@ -29,7 +29,7 @@ import {
   secondState,
 } from "../state/engineIdentity.ts";
 import { endDrill, readJournal } from "../state/journal.ts";
-import { readLocks, removeLock } from "../state/locks.ts";
+import { passGateOf, removeLock } from "../state/locks.ts";
 import { lostState, notUp } from "../state/lost.ts";
 import { outputsIn, readOutputs } from "../state/outputs.ts";
 import { NO_STACK, readExport } from "../state/stackExport.ts";
@@ -76,11 +76,20 @@ export interface PlanOptions {
  */
 export async function planFor(
   environment: string,
-  { moves, from, afterDrill }: PlanOptions = {},
-): Promise<RepairPlan> {
+  options: PlanOptions = {},
+): Promise<RepairPlan & Pick<PassedGate, "refuseNewRun">> {
   const url = await backendUrl();
-  const deadRun = stepsAfterDeadRun(environment, url);
+  const gate = await passGateOf(environment, url);
+  const plan = await planAfter(stepsAfterDeadRun(gate, url), environment, url, options);
+  return { ...plan, refuseNewRun: gate.refuseNewRun };
+}
 
+async function planAfter(
+  deadRun: readonly Finding[],
+  environment: string,
+  url: string,
+  { moves, from, afterDrill }: PlanOptions,
+): Promise<RepairPlan> {
   const restoring = await stepsForLostState(environment, url);
   if (restoring) return planWithoutChecks(environment, [...deadRun, ...restoring]);
 
@@ -135,18 +144,11 @@ const planWithoutChecks = (environment: string, steps: readonly Finding[]): Repa
   steps: [...steps, ...updateSteps(environment, UNKNOWN)],
 });
 
-/**
- * Returns steps that remove the processes and locks of a killed Pulumi run. Throws if a run may
- * still be using the stack.
- */
-function stepsAfterDeadRun(environment: string, url: string): Finding[] {
-  const backend = backendFolder(url);
-  const processes = visibleProcesses();
-  const locks = backend ? readLocks(backend, environment) : [];
-  refuseHeldLocks(environment, locks, processes, url);
+/** Returns steps that remove the processes and locks of a killed Pulumi run. */
+function stepsAfterDeadRun({ stale }: PassedGate, url: string): Finding[] {
   return [
-    ...orphanSteps(orphans(processes ?? [], { checkout: PROJECT, backendUrl: url })),
-    ...locks.map((lock) => staleLockStep(lock, () => removeLock(lock))),
+    ...orphanSteps(orphans(visibleProcesses() ?? [], { checkout: PROJECT, backendUrl: url })),
+    ...stale.map((lock) => staleLockStep(lock, () => removeLock(lock))),
   ];
 }
 

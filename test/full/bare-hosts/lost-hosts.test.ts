@@ -1,8 +1,13 @@
 import assert from "node:assert/strict";
-import { assignments } from "../../../components/host-script/scriptText.ts";
 import { visit } from "../../support/hosts/application.ts";
 import { authorizeKeysScript } from "../../support/hosts/colleague.ts";
-import { GUIDE, QUICK_UP, shopOfSuite, suggested } from "../../support/hosts/runningShop.ts";
+import {
+  GUIDE,
+  QUICK_UP,
+  shopOfSuite,
+  suggested,
+  variablesOf,
+} from "../../support/hosts/runningShop.ts";
 import { commandsOfGuide, writeSshConfig } from "../../support/hosts/templateProject.ts";
 
 const daily = (text: string) =>
@@ -13,16 +18,6 @@ describe("a project from the template that loses its hosts", function () {
   const { hosts, owner, runs, refusal, hasItsRows, url } = shopOfSuite();
   const containersOn = (name: string) => hosts().on(name, "docker ps --all --quiet");
 
-  function variablesOf(number: number): string {
-    const { address, hostKey } = hosts().settings[number - 1] ?? assert.fail();
-    return assignments({
-      host: `node${number}`,
-      address,
-      private_address: address,
-      host_key: hostKey,
-    });
-  }
-
   /** Loses a host, tries `up` on the new machine, and follows the guide. Returns recover's output. */
   async function loseAndForget(number: number, how: "rebuild" | "replace"): Promise<string> {
     const survivor = `h${3 - number}`;
@@ -32,14 +27,14 @@ describe("a project from the template that loses its hosts", function () {
     writeSshConfig(owner().home, hosts());
 
     const settings = GUIDE.forgetHost.replace(/^npx .*\n/, "");
-    const refused = await refusal(`${variablesOf(number)}\n${settings}${QUICK_UP}`);
+    const refused = await refusal(`${variablesOf(hosts(), number)}\n${settings}${QUICK_UP}`);
     assert.equal(
       suggested("npx dockernet", refused),
       `npx dockernet recover --stack production --lost node${number}`,
     );
     assert.doesNotMatch(refused, /(creat|updat|delet)ing .*\(0s\)/);
 
-    const printed = await runs(`${variablesOf(number)}\n${GUIDE.forgetHost}`);
+    const printed = await runs(`${variablesOf(hosts(), number)}\n${GUIDE.forgetHost}`);
     assert.equal(await containersOn(survivor), before);
     return printed;
   }
@@ -82,7 +77,7 @@ describe("a project from the template that loses its hosts", function () {
     assert.equal(await visit(url(8080)), 1);
     await losesManager("replace");
     await runs(
-      `${variablesOf(1)}; export PULUMI_STACK=staging\n${GUIDE.forgetHost}${GUIDE.rebuild}`,
+      `${variablesOf(hosts(), 1)}; export PULUMI_STACK=staging\n${GUIDE.forgetHost}${GUIDE.rebuild}`,
     );
     assert.equal(await visit(url(8080)), 2);
   });

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
+import { assignments } from "../../../components/host-script/scriptText.ts";
 import { visit } from "./application.ts";
-import { bareHostsOfSuite } from "./bareHosts.ts";
+import { type BareHosts, bareHostsOfSuite } from "./bareHosts.ts";
 import { makeTeam } from "./colleague.ts";
 import {
   commandsOfGuide,
@@ -23,8 +24,11 @@ export const QUICK_UP = "pulumi up --yes --skip-preview";
 export const suggested = (start: string, printed: string): string =>
   printed.match(new RegExp(`${start}.*`, "g"))?.at(-1) ?? assert.fail(printed);
 
-/** Deploys `template-hosts` from the packed package for the calling suite, with one row. */
-export function shopOfSuite() {
+/**
+ * Deploys `template-hosts` from the packed package for the calling suite, with one row. `adapt` runs
+ * before the first `up`.
+ */
+export function shopOfSuite(adapt?: (owner: ShopOwner, hosts: BareHosts) => Promise<unknown>) {
   const hosts = bareHostsOfSuite("testing");
   const team = makeTeam();
   let owner: ShopOwner;
@@ -37,6 +41,7 @@ export function shopOfSuite() {
   before(async () => {
     owner = await makeShopOwner("first", team, hosts(), await tarballOf());
     await createShop(owner, hosts(), ["dbPassword=unused"]);
+    await adapt?.(owner, hosts());
     await owner.runs(`pulumi config set --secret dbPassword correct-horse; ${QUICK_UP}`);
     await hasItsRows();
   });
@@ -55,4 +60,15 @@ export function shopOfSuite() {
       return printed;
     },
   };
+}
+
+/** Returns the shell variables with which the guide describes the new machine of a host. */
+export function variablesOf({ settings }: BareHosts, number: number): string {
+  const { address, hostKey } = settings[number - 1] ?? assert.fail();
+  return assignments({
+    host: `node${number}`,
+    address,
+    private_address: address,
+    host_key: hostKey,
+  });
 }

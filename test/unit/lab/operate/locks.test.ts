@@ -118,7 +118,11 @@ describe("lab doctor on a locked stack", () => {
   ];
   for (const [what, each, all, expected] of cases) {
     it(what, () => {
-      const [{ what: title, why, fix } = assert.fail(), ...more] = judgeLocks("mine", [each], all);
+      const [{ what: title, why, fix } = assert.fail(), ...more] = judgeLocks("mine", [each], {
+        hostName: hostname(),
+        processes: all,
+        isWhole: true,
+      });
       assert.match([title, why, fix].filter(Boolean).join(" "), expected);
       assert.deepEqual(more, []);
     });

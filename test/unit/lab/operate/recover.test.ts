@@ -8,7 +8,6 @@ import {
   utimesSync,
   writeFileSync,
 } from "node:fs";
-import { hostname } from "node:os";
 import { join } from "node:path";
 import { parseInterfaces } from "../../../../lab/hosts/interfaces.ts";
 import { orphans, type Process } from "../../../../lab/hosts/processes.ts";
@@ -19,7 +18,7 @@ import { goodCopies, inspectStateFile, restore } from "../../../../lab/operate/s
 import { settingsOf } from "../../../../lab/operate/state/environments.ts";
 import { copyFor, lostState } from "../../../../lab/operate/state/lost.ts";
 import type { Resource } from "../../../../lab/operate/state/stackExport.ts";
-import { age, refuseHeldLocks } from "../../../../lab/recovery/locks.ts";
+import { age } from "../../../../lab/recovery/locks.ts";
 import {
   foreignInterfaces,
   nameConflictFindings,
@@ -78,39 +77,6 @@ describe("the processes and locks that a killed Pulumi run leaves behind", () =>
     }
   });
 
-  it("treats a lock as live only if its pid is a Pulumi process older than the lock", () => {
-    const since = new Date(100_000);
-    const lock = { file: "/lock", since, owner: { pid: 7, user: "me", host: hostname() } };
-    const live = (more: Partial<Process>) => () =>
-      refuseHeldLocks(
-        "mine",
-        [lock],
-        [some(7, 1, "pulumi", { started: 90_000, ...more })],
-        "file:///backend",
-      );
-    assert.throws(live({}), / mine .* 7 \(pulumi\)/);
-    assert.doesNotThrow(live({ started: 200_000 }));
-    assert.doesNotThrow(live({ program: "vim" }));
-  });
-  it("refuses to remove an unreadable lock while a Pulumi process uses the backend", () => {
-    const broken = [{ file: "/lock", since: new Date() }];
-    assert.throws(
-      () => refuseHeldLocks("mine", broken, [some(7, 1, "pulumi")], "file:///backend"),
-      /worked on by process 7/,
-    );
-    assert.doesNotThrow(() =>
-      refuseHeldLocks("mine", broken, [some(7, 1, "pulumi")], "file:///other"),
-    );
-  });
-
-  it("refuses to remove a lock if the system's processes cannot be listed", () => {
-    const locks = [{ file: "/locks/one.json", since: new Date(0) }];
-    assert.throws(
-      () => refuseHeldLocks("mine", locks, undefined, "file:///backend"),
-      /\/locks\/one\.json/,
-    );
-    assert.doesNotThrow(() => refuseHeldLocks("mine", [], undefined, "file:///backend"));
-  });
   it("formats a lock's age in seconds, minutes or hours", () => {
     const words = [5, 119, 600, 86_400].map((seconds) => age(new Date(0), seconds * 1000));
     assert.deepEqual(words, ["5 s", "119 s", "10 min", "24 h"]);

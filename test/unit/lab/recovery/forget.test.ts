@@ -6,8 +6,8 @@ import { type Machine, variablesOf } from "../../../../components/machines/recor
 import { expectedTraces, showsTrace } from "../../../../components/machines/traces.ts";
 import { LabError } from "../../../../lab/hosts/errors.ts";
 import { forgetMachines, resourcesToForget } from "../../../../lab/recovery/forget.ts";
-import { etcdAdvice, lostData } from "../../../../lab/recovery/losses.ts";
-import { lostMachines } from "../../../../lab/recovery/lostMachines.ts";
+import { etcdAdvice, lostData, refuseProtected } from "../../../../lab/recovery/losses.ts";
+import { missingMachines } from "../../../../lab/recovery/missingMachines.ts";
 import { inPlain, referenceTo, type StateResource } from "../../../../lab/recovery/state.ts";
 import { applicationHistory } from "../../../../stacks/settings/application.ts";
 import { decryptedResources } from "../../../support/released/decrypted.ts";
@@ -17,7 +17,7 @@ type State = readonly StateResource[];
 
 const responding = (kind: Response["kind"]) => async () => ({ kind, reason: "" });
 const lostIn = (state: State, host: string) =>
-  lostMachines(host, state.map(inPlain), responding("silent"));
+  missingMachines(host, state.map(inPlain), responding("silent"));
 const forgottenIn = async (state: State, host: string) =>
   resourcesToForget(state, await lostIn(state, host));
 const afterLoss = async (state: State, host: string) =>
@@ -117,6 +117,26 @@ describe("forgetting a lost host, in the states of 1.2.0", function () {
     assert.deepEqual(await guardedAfter("node2"), ["shop-production", ["proxy 0", "web 0"], false]);
   });
 
+  it("drops the lost database from the record beside the provider of a refused update", async () => {
+    const old = shop.find(({ id, urn }) => id && urn.endsWith("::app-node2")) ?? assert.fail();
+    const settings = { host: "ssh://admin@198.51.100.99:22", sshOpts: ["ssh-ed25519 NEW"] };
+    const next = { ...old, id: "next", inputs: settings, outputs: settings };
+    const state = shop.flatMap((each) => (each === old ? [next, { ...old, delete: true }] : each));
+    const { record } = applicationHistory((await afterLoss(state, NODE2)).map(inPlain));
+    assert.equal(record?.services.db, undefined);
+    assert.ok(record?.services.web);
+  });
+
+  it("refuses to forget a protected resource, and names it in the command that lifts that", async () => {
+    const state = shop.map((each) => ({ ...each, protect: each.urn.endsWith("::app-db-1-node2") }));
+    refuseProtected("production", await forgottenIn(state, "node1"));
+    const forgotten = await forgottenIn(state, "node2");
+    assert.throws(
+      () => refuseProtected("production", forgotten),
+      /^pulumi state unprotect .* '\S+:Container::app-db-1-node2'$/m,
+    );
+  });
+
   it("forgets a program's own command on the host, and keeps that command's child elsewhere", async () => {
     const own = command("own", { host: NODE2 });
     const child = {
@@ -147,7 +167,7 @@ describe("forgetting a lost host, in the states of 1.2.0", function () {
   it("refuses an unknown host, a host that answers, and a host that cannot be asked", async () => {
     await assert.rejects(lostIn(shop, "node"), /node1, node2/);
     for (const kind of ["answers", "unclear"] as const)
-      await assert.rejects(lostMachines("node2", shop.map(inPlain), responding(kind)), LabError);
+      await assert.rejects(missingMachines("node2", shop.map(inPlain), responding(kind)), LabError);
   });
 
   it("keeps a living machine of the same name, and refuses to guess between two silent machines", async () => {
@@ -155,7 +175,7 @@ describe("forgetting a lost host, in the states of 1.2.0", function () {
     const state = [...shop, command("next@node2", login, "STEP='1'\n")].map(inPlain);
     const ask = ({ address }: Machine) => responding(address === NODE2 ? "silent" : "answers")();
     assert.deepEqual(
-      (await lostMachines("node2", state, ask)).map(({ address }) => address),
+      (await missingMachines("node2", state, ask)).map(({ address }) => address),
       [NODE2],
     );
     await assert.rejects(lostIn(state, "node2"), /100\.12:22, .*100\.99:22/);
@@ -189,10 +209,10 @@ describe("a lost VM whose successor has the same host key", () => {
 
   it("is told from the successor by its resource's id", async () => {
     const state = stateWith("old");
-    const lost = await lostMachines("node2", state.map(inPlain), ask);
+    const lost = await missingMachines("node2", state.map(inPlain), ask);
     assert.deepEqual(names(resourcesToForget(state, lost)), ["a@node2"]);
   });
 
   it("is not lost if only the address of the same VM has changed", () =>
-    assert.rejects(lostMachines("node2", stateWith("new").map(inPlain), ask), LabError));
+    assert.rejects(missingMachines("node2", stateWith("new").map(inPlain), ask), LabError));
 });

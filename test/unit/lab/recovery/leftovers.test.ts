@@ -4,9 +4,10 @@ import type {
   InspectedContainer,
   InspectedNetwork,
 } from "../../../../components/lib/util/inspected.ts";
+import type { EngineObjects } from "../../../../lab/recovery/engines.ts";
 import { progressOf } from "../../../../lab/recovery/pending.ts";
-import { CONTAINER } from "../../../../lab/recovery/state.ts";
-import { unrecordedObjects } from "../../../../lab/recovery/unrecorded.ts";
+import { CONTAINER, type StateResource } from "../../../../lab/recovery/state.ts";
+import { ownProjects, unrecordedObjects } from "../../../../lab/recovery/unrecorded.ts";
 
 const OWN = { "dockernet.creator": "shop/production", "com.docker.compose.project": "shop" };
 const OTHER = { ...OWN, "dockernet.creator": "shop/staging" };
@@ -77,11 +78,25 @@ describe("what a lost state has left", () => {
       container("known", OWN),
       container("theirs", OTHER, ["shop_shared"]),
     ];
-    const found = unrecordedObjects("shop/production", [recorded("known")], {
+    const found = unrecordedObjects("shop/production", ["shop"], [recorded("known")], {
       containers,
       networks,
     });
     assert.deepEqual([ids(found.containers), ids(found.networks)], [["web"], ["shop_front"]]);
+  });
+
+  it("is only the named project, if namesakes of the stack have several", () => {
+    const theirs = container("theirs", { ...OWN, "com.docker.compose.project": "shop-b" });
+    const objects = { containers: [container("web", OWN), theirs], networks: [] };
+    const projectsIn = (state: StateResource[], ...engines: EngineObjects[]) =>
+      ownProjects("shop/production", state, engines);
+    const only = (...containers: InspectedContainer[]) => ({ containers, networks: [] });
+    assert.deepEqual(projectsIn([], only(container("web", OWN))), ["shop"]);
+    assert.throws(() => projectsIn([], objects), /shop, shop-b.*--project-name/);
+    assert.throws(() => projectsIn([], only(theirs), only(container("web", OWN))), /shop-b/);
+    assert.throws(() => projectsIn([recorded("web")], objects), /shop-b/);
+    const found = unrecordedObjects("shop/production", ["shop"], [], objects);
+    assert.deepEqual(ids(found.containers), ["web"]);
   });
 
   it("is refused while only a container knows its anonymous volume", () => {
@@ -91,7 +106,7 @@ describe("what a lost state has left", () => {
       networks: [],
     };
     assert.throws(
-      () => unrecordedObjects("shop/production", [], objects),
+      () => unrecordedObjects("shop/production", ["shop"], [], objects),
       new RegExp(`${Name} at /data`),
     );
     const step = {
@@ -99,6 +114,9 @@ describe("what a lost state has left", () => {
       type: "",
       outputs: { environment: { VOLUMES: JSON.stringify([{ source: Name }]) } },
     };
-    assert.deepEqual(ids(unrecordedObjects("shop/production", [step], objects).containers), ["db"]);
+    assert.deepEqual(
+      ids(unrecordedObjects("shop/production", ["shop"], [step], objects).containers),
+      ["db"],
+    );
   });
 });

@@ -1,6 +1,6 @@
 import { MACHINE_LABEL, parseMachineId } from "../../components/lib/util/identity.ts";
-import { etcdMemberOf, nodesListedBy, swarmNodeIdOf } from "../../components/machines/clusters.ts";
-import { isAway, knock } from "../../components/machines/knock.ts";
+import { etcdMemberOf } from "../../components/machines/clusters.ts";
+import { isAway, knock, type Response, usesSudo } from "../../components/machines/knock.ts";
 import {
   endpointOf,
   isSameMachine,
@@ -10,17 +10,23 @@ import {
   resourcesOn,
 } from "../../components/machines/recorded.ts";
 import { LabError } from "../hosts/errors.ts";
+import { recordedNodeOf } from "./recordedSwarms.ts";
 import { labelsOf, referenceTo, type StateResource } from "./state.ts";
 
 /** Returns each machine with a pinned key once. `state` is in plain text. */
-function machinesIn(state: readonly StateResource[]): Machine[] {
-  const all = state.flatMap((each) => machineOf(each) ?? []).filter(({ hostKey }) => hostKey);
+export function machinesIn(state: readonly StateResource[]): Machine[] {
+  // A provider may name a key file of another workstation, while a script's login has the key.
+  const rankOf = (machine: Machine) =>
+    Number(usesSudo(machine)) + Number("login" in machine.access);
+  const all = state
+    .flatMap((each) => machineOf(each) ?? [])
+    .filter(({ hostKey }) => hostKey)
+    .sort((one, other) => rankOf(other) - rankOf(one));
   return all.filter((machine) => all.find((each) => isSameMachine(each, machine)) === machine);
 }
 
 /** Returns the words by which a user may know a machine. */
 function namesOf(machine: Machine, state: readonly StateResource[]): (string | undefined)[] {
-  const nodes = state.flatMap(nodesListedBy);
   const own = resourcesOn(machine, state);
   const providers = own.map(referenceTo);
   const sites = state
@@ -34,20 +40,27 @@ function namesOf(machine: Machine, state: readonly StateResource[]): (string | u
       machineOf(each)?.name,
       machineOf(each)?.identity,
       etcdMemberOf(each)?.name,
-      nodes.find(({ id }) => id === swarmNodeIdOf(each))?.nodeName,
+      recordedNodeOf(each)?.nodeName,
     ]),
   ];
+}
+
+/** A machine that does not answer the workstation with its recorded key. */
+export interface MissingMachine extends Machine {
+  readonly response: Response;
+  /** True if Pulumi has replaced the machine's VM. */
+  readonly isReplaced: boolean;
 }
 
 /**
  * Returns the recorded machines that `--lost HOST` means. Throws unless they are away. After a
  * failed update, the state may have both the lost machine and its successor under one name.
  */
-export async function lostMachines(
+export async function missingMachines(
   host: string,
   state: readonly StateResource[],
   ask = knock,
-): Promise<Machine[]> {
+): Promise<MissingMachine[]> {
   const all = machinesIn(state);
   const named = all.filter((machine) => namesOf(machine, state).includes(host));
   if (named.length === 0) {
@@ -66,11 +79,17 @@ export async function lostMachines(
   // A new VM may have the injected host key of the VM that Pulumi has replaced.
   const hasBeenReplaced = ({ vmId }: Machine): boolean =>
     vmId !== undefined && !state.some((each) => each.id === vmId && !each.delete);
-  const lost = named.filter((machine) =>
-    hasBeenReplaced(machine)
-      ? !living.includes(machine)
-      : !living.some(({ hostKey }) => hostKey === machine.hostKey),
-  );
+  const lost = responses
+    .filter(({ machine }) =>
+      hasBeenReplaced(machine)
+        ? !living.includes(machine)
+        : !living.some(({ hostKey }) => hostKey === machine.hostKey),
+    )
+    .map(({ machine, ...response }) => ({
+      ...machine,
+      response,
+      isReplaced: hasBeenReplaced(machine),
+    }));
   if (lost.length === 0)
     throw new LabError(
       `${host} still answers with its recorded host key, at ${living.map(endpointOf).join(", ")}. ` +

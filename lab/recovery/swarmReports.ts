@@ -1,0 +1,62 @@
+import { setTimeout } from "node:timers/promises";
+import { failureTolerance } from "../../components/etcd-cluster/settings.ts";
+import { readFacts } from "../../components/host-script/facts.ts";
+import type { AskMachine } from "../../components/machines/knock.ts";
+import type { Machine } from "../../components/machines/recorded.ts";
+import { parseStanding, STANDING, type Standing } from "../../components/machines/standing.ts";
+import type { RecordedNode } from "./recordedSwarms.ts";
+
+/** A manager needs up to 17 s to miss a node, and as long to elect a new leader. */
+const PATIENCE_MS = 40_000;
+const PAUSE_MS = 2_000;
+
+const NODE_STATES = "docker node ls --format '{{.ID}} {{.Status}}' </dev/null";
+
+export type SurvivingNode = RecordedNode & { readonly machine: Machine };
+
+/** What a surviving node says about its swarm. */
+export interface NodeReport {
+  readonly node: SurvivingNode;
+  readonly standing: Standing | Error;
+  /** From a manager with a quorum: a node's state, such as `Ready`, or undefined if unlisted. */
+  readonly stateOf?: (id: string) => string | undefined;
+}
+
+/** True if the lost nodes were so many of the managers that no quorum can return. */
+export function hasLostMajority({ managers }: Standing, lostIds: readonly string[]): boolean {
+  const lost = managers.filter(({ id }) => lostIds.includes(id));
+  return lost.length > failureTolerance(managers.length);
+}
+
+/** Asks a node, and gives a manager the time to notice the loss. */
+export async function reportOf(
+  node: SurvivingNode,
+  lostIds: readonly string[],
+  ask: AskMachine,
+  patienceMs = PATIENCE_MS,
+): Promise<NodeReport> {
+  const end = Date.now() + patienceMs;
+  let report = await askOnce(node, ask);
+  while (!isFinal(report, lostIds) && Date.now() < end) {
+    await setTimeout(PAUSE_MS);
+    report = await askOnce(node, ask);
+  }
+  return report;
+}
+
+async function askOnce(node: SurvivingNode, ask: AskMachine): Promise<NodeReport> {
+  const printed = await ask(node.machine, STANDING);
+  const standing = printed instanceof Error ? printed : parseStanding(printed);
+  if (standing instanceof Error || standing.clusterId === undefined) return { node, standing };
+  const states = await ask(node.machine, NODE_STATES);
+  return states instanceof Error
+    ? { node, standing }
+    : { node, standing, stateOf: readFacts(states).get };
+}
+
+function isFinal({ standing, stateOf }: NodeReport, lostIds: readonly string[]): boolean {
+  if (standing instanceof Error || !standing.isManager) return true;
+  // A leader goes on answering for some seconds without its majority.
+  if (hasLostMajority(standing, lostIds)) return stateOf === undefined;
+  return stateOf !== undefined && !lostIds.some((id) => stateOf(id) === "Ready");
+}

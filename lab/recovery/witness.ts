@@ -1,0 +1,112 @@
+import { PORTS } from "../../components/lib/util/ports.ts";
+import { etcdMemberOf, swarmNodeIdOf } from "../../components/machines/clusters.ts";
+import type { AskMachine } from "../../components/machines/knock.ts";
+import { type Endpoint, reachIn, reachScript } from "../../components/machines/reach.ts";
+import {
+  DOCKER_PROVIDER,
+  endpointOf,
+  type Machine,
+  nameOfMachine,
+  resourcesOn,
+  variablesOf,
+} from "../../components/machines/recorded.ts";
+import { expectedTraces, showsTrace, TRACES } from "../../components/machines/traces.ts";
+import type { MissingMachine } from "./missingMachines.ts";
+import { referenceTo, type StateResource } from "./state.ts";
+
+// Decides whether a machine is lost. The workstation's own silence proves nothing: the fault may be
+// in the workstation's network.
+
+export interface LossVerdict {
+  /** `unwitnessed` leaves the decision to a person. */
+  readonly kind: "lost" | "alive" | "unwitnessed";
+  readonly reason: string;
+}
+
+export interface Inquiry {
+  /** In plain text. */
+  readonly state: readonly StateResource[];
+  /** The recorded machines that nobody has declared lost. */
+  readonly survivors: readonly Machine[];
+  readonly ask: AskMachine;
+}
+
+export function judgeLoss(machine: MissingMachine, inquiry: Inquiry): Promise<LossVerdict> {
+  if (machine.isReplaced)
+    return Promise.resolve({ kind: "lost", reason: "Pulumi has replaced its VM" });
+  return machine.response.kind === "other key"
+    ? askMachineItself(machine, inquiry)
+    : askSurvivors(machine, inquiry);
+}
+
+/** People rotate host keys, so another machine is one that also lacks the stack's objects. */
+async function askMachineItself(machine: Machine, { state, ask }: Inquiry): Promise<LossVerdict> {
+  const otherKey = `${endpointOf(machine)} has another host key`;
+  const expected = expectedTraces(machine, withoutOtherEngines(machine, state));
+  const isSame =
+    expected.length === 0
+      ? new Error("the stack has no object there to look for")
+      : showsTrace(await ask(machine, TRACES, "any host key"), expected);
+  if (isSame instanceof Error)
+    return {
+      kind: "unwitnessed",
+      reason: `${otherKey}, but may be the same machine: ${isSame.message}`,
+    };
+  return isSame
+    ? { kind: "alive", reason: `${otherKey}, but still has this stack's objects` }
+    : { kind: "lost", reason: `${otherKey}, and nothing of this stack` };
+}
+
+/** The address may have gone to another of the stack's hosts. */
+function withoutOtherEngines(machine: Machine, state: readonly StateResource[]): StateResource[] {
+  const own = resourcesOn(machine, state);
+  const others = state.filter((each) => each.type === DOCKER_PROVIDER && !own.includes(each));
+  const references = others.map(referenceTo);
+  return state.filter(({ provider = "" }) => !references.includes(provider));
+}
+
+/** Something that answers may be a successor at the same address, and so is only a doubt. */
+async function askSurvivors(
+  machine: Machine,
+  { state, survivors, ask }: Inquiry,
+): Promise<LossVerdict> {
+  const endpoints = endpointsOf(machine, state);
+  const testimonies = await Promise.all(
+    (endpoints.length > 0 ? survivors : []).map(async (survivor) => {
+      const printed = await ask(survivor, reachScript(endpoints));
+      const results = endpoints.map((each) =>
+        typeof printed === "string" ? reachIn(printed, each) : "unclear",
+      );
+      return { name: nameOfMachine(survivor, state), results };
+    }),
+  );
+  for (const { name, results } of testimonies) {
+    const answering = endpoints[results.findIndex((each) => each === "open" || each === "refused")];
+    if (answering)
+      return {
+        kind: "unwitnessed",
+        reason: `${name} still gets an answer from ${answering.address}`,
+      };
+  }
+  const witness = testimonies.find(({ results }) => results.every((each) => each === "silent"));
+  return witness
+    ? { kind: "lost", reason: `${witness.name} cannot reach that machine either` }
+    : { kind: "unwitnessed", reason: "no other host of the stack could look for that machine" };
+}
+
+/** A forwarded port of the workstation means something else on any other host. */
+const OF_WORKSTATION = /^(localhost|127\.[\d.]+|::1)$/i;
+
+/** A firewall may admit only the workstation to SSH, but must admit a cluster's members. */
+function endpointsOf(machine: Machine, state: readonly StateResource[]): Endpoint[] {
+  const ofClusters = resourcesOn(machine, state).flatMap((each) => {
+    const { ADDRESS: address, PEER_PORT } = variablesOf(each);
+    if (!address) return [];
+    if (etcdMemberOf(each)) return [{ address, port: Number(PEER_PORT) }];
+    return swarmNodeIdOf(each)
+      ? [PORTS.gossip, PORTS.managers].map((port) => ({ address, port }))
+      : [];
+  });
+  const { address, port } = machine;
+  return [{ address, port }, ...ofClusters].filter((each) => !OF_WORKSTATION.test(each.address));
+}

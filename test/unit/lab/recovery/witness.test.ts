@@ -1,0 +1,176 @@
+import assert from "node:assert/strict";
+import type { AskMachine, Response } from "../../../../components/machines/knock.ts";
+import { reachIn, reachScript } from "../../../../components/machines/reach.ts";
+import { resourcesOn } from "../../../../components/machines/recorded.ts";
+import { STANDING } from "../../../../components/machines/standing.ts";
+import { lostHosts } from "../../../../lab/recovery/lostHosts.ts";
+import { machinesIn } from "../../../../lab/recovery/missingMachines.ts";
+import type { StateResource } from "../../../../lab/recovery/state.ts";
+import { planSwarmLosses } from "../../../../lab/recovery/swarmLoss.ts";
+import {
+  nodeId,
+  privateAddress,
+  recordedSwarm,
+  sshAddress,
+} from "../../../support/vms/recordedSwarm.ts";
+import { fakePrograms } from "../../fakes.ts";
+
+const THREE = ["manager", "manager", "manager"];
+const OFF = new Error("Connection timed out");
+const numberOf = ({ address }: { address: string }): number => Number(address.split(".").at(-1));
+
+describe("whether node1 is lost", () => {
+  /** What a survivor prints for the SSH port of node1, and for its two ports in the swarm. */
+  const gets = (ssh: string, swarm = ssh) =>
+    `${sshAddress(1)}:22 ${ssh}\n${privateAddress(1)}:7946 ${swarm}\n${privateAddress(1)}:2377 ${swarm}`;
+
+  async function verdictIn(
+    state: StateResource[],
+    kind: Response["kind"],
+    answers: Record<number, string | Error>,
+  ): Promise<string> {
+    const ask: AskMachine = async (machine) => answers[numberOf(machine)] ?? OFF;
+    const [lost] = await lostHosts(["node1"], state, ask, async () => ({ kind, reason: "" }));
+    return lost?.verdict.kind ?? assert.fail();
+  }
+
+  for (const [what, kind, answers, verdict] of [
+    ["the workstation reaches no host", "silent", {}, "unwitnessed"],
+    ["only the last survivor answers", "silent", { 3: gets("silent") }, "lost"],
+    ["one survivor reaches it", "silent", { 2: gets("silent"), 3: gets("open") }, "unwitnessed"],
+    ["only its SSH port is closed", "silent", { 2: gets("silent", "open") }, "unwitnessed"],
+    ["its engine and sshd are stopped", "silent", { 2: gets("refused") }, "unwitnessed"],
+    ["the survivor has no route", "silent", { 2: gets("unclear") }, "unwitnessed"],
+    ["an empty machine has its address", "other key", { 1: "" }, "lost"],
+    ["a machine with another key denies the login", "other key", {}, "unwitnessed"],
+    [
+      "its engine is silent under a new key",
+      "other key",
+      { 1: "engine does not answer" },
+      "unwitnessed",
+    ],
+  ] as const) {
+    it(`is ${verdict} if ${what}`, async () =>
+      assert.equal(await verdictIn(recordedSwarm(THREE), kind, answers), verdict));
+  }
+
+  it("has no witness if it is the only host", async () =>
+    assert.equal(await verdictIn(recordedSwarm(["manager"]), "silent", {}), "unwitnessed"));
+
+  it("is refused if the only manager has rotated its host key", () =>
+    assert.rejects(
+      verdictIn(recordedSwarm(["manager", "worker"]), "other key", { 1: nodeId(1) }),
+      /node1 is not lost/,
+    ));
+
+  it("takes a host's silence only from a timeout or a missing neighbour", () => {
+    const { sh, program } = fakePrograms();
+    const endpoint = { address: "192.0.2.1", port: 22 };
+    const results = [
+      "exit 0",
+      "exit 124",
+      "No route to host",
+      "Connection refused",
+      "Network is unreachable",
+      "exit 127",
+    ].map((said) => {
+      program("timeout", said.startsWith("exit") ? said : `echo 'connect: ${said}' >&2; exit 1`);
+      return reachIn(sh(reachScript([endpoint])).stdout, endpoint);
+    });
+    assert.deepEqual(results, ["open", "silent", "silent", "refused", "unclear", "unclear"]);
+  });
+});
+
+describe("the plan for a swarm that has lost nodes", () => {
+  /** A surviving manager. Without `states`, the manager has no quorum. */
+  interface Manager {
+    readonly states?: Record<number, string>;
+    readonly knows?: readonly number[];
+  }
+
+  async function planIn(roles: string[], lost: number[], managers: Record<number, Manager>) {
+    const state = recordedSwarm(roles);
+    const all = roles.flatMap((role, index) => (role === "manager" ? index + 1 : []));
+    const ask: AskMachine = async (machine, script) => {
+      const manager = managers[numberOf(machine)];
+      if (!manager) return OFF;
+      const { states, knows = all } = manager;
+      if (script !== STANDING)
+        return Object.entries(states ?? {})
+          .map(([number, text]) => `${nodeId(Number(number))} ${text}`)
+          .join("\n");
+      return [
+        `state active\nnode ${nodeId(numberOf(machine))}\nmanages\ncluster ${states ? "c1" : ""}`,
+        ...knows.map((number) => `manager ${nodeId(number)} ${privateAddress(number)}:2377`),
+      ].join("\n");
+    };
+    const forgotten = machinesIn(state)
+      .filter((machine) => lost.includes(numberOf(machine)))
+      .flatMap((machine) => resourcesOn(machine, state));
+    const { steps, advice } = await planSwarmLosses(state, forgotten, ask, 0);
+    return [
+      ...steps.map(({ id, repair }) => (repair ? id : `warning ${id}`)),
+      ...advice.map(() => "advice"),
+    ];
+  }
+
+  const FIVE = [...THREE, "manager", "manager"];
+  for (const [what, roles, lost, managers, plan] of [
+    [
+      "one of three managers, and a silent survivor",
+      THREE,
+      [1],
+      { 3: { states: { 1: "Down" } } },
+      ["dead-node"],
+    ],
+    ["a node that another stack has removed", THREE, [1], { 2: { states: { 2: "Ready" } } }, []],
+    [
+      "two of three managers",
+      THREE,
+      [1, 3],
+      { 2: {} },
+      ["majority-lost", "dead-node", "dead-node"],
+    ],
+    [
+      "the second of two remaining managers",
+      THREE,
+      [3],
+      { 2: { knows: [2, 3] } },
+      ["majority-lost", "dead-node"],
+    ],
+    [
+      "three of five managers",
+      FIVE,
+      [1, 2, 3],
+      { 4: {}, 5: {} },
+      ["majority-lost", "manager-stranded", "dead-node", "dead-node", "dead-node"],
+    ],
+    [
+      "three of five, after an interrupted recovery",
+      FIVE,
+      [1, 2, 3],
+      { 4: { states: { 4: "Ready", 5: "Down" }, knows: [4] }, 5: {} },
+      ["manager-stranded"],
+    ],
+    [
+      "a worker, with a manager that cannot be asked",
+      ["manager", "worker"],
+      [2],
+      {},
+      ["warning dead-node"],
+    ],
+    ["the only manager", ["manager", "worker"], [1], {}, ["advice"]],
+  ] as const) {
+    it(`after the loss of ${what}`, async () =>
+      assert.deepEqual(await planIn([...roles], [...lost], managers), plan));
+  }
+
+  it("is refused if any manager still hears from the node", () =>
+    assert.rejects(
+      planIn(THREE, [1], { 2: {}, 3: { states: { 1: "Ready" } } }),
+      /node1 is not lost/,
+    ));
+
+  it("forces no cluster while an undeclared manager may bring the quorum back", () =>
+    assert.rejects(planIn(THREE, [1], { 2: {} }), /--lost node3$/));
+});
