@@ -1,6 +1,8 @@
 # shellcheck shell=sh
-# The function go_alone makes this manager the only manager of a swarm that has no quorum, and keeps
-# the services and networks. Prints `copy FOLDER`, the location of a backup of the managers' old data.
+# Functions for the managers of a swarm that has lost its quorum for good. Each prints `copy FOLDER`,
+# the location of a backup of the manager's old data.
+#   go_alone    makes this manager the only manager, and keeps the services and networks
+#   step_aside  makes another surviving manager leave the swarm before that
 #
 # Variables:
 #   ADDRESS, DATA_ADDRESS  as in node.sh
@@ -49,21 +51,26 @@ restart_attached() {
   done
 }
 
-go_alone() {
+copy_without_quorum() {
   as_root
   require_lone_manager
   copy=$STATE/before-$(date -u +%Y-%m-%dT%H-%M-%SZ)
   copy_data "$copy"
+}
+
+go_alone() {
+  copy_without_quorum
   force_new_cluster "$copy"
   restart_attached
   echo "copy $copy"
 }
 
-# leave_former_swarm: for each other surviving manager, after go_alone. Until an engine restarts,
-# its containers stay attached to the former overlays.
-leave_former_swarm() {
-  as_root
-  require_lone_manager
+# A manager that stayed until after go_alone could join the new quorum and then stop, which would
+# end that quorum too.
+step_aside() {
+  copy_without_quorum
   leave
+  # Until an engine restarts, its containers stay attached to the former overlays.
   if systemctl --quiet is-active docker.service 2>/dev/null; then systemctl restart docker.service; fi
+  echo "copy $copy"
 }

@@ -110,9 +110,11 @@ async function findWayBack({
   nodes,
   first,
 }: Rejoin): Promise<WayBack<AskedSurvivor>> {
-  return chooseWayBack(await askSurvivors(cluster, name, nodes, first), {
+  const records = await Promise.all(nodes.map((node) => recordOfNode(cluster, name, node)));
+  const recordedManagers = records.filter(({ address, wasManager }) => address && wasManager);
+  return chooseWayBack(await askSurvivors(records, first), {
     firstName: first.nodeName,
-    managerNames: nodes.filter(({ role }) => role === "manager").map(({ nodeName }) => nodeName),
+    managerNames: recordedManagers.map(({ node }) => node.nodeName),
     recover: (hosts) => recoverCommand(...hosts.flatMap((host) => ["--lost", host])),
   });
 }

@@ -55,12 +55,9 @@ async function isSameMachine(host: Host, last: LastRun): Promise<boolean> {
 
 /** Asks the nodes beside `first` that the state records on their present machines. */
 export async function askSurvivors(
-  cluster: pulumi.Resource,
-  name: string,
-  nodes: readonly HostedNode[],
+  records: readonly NodeRecord[],
   first: HostedNode,
 ): Promise<AskedSurvivor[]> {
-  const records = await Promise.all(nodes.map((node) => recordOfNode(cluster, name, node)));
   const survivors = records.filter(
     ({ node, isOnRecordedMachine }) => isOnRecordedMachine && node !== first && !isGone(node.host),
   );
@@ -68,7 +65,7 @@ export async function askSurvivors(
   // A manager's replaced VM may run until the end of the update.
   const knownAddresses = [
     ...records.map(({ address }) => address),
-    ...(await Promise.all(nodes.map(({ address }) => valueIfKnown(address)))),
+    ...(await Promise.all(records.map(({ node }) => valueIfKnown(node.address)))),
   ];
   const questions = survivors.map(async ({ node, wasManager, clusterId }) => {
     const standing = await standingOf(node.host);

@@ -22,6 +22,7 @@ interface Advice {
   readonly firstName: string;
   /** Returns the command that forgets hosts. */
   readonly recover: (hosts: readonly string[]) => string;
+  /** The managers that the state records, and so can forget. */
   readonly managerNames: readonly string[];
 }
 
@@ -45,10 +46,8 @@ export function chooseWayBack<S extends Survivor>(
   if (doubts.length > 0) {
     const answering = survivors.filter(({ standing }) => !(standing instanceof Error));
     const others = managerNames.filter((name) => !answering.some((each) => each.nodeName === name));
-    return refuse(
-      ...doubts,
-      `Start the managers. If they are lost for good, run: ${recover(others)}`,
-    );
+    const ifLost = others.length > 0 ? `. If they are lost for good, run: ${recover(others)}` : "";
+    return refuse(...doubts, `Start the managers${ifLost}`);
   }
   const follower = survivors.find(({ strangeManagers = [] }) => strangeManagers.length > 0);
   if (!follower) return { kind: "found" };

@@ -1,4 +1,6 @@
+import { failureTolerance } from "../../components/etcd-cluster/settings.ts";
 import { type Finding, warning } from "../../components/lib/util/finding.ts";
+import { sh } from "../../components/lib/util/shell.ts";
 import type { AskMachine } from "../../components/machines/knock.ts";
 import type { Standing } from "../../components/machines/standing.ts";
 import { LabError } from "../hosts/errors.ts";
@@ -10,7 +12,7 @@ import {
 } from "./recordedSwarms.ts";
 import type { StateResource } from "./state.ts";
 import { hasLostMajority, type NodeReport, reportOf, type SurvivingNode } from "./swarmReports.ts";
-import { aloneStep, deadNodeStep, strandedManagerStep } from "./swarmSteps.ts";
+import { aloneStep, deadNodeStep, stepAsideStep } from "./swarmSteps.ts";
 
 export interface SwarmPlan {
   readonly steps: readonly Finding[];
@@ -61,7 +63,10 @@ function planSwarmLoss(
     (each): each is ManagersReport => !(each.standing instanceof Error) && each.standing.isManager,
   );
   const withQuorum = managers.find(({ stateOf }) => stateOf);
-  if (withQuorum) return { steps: stepsWithQuorum(withQuorum, managers, lost), advice: [] };
+  if (withQuorum) {
+    const listed = lost.filter(({ id }) => withQuorum.stateOf?.(id) !== undefined);
+    return { steps: listed.map((node) => deadNodeStep(node, withQuorum.node)), advice: [] };
+  }
 
   const lostIds = lost.map(({ id }) => id);
   const bereaved = managers.filter(({ standing }) =>
@@ -69,64 +74,67 @@ function planSwarmLoss(
   );
   const [survivor, ...others] = bereaved;
   if (survivor) {
+    const answeringIds = bereaved.map(({ standing }) => standing.nodeId);
     if (!hasLostMajority(survivor.standing, lostIds))
-      throw quorumMayReturn(swarm, bereaved, lostIds);
+      throw quorumMayReturn(swarm, survivor, [...lostIds, ...answeringIds]);
+    const leavers = others.map(({ node }) => node);
     const steps = [
+      ...leavers.map((node) => stepAsideStep(node, survivor.node)),
       aloneStep(swarm.name, survivor.node),
-      ...others.map(({ node }) => strandedManagerStep(node, survivor.node)),
-      ...lost.map((node) => deadNodeStep(node, survivor.node)),
+      ...[...lost, ...leavers].map((node) => deadNodeStep(node, survivor.node)),
     ];
     return { steps, advice: [] };
   }
 
-  if (swarm.nodes.some(({ id, isManager }) => isManager && !lostIds.includes(id))) {
-    const causes = reports.flatMap(({ node, standing }) =>
-      standing instanceof Error ? ` (${node.nodeName}: ${standing.message})` : [],
-    );
-    const what = `no manager with a quorum can be asked about ${namesOf(lost)}${causes.join("")}`;
-    return {
-      steps: [warning("dead-node", what, "the next pulumi up removes the node")],
-      advice: [],
-    };
-  }
-  const advice = `SwarmCluster "${swarm.name}" has no manager left. pulumi up makes a new swarm and reconnects the containers. Services and secrets that no stack declares are lost`;
-  return { steps: [], advice: [advice] };
+  return planWithoutManager(swarm, lost, reports);
 }
 
-function stepsWithQuorum(
-  { node: manager, standing, stateOf }: ManagersReport,
-  managers: readonly ManagersReport[],
+/** Plans for a loss about which no manager has said anything. */
+function planWithoutManager(
+  swarm: RecordedSwarm,
   lost: readonly RecordedNode[],
-): Finding[] {
-  const isListed = (id: string): boolean => stateOf?.(id) !== undefined;
-  // An earlier recovery may have ended after its first step.
-  const stranded = managers.filter(
-    (each) =>
-      !each.stateOf &&
-      isListed(each.standing.nodeId) &&
-      !standing.managers.some(({ id }) => id === each.standing.nodeId),
+  reports: readonly NodeReport[],
+): SwarmPlan {
+  const managers = swarm.nodes.filter(({ isManager }) => isManager);
+  const surviving = managers.filter(({ id }) => !lost.some((each) => each.id === id));
+  if (surviving.length === 0) {
+    const advice = `SwarmCluster "${swarm.name}" has no manager left. pulumi up makes a new swarm and reconnects the containers. Services and secrets that no stack declares are lost`;
+    return { steps: [], advice: [advice] };
+  }
+  const silences = reports.flatMap(({ node, standing }) =>
+    standing instanceof Error && surviving.some(({ id }) => id === node.id)
+      ? ` (${node.nodeName}: ${standing.message})`
+      : [],
   );
-  return [
-    ...stranded.map(({ node }) => strandedManagerStep(node, manager)),
-    ...lost.filter(({ id }) => isListed(id)).map((node) => deadNodeStep(node, manager)),
-  ];
+  const what = `no manager with a quorum can be asked about ${namesOf(lost)}${silences.join("")}`;
+  // Once the hosts are forgotten, no later recovery could let a survivor go on alone.
+  if (silences.length > 0 && managers.length - surviving.length > failureTolerance(managers.length))
+    throw new LabError(`${what}. ${startOrName(surviving)}`);
+  return { steps: [warning("dead-node", what, "the next pulumi up removes the node")], advice: [] };
 }
 
-/** Forgetting one host now would leave no proof later that a majority is lost. */
 function quorumMayReturn(
   swarm: RecordedSwarm,
-  answering: readonly ManagersReport[],
-  lostIds: readonly string[],
+  survivor: ManagersReport,
+  accountedIds: readonly string[],
 ): LabError {
-  const accounted = [...lostIds, ...answering.map(({ standing }) => standing.nodeId)];
-  const missing = (answering[0]?.standing.managers ?? [])
-    .filter(({ id }) => !accounted.includes(id))
-    .map(({ id, address }) => swarm.nodes.find((each) => each.id === id)?.nodeName ?? address);
   const fact = `SwarmCluster "${swarm.name}" has no quorum, although most of its managers are not lost`;
+  const missing = survivor.standing.managers.filter(({ id }) => !accountedIds.includes(id));
+  const recorded = swarm.nodes.filter(({ id }) => missing.some((each) => each.id === id));
+  if (recorded.length > 0) return new LabError(`${fact}. ${startOrName(recorded)}`);
   if (missing.length === 0)
     return new LabError(`${fact}. Let them reach each other, and run recover again`);
-  const flags = missing.map((name) => `--lost ${name}`).join(" ");
-  return new LabError(`${fact}. Start ${missing.join(", ")}, or if lost as well, add: ${flags}`);
+  const { nodeName, address, dataAddress } = survivor.node;
+  return new LabError(
+    `${fact}. Start the manager at ${missing.map((each) => each.address).join(", ")}, which this stack does not know. ` +
+      `If that manager is lost as well, first run on ${nodeName}: ` +
+      sh`docker swarm init --force-new-cluster --advertise-addr ${address} --data-path-addr ${dataAddress}`,
+  );
+}
+
+function startOrName(nodes: readonly RecordedNode[]): string {
+  const flags = nodes.map(({ nodeName }) => `--lost ${nodeName}`).join(" ");
+  return `Start ${namesOf(nodes)}, or if lost as well, add: ${flags}`;
 }
 
 const namesOf = (nodes: readonly RecordedNode[]): string =>

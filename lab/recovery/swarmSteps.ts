@@ -31,19 +31,20 @@ export const aloneStep = (swarm: string, manager: SurvivingNode): Finding =>
     what: `SwarmCluster "${swarm}" has lost the majority of its managers`,
     caution: `the containers of ${manager.nodeName} on the swarm's networks restart`,
     fix: `copies the swarm's data on ${manager.nodeName}, and makes that node the only manager; networks and services stay`,
-    async repair() {
-      const variables = { ADDRESS: manager.address, DATA_ADDRESS: manager.dataAddress };
-      const printed = await runOn(manager, { script: ALONE, variables, call: "go_alone" });
-      console.log(`The copy is in ${readFacts(printed).get("copy")}`);
-    },
+    repair: () => runWithCopy(manager, "go_alone"),
   });
 
-/** A former manager cannot follow the manager that has gone on alone. */
-export const strandedManagerStep = (node: SurvivingNode, manager: SurvivingNode): Finding =>
+export const stepAsideStep = (node: SurvivingNode, manager: SurvivingNode): Finding =>
   step({
-    id: "manager-stranded",
-    what: `${node.nodeName} is no manager of the swarm that ${manager.nodeName} continues`,
+    id: "manager-aside",
+    what: `the manager ${node.nodeName} has no quorum, and only ${manager.nodeName} can continue the swarm`,
     caution: `the engine of ${node.nodeName} restarts, and its containers on overlays stop until the next pulumi up`,
-    fix: `${node.nodeName} leaves, so that pulumi up can join that node again`,
-    repair: () => runOn(node, { script: ALONE, call: "leave_former_swarm" }),
+    fix: `copies the swarm's data on ${node.nodeName}, which then leaves the swarm until pulumi up`,
+    repair: () => runWithCopy(node, "step_aside"),
   });
+
+async function runWithCopy(node: SurvivingNode, call: "go_alone" | "step_aside"): Promise<void> {
+  const variables = { ADDRESS: node.address, DATA_ADDRESS: node.dataAddress };
+  const printed = await runOn(node, { script: ALONE, variables, call });
+  console.log(`The copy is in ${readFacts(printed).get("copy")}`);
+}

@@ -143,14 +143,14 @@ describe("the plan for a swarm that has lost nodes", () => {
       FIVE,
       [1, 2, 3],
       { 4: {}, 5: {} },
-      ["majority-lost", "manager-stranded", "dead-node", "dead-node", "dead-node"],
+      ["manager-aside", "majority-lost", ...Array(4).fill("dead-node")],
     ],
     [
       "three of five, after an interrupted recovery",
       FIVE,
       [1, 2, 3],
-      { 4: { states: { 4: "Ready", 5: "Down" }, knows: [4] }, 5: {} },
-      ["manager-stranded"],
+      { 4: { states: { 3: "Down", 4: "Ready" }, knows: [4] } },
+      ["dead-node"],
     ],
     [
       "a worker, with a manager that cannot be asked",
@@ -170,6 +170,9 @@ describe("the plan for a swarm that has lost nodes", () => {
       planIn(THREE, [1], { 2: {}, 3: { states: { 1: "Ready" } } }),
       /node1 is not lost/,
     ));
+
+  it("forgets no majority while the surviving manager cannot be asked", () =>
+    assert.rejects(planIn(THREE, [1, 3], {}), /--lost node2$/));
 
   it("forces no cluster while an undeclared manager may bring the quorum back", () =>
     assert.rejects(planIn(THREE, [1], { 2: {} }), /--lost node3$/));
