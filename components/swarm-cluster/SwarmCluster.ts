@@ -28,6 +28,7 @@ import {
   type SwarmPlace,
   swarmProblem,
 } from "./settings.ts";
+import { hasSurvivingManager } from "./survivors.ts";
 
 /** A node of a swarm and its host. */
 export interface SwarmNode extends SwarmPlace {
@@ -233,7 +234,8 @@ export class SwarmCluster extends pulumi.ComponentResource {
           spansHosts: member === first,
           determinedBy: ["JOIN", "CLUSTER", "ADDRESS", "DATA_ADDRESS"],
           expected,
-          secretOutput: "OTHERS" in variables,
+          secretOutput: member === first,
+          ...(member === first && { hasExisted: hasSurvivingManager(this, name, otherManagers) }),
         },
         afterGuards,
       ).stdout;

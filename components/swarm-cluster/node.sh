@@ -55,14 +55,15 @@ cluster() { info '{{with .Swarm.Cluster}}{{.ID}}{{end}}' | grep . || cat "$STATE
 
 # has_swarm ADDRESS: succeeds if anything responds on the swarm manager port at ADDRESS. curl exits
 # with 7 if it cannot connect and with 28 on a timeout. A host that is silent may still hold the
-# swarm, so the script exits with an error. The exception is the first up, when that host may not
-# exist yet.
+# swarm, so the script exits with an error. The exception is the first up of a swarm whose other
+# managers the state does not record, because that host may not exist yet.
 has_swarm() {
   failure=0
   said=$(curl -sv -k -m 3 --noproxy '*' -o /dev/null "https://$1:$MANAGER_PORT/" 2>&1) || failure=$?
   case $failure in 7 | 28) ;; *) return 0 ;; esac
-  case "$VERB $said" in "up "* | *"Connection refused"*) return 1 ;; esac
-  refuse "this engine is not in a swarm, and the manager $1, which may still have the swarm, does not answer; start that host first"
+  case $said in *"Connection refused"*) return 1 ;; esac
+  if [ "$VERB" = up ] && ! repairing; then return 1; fi
+  refuse "this engine is not in a swarm, and the manager $1, which may still have the swarm, does not answer; start that host, and allow tcp/$MANAGER_PORT"
 }
 
 create() {

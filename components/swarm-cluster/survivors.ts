@@ -53,6 +53,16 @@ async function isSameMachine(host: Host, last: LastRun): Promise<boolean> {
   return recorded === undefined || identity === undefined || identity === recorded;
 }
 
+/** True if the state records one of the nodes as a manager on the node's present machine. */
+export async function hasSurvivingManager(
+  cluster: pulumi.Resource,
+  name: string,
+  nodes: readonly HostedNode[],
+): Promise<boolean> {
+  const records = await Promise.all(nodes.map((node) => recordOfNode(cluster, name, node)));
+  return records.some(({ isOnRecordedMachine, wasManager }) => isOnRecordedMachine && wasManager);
+}
+
 /** Asks the nodes beside `first` that the state records on their present machines. */
 export async function askSurvivors(
   records: readonly NodeRecord[],

@@ -1,7 +1,7 @@
 import type { Standing } from "../machines/standing.ts";
 
-// Decides what a first manager does whose machine is new. That node founds the swarm, and the
-// workers would leave their swarm for a second one.
+// Decides whether a first manager on a new machine joins the former swarm, or founds a new swarm.
+// The workers follow the first manager, so a second swarm would empty a healthy swarm.
 
 /** A node that the state records on its present machine. */
 export interface Survivor {

@@ -14,7 +14,7 @@ export function fakePrograms() {
       writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 }),
     /** Runs a shell script with the fake programs first on PATH. */
     sh(input: string, { verb = "", env = {} as NodeJS.ProcessEnv } = {}) {
-      const args = verb ? ["-s", "--", verb] : ["-s"];
+      const args = verb ? ["-s", "--", ...verb.split(" ")] : ["-s"];
       const { status, stdout, stderr } = spawnSync("sh", args, {
         input,
         encoding: "utf8",

@@ -217,6 +217,12 @@ describe("host scripts that query a Docker engine", () => {
       });
     });
 
+    it("create no swarm in a new step while a recorded manager is unreachable", () =>
+      assert.deepEqual(changes("inactive", { curl: "exit 28", verb: "up 1" }), {
+        ok: false,
+        changed: [],
+      }));
+
     it("never leave another environment's swarm, and refuse to move a manager to another swarm", () => {
       assert.deepEqual(changes("active", { owner: "dockernet/other" }), { ok: false, changed: [] });
       assert.deepEqual(changes("active", { owner: "dockernet/other", verb: "down" }), {
