@@ -5,6 +5,7 @@ import {
   seesAllProcesses,
   visibleProcesses,
 } from "../hosts/processes.ts";
+import { type Sharing, sharingOf } from "./sharing.ts";
 
 export interface Lock {
   /** The lock's path, or its URL in the backend. */
@@ -28,12 +29,14 @@ export interface ProcessView {
   readonly processes: readonly Process[] | undefined;
   /** False in a container, which does not see the processes of other containers. */
   readonly isWhole: boolean;
+  sharingOf(file: string): Sharing;
 }
 
 export const ownProcessView = (): ProcessView => ({
   hostName: hostname(),
   processes: visibleProcesses(),
   isWhole: seesAllProcesses(),
+  sharingOf,
 });
 
 export type LockVerdict =
@@ -45,16 +48,22 @@ export type LockVerdict =
 export function judgeLock(lock: Lock, backend: string, view: ProcessView): LockVerdict {
   const { owner } = lock;
   const unproven = (why: string): LockVerdict => ({ kind: "unproven", why });
-  const isFolder = backend.startsWith("file:");
-  if (!owner && !isFolder) return unproven("the backend does not say who runs the update");
+  if (!owner && !backend.startsWith("file:"))
+    return unproven("the backend does not say who runs the update");
   if (owner && owner.host !== view.hostName) return unproven("that is another machine");
   if (!view.processes) return unproven("this system does not list its processes");
   const run = view.processes.find((each) => isPulumiCli(each) && mayHold(each, lock, backend));
   if (run) return { kind: "held", run };
-  if (!view.isWhole) return unproven("not all processes of this machine are visible from here");
-  // The machines of a CI service often come from one image, with one host name.
-  if (!isFolder) return unproven("another machine with this host name may use the backend");
-  return { kind: "stale" };
+
+  // The machines and containers of a CI service often come from one image, with one host name.
+  const sharing = view.sharingOf(lock.file);
+  if (sharing === "network")
+    return unproven("another machine with this host name may use the backend");
+  const init = view.processes.find(({ pid }) => pid === 1);
+  const isOlderThanLock = init !== undefined && init.started + SLACK_MS < lock.since.getTime();
+  return view.isWhole || (sharing === "own" && isOlderThanLock)
+    ? { kind: "stale" }
+    : unproven("another container with this host name may use the backend");
 }
 
 /** A process that has started after the lock has only reused the id. */

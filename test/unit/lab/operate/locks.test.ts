@@ -122,6 +122,7 @@ describe("lab doctor on a locked stack", () => {
         hostName: hostname(),
         processes: all,
         isWhole: true,
+        sharingOf: () => "own",
       });
       assert.match([title, why, fix].filter(Boolean).join(" "), expected);
       assert.deepEqual(more, []);

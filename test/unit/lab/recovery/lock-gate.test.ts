@@ -6,6 +6,7 @@ import { passGateOf } from "../../../../lab/operate/state/locks.ts";
 import { passLockGate } from "../../../../lab/recovery/lockGate.ts";
 import { judgeLock, type Lock, type ProcessView } from "../../../../lab/recovery/locks.ts";
 import { removeContainer } from "../../../../lab/recovery/removeContainer.ts";
+import { type Sharing, sharingOf } from "../../../../lab/recovery/sharing.ts";
 import { PROJECT } from "../../../../toolchain/environment.ts";
 import { naming } from "../../../support/assertions.ts";
 import { fakeProgramsOnPath } from "../../fakes.ts";
@@ -29,6 +30,12 @@ const view = (...processes: Process[]): ProcessView => ({
   hostName: "ci",
   processes,
   isWhole: true,
+  sharingOf: () => "machine",
+});
+const container = (started: number, sharing: Sharing): ProcessView => ({
+  ...view(pulumi({ pid: 1, program: "init", started })),
+  isWhole: false,
+  sharingOf: () => sharing,
 });
 
 describe("whether the run behind a lock is alive", () => {
@@ -46,14 +53,16 @@ describe("whether the run behind a lock is alive", () => {
     ["a newer process has its id", lock, FOLDER, view(pulumi({ started: 200_000 })), "stale"],
     ["another program has its id", lock, FOLDER, view(pulumi({ program: "vim" })), "stale"],
     ["another machine has taken it", lock, FOLDER, { ...view(), hostName: "laptop" }, "unproven"],
+    ["a container looks at a volume", lock, FOLDER, container(0, "machine"), "unproven"],
+    ["a container looks that is newer", lock, FOLDER, container(100_000, "own"), "unproven"],
+    ["a container looks at its own folder", lock, FOLDER, container(0, "own"), "stale"],
     [
-      "a container with that host name looks",
-      lock,
-      FOLDER,
-      { ...view(), isWhole: false },
+      "a namesake may share the bucket",
+      { ...lock, file: "s3://states/a.json" },
+      "s3://states",
+      { ...view(), sharingOf },
       "unproven",
     ],
-    ["a namesake may share the bucket", lock, "s3://states", view(), "unproven"],
     ["no processes can be listed", lock, FOLDER, { ...view(), processes: undefined }, "unproven"],
     ["Pulumi Cloud has it", ownerless, "https://app.pulumi.com/ann", view(), "unproven"],
     ["it is unreadable, and a run uses the backend", ownerless, FOLDER, view(pulumi()), "held"],
