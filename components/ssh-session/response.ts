@@ -42,7 +42,7 @@ const MESSAGES: readonly (readonly [RegExp, LoginResponse["kind"]])[] = [
   [/Timeout, server (\S+) not responding/, "silent"],
 ];
 
-const LOOPBACK = /^(localhost|127\.[\d.]+|::1)$/i;
+export const LOOPBACK = /^(localhost|127\.[\d.]+|::1)$/i;
 /** The line with which ssh ends if the jump host's ssh has failed. */
 const JUMP_HAS_FAILED = /closed by UNKNOWN port/;
 

@@ -22,14 +22,14 @@ up() { [ "${VERB:?}" = update ] || rejoin; }
 
 rejoin() {
   as_root
-  state=$(node_state) || refuse "it does not answer; start it first"
+  state=$(node_state) || refuse "the engine does not answer; start the engine first"
   [ "$state" = inactive ] || return 0
   mkdir -p "$STATE"
   note_networks
   echo "${OWNER-}" >"$STATE/owner"
   place_gwbridge
   if (join); then return; fi
-  # After a timeout the engine goes on trying, and the next run would take it for a member.
+  # After a timeout the engine goes on trying, and the next run would take the engine for a member.
   is_out || leave
   exit 1
 }

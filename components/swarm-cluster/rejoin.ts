@@ -5,7 +5,7 @@ import { HostScript } from "../host-script/HostScript.ts";
 import { isGone } from "../host-script/host.ts";
 import { lastRunOf, resourceNameOf, type Variables } from "../host-script/lastRun.ts";
 import { parseAssignments } from "../host-script/scriptText.ts";
-import { recoverCommand } from "../lib/pulumi/commandLines.ts";
+import { labRecoverCommand, recoverCommand } from "../lib/pulumi/commandLines.ts";
 import { waitsForOthers } from "../lib/pulumi/independent.ts";
 import { recordedState } from "../lib/pulumi/recorded.ts";
 import { refusal } from "../lib/pulumi/sdk.ts";
@@ -115,6 +115,7 @@ async function findWayBack({
   return chooseWayBack(await askSurvivors(records, first), {
     firstName: first.nodeName,
     managerNames: recordedManagers.map(({ node }) => node.nodeName),
-    recover: (hosts) => recoverCommand(...hosts.flatMap((host) => ["--lost", host])),
+    recover: (hosts) =>
+      labRecoverCommand() || recoverCommand(...hosts.flatMap((host) => ["--lost", host])),
   });
 }

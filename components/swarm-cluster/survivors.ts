@@ -7,7 +7,7 @@ import { parseAssignments } from "../host-script/scriptText.ts";
 import { holderOf, whereaboutsOf } from "../host-script/vm.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { PORTS } from "../lib/util/ports.ts";
-import { reachIn, reachScript } from "../machines/reach.ts";
+import { type Endpoint, reachIn, reachScript } from "../machines/reach.ts";
 import { parseStanding, STANDING, type Standing } from "../machines/standing.ts";
 import type { HostedNode } from "./settings.ts";
 import type { Survivor } from "./wayBack.ts";
@@ -38,14 +38,14 @@ export async function recordOfNode(
   );
   return {
     node,
-    isOnRecordedMachine: last !== undefined && (await isSameMachine(host, last)),
+    isOnRecordedMachine: last !== undefined && (await isMachineOfRun(host, last)),
     address: ADDRESS,
     clusterId: CLUSTER ?? /^cluster (\w+)$/m.exec(last?.stdout ?? "")?.[1],
     wasManager: JOIN === undefined || ROLE === "manager",
   };
 }
 
-async function isSameMachine(host: Host, last: LastRun): Promise<boolean> {
+async function isMachineOfRun(host: Host, last: LastRun): Promise<boolean> {
   if (host.kind === "local") return true;
   if (host.resource) return (await whereaboutsOf(host, holderOf(host), last)) === "here";
   const recorded = machineOfRun(last)?.identity;
@@ -86,7 +86,7 @@ export async function askSurvivors(
 }
 
 async function standingOf(host: Host): Promise<Standing | Error> {
-  const printed = (await askHost(host, STANDING)) ?? new Error("its host does not exist yet");
+  const printed = (await askHost(host, STANDING)) ?? new Error("the host does not exist yet");
   return printed instanceof Error ? printed : parseStanding(printed);
 }
 
@@ -101,7 +101,7 @@ async function strangeManagersOf(
     .map(({ address }) => ({ address, port: PORTS.managers }));
   if (endpoints.length === 0) return [];
   const printed = await askHost(host, reachScript(endpoints));
-  return endpoints
-    .filter((endpoint) => typeof printed !== "string" || reachIn(printed, endpoint) === "open")
-    .map(({ address }) => address);
+  const mayListen = (endpoint: Endpoint): boolean =>
+    typeof printed !== "string" || ["open", "unclear"].includes(reachIn(printed, endpoint));
+  return endpoints.filter(mayListen).map(({ address }) => address);
 }

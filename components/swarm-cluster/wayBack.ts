@@ -9,7 +9,7 @@ export interface Survivor {
   readonly wasManager: boolean;
   readonly recordedClusterId: string | undefined;
   readonly standing: Standing | Error;
-  /** For a worker: the addresses of undeclared managers that still take its connections. */
+  /** For a worker: the addresses of undeclared managers that may still be listening. */
   readonly strangeManagers?: readonly string[];
 }
 

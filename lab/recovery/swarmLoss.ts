@@ -133,7 +133,7 @@ function quorumMayReturn(
 }
 
 function startOrName(nodes: readonly RecordedNode[]): string {
-  const flags = nodes.map(({ nodeName }) => `--lost ${nodeName}`).join(" ");
+  const flags = nodes.map(({ nodeName }) => sh`--lost ${nodeName}`).join(" ");
   return `Start ${namesOf(nodes)}, or if lost as well, add: ${flags}`;
 }
 

@@ -11,6 +11,7 @@ import {
   variablesOf,
 } from "../../components/machines/recorded.ts";
 import { expectedTraces, showsTrace, TRACES } from "../../components/machines/traces.ts";
+import { LOOPBACK } from "../../components/ssh-session/response.ts";
 import type { MissingMachine } from "./missingMachines.ts";
 import { referenceTo, type StateResource } from "./state.ts";
 
@@ -94,9 +95,6 @@ async function askSurvivors(
     : { kind: "unwitnessed", reason: "no other host of the stack could look for that machine" };
 }
 
-/** A forwarded port of the workstation means something else on any other host. */
-const OF_WORKSTATION = /^(localhost|127\.[\d.]+|::1)$/i;
-
 /** A firewall may admit only the workstation to SSH, but must admit a cluster's members. */
 function endpointsOf(machine: Machine, state: readonly StateResource[]): Endpoint[] {
   const ofClusters = resourcesOn(machine, state).flatMap((each) => {
@@ -108,5 +106,6 @@ function endpointsOf(machine: Machine, state: readonly StateResource[]): Endpoin
       : [];
   });
   const { address, port } = machine;
-  return [{ address, port }, ...ofClusters].filter((each) => !OF_WORKSTATION.test(each.address));
+  // A forwarded port of the workstation means something else on any other host.
+  return [{ address, port }, ...ofClusters].filter((each) => !LOOPBACK.test(each.address));
 }

@@ -38,7 +38,7 @@ const container = (started: number, sharing: Sharing): ProcessView => ({
   sharingOf: () => sharing,
 });
 
-describe("whether the run behind a lock is alive", () => {
+describe("a stack's lock", () => {
   for (const [what, each, backend, seen, kind] of [
     ["its process runs", lock, FOLDER, view(pulumi()), "held"],
     [

@@ -19,7 +19,7 @@ const THREE = ["manager", "manager", "manager"];
 const OFF = new Error("Connection timed out");
 const numberOf = ({ address }: { address: string }): number => Number(address.split(".").at(-1));
 
-describe("whether node1 is lost", () => {
+describe("the missing host node1", () => {
   /** What a survivor prints for the SSH port of node1, and for its two ports in the swarm. */
   const gets = (ssh: string, swarm = ssh) =>
     `${sshAddress(1)}:22 ${ssh}\n${privateAddress(1)}:7946 ${swarm}\n${privateAddress(1)}:2377 ${swarm}`;
