@@ -1,5 +1,6 @@
 import { distinctFindings, type Finding, problem } from "../lib/util/finding.ts";
 import { markAsPlaced, type Shell, sh } from "../lib/util/shell.ts";
+import { UNTIL_BOOT } from "../lib/util/untilBoot.ts";
 import { allowContainersCommand, allowTrafficCommand, targetsSingleAddress } from "./admit.ts";
 import { isGuardRule } from "./guard.ts";
 import { managerOfRule } from "./managers.ts";
@@ -216,10 +217,15 @@ function fixForBlockingRule({ rule, base }: RulePath, packets: PacketProperties)
   );
 }
 
-function foreignRule({ program, table, text }: Rule, { words }: Effect, fix: Shell): Finding {
+function foreignRule(
+  { program, table, text, removal }: Rule,
+  { words }: Effect,
+  fix: Shell,
+): Finding {
   const where = table === "filter" ? "" : ` of the table ${table}`;
   const what = `${program} has a rule${where} that is not Docker's: ${text} (${words})`;
-  return problem("firewall-rule", what, fix);
+  const isException = fix !== ASK_EXPLAIN && fix !== removal;
+  return problem("firewall-rule", what, { fix, ...(isException && { caution: UNTIL_BOOT.rule }) });
 }
 
 /**
@@ -245,7 +251,7 @@ export function dropPolicyFindings(firewall: Firewall, packets: PacketProperties
       return problem(
         "firewall-rule",
         `${program} drops forwarded packets by the policy of ${table} ${name}`,
-        fix,
+        { fix, caution: UNTIL_BOOT.rule },
       );
     });
 }

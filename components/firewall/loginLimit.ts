@@ -1,6 +1,6 @@
 import { isIPv4 } from "node:net";
 import { type Finding, problem, warning } from "../lib/util/finding.ts";
-import { managerOf, managerOfRule, openPortCommand } from "./managers.ts";
+import { managerOf, managerOfRule, openPortCaution, openPortCommand } from "./managers.ts";
 import { reachableRulesIn } from "./reach.ts";
 import type { Firewall, Rule } from "./rules.ts";
 
@@ -60,5 +60,6 @@ export function loginLimit(
   return createFinding("ssh-limit", what, {
     why: "Pulumi opens a connection for each step, so an update can fail with `connection refused`",
     fix: String(openPortCommand(managerOf(firewall), service, [client])),
+    caution: openPortCaution(managerOf(firewall)),
   });
 }

@@ -1,4 +1,5 @@
 import { chainedWithAnd, type Shell, type ShellWords, sh } from "../lib/util/shell.ts";
+import { UNTIL_BOOT } from "../lib/util/untilBoot.ts";
 import type { Chain, Firewall, Rule } from "./rules.ts";
 
 /**
@@ -81,6 +82,10 @@ export const firewallCmd = (...options: readonly ShellWords[]): Shell =>
 
 export const moveToDockerZoneCommand = (bridge: string): Shell =>
   firewallCmd(DOCKER_ZONE, sh`--change-interface=${bridge}`);
+
+/** Returns the caution for {@link openPortCommand}. A manager keeps its rules across boots. */
+export const openPortCaution = (manager: FirewallManager | undefined): string | undefined =>
+  manager ? undefined : UNTIL_BOOT.rule;
 
 /**
  * Returns the command that opens a firewall port, such as `tcp/2379`, to the addresses in `peers`

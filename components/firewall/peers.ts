@@ -2,7 +2,7 @@ import { distinctFindings, type Finding, problem } from "../lib/util/finding.ts"
 import { allowTrafficCommand } from "./admit.ts";
 import { foreignRulesWithEffect } from "./foreignRules.ts";
 import { droppedByGuard, guardDrops } from "./guard.ts";
-import { managerOf, managerOfRule, openPortCommand } from "./managers.ts";
+import { managerOf, managerOfRule, openPortCaution, openPortCommand } from "./managers.ts";
 import { reachableRulesIn } from "./reach.ts";
 import type { Chain, Firewall } from "./rules.ts";
 import type { PacketProperties } from "./ways.ts";
@@ -63,7 +63,7 @@ export function incomingFaults(
       closed.backend === "nftables" && !manager
         ? allowTrafficCommand(undefined, closed, traffic)
         : openPortCommand(manager, port, [peer]);
-    findings.push(problem("firewall-port", what, fix));
+    findings.push(problem("firewall-port", what, { fix, caution: openPortCaution(manager) }));
   }
   if (guardDrops(firewall, peer, own, port)) findings.push(droppedByGuard(`${port} from ${peer}`));
   return findings;

@@ -1,4 +1,9 @@
-import { type FirewallManager, managerOf, openPortCommand } from "../firewall/managers.ts";
+import {
+  type FirewallManager,
+  managerOf,
+  openPortCaution,
+  openPortCommand,
+} from "../firewall/managers.ts";
 import { incomingFaults, outgoingFaults } from "../firewall/peers.ts";
 import type { Firewall } from "../firewall/rules.ts";
 import { type Finding, problem, withHostInFixes } from "../lib/util/finding.ts";
@@ -28,12 +33,11 @@ export function silentPortFinding(
   manager: FirewallManager | undefined,
 ): Finding {
   const what = `${port} of ${name}, for ${use}, is silent: ${manager ?? "a firewall"} drops or rejects its traffic`;
-  const caveat = manager
-    ? ""
-    : "; an iptables rule lasts until the next boot, and cloud providers have their own firewalls";
+  const caveat = manager ? "" : ", and cloud providers have their own firewalls";
   return problem("peer-port", what, {
     why: `the hosts must reach each other on this port${caveat}`,
     fix: runOn(name, openPortCommand(manager, port, sources)),
+    caution: openPortCaution(manager),
   });
 }
 
@@ -75,13 +79,12 @@ export function lostPacketsFinding(
   const what = `${port}, for ${use}, leaves ${hostInWords(from)} and does not arrive at ${hostInWords(to)}`;
   const onHost = silentPortFinding(to.name, needed, [from.address], manager);
   const mayBeOnHost = manager !== undefined || !to.firewall;
+  const instead = `if ${manager ?? "the host's own firewall"} drops the packets instead, run ${onHost.fix}`;
   return problem("peer-port", what, {
     fix: markAsPlaced(
       sh`allow ${port} from ${from.address} to ${to.address} in the firewall between the hosts, such as the security group of your cloud`,
     ),
-    caution: mayBeOnHost
-      ? `if ${manager ?? "the host's own firewall"} drops the packets instead, run ${onHost.fix}`
-      : undefined,
+    caution: mayBeOnHost ? [instead, onHost.caution].filter(Boolean).join("; ") : undefined,
   });
 }
 

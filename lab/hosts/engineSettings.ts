@@ -161,6 +161,9 @@ export function gossipProblems(
   return problemsByHost;
 }
 
+export const RESTART_CAUTION =
+  "the restart stops all containers, including other people's, and removes those with --rm; those with a restart policy start again";
+
 /**
  * Returns the fix that restarts an engine, with a caution about what the restart does to
  * containers. `needed` names the containers that must be running again after the restart.
@@ -173,7 +176,7 @@ export function engineRestartAdvice(
   const keepsContainers = settings !== undefined && hasLiveRestore(settings);
   const caution = keepsContainers
     ? "containers keep running, because live-restore is on"
-    : "the restart stops all containers, including other people's, and removes those with --rm; those with a restart policy start again";
+    : RESTART_CAUTION;
   if (!isUnit && pid !== undefined && command !== undefined) {
     return {
       fix: sh`restart dockerd, which is the process ${pid} and was started as: ${command}`,

@@ -16,11 +16,17 @@ credentials() {
 users() { credentials "$@" | sed 's/^/user /'; }
 
 # denied ID PID NAME: prints `denied PATH UID` for each user of a container who cannot read
-# /etc/NAME, because of the permissions of PATH. The kernel decides, so ACLs count too.
+# /etc/NAME, because of the permissions of PATH. The kernel decides, so ACLs count too. Prints
+# `unasked yes` if the kernel cannot be asked.
 denied() {
-  if [ "$(id -u)" -ne 0 ] || ! command -v setpriv >/dev/null || ! all=$(credentials "$1" "$2") ||
+  if [ "$(id -u)" -ne 0 ] || ! command -v setpriv >/dev/null || ! all=$(credentials "$1" "$2" | grep .) ||
     [ -L "/proc/$2/root/etc" ] || ! cd "/proc/$2/root/etc" || [ -L "$3" ]; then
-    case $(timeout 8 docker exec "$1" head -c 1 "/etc/$3" 2>&1) in *"$3"*"ermission denied"*) echo "denied /etc/$3" ;; esac
+    said=$(timeout 8 docker exec "$1" head -c 1 "/etc/$3" 2>&1) && return
+    case $said in
+    *"$3"*"ermission denied"*) echo "denied /etc/$3" ;;
+    *"$3"*"No such file"*) ;;
+    *) echo "unasked yes" ;;
+    esac
     return
   fi
   echo "$all" | while read -r uid gid capabilities groups; do
@@ -28,6 +34,7 @@ denied() {
     [ $((0x$capabilities & 6)) -eq 0 ] || continue
     # shellcheck disable=SC2016 # variables of the shell that is started
     setpriv --reuid="$uid" --regid="$gid" --groups="$groups" --securebits=+noroot --inh-caps=-all sh -c '
-      if [ ! -x . ]; then echo "denied /etc $1"; elif [ -e "$0" ] && [ ! -r "$0" ]; then echo "denied /etc/$0 $1"; fi' "$3" "$uid" 2>/dev/null
+      if [ ! -x . ]; then echo "denied /etc $1"; elif [ -e "$0" ] && [ ! -r "$0" ]; then echo "denied /etc/$0 $1"; fi' "$3" "$uid" 2>/dev/null ||
+      echo "unasked yes"
   done
 }

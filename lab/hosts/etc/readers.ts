@@ -18,26 +18,32 @@ export interface Denial {
   readonly uid: string | undefined;
 }
 
-/** Returns what keeps a process of a running container from reading a file in /etc, if anything. */
+/**
+ * Returns what keeps a process of a running container from reading a file in /etc, if anything.
+ * Returns `unknown` if the permissions cannot be tested.
+ */
 export async function denialOf(
   session: HostSession,
   { id, pid }: Container,
   name: EtcName,
-): Promise<Denial | undefined> {
+): Promise<Denial | "unknown" | undefined> {
   const facts = await ask(session, sh`denied ${id} ${pid} ${name}`);
   const [path, uid] = facts?.get("denied")?.split(" ") ?? [];
-  return path === undefined ? undefined : { path, uid };
+  if (path !== undefined) return { path, uid };
+  return !facts || facts.get("unasked") !== undefined ? "unknown" : undefined;
 }
 
 /**
  * Returns the options with which nsenter becomes the user of a container's service. A process of
- * root beside another user's process is mostly an init, or the master of the workers.
+ * root beside another user's process is mostly an init, or the master of the workers. Returns
+ * undefined if the container's users cannot be read.
  */
 export async function serviceUserOptions(
   session: HostSession,
   { id, pid }: Container,
-): Promise<string[]> {
+): Promise<string[] | undefined> {
   const users = (await ask(session, sh`users ${id} ${pid}`))?.all("user") ?? [];
+  if (users.length === 0) return undefined;
   const [, uid, gid] = users.flatMap((user) => /^([1-9]\d*) (\d+) /.exec(user) ?? []);
   return uid === undefined ? [] : [`--setuid=${uid}`, `--setgid=${gid}`];
 }

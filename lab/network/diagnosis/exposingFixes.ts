@@ -1,3 +1,4 @@
+import { isIPv4 } from "node:net";
 import { allowTrafficCaveat, allowTrafficCommand } from "../../../components/firewall/admit.ts";
 import { type ChainOwner, moveToDockerZoneCommand } from "../../../components/firewall/managers.ts";
 import type { Chain } from "../../../components/firewall/rules.ts";
@@ -8,6 +9,7 @@ import { commandIn, type Netns } from "../../hosts/netns.ts";
 import type { FirewallTraversal } from "../trace/firewall.ts";
 import type { Nic } from "../trace/namespaceGraph.ts";
 import { type Flow, flowInWords, isLoopback } from "../trace/path.ts";
+import { sysctlAdvice, temporaryAdvice } from "./lasting.ts";
 
 // Builds every fix that allows traffic which was blocked before. Each function returns the fix
 // together with a caution about what the fix exposes, so that no diagnosis can omit the caution.
@@ -34,13 +36,27 @@ export function publishPortAdvice(
   };
 }
 
+/** Publishes a port beside a publication that other clients may be using. */
+export function extraPortAdvice(container: Container, mapping: PortMapping): Advice {
+  const { fix, caution } = publishPortAdvice(container, mapping);
+  return { fix: sh`${fix} in addition to its present ports`, caution };
+}
+
 function clientsOf(address: string): string {
   if (address === "0.0.0.0" || address === "::") return "whoever reaches this host";
   return isLoopback(address) ? "every user of this host" : `whoever reaches ${address}`;
 }
 
-export function listenAddressAdvice({ kind, name }: Netns, address: string): Advice {
-  const fix = sh`make the service listen on ${address}`;
+/** The service must keep its `present` address, at which other clients may reach the service. */
+export function listenAddressAdvice(
+  { kind, name }: Netns,
+  address: string,
+  present: string,
+): Advice {
+  const coversPresent = address === "0.0.0.0" && isIPv4(present);
+  const fix = coversPresent
+    ? sh`make the service listen on ${address}`
+    : sh`make the service listen on ${address} in addition to ${present}`;
   if (kind === "host") return { fix, caution: `${clientsOf(address)} could then connect` };
   const isLocal = address !== "0.0.0.0" && isLoopback(address);
   return {
@@ -93,12 +109,15 @@ export function admitFlowAdvice(
     ? "if the rule is a VPN's kill switch, check the tunnel first; with the fix, " +
       `${flowInWords(flow)} leaves by ${hops.at(-1)?.device.name} without the VPN`
     : `the fix admits ${flowInWords(flow)}, and nothing else`;
-  const remark = allowTrafficCaveat(owner, chain, flow);
-  return {
-    fix: commandIn(netns, allowTrafficCommand(owner, chain, flow)),
-    caution: remark === undefined ? exposure : `${exposure}; ${remark}`,
-  };
+  const { fix, caution } = temporaryAdvice(netns, "rule", allowTrafficCommand(owner, chain, flow));
+  const remark = owner ? allowTrafficCaveat(owner, chain, flow) : caution;
+  return { fix, caution: remark === undefined ? exposure : `${exposure}; ${remark}` };
 }
+
+const exposing = (exposure: string, { fix, caution }: Advice): Advice => ({
+  fix,
+  caution: `${exposure}; ${caution}`,
+});
 
 export const dockerZoneAdvice = (host: Netns, bridge: string): Advice => ({
   fix: commandIn(host, moveToDockerZoneCommand(bridge)),
@@ -107,12 +126,11 @@ export const dockerZoneAdvice = (host: Netns, bridge: string): Advice => ({
     `reach the outside and every port of ${host.name}`,
 });
 
-export const enableForwardingAdvice = (router: Netns, setting: string): Advice => ({
-  fix: commandIn(router, sh`sysctl -w ${setting}=1`),
-  caution:
-    `${router.name} then also forwards its neighbours' packets, ` +
-    "unless its firewall drops them",
-});
+export const enableForwardingAdvice = (router: Netns, setting: string): Advice =>
+  exposing(
+    `${router.name} then also forwards its neighbours' packets, unless its firewall drops them`,
+    sysctlAdvice(router, setting, "1"),
+  );
 
 export const endPortIsolationAdvice = ({ netns, device }: Nic): Advice => ({
   fix: commandIn(netns, sh`bridge link set dev ${device.name} isolated off`),
@@ -134,23 +152,19 @@ export function bypassTunnelAdvice(
   tunnel: Nic,
   { destination, gateway, device, table = "main" }: TunnelBypassRoute,
 ): Advice {
-  return {
-    fix: commandIn(
-      tunnel.netns,
-      sh`ip route add ${destination} via ${gateway} dev ${device} table ${table}`,
-    ),
-    caution: `with the fix, all packets to ${destination} bypass ${tunnel.device.name}`,
-  };
+  const command = sh`ip route add ${destination} via ${gateway} dev ${device} table ${table}`;
+  return exposing(
+    `with the fix, all packets to ${destination} bypass ${tunnel.device.name}`,
+    temporaryAdvice(tunnel.netns, "network", command),
+  );
 }
 
-export const sourceNatAdvice = (
-  { netns, device }: Nic,
-  source: string,
-  address: string,
-): Advice => ({
-  fix: commandIn(
-    netns,
-    sh`iptables -t nat -I POSTROUTING -s ${source} -o ${device.name} -j SNAT --to-source ${address}`,
-  ),
-  caution: `with the fix, other machines see the container's packets as coming from ${address}`,
-});
+export const sourceNatAdvice = ({ netns, device }: Nic, source: string, address: string): Advice =>
+  exposing(
+    `with the fix, other machines see the container's packets as coming from ${address}`,
+    temporaryAdvice(
+      netns,
+      "rule",
+      sh`iptables -t nat -I POSTROUTING -s ${source} -o ${device.name} -j SNAT --to-source ${address}`,
+    ),
+  );

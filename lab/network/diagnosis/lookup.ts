@@ -17,7 +17,7 @@ import {
   wrongNameServerFaults,
 } from "./causes/names.ts";
 import { networkIsolationFaults } from "./causes/networks.ts";
-import { unreadableFileFaults } from "./causes/permissions.ts";
+import { judgeFilePermissions } from "./causes/permissions.ts";
 import { connectAdvice } from "./causes/targets.ts";
 import { probeTimeoutSecOf } from "./experiment.ts";
 import { firstFindingsOf } from "./firstOf.ts";
@@ -45,8 +45,24 @@ export async function lookUp(
   from: PathEndpoint,
   name: string,
 ): Promise<ResolvedName> {
+  const resolver = await resolverOf(from.netns.host.session, from.container);
+  const listed = addressesInHosts(resolver.hosts.text, name);
+  const file = listed.length > 0 ? resolver.hosts : resolver.settings;
+  const permissions = await judgeFilePermissions(from, file);
+  if (permissions.faults.length > 0) return { ...mergeDiagnoses(permissions), addresses: [] };
+  const resolved = await lookUpAsRoot(graph, from, name, resolver, listed);
+  return { ...mergeDiagnoses(resolved, permissions), addresses: resolved.addresses };
+}
+
+/** `listed` are the name's addresses in /etc/hosts. */
+async function lookUpAsRoot(
+  graph: NamespaceGraph,
+  from: PathEndpoint,
+  name: string,
+  resolver: Resolver,
+  listed: readonly string[],
+): Promise<ResolvedName> {
   const { host } = from.netns;
-  const resolver = await resolverOf(host.session, from.container);
   const known = (
     addresses: readonly string[],
     how = "",
@@ -58,12 +74,6 @@ export async function lookUp(
     ),
     addresses: more.faults?.length ? [] : addresses,
   });
-  const listed = addressesInHosts(resolver.hosts.text, name);
-  const denied = await unreadableFileFaults(
-    from,
-    listed.length > 0 ? resolver.hosts : resolver.settings,
-  );
-  if (denied.length > 0) return { ...mergeDiagnoses({ faults: denied }), addresses: [] };
   if (listed.length > 0) return known(listed, ", by /etc/hosts");
 
   const ask = (wanted: string, patienceSec: number) =>

@@ -17,6 +17,8 @@ export interface ProbeAnswer {
   readonly result: string;
   /** The addresses that the name resolved to. Only DNS probes set this field. */
   readonly addresses?: readonly string[];
+  /** True if the sender's kernel has found no source address or port for the probe. */
+  readonly lacksSource?: boolean;
 }
 
 export interface Probe {
@@ -64,29 +66,30 @@ async function bySocket(
   // sockets. A slow ~/.bashrc could use up the probe's timeout.
   const bash = ["bash", "--norc", "-c", script, ...args];
   const timed = ["sh", "-c", 'timeout "$@" 2>&1; echo " $?"', "sh", String(patienceSec), ...bash];
-  const { text } = await from.host.session.outcome([...(await enterAsSender(from)), ...timed]);
+  const asSender = (await senderUserOptions(from)) ?? [];
+  const { text } = await from.host.session.outcome([...from.enter, ...asSender, ...timed]);
   const [, printed = "", code] = /^(.*?)\s*(?<!\S)(\d+)$/s.exec(text) ?? [];
   if (code === "0") return printed;
   if (code === "124") return SILENCE;
   if (code !== "1") throw notSent("probe", from, printed || text);
+  if (/assign requested address/i.test(printed))
+    return { ok: false, result: "unreachable", lacksSource: true };
   return { ok: false, result: /refused/i.test(printed) ? "refused" : "unreachable" };
 }
 
 /**
- * Firewall rules and routing rules may depend on a socket's user. In a namespace of several
- * containers the sender is unknown, so the probe stays root's.
+ * Firewall rules and routing rules may depend on a socket's user. Returns undefined if that user is
+ * unknown, as in a namespace of several containers. The probe then stays root's.
  */
-async function enterAsSender({
+export async function senderUserOptions({
   host,
   kind,
   inode,
-  enter,
   containers,
-}: Netns): Promise<readonly string[]> {
-  if (kind !== "container" || inode === undefined) return enter;
+}: Netns): Promise<readonly string[] | undefined> {
+  if (kind !== "container" || inode === undefined) return [];
   const [only, second] = containers;
-  if (!only || second) return enter;
-  return [...enter, ...(await serviceUserOptions(host.session, only))];
+  return only && !second ? serviceUserOptions(host.session, only) : undefined;
 }
 
 export const tcpProbe = (destination: string, port: number, isProxied?: boolean): Probe => ({

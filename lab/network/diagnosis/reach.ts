@@ -16,7 +16,7 @@ import { dropsIn } from "./causes/rules.ts";
 import { socketCauses } from "./causes/sockets.ts";
 import { probeTimeoutSecOf, probeWithCapture } from "./experiment.ts";
 import { describeLoss, type Loss } from "./loss.ts";
-import { type Probe, type ProbeAnswer, pingProbe, tcpProbe } from "./probes.ts";
+import { type Probe, type ProbeAnswer, pingProbe, senderUserOptions, tcpProbe } from "./probes.ts";
 import type { TargetService } from "./service.ts";
 import { causesOfFailedProbe, causesOfMisroutedPath } from "./verdict.ts";
 
@@ -109,7 +109,7 @@ export async function reach(
   const probed = await judgeProbes(connection, sent);
   if (probed.faults.length > 0) return probed;
 
-  const untested = untestedBy(connection, ignoresPings);
+  const untested = await untestedBy(connection, ignoresPings);
   const faults = await latentFaults(connection);
   const behindProxy = proxied ? await reachBehindProxy(connection, proxied) : {};
   return mergeDiagnoses(probed, { untested, faults }, behindProxy);
@@ -161,7 +161,10 @@ async function judgeProbes(
   return diagnosis;
 }
 
-function untestedBy({ from, target, path }: Connection, ignoresPings: boolean): string[] {
+async function untestedBy(
+  { from, target, path }: Connection,
+  ignoresPings: boolean,
+): Promise<string[]> {
   const untested: string[] = [];
   if (ignoresPings && largePingBytes(path))
     untested.push("large packets (MTU), because the target does not respond to ping");
@@ -172,6 +175,8 @@ function untestedBy({ from, target, path }: Connection, ignoresPings: boolean): 
         "(give a client's address as FROM)",
     );
   }
+  if (target.port !== undefined && (await senderUserOptions(from)) === undefined)
+    untested.push("firewall rules for other users than root, because the sender's user is unknown");
   return untested;
 }
 

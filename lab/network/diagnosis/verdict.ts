@@ -20,6 +20,7 @@ import { sharedMacs } from "./causes/macs.ts";
 import { networkIsolationFaults } from "./causes/networks.ts";
 import { deadEnd, forwardingOff, otherNatSource, wrongRoutes } from "./causes/routes.ts";
 import { dropsIn, rewritingRules } from "./causes/rules.ts";
+import { usedUpSourcePorts } from "./causes/sourcePorts.ts";
 import { lanBehindTunnel } from "./causes/tunnels.ts";
 import type { TracedProbe } from "./experiment.ts";
 import { firstFindingsOf } from "./firstOf.ts";
@@ -51,6 +52,7 @@ export function causesOfFailedProbe(
   const asked = { target: probe.flow.destination, port: request.flow.port };
   const router = request.hops.findLast(({ route }) => route)?.netns;
   return firstFindingsOf(
+    () => (tried.answer.lacksSource ? usedUpSourcePorts(from, probe.flow) : []),
     () => dropped("firewall-rule"),
     () => (probe.size && sender ? smallMtuFaults(graph, hops, sender, probe.size) : []),
     () => networkIsolationFaults(graph, from, to, asked),

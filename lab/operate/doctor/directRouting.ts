@@ -9,7 +9,7 @@ import type { Config } from "../../../stacks/settings/resolved.ts";
 import type { HostName } from "../../../stacks/topology/parts.ts";
 import { EVERY_ADDRESS } from "../../../stacks/values/fields.ts";
 import { engineInfo, majorOf, nonDockerEngineName } from "../../hosts/engineInfo.ts";
-import { readEngineSettings, settingOf } from "../../hosts/engineSettings.ts";
+import { RESTART_CAUTION, readEngineSettings, settingOf } from "../../hosts/engineSettings.ts";
 
 const id = "direct-routing";
 /**
@@ -52,7 +52,7 @@ const publishesOnOneAddress = (config: Config, on: HostName): boolean =>
     .map((lab) => describedLab(lab).reserves?.(config.settings[lab]))
     .some((own) => own?.ports && own.subnets);
 
-function gapIn(facts: Facts, major: number): Pick<Finding, "why" | "fix"> | undefined {
+function gapIn(facts: Facts, major: number): Pick<Finding, "why" | "fix" | "caution"> | undefined {
   const why = "a machine on the same link can add a route to a container's own address";
   const firewall = readFirewall(facts);
   if (major < FILTERS_FROM) {
@@ -75,6 +75,7 @@ function gapIn(facts: Facts, major: number): Pick<Finding, "why" | "fix"> | unde
     return {
       why: `${why}, and the engine's rules against that are missing`,
       fix: "let the engine manage iptables, including the table raw, and restart it",
+      caution: RESTART_CAUTION,
     };
   }
   return undefined;

@@ -18,6 +18,8 @@ import {
   majorOf,
   nonDockerEngineName,
 } from "../../hosts/engineInfo.ts";
+import { RESTART_CAUTION } from "../../hosts/engineSettings.ts";
+import { LAB_REMOVAL_CAUTION } from "./finding.ts";
 import { needEngine, needsOf } from "./needs.ts";
 
 /**
@@ -117,7 +119,7 @@ function judgeApi(facts: Facts): Finding[] {
   const fix =
     'set "min-api-version": "1.24" in /etc/docker/daemon.json, ' +
     "or remove the current setting, then restart the engine: systemctl restart docker";
-  return [problem("engine-api", what, { why, fix })];
+  return [problem("engine-api", what, { why, fix, caution: RESTART_CAUTION })];
 }
 
 /** Diagnoses why a Docker engine does not respond, from the output of `docker info`. */
@@ -165,9 +167,8 @@ function judgeVersion(version: string, labs: readonly LabName[]): Finding[] {
     }
     if (major < before.major) return [ok(id, `lab ${lab} is supported on engine ${version}`)];
     const fix = `take ${lab} out of dockernet:labs, or use an engine before ${before.major}`;
-    return [
-      problem(id, `lab ${lab} is not supported on engine ${version}: ${before.because}`, fix),
-    ];
+    const what = `lab ${lab} is not supported on engine ${version}: ${before.because}`;
+    return [problem(id, what, { fix, caution: LAB_REMOVAL_CAUTION })];
   });
 }
 
@@ -221,10 +222,13 @@ export function judgeSelinux(facts: Facts): Finding[] {
     "which the policy for containers may deny";
   const fix =
     "if a node does not start, see ausearch -m avc; semanage permissive -a container_t allows it";
-  return [warning("selinux", "the engine confines its containers with SELinux", { why, fix })];
+  const caution = "SELinux then confines no container of this host";
+  const what = "the engine confines its containers with SELinux";
+  return [warning("selinux", what, { why, fix, caution })];
 }
 
 const slowStorage = warning("storage-driver", "the engine's storage driver is vfs", {
   why: "every container is a full copy of its image: this is slow and uses a lot of disk space",
-  fix: 'set "storage-driver": "overlay2" in /etc/docker/daemon.json',
+  fix: 'set "storage-driver": "overlay2" in /etc/docker/daemon.json, then restart the engine',
+  caution: "with another driver, the engine no longer sees its present images and containers",
 });

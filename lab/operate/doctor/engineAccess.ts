@@ -129,7 +129,10 @@ export function judgeEngineAccess(facts: Facts, user: string): Finding {
   const remedy = isDenied(facts) && socket ? socketRemedy(facts, socket, user) : undefined;
   if (remedy) {
     const what = `${user} may not use the engine: ${remedy.cause}`;
-    return problem(id, what, { why, fix: String(chainedWithAnd(remedy.commands)) });
+    const caution = remedy.changesSocket
+      ? "the engine makes a new socket at each start, so also correct the unit docker.socket"
+      : undefined;
+    return problem(id, what, { why, fix: String(chainedWithAnd(remedy.commands)), caution });
   }
   const said = facts.all("access.said").at(-1) ?? "no message";
   const fix = String(
@@ -163,7 +166,8 @@ function socketRemedy(facts: Facts, { path, mode, gid, group }: Socket, user: st
   // If the Docker socket belongs to the group root, advise giving the socket to the group docker,
   // because joining the group root would grant the user too much. Do likewise if the socket's group
   // was deleted, which stat prints as UNKNOWN.
-  if (gid === "0" || group === "UNKNOWN") {
+  const hasWrongGroup = gid === "0" || group === "UNKNOWN";
+  if (hasWrongGroup) {
     causes.push(`${path} does not belong to the group docker`);
     if (facts.get("access.dockerGroup") === undefined)
       commands.push(sh`sudo groupadd --system docker`);
@@ -172,9 +176,11 @@ function socketRemedy(facts: Facts, { path, mode, gid, group }: Socket, user: st
     causes.push(`${user} is not in the group ${group}`);
     commands.push(sh`sudo usermod -aG ${group} ${user}`);
   }
-  if ((mode & GROUP_READ_WRITE) !== GROUP_READ_WRITE) {
+  const hasWrongMode = (mode & GROUP_READ_WRITE) !== GROUP_READ_WRITE;
+  if (hasWrongMode) {
     causes.push(`${path} has the mode ${mode.toString(8)}`);
     commands.push(sh`sudo chmod g+rw ${path}`);
   }
-  return commands.length > 0 ? { cause: causes.join(", and "), commands } : undefined;
+  if (commands.length === 0) return undefined;
+  return { cause: causes.join(", and "), commands, changesSocket: hasWrongGroup || hasWrongMode };
 }

@@ -6,6 +6,7 @@ import type { LabName } from "../../../stacks/labs/index.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 import { incompatibleSettingsIn } from "../../hosts/engineVerdicts.ts";
 import { engineSettingsThatBreakLab } from "../../verify/declared/labNeeds.ts";
+import { LAB_REMOVAL_CAUTION } from "./finding.ts";
 import { imagesOf } from "./needs.ts";
 
 /** Reports the settings of a Docker engine that would make a lab's checks fail. */
@@ -14,7 +15,7 @@ export function judgeEngineSettings(facts: Facts, labs: readonly LabName[]): Fin
     const concerned = labs.filter((lab) => engineSettingsThatBreakLab(lab).includes(setting));
     if (concerned.length === 0) return [];
     const what = `${unfit.what}, so ${listed(concerned)} cannot pass`;
-    return [{ ...unfit, id: "engine-settings", what, fix: fixOf(unfit, concerned) }];
+    return [{ ...unfit, id: "engine-settings", what, ...adviceOf(unfit, concerned) }];
   });
 }
 
@@ -39,12 +40,14 @@ export function judgeBuilds(facts: Facts, labs: readonly LabName[], config: Conf
     .filter(([setting]) => STOPS_BUILDS.includes(setting))
     .map(([, unfit]) => {
       const what = `${unfit.what}, so the images of ${listed(concerned)} cannot be built`;
-      return { ...unfit, id: "engine-builds", what, why, fix: fixOf(unfit, concerned) };
+      return { ...unfit, id: "engine-builds", what, why, ...adviceOf(unfit, concerned) };
     });
 }
 
-const fixOf = ({ fix }: Finding, labs: readonly LabName[]): string =>
-  `${fix}; or take ${labs.join(", ")} out of dockernet:labs`;
+const adviceOf = ({ fix, caution }: Finding, labs: readonly LabName[]) => ({
+  fix: `${fix}; or take ${labs.join(", ")} out of dockernet:labs`,
+  caution: [caution, LAB_REMOVAL_CAUTION].filter(Boolean).join("; "),
+});
 
 const listed = (labs: readonly LabName[]): string =>
   `the lab${labs.length === 1 ? "" : "s"} ${labs.join(", ")}`;

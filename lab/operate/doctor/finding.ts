@@ -19,9 +19,12 @@ const BLOCKING = ["login-shell", "engine-access"];
 export const lowerToWarnings = (findings: readonly Finding[], fix?: string): Finding[] =>
   findings.map((each) =>
     each.level === "problem" && !BLOCKING.includes(each.id)
-      ? { ...each, level: "warning", fix: fix ?? each.fix }
+      ? { ...each, level: "warning", ...(fix !== undefined && { fix, caution: undefined }) }
       : each,
   );
+
+export const LAB_REMOVAL_CAUTION =
+  "the next up deletes a running lab that is taken out of dockernet:labs, with the lab's data";
 
 const KIB_PER_MIB = 1024;
 

@@ -21,6 +21,7 @@ import { engineInfo, nonDockerEngineName } from "../../hosts/engineInfo.ts";
 import {
   type EngineSettings,
   engineRestartAdvice,
+  RESTART_CAUTION,
   readEngineSettings,
 } from "../../hosts/engineSettings.ts";
 import { formatMissingRules, missingRulesOfEngine } from "../../hosts/firewall/needed.ts";
@@ -102,7 +103,14 @@ function judgeForeignRules(firewall: Firewall, networks: readonly Network[]): Fi
   const rules = distinctFindings(
     ways.flatMap((packets) => foreignRulesWithEffect(firewall, packets, ["stops"])),
   );
-  return rules.map((rule) => ({ ...rule, id, level: "warning", why, fix: String(ASK_EXPLAIN) }));
+  return rules.map((rule) => ({
+    ...rule,
+    id,
+    level: "warning",
+    why,
+    fix: String(ASK_EXPLAIN),
+    caution: undefined,
+  }));
 }
 
 const unreadable = (failed: string | undefined): Finding => {
@@ -121,4 +129,5 @@ const noRules = warning(id, "the engine has made no iptables rules", {
   fix:
     'take "iptables": false out of /etc/docker/daemon.json, ' +
     "or start the engine again after the firewall was reloaded",
+  caution: RESTART_CAUTION,
 });

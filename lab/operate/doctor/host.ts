@@ -18,7 +18,6 @@ import {
 } from "../../../components/lib/util/finding.ts";
 import { ownerOf } from "../../../components/lib/util/identity.ts";
 import { PORTS } from "../../../components/lib/util/ports.ts";
-import { sh } from "../../../components/lib/util/shell.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { clusterSettings } from "../../../stacks/settings/etcdCluster.ts";
@@ -33,6 +32,7 @@ import {
   certificatesOf,
   judgeCertificates,
 } from "../../hosts/etcd/certificates.ts";
+import { remountAdvice } from "../../hosts/remount.ts";
 import { runOrDiagnoseSsh } from "./access.ts";
 import { addressConflictsOf, judgeAddresses, LOOK_SEC, reservationFacts } from "./addresses.ts";
 import { judgeDirectRouting } from "./directRouting.ts";
@@ -229,7 +229,7 @@ export function judgeHost(facts: Facts, labs: readonly LabName[]): Finding[] {
   const unwritable = facts.all("unwritable").map((folder) =>
     problem("read-only", `${folder} is on a file system that is mounted read-only`, {
       why: "etcd, its data and the engine's settings are written there",
-      fix: String(sh`mount -o remount,rw ${folder}; dmesg shows the cause`),
+      ...remountAdvice(folder),
     }),
   );
   return [
@@ -295,18 +295,18 @@ const fixesIn = (
 ): Readonly<Record<Part, Readonly<Record<string, string>>>> => ({
   install: {
     install: "correct this on the host, or install Docker there yourself",
-    peers: "correct this on the host, then restart its engine",
+    peers: "correct this on the host, then restart its engine, which stops its containers",
   },
   member: {
     programs: "install iproute2 and util-linux",
-    supervisor: `set dockernet:${lab} supervisor: nohup`,
+    supervisor: `set dockernet:${lab}.supervisor: nohup`,
     address: ADDRESS_FIX,
     owner: "set dockernet:hosts to other hosts, or work in the environment that owns the member",
     ports: "stop what listens on the port; for Debian's own etcd: systemctl disable --now etcd",
-    package: `set dockernet:${lab} archive, for example version: 3.5.21`,
+    package: `set dockernet:${lab}.archive.version, for example to 3.5.21`,
     archive:
       `install what is missing, ` +
-      `or leave out dockernet:${lab} archive for the distribution's package`,
+      `or leave out dockernet:${lab}.archive for the distribution's package`,
     data:
       "log in to the Pulumi backend that has the member's state; " +
       "remove the data only if nobody needs it",
@@ -314,7 +314,7 @@ const fixesIn = (
   store: {
     engine: storeEngineFix,
     settings:
-      "apt-get install python3; or correct /etc/docker/daemon.json, then systemctl restart docker",
+      "apt-get install python3; or correct /etc/docker/daemon.json, then systemctl restart docker, which stops its containers",
   },
   swarm: { engine: ON_THE_HOST, address: ADDRESS_FIX },
 });

@@ -54,10 +54,12 @@ export async function warnOfSshLimits(environment: string): Promise<void> {
     // Ignore a host that does not respond over SSH, because the `pulumi` command that follows will
     // report that host.
     const printed = await ask(access, shellScript([FIREWALL_FACTS])).catch(() => "");
-    for (const { what, why, fix } of await judgeSshLimit(host.name, access, readFacts(printed))) {
-      console.error(
-        `warning: ${host.name}: ${what}${fix ? `\n  Reason: ${why}\n  Fix: ${fix}` : ""}`,
-      );
+    const findings = await judgeSshLimit(host.name, access, readFacts(printed));
+    for (const { what, why, fix, caution } of findings) {
+      const lines = [`warning: ${host.name}: ${what}`];
+      if (fix) lines.push(`  Reason: ${why}`, `  Fix: ${fix}`);
+      if (caution) lines.push(`  Caution: ${caution}`);
+      console.error(lines.join("\n"));
     }
   });
   await Promise.all(looks);

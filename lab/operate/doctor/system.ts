@@ -6,8 +6,10 @@ import {
   skipped,
   warning,
 } from "../../../components/lib/util/finding.ts";
+import { UNTIL_BOOT } from "../../../components/lib/util/untilBoot.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
-import { judgeFreeSpace } from "./finding.ts";
+import { RESTART_CAUTION } from "../../hosts/engineSettings.ts";
+import { judgeFreeSpace, LAB_REMOVAL_CAUTION } from "./finding.ts";
 import { modulesOf, needEngine, needsOf } from "./needs.ts";
 
 /** The minimum free disk space and memory for the labs' images and containers. */
@@ -73,7 +75,8 @@ export function judgeRoot(facts: Facts, labs: readonly LabName[]): Finding[] {
     if (root === undefined) return [];
     if (uid === "0") return [ok("root", `the lab ${lab} has root ${root}`)];
     const fix = `run this as root, or take ${lab} out of dockernet:labs`;
-    return [problem("root", `user ${name} is not root, which the lab ${lab} needs ${root}`, fix)];
+    const what = `user ${name} is not root, which the lab ${lab} needs ${root}`;
+    return [problem("root", what, { fix, caution: LAB_REMOVAL_CAUTION })];
   });
 }
 
@@ -82,7 +85,10 @@ function judgeForwarding(facts: Facts): Finding {
   if (facts.get("forward") === "1") return ok(id, "IPv4 forwarding is on");
   return problem(id, "IPv4 forwarding is off (net.ipv4.ip_forward is 0)", {
     why: "containers cannot reach other hosts, and other hosts cannot reach published ports",
-    fix: "sysctl -w net.ipv4.ip_forward=1, then restart the engine",
+    fix: "sysctl -w net.ipv4.ip_forward=1",
+    caution:
+      "the host then also forwards its neighbours' packets, unless its firewall drops them; " +
+      UNTIL_BOOT.setting,
   });
 }
 
@@ -102,6 +108,7 @@ function judgeAppArmor(state: string | undefined): Finding[] {
     problem(id, "the kernel has AppArmor, and the program apparmor_parser is missing", {
       why,
       fix,
+      caution: RESTART_CAUTION,
     }),
   ];
 }

@@ -142,6 +142,22 @@ export const CAUSES: readonly Cause[] = [
     follows: [/listen on (\S+)/, "start one host $1:7001"],
   },
   {
+    what: "a server binds to its host name, and its own check on localhost fails",
+    breaks: "start one front 172.30.1.20:80 --ip 172.30.1.20",
+    ask: "one 127.0.0.1:80",
+    finds: "listener-address",
+    follows: [/listen on (\S+)$/, "start one front $1:80 --ip 172.30.1.20"],
+    client: "connects one 127.0.0.1:80 && connects app one:80",
+  },
+  {
+    what: "the sender has used up its source ports",
+    breaks: `start one front - --sysctl net.ipv4.ip_local_port_range="40000 40019"
+      inside one bash --norc -c 'for n in {1..20}; do : </dev/tcp/172.30.1.11/5432; done'`,
+    ask: "one db:5432",
+    finds: "source-ports",
+    client: "docker exec one nc -w 2 172.30.1.11 5432 -e true",
+  },
+  {
     what: "nothing listens on the target's port",
     breaks: "start one front -",
     ask: "app one:80",

@@ -15,6 +15,10 @@ function redirected(ask: string, target: string): string {
 const EXPOSING =
   /--publish|network connect|listen on|firewall-cmd|ufw |forward(ing)?=1|isolated off|_proxy=| via .* table /;
 
+/** Matches a fix that a boot or a container's restart undoes. The caution must say so. */
+const TEMPORARY =
+  /iptables\S* .*-[IA] |nft (insert|add) |sysctl -w|ip route (add \S+ (via|dev)|replace)/;
+
 /**
  * Defines a test that `lab explain` reports the expected finding, and that the suggested fix
  * repairs the fault without allowing any other traffic.
@@ -57,6 +61,8 @@ function assertTold(
   // nothing.
   const isExposing = EXPOSING.test(fix) && id !== "container-name";
   if (isDeliberate || isExposing) assert.ok(caution, `${fix} has no caution`);
+  if (TEMPORARY.test(fix) && !/^(route-default|engine-rules)/.test(id))
+    assert.match(caution ?? "", /lasts|to keep/, `${fix} does not say how long it lasts`);
   if (isGuess) assert.match(caution ?? "", /guess/);
   for (const name of names)
     assert.ok(title.split(/[\s,;]+/).includes(name), `${title} does not name ${name}`);

@@ -11,6 +11,7 @@ import { firewallTraversalsOf, packetsAt } from "../../trace/firewall.ts";
 import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 import { type Hop, interfacePhrase, type Path } from "../../trace/path.ts";
 import { endPortIsolationAdvice } from "../exposingFixes.ts";
+import { sysctlAdvice } from "../lasting.ts";
 
 // Finds link-level causes of packet loss: interfaces that are down, MTU mismatches, wrong ARP or
 // FDB entries, and interface settings that drop frames.
@@ -217,7 +218,7 @@ export async function ignoredPings({ at, ending, flow }: Path): Promise<Finding[
     problem(
       "ping-ignored",
       `${at.name} is set to ignore pings`,
-      commandIn(at, sh`sysctl -w net.ipv4.icmp_echo_ignore_all=0`),
+      sysctlAdvice(at, "net.ipv4.icmp_echo_ignore_all", "0"),
     ),
   ];
 }

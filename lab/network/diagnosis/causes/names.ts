@@ -174,13 +174,11 @@ export async function unresolvedContainerFaults(
   const what = `on the network ${network}, ${meant.name} does not have the name ${name}`;
   const options = [...aliases, name].map((each) => sh`--alias ${each}`);
   const both = operands(network, meant.name);
-  return withHostInFixes(host.on, [
-    problem(
-      "container-name",
-      what,
-      sh`docker network disconnect ${both} && docker network connect ${options} ${both}`,
-    ),
-  ]);
+  const fix = sh`docker network disconnect ${both} && docker network connect ${options} ${both}`;
+  const caution =
+    `the fix ends the connections of ${meant.name} on ${network}; ` +
+    `if clients use its address, add --ip ${meant.addresses[network]} to the second command`;
+  return withHostInFixes(host.on, [problem("container-name", what, { fix, caution })]);
 }
 
 /**

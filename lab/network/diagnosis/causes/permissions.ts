@@ -1,16 +1,28 @@
 import { type Finding, problem, withHostInFixes } from "../../../../components/lib/util/finding.ts";
 import { sh } from "../../../../components/lib/util/shell.ts";
+import type { Container } from "../../../hosts/containers.ts";
 import { changeMount, type EtcFile } from "../../../hosts/etc/read.ts";
-import { denialOf } from "../../../hosts/etc/readers.ts";
+import { type Denial, denialOf } from "../../../hosts/etc/readers.ts";
 import type { PathEndpoint } from "../../trace/ends.ts";
 
 /** Reports a file for name resolution that root can read, but the sender's own process cannot. */
-export async function unreadableFileFaults(
-  { name, netns: { host }, container }: PathEndpoint,
+export async function judgeFilePermissions(
+  from: PathEndpoint,
   file: EtcFile,
-): Promise<Finding[]> {
-  const denial = container && (await denialOf(host.session, container, file.name));
-  if (!denial) return [];
+): Promise<{ readonly faults: Finding[]; readonly untested: string[] }> {
+  const { name, netns, container } = from;
+  const denial = container && (await denialOf(netns.host.session, container, file.name));
+  if (denial === "unknown")
+    return { faults: [], untested: [`whether the user of ${name} may read /etc/${file.name}`] };
+  return { faults: denial ? denialFaults(from, container, file, denial) : [], untested: [] };
+}
+
+function denialFaults(
+  { name, netns: { host } }: PathEndpoint,
+  container: Container,
+  file: EtcFile,
+  denial: Denial,
+): Finding[] {
   const user =
     denial.uid === undefined ? `the user of ${name}` : `the user ${denial.uid} in ${name}`;
   const what = `${user} may not read ${denial.path}, which the lookup of the name needs`;

@@ -11,6 +11,7 @@ import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 import { describePathEnding, type Path } from "../../trace/path.ts";
 import { ownAddressFor } from "../../trace/trace.ts";
 import { enableForwardingAdvice, sourceNatAdvice } from "../exposingFixes.ts";
+import { temporaryAdvice } from "../lasting.ts";
 
 const DISCARDING = ["blackhole", "unreachable", "prohibit"];
 
@@ -74,7 +75,13 @@ export async function wrongRoutes(graph: NamespaceGraph, path: Path): Promise<Fi
       dev: link.name,
       table: route.table,
     });
-    return [problem("route-wrong", what, commandIn(netns, sh`ip route replace ${direct}`))];
+    return [
+      problem(
+        "route-wrong",
+        what,
+        temporaryAdvice(netns, "network", sh`ip route replace ${direct}`),
+      ),
+    ];
   }
   const { at, flow, ending } = path;
   if (ending === "no-route") {
@@ -209,7 +216,7 @@ export async function deadEnd(
     problem(
       "route-missing",
       what,
-      next ? commandIn(at, sh`ip route add ${flow.destination} ${next}`) : undefined,
+      next && temporaryAdvice(at, "network", sh`ip route add ${flow.destination} ${next}`),
     ),
   ];
 }

@@ -35,6 +35,7 @@ import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 import { flowInWords, type Path } from "../../trace/path.ts";
 import type { TracedProbe } from "../experiment.ts";
 import { admitFlowAdvice, dockerZoneAdvice } from "../exposingFixes.ts";
+import { temporaryAdvice } from "../lasting.ts";
 import type { Loss } from "../loss.ts";
 
 /**
@@ -200,8 +201,9 @@ function withException(id: string, what: string, obstacle: BlockingRule): Findin
     return problem(
       id,
       what,
-      commandIn(
+      temporaryAdvice(
         netns,
+        "rule",
         allowRepliesCommand(chain, flow, isGeneral ? hops[0]?.device.name : undefined),
       ),
     );

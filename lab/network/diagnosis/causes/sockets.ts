@@ -1,4 +1,4 @@
-import { isIPv6 } from "node:net";
+import { isIPv4, isIPv6 } from "node:net";
 import {
   type Advice,
   type Finding,
@@ -23,7 +23,7 @@ import { stoppedFault } from "../../faults/containerState.ts";
 import { nearestAddress } from "../../trace/ends.ts";
 import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 import { type Flow, isLoopback, type Path } from "../../trace/path.ts";
-import { listenAddressAdvice, publishPortAdvice } from "../exposingFixes.ts";
+import { extraPortAdvice, listenAddressAdvice, publishPortAdvice } from "../exposingFixes.ts";
 import { firstFindingsOf } from "../firstOf.ts";
 import { staleNamespaceFaultsOfJoiners } from "./joined.ts";
 import { connectAdvice, targetFor } from "./targets.ts";
@@ -102,8 +102,10 @@ function boundElsewhere(at: Netns, { owner, address, port }: Socket, destination
   // If the service runs on a host, suggest listening only on the packet's destination address. A
   // wildcard address would also expose the service on the host's public address.
   const wildcard = isIPv6(destination) ? "::" : "0.0.0.0";
-  const wanted = at.kind === "host" || isLoopback(destination) ? destination : wildcard;
-  const found = problem("listener-address", what, listenAddressAdvice(at, wanted));
+  const staysLocal =
+    isLoopback(destination) && (isIPv6(destination) || !isIPv4(address) || isLoopback(address));
+  const wanted = at.kind === "host" || staysLocal ? destination : wildcard;
+  const found = problem("listener-address", what, listenAddressAdvice(at, wanted, address));
   return at.kind === "host" && !isLoopback(destination) ? markAsDeliberate(found) : found;
 }
 
@@ -255,7 +257,7 @@ async function publishedOtherwise(
     const published = `port ${port} of ${container.name} is published`;
     if (same && !["0.0.0.0", destination].includes(same.address)) {
       const what = `${published} on ${same.address} only, and the packet is for ${destination}`;
-      const advice = publishPortAdvice(container, { ...same, address: destination, protocol });
+      const advice = extraPortAdvice(container, { ...same, address: destination, protocol });
       return [markAsDeliberate(problem("port-address", what, advice))];
     }
     if (other && !same) {
@@ -264,7 +266,7 @@ async function publishedOtherwise(
         (await listeningOn(host, [container], { destination, protocol, port: other.inside }))
           .length > 0;
       const fix = listens
-        ? publishPortAdvice(container, { ...other, protocol })
+        ? extraPortAdvice(container, { ...other, protocol })
         : connectAdvice(sh`${destination}:${port}/${otherThan(protocol)}`);
       return [problem("port-protocol", what, fix)];
     }

@@ -3,6 +3,7 @@ import { incomingFaults } from "../../../../components/firewall/peers.ts";
 import { readFirewall } from "../../../../components/firewall/read.ts";
 import { portFaults } from "../../../../components/host-path/testPath.ts";
 import { readFacts } from "../../../../components/host-script/facts.ts";
+import { UNTIL_BOOT } from "../../../../components/lib/util/untilBoot.ts";
 import { naming } from "../../../support/assertions.ts";
 
 const [SENDER, RECEIVER] = ["192.0.2.11", "192.0.2.12"];
@@ -93,6 +94,19 @@ describe("the test of the path between two hosts", () => {
     it(`gives a command for the right host against ${title}`, async () => {
       assert.match((await faultsOf("udp/4789", path)).map((fault) => fault.fix).join(), fix);
     });
+
+  it("says that an exception from a rule or a policy ends at the next boot, unless ufw keeps it", async () => {
+    const lasts = async (there: string) =>
+      (await faultsOf("udp/4789", { there })).map(({ caution }) => caution === UNTIL_BOOT.rule);
+    const ufw = ["-A INPUT -j ufw-input", "-A ufw-input -i lo -j ACCEPT"];
+    assert.deepEqual(
+      await lasts(listing(["-A INPUT -j REJECT --reject-with icmp-host-prohibited"])),
+      [true],
+    );
+    assert.deepEqual(await lasts(listing([], "DROP")), [true]);
+    assert.deepEqual(await lasts(listing([], "ACCEPT", [{ chain: DROPPING }])), [true]);
+    assert.deepEqual(await lasts(listing(ufw, "DROP")), [false]);
+  });
 
   it("does not rule out the receiver's firewall without root", async () => {
     assert.match(
