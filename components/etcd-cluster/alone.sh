@@ -57,9 +57,7 @@ go_on_alone() {
   kill "$forced"
   { wait "$forced" || :; } 2>/dev/null
   rm -f "$STATE/alone.log"
-  # Restore the ownership of the files: etcd just ran as root, but the systemd unit runs as a
-  # separate user.
-  chown -R --reference="$STATE/." "$STATE/."
+  give_data_to_etcd # etcd just ran as root
   start
   await_health
 }

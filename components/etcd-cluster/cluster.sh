@@ -25,7 +25,9 @@ ctl() {
 # continuing MEMBER: prints advice on recovering the cluster from MEMBER after the quorum is
 # permanently lost. Only a lab sets LAB_RECOVER, to its command.
 continuing() {
-  echo "if hosts have lost their data for good, continue from one that has it: ${LAB_RECOVER:+$LAB_RECOVER --from $1, or in your own program }give EtcdCluster continueFrom: \"$1\""
+  how="give EtcdCluster continueFrom: \"$1\""
+  [ -z "${LAB_RECOVER-}" ] || how="$LAB_RECOVER --from $1"
+  echo "if hosts have lost their data for good, continue from one that has it: $how"
 }
 
 # reason OUTPUT: prints the error message in etcdctl's OUTPUT, without etcdctl's log lines.

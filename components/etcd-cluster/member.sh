@@ -36,6 +36,8 @@
 . ../host-script/owned.sh
 # shellcheck source=components/etcd-cluster/common.sh
 . ./common.sh
+# shellcheck source=components/etcd-cluster/data.sh
+. ./data.sh
 # shellcheck source=components/etcd-cluster/install.sh
 . ./install.sh
 # shellcheck source=components/etcd-cluster/process.sh
@@ -91,9 +93,15 @@ check_owner() {
 # listens on 127.0.0.1.
 has_same_port() { grep -Fqs -e "//127.0.0.1:${CLIENT_PORT:?} " -e "//${ADDRESS:?}:${PEER_PORT:?} " "$1/arguments"; }
 
-# Fails if the data or the systemd unit with this member's name belongs to another cluster or to an
-# unknown owner. Foreign data and units are never changed or deleted.
 check_data() {
+  refuse_data unmounted unreadable
+  check_claim
+  refuse_data read-only incomplete
+}
+
+# Fails if the data or the systemd unit with this member's name belongs to another cluster or to an
+# unknown owner. Such data and units are never changed or deleted.
+check_claim() {
   ours=
   for home in "$STATE" "$PRIVATE"; do
     if [ -e "$home/token" ]; then
@@ -167,6 +175,7 @@ up() {
   locked keep_packaged_off
   check_ports
   if has_data; then
+    case $(data_condition) in foreign*) give_data_to_etcd ;; esac
     CLUSTER=$OWN
     begin_change # one that fails from now on concerns this one
     note_v2
@@ -195,10 +204,20 @@ up() {
   } | sha256sum | cut -c 1-12)"
 }
 
+holds_data() {
+  condition=$(data_condition)
+  case $condition in unmounted* | unreadable) ;; *) check_claim ;; esac
+  case $condition in
+  whole) ;;
+  gone) drifted "its data is gone" ;;
+  foreign*) drifted "etcd's user may not use ${condition#foreign * }; up gives the data back to that user" ;;
+  *) drifted "$(fault_in_words "$condition")" ;;
+  esac
+}
+
 holds() {
   as_root
-  check_data
-  has_data || drifted "its data is gone"
+  holds_data
   TLS=
   if [ -n "${CERTIFICATE?}" ]; then
     [ -s "$CERTIFICATES/now/key.pem" ] || drifted "its certificates are missing"
@@ -230,7 +249,9 @@ down() {
   : "${NAME:?}"
   as_root
   if is_on_other_vm; then return; fi
-  if [ -n "${TOKEN-}" ] && ! (check_data); then return; fi
+  refuse_data unmounted unreadable
+  if [ -n "${TOKEN-}" ] && ! (check_claim); then return; fi
+  refuse_data read-only
   own_urls
   leave
   stop_systemd

@@ -22,8 +22,6 @@ HEALTH_SEC=60
 # to 2 s.
 ELECTION_SEC=3
 
-has_data() { [ -d "$STATE/data/member" ]; }
-
 # Prints the id of the member that this host's data belongs to, or nothing if there is no data. The
 # id does not depend on the member's address: it is read from the start of the second record in the
 # write-ahead log (walpb.Record and etcdserverpb.Metadata in etcd's sources).

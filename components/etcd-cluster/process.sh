@@ -14,6 +14,7 @@
 . ./names.sh
 
 PID_FILE=/run/$UNIT.pid
+NO_DATA_ADVICE="The etcd data is gone or unreadable. Mount its disk, or run pulumi up"
 
 # Prints the --initial-cluster flags of the member's first start. etcd ignores these flags once it
 # has data, so they are never updated.
@@ -46,7 +47,7 @@ copy_line() { [ -z "$TLS" ] || printf '\nExecStartPre=+/bin/sh -c "%s"\n' "$(cop
 # member has forgotten which writes it acknowledged, so a quorum that includes this member could
 # lose committed writes.
 guard_line() {
-  printf 'ExecStartPre=/bin/sh -c "[ -d %s/data/member ] || [ -e %s ] || { echo The etcd data is gone. Mount its disk, or run pulumi up; exit 1; }"\n' "$STATE" "$MAY_BE_EMPTY"
+  printf 'ExecStartPre=/bin/sh -c "[ -d %s/data/member ] || [ -e %s ] || { echo %s; exit 1; }"\n' "$STATE" "$MAY_BE_EMPTY" "$NO_DATA_ADVICE"
 }
 
 # Prints the member's systemd unit. The unit becomes ready only when the cluster has a quorum, which
@@ -137,8 +138,8 @@ stop_systemd() {
 # as the owner mark, the file is updated without a restart.
 unchanged_systemd() {
   unit >"$UNIT_FILE.new"
-  # The unit of 1.2.0 gives other advice, which is no reason for a restart.
-  [ ! -e "$UNIT_FILE" ] || sed -i 's/\(Mount its disk, or run\) [a-z ]*;/\1 pulumi up;/' "$UNIT_FILE"
+  # The units of earlier releases give other advice, which is no reason for a restart.
+  [ ! -e "$UNIT_FILE" ] || sed -i "s/echo The etcd data is gone[^;]*;/echo $NO_DATA_ADVICE;/" "$UNIT_FILE"
   same_settings "$UNIT_FILE.new" "$UNIT_FILE" && running || return
   mv "$UNIT_FILE.new" "$UNIT_FILE"
   systemctl daemon-reload

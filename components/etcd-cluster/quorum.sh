@@ -14,6 +14,7 @@
 #   ROSTER                      not read; the roster's digest, which the Pulumi state keeps as proof
 #                               that the cluster had a quorum
 #   OWNER                       project/stack; may be empty
+#   LAB_RECOVER                 the command that repairs the lab; empty in other programs
 # shellcheck source=components/etcd-cluster/common.sh
 . ./common.sh
 # shellcheck source=components/etcd-cluster/cluster.sh
@@ -113,9 +114,18 @@ end_alarm() {
   *)
     ctl "$(client_urls)" 5 alarm disarm >/dev/null || :
     ctl "$(client_urls)" 5 put "$MARK" "$TOKEN" >/dev/null ||
-      echo "etcd: alarm NOSPACE: the database is at its quota, and the v3 API refuses writes: set the flag quota-backend-bytes to more, or delete keys, then compact, defragment and disarm" >&2
+      echo "etcd: alarm NOSPACE: the database is at its quota, and the v3 API refuses writes: $(quota_fix)" >&2
     ;;
   esac
+}
+
+# A lab has no setting for etcd's flags.
+quota_fix() {
+  if [ -n "${LAB_RECOVER-}" ]; then
+    echo "delete v3 keys with etcdctl del, then run $LAB_RECOVER"
+  else
+    echo "raise quota-backend-bytes in the flags of EtcdCluster, or delete v3 keys, then compact, defragment and disarm"
+  fi
 }
 
 up() {

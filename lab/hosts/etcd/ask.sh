@@ -4,12 +4,12 @@
 #   ask_member SEC URL   Prints etcd's response to a request, waiting up to SEC seconds. A URL that
 #                        begins with a slash goes to the member on this host.
 #   standing             Prints the state of the etcd member NAME: `quorum`, `data` (has data but no
-#                        quorum) or `empty`. Prints nothing if only root could determine the state.
+#                        quorum) or `empty`. Prints nothing if the data is neither complete nor gone.
 #   certificates         Prints a line for each certificate that etcd or the Docker engine uses: the
 #                        user (`etcd` or `engine`), the certificate and its CA bundle in base64, and
 #                        the host's current time.
-# shellcheck source=components/etcd-cluster/etcdctl.sh
-. ../../../components/etcd-cluster/etcdctl.sh
+# shellcheck source=components/etcd-cluster/data.sh
+. ../../../components/etcd-cluster/data.sh
 # shellcheck source=components/etcd-cluster/http.sh
 . ../../../components/etcd-cluster/http.sh
 
@@ -28,9 +28,9 @@ ask_member() {
 standing() {
   if ask_member 2 '/v2/keys/?quorum=true' 2>/dev/null | grep -q '"action":"get"'; then
     echo "standing quorum"
-  elif [ -e "/var/lib/dockernet-etcd-${NAME:?}/data/member" ]; then
+  elif is_data_complete; then
     echo "standing data"
-  elif [ "$(id -u)" = 0 ]; then
+  elif [ "$(data_condition)" = gone ]; then
     echo "standing empty"
   fi
 }

@@ -3,8 +3,8 @@
 # The functions call etcdctl and etcd's HTTP API, with the member's TLS certificates if the member
 # has any. Variables:
 #   NAME  the name of the etcd member on this host
-# shellcheck source=components/etcd-cluster/common.sh
-. ../../../components/etcd-cluster/common.sh
+# shellcheck source=components/etcd-cluster/data.sh
+. ../../../components/etcd-cluster/data.sh
 # shellcheck source=components/etcd-cluster/http.sh
 . ../../../components/etcd-cluster/http.sh
 
@@ -121,14 +121,17 @@ end_etcd() {
 # complaint: prints etcd's latest log message about data that is lost, corrupt or from another
 # cluster. An affected member restarts or repeats the message every second, so recent log lines are
 # enough. Prints nothing if the member's systemd unit was stopped, because old messages do not
-# describe the current data.
+# describe the current data, or if etcd cannot get at the data, because etcd then says nothing about
+# the data's content. From 3.5 on, every start logs the settings of etcd's check for corruption.
 complaint() {
+  [ "$(data_condition)" = whole ] || return 0
   if [ "$SUPERVISOR" = systemd ] && [ "$(systemctl is-active "$UNIT")" = inactive ]; then return; fi
   if [ "$SUPERVISOR" = systemd ]; then
     journalctl -u "$UNIT" --since -20s -o cat --no-pager 2>/dev/null
   else
     tail -n 50 "$LOG" 2>/dev/null
-  fi | grep -Eo 'cluster ID mismatch|tocommit\([0-9]+\) is out of range|has already been bootstrapped|data is gone|crc mismatch|illegal tag|corrupt|invalid database' | tail -n 1
+  fi | grep -Ev 'corrupt-check|corruption check' |
+    grep -Eo 'cluster ID mismatch|tocommit\([0-9]+\) is out of range|has already been bootstrapped|crc mismatch|illegal tag|corrupt|invalid database' | tail -n 1
 }
 
 # free_bytes: prints the free bytes on the file system that holds etcd's data directory, or that

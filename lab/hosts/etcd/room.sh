@@ -8,7 +8,7 @@
 # Facts that `room` prints:
 #   folder      the member's state directory
 #   free        the free bytes on the file system that holds the member's data
-#   gone        `yes` if the member's data is missing
+#   data        the condition of the member's data (etcd-cluster/data.sh)
 #   complaint   etcd's log message about its data, only if the member does not respond
 #   database    the size of the member's database, in bytes
 #   quota       the size limit of the database, in bytes
@@ -20,10 +20,6 @@
 # shellcheck source=lab/hosts/etcd/client.sh
 . ./client.sh
 
-# is_gone: succeeds if the member's data is missing. Only root can tell, because systemd runs etcd
-# as a dedicated user whose directory is hidden from other users.
-is_gone() { [ "$(id -u)" = 0 ] && [ ! -e "$STATE/data/member" ]; }
-
 # status FIELD: prints the field Revision or DBSize of the member's status. Uses etcdctl instead of
 # HTTP, because the URL paths of the v3 API changed in etcd 3.3 and again in 3.4.
 status() { PATIENCE=3 ctl "$OWN_MEMBER" endpoint status -w fields 2>/dev/null | sed -n "s/^\"$1\" : //p"; }
@@ -31,7 +27,7 @@ status() { PATIENCE=3 ctl "$OWN_MEMBER" endpoint status -w fields 2>/dev/null | 
 room() {
   echo "folder $STATE"
   echo "free $(free_bytes)"
-  if is_gone; then echo "gone yes"; fi
+  echo "data $(data_condition)"
   know_api "$(program_folder)/etcdctl"
   size=$(status DBSize)
   if [ -z "$size" ]; then

@@ -1,5 +1,7 @@
 import { type Facts, readFacts } from "../../../components/host-script/facts.ts";
 import { type Finding, problem } from "../../../components/lib/util/finding.ts";
+import { type Shell, sh } from "../../../components/lib/util/shell.ts";
+import { remountAdvice } from "../remount.ts";
 import type { HostSession } from "../session.ts";
 import { etcdScriptText } from "./script.ts";
 
@@ -12,8 +14,8 @@ export interface EtcdStorage {
   readonly folder: string;
   /** Free bytes on the file system that holds the member's data, or undefined if unknown. */
   readonly free: number | undefined;
-  /** True if the member's data directory is missing. */
-  readonly gone: boolean;
+  /** The condition of the member's data, as components/etcd-cluster/data.sh prints it. */
+  readonly data: string;
   /**
    * etcd's log message about lost or corrupt data, if the member does not respond. Otherwise empty.
    */
@@ -69,7 +71,7 @@ export function parseEtcdStorage({ get, all }: Facts): EtcdStorage {
   return {
     folder: get("folder") ?? "",
     free: free ? Number(free) : undefined,
-    gone: get("gone") === "yes",
+    data: get("data") ?? "unknown",
     complaint: get("complaint") ?? "",
     alarms: get("alarms")?.split(" ").filter(Boolean),
     database: Number(get("database") ?? 0),
@@ -80,6 +82,43 @@ export function parseEtcdStorage({ get, all }: Facts): EtcdStorage {
 
 export const megabytes = (bytes: number): string => `${Math.floor(bytes / 1e6)} MB`;
 
+/** Reports data that etcd cannot use, although the data may be whole. */
+function unusableDataFinding(folder: string, condition: string): Finding | undefined {
+  const data = `${folder}/data`;
+  const found = (what: string, fix: Shell, caution?: string): Finding =>
+    problem("etcd-data", what, { fix, caution });
+  const [kind, ...words] = condition.split(" ");
+  switch (kind) {
+    case "foreign": {
+      const [uid, ...path] = words;
+      const owner = uid === "0" ? "root" : `the user ${uid}`;
+      const inside = `${folder}/.`;
+      return found(
+        `etcd's user may not use ${path.join(" ")}, which belongs to ${owner}`,
+        sh`chown -R --reference=${inside} ${inside} && chmod -R u+rwX ${inside}`,
+      );
+    }
+    case "unmounted":
+      return found(
+        `the data may be on the disk of ${words.join(" ")}, which is not mounted`,
+        sh`mount --all`,
+        "this mounts every disk that /etc/fstab lists, except those with the option noauto",
+      );
+    case "unreadable":
+      return found(`${data} cannot be read`, sh`dmesg shows the cause`);
+    case "read-only":
+      return problem("etcd-data", `${data} is on a read-only file system`, remountAdvice(data));
+    case "incomplete":
+      return found(
+        `${data} lacks the write-ahead log or the database`,
+        sh`finish the copy of the data`,
+        `if no complete copy exists, move ${data} away, and the data counts as lost`,
+      );
+    default:
+      return undefined;
+  }
+}
+
 /**
  * Returns the problems that stop an etcd member from writing. Each finding's id names the repair,
  * such as `etcd-compact`.
@@ -87,7 +126,7 @@ export const megabytes = (bytes: number): string => `${Math.floor(bytes / 1e6)} 
 export function etcdStorageProblems({
   folder,
   free,
-  gone,
+  data,
   complaint,
   alarms = [],
   database,
@@ -103,7 +142,10 @@ export function etcdStorageProblems({
       ),
     );
   }
-  if (gone) {
+  const unusable = unusableDataFinding(folder, data);
+  if (unusable) {
+    problems.push(unusable);
+  } else if (data === "gone") {
     problems.push(
       problem(
         "etcd-replace",

@@ -93,7 +93,8 @@ take() {
 # take_alone: copies the data of a member that has no quorum. The member may not respond, but it
 # applies no writes either, so the database file can be copied directly.
 take_alone() {
-  [ -d "$STATE/data/member" ] || refuse "it has no data"
+  refuse_data unmounted unreadable incomplete
+  has_data || refuse "it has no data"
   copy_log
   cp --sparse=always "$STATE/data/member/snap/db" "$WORK/raw/member/snap/"
   cmp -s "$STATE/data/member/snap/db" "$WORK/raw/member/snap/db" || refuse "its data changed during the copy; try again"
@@ -148,9 +149,9 @@ backup() {
 }
 
 # progress: prints the index of the last raft entry that the etcd member knows to be committed.
-# Prints the index 0 if the member does not respond, and nothing if the member has no data.
+# Prints the index 0 if the member does not respond, and nothing without complete data.
 progress() {
-  [ -d "$STATE/data/member" ] || return 0
+  is_data_complete || return 0
   index=$(PATIENCE=2 ctl "$OWN_MEMBER" endpoint status -w fields 2>/dev/null | sed -n 's/^"RaftIndex" : //p')
   echo "index ${index:-0}"
 }

@@ -50,7 +50,8 @@ runs() {
 }
 
 look() {
-  [ -n "$(flag initial-cluster-token)" ] || refuse "it has no unit and no arguments on this host; create it with pulumi up"
+  [ -n "$(flag initial-cluster-token)" ] || refuse "it has no unit and no arguments on this host; create it with npx pulumi up"
+  refuse_data unmounted unreadable read-only
   echo "version $(version)"
   echo "token $(flag initial-cluster-token)"
   echo "free $(free_bytes)"
@@ -95,7 +96,7 @@ start_member() {
   [ -e "$STATE/program" ] || last_command | sed 's|/etcd .*||' >"$STATE/program"
   if systemd; then
     [ -e "$STATE/owner" ] || sed -n 's/^# Owner: //p' "$UNIT_FILE" >"$STATE/owner"
-    chown -R --reference="$STATE" "$STATE/."
+    give_data_to_etcd
     systemctl reset-failed "$UNIT" 2>/dev/null || true
     systemctl start --no-block "$UNIT"
   else

@@ -37,8 +37,8 @@ export async function etcdQuotaSteps(environment: string, outputs: Outputs): Pro
     const remaining = await findQuotaProblem();
     if (!remaining) return;
     throw new LabError(
-      `${remaining.what}, even without old revisions: delete v3 keys, or raise the ` +
-        "etcd flag quota-backend-bytes",
+      `${remaining.what}, even without old revisions: delete v3 keys with etcdctl del, ` +
+        `then run npx lab recover ${environment} again`,
     );
   };
   return [

@@ -31,7 +31,7 @@ export async function damagedMemberSteps(
     const room = await readEtcdStorage(session, name, [client]);
     // A full disk also makes etcd report errors, so replace an etcd member only if damaged data is
     // its sole storage problem.
-    const ids = room && !room.gone ? etcdStorageProblems(room).map(({ id }) => id) : [];
+    const ids = room?.data === "whole" ? etcdStorageProblems(room).map(({ id }) => id) : [];
     return ids.join() === "etcd-replace" ? "damaged" : "other";
   });
   const states = await Promise.all(perMember);

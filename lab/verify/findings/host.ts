@@ -112,8 +112,11 @@ export async function memberFaults(
     name,
     lostDataFix(context.environment, members, silent, member),
   );
-  const storageFaults = (room ? etcdStorageProblems(room) : []).map(({ id, what }) =>
-    problem(id, `etcd on ${name}: ${what}`, fixes[id]),
+  const storageFaults = withHostInFixes(name, room ? etcdStorageProblems(room) : []).map(
+    (found) => ({
+      ...found,
+      ...problem(found.id, `etcd on ${name}: ${found.what}`, fixes[found.id]),
+    }),
   );
   const stopped = await stoppedFaults(context, host, member.name);
   if (stopped.length > 0) return storageFaults.length > 0 ? storageFaults : stopped;

@@ -412,7 +412,12 @@ describe("the disk space, quota and integrity checks of an etcd member", () => {
     [["alarms CORRUPT", ...WELL], "etcd-restore", "CORRUPT"],
     [[...WELL, "hash a, 1", "hash b, 2"], "etcd-restore", "v3"],
     [["free 5000000000", "complaint crc mismatch"], "etcd-replace", "crc mismatch"],
-    [["free 5000000000", "gone yes", "complaint cluster ID mismatch"], "etcd-replace", "mounted"],
+    [["free 5000000000", "data gone", "complaint cluster ID mismatch"], "etcd-replace", "mounted"],
+    [["data foreign 0 /data/data/member/wal", "complaint corrupt"], "etcd-data", "root"],
+    [["data unmounted /var/lib"], "etcd-data", "/var/lib"],
+    [["data unreadable"], "etcd-data"],
+    [["data read-only"], "etcd-data"],
+    [["data incomplete", "complaint has already been bootstrapped"], "etcd-data"],
   ] as const) {
     it(`report ${id ?? "no problem"} for the facts [${facts.join(", ")}]`, () =>
       assert.deepEqual(

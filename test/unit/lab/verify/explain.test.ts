@@ -286,11 +286,15 @@ describe("an etcd member that is not running", () => {
       });
       return (await damagedMemberSteps("mine", members)).map(({ on }) => on);
     };
-    assert.deepEqual(await planned(healthy, healthy, "complaint crc mismatch"), ["c"]);
-    for (const said of [undefined, "complaint ", "database 1", "free 0\ncomplaint corrupt"]) {
+    const corrupt = "data whole\ncomplaint crc mismatch";
+    assert.deepEqual(await planned(healthy, healthy, corrupt), ["c"]);
+    const unproven = ["foreign 0 /wal", "read-only", "incomplete", "unreadable", "unknown"].map(
+      (condition) => `data ${condition}\ncomplaint corrupt`,
+    );
+    for (const said of [undefined, "complaint ", "database 1", `free 0\n${corrupt}`, ...unproven]) {
       assert.deepEqual(await planned(healthy, healthy, said), []);
     }
-    assert.deepEqual(await planned(undefined, undefined, "complaint crc mismatch"), []);
+    assert.deepEqual(await planned(undefined, undefined, corrupt), []);
   });
   it("gets a fix that starts it again if its data is intact", async () => {
     assert.deepEqual(await fix(["b", "c"], ""), ["on a: systemctl start dockernet-etcd-a"]);
@@ -303,11 +307,11 @@ describe("an etcd member that is not running", () => {
     );
   });
   it("gets lab recover as the fix for lost data, or lab restore without a quorum", async () => {
-    assert.deepEqual(await fix(["b", "c"], "gone yes"), ["npx lab recover mine"]);
-    assert.deepEqual(await fix(["c"], "gone yes"), [
+    assert.deepEqual(await fix(["b", "c"], "data gone"), ["npx lab recover mine"]);
+    assert.deepEqual(await fix(["c"], "data gone"), [
       "npx lab recover mine --from c, or from a backup: npx lab restore mine",
     ]);
-    assert.deepEqual(await fix([], "gone yes"), ["npx lab restore mine"]);
+    assert.deepEqual(await fix([], "data gone"), ["npx lab restore mine"]);
   });
 });
 

@@ -1,0 +1,93 @@
+# shellcheck shell=sh
+# Tells in what condition the data of the etcd member NAME is on this host. Every script asks here
+# before it treats the data as gone, because the answer to a loss is to join or restore without the
+# data.
+# shellcheck source=components/etcd-cluster/common.sh
+. ./common.sh
+
+has_data() { [ -d "$STATE/data/member" ]; }
+
+# Prints one of these lines:
+#   whole
+#   gone
+#   foreign UID PATH  etcd's user may not use PATH, which belongs to UID, as after a copy by hand
+#   read-only
+#   incomplete        the write-ahead log or the database is missing, as during a copy
+#   unmounted PATH    the data may be on the disk that belongs at PATH
+#   unreadable        the disk reports an error
+#   unknown           the script does not run as root
+data_condition() {
+  if [ "$(id -u)" != 0 ]; then
+    echo unknown
+  elif ! listing=$(LC_ALL=C ls "$STATE/data/member/." 2>&1); then
+    case $listing in *"No such file or directory"*) absent_condition ;; *) echo unreadable ;; esac
+  elif ! listing=$(LC_ALL=C ls -R "$STATE/data/member/." 2>&1); then
+    echo unreadable
+  elif [ ! -w "$STATE/data/member" ]; then
+    echo read-only
+  elif is_incomplete "$listing"; then
+    echo incomplete
+  else
+    foreign_file | grep . || echo whole
+  fi
+}
+
+absent_condition() {
+  if [ -L "$STATE/data" ] && [ ! -e "$STATE/data" ]; then
+    echo "unmounted $(readlink -m "$STATE/data" | printable)"
+  elif [ -e "$UNIT_FILE" ] || [ -e "$LOG" ]; then
+    missing_mount | grep . || echo gone
+  else
+    echo gone # the member has never run on this host
+  fi
+}
+
+# Prints the first mount point of /etc/fstab that would hold the data, and that is not mounted.
+missing_mount() {
+  findmnt --fstab --list --noheadings --output TARGET 2>/dev/null | while read -r target; do
+    for place in "$(readlink -m "$STATE/data/member")" "$PRIVATE/data/member"; do
+      case $place/ in "${target%/}"/*) mountpoint -q "$target" || echo "unmounted $target" ;; esac
+    done
+  done | head -n 1 | printable
+}
+
+# is_incomplete LISTING: without its write-ahead log, etcd would start as a new, empty member. A
+# first start writes the database before the log, and the flag wal-dir puts the log elsewhere.
+is_incomplete() {
+  if [ -e "$MAY_BE_EMPTY" ] || grep -qs -e ' --wal-dir' "$STATE/arguments"; then return 1; fi
+  ! printf '%s\n' "$1" | grep -qx db || ! printf '%s\n' "$1" | grep -q '\.wal$'
+}
+
+# systemd gives the member's folder to etcd's user, but looks into the folder only if the folder
+# itself has another owner. A member without systemd runs as root.
+foreign_file() {
+  etcd_user=$(stat -c %u "$STATE/.")
+  [ "$etcd_user" != 0 ] || return 0
+  find "$STATE/data" ! -type l \( ! -uid "$etcd_user" -o ! -perm -u=rw -o -type d ! -perm -u=x \) \
+    -printf 'foreign %U %p' -quit 2>/dev/null | printable
+}
+
+give_data_to_etcd() {
+  chown -R --reference="$STATE/." "$STATE/."
+  chmod -R u+rwX "$STATE/."
+}
+
+# fault_in_words CONDITION: says why nothing may be done with the data, and how to fix that. Prints
+# nothing for data that is whole, gone or foreign.
+fault_in_words() {
+  case $1 in
+  unmounted*) echo "its data may be on the disk of ${1#* }, which is not mounted; mount the disk. If the disk is lost for good, remove ${1#* } from /etc/fstab, or remove the link $STATE/data" ;;
+  unreadable) echo "its data in $STATE/data cannot be read; dmesg shows the cause. If the disk is lost for good, replace the disk" ;;
+  read-only) echo "its data in $STATE/data is on a read-only file system; mount the file system writable. dmesg shows the cause" ;;
+  incomplete) echo "its data in $STATE/data lacks the write-ahead log or the database; finish the copy. If no complete copy exists, give the data up: mv $STATE/data $STATE/data.incomplete-$(date +%s)" ;;
+  esac
+}
+
+# refuse_data CONDITION...: exits with an error if the data is in one of these conditions.
+refuse_data() {
+  condition=$(data_condition)
+  case " $* " in *" ${condition%% *} "*) refuse "$(fault_in_words "$condition")" ;; esac
+}
+
+# Succeeds if a backup or a new cluster can be made from the data.
+is_data_complete() { case $(data_condition) in whole | foreign* | read-only) ;; *) return 1 ;; esac }

@@ -1,0 +1,117 @@
+import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { etcdScriptText } from "../../../../lab/hosts/etcd/script.ts";
+import { fakePrograms } from "../../fakes.ts";
+
+const script = (path: string) => new URL(`../../../../${path}`, import.meta.url);
+const MEMBER = script("components/etcd-cluster/member.sh");
+const WHOLE = `mkdir -p state/data/member/wal state/data/member/snap; echo t >state/token; : >unit
+  : >state/data/member/wal/0.wal; : >state/data/member/snap/db`;
+const PATHS = `STATE=$PWD/state PRIVATE=$PWD/private UNIT_FILE=$PWD/unit LOG=$PWD/log
+  MAY_BE_EMPTY=$PWD/state/may-be-empty CERTIFICATES=$PWD/certificates`;
+
+/** Creates a member whose data is whole, and then runs the shell code `damage`. */
+function memberAfter(damage: string, programs: Readonly<Record<string, string>> = {}) {
+  const { folder, program, sh } = fakePrograms();
+  const all = { id: "echo 0", stat: "echo 0", findmnt: "echo /", systemctl: "exit 3", ...programs };
+  for (const [name, text] of Object.entries(all)) program(name, text);
+  assert.equal(sh(`set -e; cd ${folder}; ${WHOLE}; ${damage}`).status, 0);
+  const run = (code: string, file = MEMBER, variables = {}) =>
+    sh(
+      etcdScriptText(file, `cd ${folder}; ${PATHS}\n${code}`, {
+        NAME: "a",
+        TOKEN: "t",
+        ...variables,
+      }),
+    );
+  return { folder, run };
+}
+
+const LOSE = "rm -r state/data/member";
+const UNMOUNTED = { findmnt: 'echo /; echo "$PWD/state"', mountpoint: '[ "$2" = / ]' };
+const ETCD_USER = { stat: "echo 65000" };
+
+describe("the condition of an etcd member's data", () => {
+  const CASES: [what: string, condition: string, damage: string, programs?: object][] = [
+    ["is untouched", "whole", ":"],
+    ["was deleted", "gone", LOSE],
+    ["belongs to another user", "foreign", ":", ETCD_USER],
+    ["lacks its log", "incomplete", "rm -r state/data/member/wal"],
+    ["lacks its database", "incomplete", "rm state/data/member/snap/db"],
+    ["is being created", "whole", "rm -r state/data/member/wal; : >state/may-be-empty"],
+    [
+      "has its log elsewhere",
+      "whole",
+      "rm -r state/data/member/wal; echo a --wal-dir=/w >state/arguments",
+    ],
+    ["is on a disk that is not mounted", "unmounted", LOSE, UNMOUNTED],
+    [
+      "is behind a link that leads nowhere",
+      "unmounted",
+      "rm -r state/data; ln -s /no/disk state/data",
+    ],
+    ["is on a failing disk", "unreadable", ":", { ls: "echo Input/output error >&2; exit 2" }],
+  ];
+  for (const [what, condition, damage, programs] of CASES) {
+    it(`is ${condition} if the data ${what}`, () => {
+      const { run } = memberAfter(damage, { ...programs });
+      const isRefused = ["incomplete", "unmounted", "unreadable"].includes(condition);
+      assert.equal(run("data_condition").stdout.split(/\s/)[0], condition);
+      assert.equal(run("check_data").status, Number(isRefused));
+      const drift = run("drifted() { exit 7; }; holds_data").status;
+      assert.equal(drift, condition === "whole" ? 0 : 7);
+      const ask = script("lab/hosts/etcd/ask.sh");
+      const standing = run("ask_member() { false; }; standing", ask).stdout.trim();
+      const expected = condition === "gone" ? "standing empty" : "standing data";
+      assert.equal(standing, isRefused ? "" : expected);
+    });
+  }
+
+  it("is unknown without root", () => {
+    assert.equal(memberAfter(LOSE, { id: "echo 1000" }).run("data_condition").stdout, "unknown\n");
+  });
+
+  it("names the one folder that etcd's user may not use", () => {
+    const owner = { stat: `echo ${process.getuid?.() || 65000}` };
+    const giveAway = process.getuid?.() === 0 ? "chown -R 65000 state;" : "";
+    const { folder, run } = memberAfter(`${giveAway} chmod 500 state/data/member/wal`, owner);
+    assert.equal(
+      run("data_condition").stdout.trim().split(" ")[2],
+      `${folder}/state/data/member/wal`,
+    );
+    assert.equal(run("give_data_to_etcd; data_condition").stdout, "whole\n");
+  });
+
+  it("counts as gone once the user has followed the advice for an incomplete copy", () => {
+    const { run } = memberAfter("rm -r state/data/member/wal");
+    const [advice] = /mv .*/.exec(run("check_data").stderr) ?? [];
+    assert.equal(run(`${advice}; check_data; data_condition`).stdout, "gone\n");
+  });
+
+  it("keeps a destroy from passing while the data's disk is not mounted", () => {
+    const { folder, run } = memberAfter(LOSE, UNMOUNTED);
+    assert.deepEqual([run("down").status, existsSync(`${folder}/unit`)], [1, true]);
+  });
+
+  it("is not called corrupt because etcd 3.5 logs the settings of its check", () => {
+    const complaintAfter = (line: string) =>
+      memberAfter(`echo '${line}' >log`).run("complaint", script("lab/hosts/etcd/client.sh"))
+        .stdout;
+    assert.equal(complaintAfter('{"msg":"starting","initial-corrupt-check":false}'), "");
+    assert.equal(complaintAfter("walpb: crc mismatch"), "crc mismatch\n");
+  });
+});
+
+describe("the advice for an etcd database at its quota", () => {
+  it("names a flag only in a program that has the argument flags", () => {
+    const adviceWith = (LAB_RECOVER: string) =>
+      memberAfter(":").run("quota_fix", script("components/etcd-cluster/quorum.sh"), {
+        LAB_RECOVER,
+      }).stdout;
+    assert.match(adviceWith(""), /quota-backend-bytes/);
+    assert.match(
+      adviceWith("npx lab recover mine"),
+      /^(?!.*quota-backend).*npx lab recover mine$/m,
+    );
+  });
+});
