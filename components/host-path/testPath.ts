@@ -32,22 +32,29 @@ const askAbout = async (from: PathEnd, to: PathEnd, call: Shell) =>
   answersAbout(await ask(from, call), to.address);
 
 /** Returns the causes if packets do not get from one host to a port on which the other listens. */
-export async function portFaults(
+export const portFaults = async (
   from: PathEnd,
   to: PathEnd,
   needed: NeededPort,
-): Promise<Finding[]> {
+): Promise<Finding[]> => (await testPort(from, to, needed)).faults;
+
+/** Works like {@link portFaults}, and also tells arrived packets from a probe that proved nothing. */
+export async function testPort(
+  from: PathEnd,
+  to: PathEnd,
+  needed: NeededPort,
+): Promise<{ readonly fate: Fate; readonly faults: Finding[] }> {
   const [protocol, number = ""] = needed.port.split("/");
   const fate = await (protocol === "tcp" ? connectionFate : datagramFate)(from, to, number);
-  if (fate === "unproven") return [];
+  if (fate === "arrived" || fate === "unproven") return { fate, faults: [] };
   const source = (await sourceAddressOf(from, to)) ?? from.address;
   const [sender, receiver] = await Promise.all([
     withFirewall({ ...from, address: source }),
     withFirewall(to),
   ]);
   const rules = blockingRuleFindings(sender, receiver, needed);
-  if (rules.length > 0 || fate === "refused") return rules;
-  return [lostPacketsFinding(sender, receiver, needed)];
+  if (rules.length > 0 || fate === "refused") return { fate, faults: rules };
+  return { fate, faults: [lostPacketsFinding(sender, receiver, needed)] };
 }
 
 export async function portFaultsBothWays(
@@ -60,12 +67,13 @@ export async function portFaultsBothWays(
 }
 
 /** A refusal may come from a firewall rule, and also from an engine that is restarting. */
-type Fate = "lost" | "refused" | "unproven";
+type Fate = "arrived" | "lost" | "refused" | "unproven";
 
 async function connectionFate(from: PathEnd, to: PathEnd, port: string): Promise<Fate> {
   const call = sh`command -v bash >/dev/null && tcp ${to.address} ${port}`;
   const connect = async () => (await askAbout(from, to, call)).get(`tcp/${port}`);
   const answer = await connect();
+  if (answer === "open") return "arrived";
   if (answer === "refused") return "refused";
   // A busy host may miss the time limit once.
   return answer === "silent" && (await connect()) === "silent" ? "lost" : "unproven";
@@ -79,9 +87,15 @@ async function datagramFate(from: PathEnd, to: PathEnd, port: string): Promise<F
   const count = async () => Number((await ask(to, sh`arrivals`)).get("arrivals"));
   const before = await count();
   const said = await askAbout(from, to, sh`send_datagrams ${to.address} ${port} ${DATAGRAMS}`);
-  const isFew = async () => (await count()) - before < DATAGRAMS / 2;
+  if (!said.has("sent")) return "unproven";
+  const fateByCount = async (): Promise<Fate> => {
+    const arrived = (await count()) - before;
+    if (Number.isNaN(arrived)) return "unproven";
+    return arrived < DATAGRAMS / 2 ? "lost" : "arrived";
+  };
+  const first = await fateByCount();
   // The datagrams may still be on their way at the first count.
-  return said.has("sent") && (await isFew()) && (await isFew()) ? "lost" : "unproven";
+  return first === "lost" ? fateByCount() : first;
 }
 
 async function withFirewall(end: PathEnd): Promise<FilteringHost> {

@@ -9,7 +9,7 @@ import { guardDrops } from "../../../components/firewall/guard.ts";
 import { managerOf } from "../../../components/firewall/managers.ts";
 import { readFirewall } from "../../../components/firewall/read.ts";
 import { answersAbout, PEERS_SCRIPT } from "../../../components/host-path/answers.ts";
-import { silentPortFinding } from "../../../components/host-path/findings.ts";
+import { type NeededPort, silentPortFinding } from "../../../components/host-path/findings.ts";
 import { HOST_PORTS, isClusterLab } from "../../../components/host-path/hostPorts.ts";
 import { type Facts, readFacts, shellScript } from "../../../components/host-script/facts.ts";
 import {
@@ -19,11 +19,13 @@ import {
   skipped,
   warning,
 } from "../../../components/lib/util/finding.ts";
+import { UNTIL_BOOT } from "../../../components/lib/util/untilBoot.ts";
 import { clusterSettings, hasEtcdTls } from "../../../stacks/settings/etcdCluster.ts";
 import { overlayOf } from "../../../stacks/settings/placement.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 import { engineInfo } from "../../hosts/engineInfo.ts";
 import { runOrDiagnoseSsh } from "./access.ts";
+import { judgeUsedPorts, pathEndOf, type UsedPort } from "./datagrams.ts";
 import { findingsOn } from "./finding.ts";
 import type { HostInspection } from "./host.ts";
 import { needEngine } from "./needs.ts";
@@ -85,7 +87,8 @@ export async function inspectBetweenHosts(
   return [
     ...judgeDuplicateIdentities(known),
     ...judgeClocks(known, certificateDays),
-    ...reached.flat(),
+    ...reached.flatMap(({ findings }) => findings),
+    ...(await judgeUsedPorts(reached.flatMap(({ usedPorts = [] }) => usedPorts))),
   ];
 }
 
@@ -110,7 +113,9 @@ export function judgeDuplicateIdentities(known: readonly Known[]): Finding[] {
       "machine-id",
       warning,
       "DHCP servers and systemd treat hosts with the same machine-id as one machine",
-      "rm /etc/machine-id && systemd-machine-id-setup, then reboot",
+      // systemd would take the former id from D-Bus's copy.
+      "rm -f /etc/machine-id /var/lib/dbus/machine-id && systemd-machine-id-setup, then reboot; " +
+        "DHCP may then give the host another address",
     ],
   ] as const;
   return kinds.flatMap(([id, finding, why, fix]) =>
@@ -159,10 +164,10 @@ async function lookAtPeers(
   from: Known,
   all: readonly Known[],
   needs: PathNeeds,
-): Promise<Finding[]> {
+): Promise<{ readonly findings: Finding[]; readonly usedPorts?: UsedPort[] }> {
   const { host, facts } = from;
   const others = all.filter((each) => each.host !== host);
-  if (others.length === 0) return [];
+  if (others.length === 0) return { findings: [] };
   const variables = {
     PEERS: others.map((each) => each.host.address).join(" "),
     SIZE: String(ownMtu(facts, host.address)),
@@ -172,13 +177,17 @@ async function lookAtPeers(
     host.access,
     shellScript([{ script: PEERS_SCRIPT, variables, call: "peers" }]),
   );
-  if ("refused" in entered) return findingsOn(host.name, [entered.refused]);
+  if ("refused" in entered) return { findings: findingsOn(host.name, [entered.refused]) };
   const answers = readFacts(entered.printed);
   const peers = others.map((other) => other.host);
-  return findingsOn(host.name, [
-    ...(needs.checksSource ? judgeSourceAddress(answers, from, peers) : []),
-    ...others.flatMap((other) => judgePeer(answers, from, other, needs)),
-  ]);
+  const judged = others.map((other) => judgePeer(answers, from, other, needs));
+  return {
+    findings: findingsOn(host.name, [
+      ...(needs.checksSource ? judgeSourceAddress(answers, from, peers) : []),
+      ...judged.flatMap(({ findings }) => findings),
+    ]),
+    usedPorts: judged.flatMap(({ usedPorts }) => usedPorts),
+  };
 }
 
 /** Returns the MTU of the host's interface that has the given address, or 1500 if unknown. */
@@ -190,21 +199,29 @@ const ownMtu = (facts: Facts, address: string): number =>
       ?.split(" ")[1] ?? ETHERNET,
   );
 
-/** Reports the path MTU and the open ports from one host to another, given peers.sh's output. */
+/**
+ * Reports the path MTU and the open ports from one host to another, given peers.sh's output. That
+ * output says nothing about `usedPorts`.
+ */
 export function judgePeer(
   answers: Facts,
   from: Known,
   to: Known,
   { ports, overlay }: PathNeeds,
-): Finding[] {
+): { readonly findings: Finding[]; readonly usedPorts: UsedPort[] } {
   const said = answersAbout(answers, to.host.address);
   // A firewall rule must allow the real source address of the packets, which may differ from the
   // host's address in the settings.
   const sources = new Set([from.host.address, said.get("source") ?? from.host.address]);
-  return [
-    judgePathMtu(from, to.host.name, said.get("whole"), overlay),
-    ...judgePorts([...sources], to, said, ports),
-  ];
+  const findings = [judgePathMtu(from, to.host.name, said.get("whole"), overlay)];
+  const usedPorts: UsedPort[] = [];
+  const judgePort = portJudgeOf([...sources], to, said);
+  for (const [port, use] of Object.entries(ports)) {
+    const finding = judgePort({ port, use });
+    if (finding) findings.push(finding);
+    else usedPorts.push({ from: pathEndOf(from.host), to: pathEndOf(to.host), port, use });
+  }
+  return { findings, usedPorts };
 }
 
 function judgePathMtu(
@@ -233,7 +250,7 @@ function judgePathMtu(
         `and the overlay sends packets of ${overlay.mtu} bytes`,
       {
         why: "large packets are lost",
-        fix: `set dockernet:${overlay.lab} mtu: ${pathMtu}`,
+        fix: `set dockernet:${overlay.lab}.mtu: ${pathMtu}`,
       },
     );
   }
@@ -242,17 +259,18 @@ function judgePathMtu(
     return warning(id, what, {
       why: "large packets of etcd and of the engines may be lost",
       fix: `ip link set dev INTERFACE mtu ${pathMtu}, or raise the MTU along the path`,
+      caution: UNTIL_BOOT.network,
     });
   }
   return ok(id, `packets of ${pathMtu} bytes reach ${name} unfragmented`);
 }
 
-function judgePorts(
+/** The returned function gives no finding for a UDP port that may be in use. */
+function portJudgeOf(
   sources: readonly string[],
   { host: { name, address }, facts }: Known,
   said: ReadonlyMap<string, string>,
-  ports: PathNeeds["ports"],
-): Finding[] {
+): (needed: NeededPort) => Finding | undefined {
   const id = "peer-port";
   // Neither an open nor a filtered UDP port responds to a probe. A silent UDP port is therefore
   // suspicious only if the peer's engine cannot be listening on the port.
@@ -263,7 +281,7 @@ function judgePorts(
     (!info || Boolean(facts.get("engine.store")) || info.Swarm?.LocalNodeState === "active");
   const firewall = readFirewall(facts);
   const manager = firewall && managerOf(firewall);
-  return Object.entries(ports).map(([port, use]): Finding => {
+  return ({ port, use }) => {
     const answer = said.get(port);
     const subject = `${port} of ${name}, for ${use},`;
     if (answer === undefined)
@@ -272,9 +290,8 @@ function judgePorts(
     if (firewall && sources.some((source) => guardDrops(firewall, source, address, port)))
       return ok(id, `${subject} is closed by dockernet's guard until up admits this host`);
     const isTcp = port.startsWith("tcp");
-    if (!isTcp && inUse)
-      return ok(id, `${subject} is in use; lab verify proves that packets get there`);
+    if (!isTcp && inUse) return undefined;
     const finding = silentPortFinding(name, { port, use }, sources, manager);
     return isTcp ? finding : { ...finding, level: "warning" };
-  });
+  };
 }

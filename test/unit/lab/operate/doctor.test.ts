@@ -14,6 +14,7 @@ import {
   judgeDuplicateIdentities,
   judgePeer,
 } from "../../../../lab/operate/doctor/between.ts";
+import { judgeUsedPorts } from "../../../../lab/operate/doctor/datagrams.ts";
 import { judgeDirectRouting } from "../../../../lab/operate/doctor/directRouting.ts";
 import { judgeWorkstation } from "../../../../lab/operate/doctor/doctor.ts";
 import { judgeEngine } from "../../../../lab/operate/doctor/engine.ts";
@@ -545,7 +546,9 @@ describe("the individual checks of lab doctor", () => {
       "udp/4789 refused",
     ];
     const judge = (mtu: number, seen: readonly string[], to = other) => bad(judged(mtu, seen, to));
-    const judged = (mtu: number, seen: readonly string[], to = other) => {
+    const judged = (mtu: number, seen: readonly string[], to = other) =>
+      peerJudged(mtu, seen, to).findings;
+    const peerJudged = (mtu: number, seen: readonly string[], to = other) => {
       const needs = {
         ports: HOST_PORTS.overlay,
         overlay: { lab: "overlay", mtu: Math.min(mtu, 1500) },
@@ -564,7 +567,7 @@ describe("the individual checks of lab doctor", () => {
         const answers = facts({ "10.0.0.1": ["whole no-ping"] });
         return judgePeer(answers, { ...from, host: { ...from.host, labs } }, other, {
           ports: {},
-        })[0]?.level;
+        }).findings[0]?.level;
       };
       assert.deepEqual([levelWith(["etcd", "swarm"]), levelWith(["etcd"])], ["ok", "skipped"]);
     });
@@ -600,9 +603,37 @@ describe("the individual checks of lab doctor", () => {
         ["problem", "problem", "problem", "warning", "warning"],
       );
       const store = known("a", { ...engine("20.10.24"), "engine.store": "etcd://x 10.0.0.1:2375" });
-      const after = judge(1500, ["whole 1500", ...quiet.slice(0, 3), ...silent.slice(3)], store);
-      assert.deepEqual(after, []);
+      const after = peerJudged(
+        1500,
+        ["whole 1500", ...quiet.slice(0, 3), ...silent.slice(3)],
+        store,
+      );
+      assert.deepEqual(bad(after.findings), []);
+      assert.deepEqual(
+        after.usedPorts.map(({ port }) => port),
+        ["udp/7946", "udp/4789"],
+      );
       assert.equal(judge(1500, ["whole 1500"]).length, 5, "a host without bash");
+    });
+
+    it("counts the datagrams to each used port by itself, so that no port hides another's loss", async () => {
+      let count = 0;
+      const end = (name: string, address: string) => ({
+        name,
+        address,
+        async run(script: string) {
+          if (/^arrivals \|/m.test(script)) return `arrivals ${count}`;
+          const [, port] = /^send_datagrams \S+ (\d+)/m.exec(script) ?? [];
+          if (port === "7946") count += 100;
+          return port === "4790" ? undefined : "10.0.0.1 sent 100";
+        },
+      });
+      const path = { from: end("bb", "10.0.0.2"), to: end("a", "10.0.0.1"), use: "a test" };
+      const ports = ["udp/4789", "udp/7946", "udp/4790"].map((port) => ({ ...path, port }));
+      assert.deepEqual(
+        (await judgeUsedPorts(ports)).map(({ level, id, on }) => `${level} ${id} ${on}`),
+        ["problem peer-port bb", "ok peer-port bb", "skipped peer-port bb"],
+      );
     });
 
     it("suggests a rule that opens a blocked port for the peer host only", () => {
