@@ -1,4 +1,4 @@
-import type { Engine } from "../lib/pulumi/engine.ts";
+import type { EngineReader } from "../lib/util/engineReader.ts";
 import type { InspectedContainer } from "../lib/util/inspected.ts";
 import { type ContainerEndpoint, networksToTry, type ReachabilityQuestion } from "./expectation.ts";
 
@@ -22,7 +22,7 @@ export interface AskedOnEngine extends ReachabilityQuestion {
  * or stopped, and another error if the engine cannot be read.
  */
 export async function askEngine(
-  engine: Engine,
+  engine: EngineReader,
   from: string,
   to: string,
   port: number,
@@ -35,8 +35,8 @@ export async function askEngine(
 }
 
 /** The running sender or target of a probe. */
-export interface End {
-  readonly engine: Engine;
+export interface End<Reader extends EngineReader = EngineReader> {
+  readonly engine: Reader;
   readonly id: string;
   readonly endpoint: ContainerEndpoint;
   /** True if the container has the network namespace of its host. */
@@ -47,7 +47,11 @@ export interface End {
 type Given = string | InspectedContainer;
 
 /** Throws an EndProblem, which names `argument`, if the container is missing or stopped. */
-export async function readEnd(engine: Engine, argument: string, given: Given): Promise<End> {
+export async function readEnd<Reader extends EngineReader>(
+  engine: Reader,
+  argument: string,
+  given: Given,
+): Promise<End<Reader>> {
   const joined = await withNetworkOwner(engine, argument, given);
   const isOnHost = joined.owner.HostConfig.NetworkMode === "host";
   return { engine, id: joined.container.Id, endpoint: endOf(joined), isOnHost };
@@ -91,9 +95,8 @@ const ownHostAddresses = async ({ engine, endpoint, isOnHost }: End): Promise<st
 async function otherHostAddresses({ engine, endpoint }: End): Promise<string[]> {
   if (endpoint.published.length === 0) return [];
   const { NodeAddr = "" } = await engine.swarm();
-  const sshAddress = engine.shell.sshHost?.replace(/:\d+$/, "") ?? "";
   // A port that is forwarded to the workstation's loopback means nothing on another host.
-  return [...new Set([NodeAddr, sshAddress])].filter(
+  return [...new Set([NodeAddr, engine.sshAddress ?? ""])].filter(
     (each) => !/^(127\.|localhost$|::1$|$)/.test(each),
   );
 }
@@ -107,7 +110,11 @@ interface Joined {
   readonly owner: InspectedContainer;
 }
 
-async function withNetworkOwner(engine: Engine, argument: string, given: Given): Promise<Joined> {
+async function withNetworkOwner(
+  engine: EngineReader,
+  argument: string,
+  given: Given,
+): Promise<Joined> {
   const container = await running(engine, argument, given);
   const joined = /^container:(.+)$/.exec(container.HostConfig.NetworkMode)?.[1];
   return {
@@ -117,7 +124,7 @@ async function withNetworkOwner(engine: Engine, argument: string, given: Given):
 }
 
 async function running(
-  engine: Engine,
+  engine: EngineReader,
   argument: string,
   given: Given,
 ): Promise<InspectedContainer> {

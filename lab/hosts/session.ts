@@ -41,6 +41,8 @@ export interface HostSession {
   readonly run: (command: readonly string[], timeoutMs?: number, input?: string) => Promise<string>;
   /** True if the session's host is the local machine, and false if the host is reached over SSH. */
   readonly local: boolean;
+  /** The address of the SSH login; undefined if the session does not use SSH. */
+  readonly sshAddress?: string | undefined;
   /** True for a login over SSH that is not root, and may not use sudo without a password. */
   readonly isUnprivileged?: boolean;
   readonly containers: () => Promise<ReadonlyMap<string, Container>>;

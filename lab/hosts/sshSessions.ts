@@ -17,7 +17,7 @@ export function hostSessions(
   const known = Object.fromEntries(
     Object.entries(hosts).map(([name, access]) => [
       name,
-      openSession(name, sshRunner(access), options),
+      { ...openSession(name, sshRunner(access), options), sshAddress: access.address },
     ]),
   );
   return (name) => (name === undefined ? localSession : hostNamed(known, name));

@@ -216,10 +216,7 @@ export const Check = z.discriminatedUnion("kind", [
     expect: z.enum(["open", "blocked"]),
     /** The DNS name that programs in the sending container use for the target container. */
     name: z.string().optional(),
-    /**
-     * The address of the target's host. Set only if the sender and the target are on different
-     * hosts.
-     */
+    /** Not read. The outputs of 1.3.0 and earlier have the address of the target's host here. */
     targetHost: z.string().optional(),
     /**
      * The image ids for the probe containers. The stack's outputs omit this field; the `lab`

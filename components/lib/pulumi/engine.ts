@@ -4,18 +4,13 @@ import { sessionOfProvider } from "../../host-script/engineSession.ts";
 import { runCommand, type ScriptShell } from "../../host-script/hostShell.ts";
 import type { EngineShell } from "../../host-script/providerShell.ts";
 import type { Session } from "../../ssh-session/session.ts";
-import { hostAddress } from "../cidr.ts";
-import { forTerminal } from "../util/controlCharacters.ts";
-import { GWBRIDGE } from "../util/dockerNames.ts";
+import { EngineReader } from "../util/engineReader.ts";
 import type {
   Config,
   ImageIdentity,
   InspectedContainer,
-  InspectedNetwork,
   InspectedVolume,
-  SwarmMembership,
 } from "../util/inspected.ts";
-import { inspectObjects, type ObjectKind } from "../util/inspectObjects.ts";
 import { quote } from "../util/quote.ts";
 import { type CommandFailure, TimeoutError } from "../util/run.ts";
 import {
@@ -33,12 +28,13 @@ const TIMEOUT_MS = 60_000;
  * Queries the Docker engine behind a Docker provider, for information that the provider does not
  * expose. This class only reads; changes to the engine must be made by Pulumi resources.
  */
-export class Engine {
+export class Engine extends EngineReader {
   /** The shell for steps, which logs in as the provider does. */
   readonly shell: EngineShell;
   /** The shell for the program's own questions. */
   readonly askingShell: ScriptShell;
   readonly environment: NodeJS.ProcessEnv;
+  readonly sshAddress: string | undefined;
   private readonly images = new Map<string, Promise<Config | undefined>>();
   /** Nothing changes during a preview, so a preview asks each question once. */
   private readonly previewed = {
@@ -53,7 +49,9 @@ export class Engine {
   private busy: Promise<unknown> = Promise.resolve();
 
   constructor(shell: EngineShell, environment: NodeJS.ProcessEnv, session?: Session) {
+    super();
     this.shell = shell;
+    this.sshAddress = shell.sshHost?.replace(/:\d+$/, "");
     this.environment = { ...environment, ...shell.environment };
     this.askingShell = session?.shell() ?? { ...shell, environment: this.environment };
   }
@@ -132,36 +130,6 @@ export class Engine {
     return this.existing("volume", names);
   }
 
-  /** Inspects the named networks, and leaves out a network that does not exist. */
-  inspectNetworks(names: readonly string[]): Promise<readonly InspectedNetwork[]> {
-    return this.existing("network", names);
-  }
-
-  /**
-   * Returns the host's IPv4 addresses on the named networks. For an overlay network, the result is
-   * the host's address on docker_gwbridge, the bridge for outbound traffic.
-   */
-  async bridgeGateways(names: readonly string[]): Promise<string[]> {
-    const networks = await this.inspectNetworks(names);
-    const leadsOutside = networks.some(({ Driver, Internal }) => Driver === "overlay" && !Internal);
-    const outward = leadsOutside ? await this.inspectNetworks([GWBRIDGE]) : [];
-    return [...networks, ...outward]
-      .filter(({ Driver }) => Driver === "bridge")
-      .flatMap(({ IPAM }) => IPAM.Config ?? [])
-      .filter(({ Subnet }) => !Subnet.includes(":"))
-      .map(({ Subnet, Gateway }) => Gateway ?? hostAddress(Subnet, 1));
-  }
-
-  async swarm(): Promise<SwarmMembership> {
-    const info: { Swarm?: SwarmMembership; ServerErrors?: string[] } = JSON.parse(
-      await this.read(["docker", "info", "--format", "{{json .}}"]),
-    );
-    // `docker info` may exit with code 0 although the engine has not answered.
-    if (!info.Swarm?.LocalNodeState)
-      throw new Error(forTerminal(info.ServerErrors?.[0] ?? "no answer"));
-    return info.Swarm;
-  }
-
   logDriver(): Promise<string> {
     return this.read(["docker", "info", "--format", "{{.LoggingDriver}}"]);
   }
@@ -207,11 +175,7 @@ export class Engine {
     return this.read(["sh", "-c", `docker logs ${since}--tail ${lines} ${quote(id)} 2>&1`]);
   }
 
-  private async existing<T>(kind: ObjectKind, names: readonly string[]): Promise<readonly T[]> {
-    return JSON.parse(await inspectObjects((command) => this.read(command), kind, names));
-  }
-
-  private read(words: readonly string[]): Promise<string> {
+  protected read(words: readonly string[]): Promise<string> {
     if (!pulumi.runtime.isDryRun()) return this.ask(words);
     const { answers } = this.previewed;
     const question = JSON.stringify(words);

@@ -1,4 +1,3 @@
-import { GWBRIDGE } from "../../../components/lib/util/dockerNames.ts";
 import {
   connectCommand,
   type Endpoint,
@@ -7,15 +6,18 @@ import {
   ProbeFailure,
 } from "../../../components/reachability/connect.ts";
 import {
-  type ContainerEndpoint,
   namedEndpoints,
-  networksToTry,
   ownEndpoints,
   PROBES,
-  type ReachabilityQuestion,
   routesOf,
   senderCommands,
 } from "../../../components/reachability/expectation.ts";
+import {
+  type AskedOnEngine,
+  EndProblem,
+  questionBetween,
+  readEnd,
+} from "../../../components/reachability/question.ts";
 import {
   outsideViolationsOf,
   type Violation,
@@ -24,10 +26,10 @@ import {
 import type { ProbedContainer } from "../../../stacks/checks/fields.ts";
 import type { CheckOf } from "../../../stacks/checks/kinds.ts";
 import { LOCAL } from "../../../stacks/values/fields.ts";
-import { type Container, publishedPorts } from "../../hosts/containers.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
 import { requireRunningContainer } from "../../hosts/required.ts";
 import type { HostSession, HostSessions } from "../../hosts/session.ts";
+import { SessionEngine } from "../../hosts/sessionEngine.ts";
 
 // Implements the checks of the lab `app` that test whether a container can open a TCP connection
 // (`reaches`) or is kept from doing so (`blocked`). Reuses the probe of the component
@@ -87,7 +89,8 @@ export async function probeReach(check: ReachCheck, sessions: HostSessions): Pro
     if ("address" in to) return await probeOutside(check, to.address, sessions, connect);
     return await probeService(check, to, sessions, connect);
   } catch (error) {
-    throw error instanceof ProbeFailure ? new ProbeError(error.message) : error;
+    const isUnprobed = error instanceof ProbeFailure || error instanceof EndProblem;
+    throw isUnprobed ? new ProbeError(error.message) : error;
   }
 }
 
@@ -98,13 +101,12 @@ async function probeService(
   connect: Connect,
 ): Promise<Verdict> {
   const { from, expect } = check;
-  const [sender, target] = await Promise.all([joined(sessions, from), joined(sessions, to)]);
-  const question = await questionOf(check, to, sender, target, sessions);
+  const question = await questionOf(check, to, sessions);
   const endpoints = [...namedEndpoints(question, expect), ...routesOf(question)];
   const image = probeImage(check, from.on);
-  const commands = senderCommands(question, endpoints, sender.container.id, image);
+  const commands = senderCommands(question, endpoints, question.senderId, image);
   const outputs = await Promise.all([
-    connect(to.on, `container:${target.container.id}`, PROBES.target, ownEndpoints(question)),
+    connect(to.on, `container:${question.targetId}`, PROBES.target, ownEndpoints(question)),
     ...commands.map((command) => runProbe(sessions(from.on), command)),
   ]);
   const printed = outputs.join("\n");
@@ -143,83 +145,19 @@ const outcomesOf = (endpoints: readonly Endpoint[], printed: string): string =>
     .map((each) => `${each.address}:${each.port} ${outcomeIn(printed, PROBES.sender, each)}`)
     .join(", ");
 
-interface Joined {
-  readonly container: Container;
-  /**
-   * The container that owns the network namespace: the probed container itself, or the container
-   * that it joined with `--network container:ID`.
-   */
-  readonly owner: Container;
-}
-
-async function joined(
-  sessions: HostSessions,
-  { container, on, owner }: ProbedContainer,
-): Promise<Joined> {
-  const session = sessions(on);
-  return {
-    container: await requireRunningContainer(session, container),
-    owner: await requireRunningContainer(session, owner?.container ?? container),
-  };
-}
-
-const endOf = ({ container, owner }: Joined): ContainerEndpoint => ({
-  name: container.name,
-  addresses: Object.fromEntries(
-    Object.entries(owner.addresses).filter(([, address]) => address !== ""),
-  ),
-  published: publishedPorts(owner),
-});
-
-async function questionOf(
-  { from, port, targetHost, name }: ReachCheck,
+/** Reads both ends from their engines, as the component `Reachability` does. */
+export async function questionOf(
+  { from, port, name }: ReachCheck,
   to: ProbedContainer,
-  sender: Joined,
-  target: Joined,
   sessions: HostSessions,
-): Promise<ReachabilityQuestion> {
-  const targetEnd = endOf(target);
-  const targetNetworks = Object.keys(targetEnd.addresses);
-  if (targetNetworks.length === 0)
-    throw new ProbeError(`the container ${to.container} has no address`);
-  const networks = await sessions(to.on).networks();
-  const described = targetNetworks.map(
-    (each) => networks.get(each) ?? { name: each, driver: "", options: {} },
-  );
-  const isSameHost = from.on === to.on;
-  const ends = {
-    from: endOf(sender),
-    to: targetEnd,
-    port,
-    name,
-    ...networksToTry(described, isSameHost),
+): Promise<AskedOnEngine> {
+  const ofSender = new SessionEngine(sessions(from.on));
+  const ofTarget = to.on === from.on ? ofSender : new SessionEngine(sessions(to.on));
+  const endOf = async (engine: SessionEngine, { container, on, owner }: ProbedContainer) => {
+    const { id } = await requireRunningContainer(sessions(on), container);
+    if (owner) await requireRunningContainer(sessions(on), owner.container);
+    return readEnd(engine, container, id);
   };
-  if (!isSameHost)
-    return {
-      ...ends,
-      hostAddresses: targetHost === undefined ? [] : [targetHost],
-      isOnHost: false,
-    };
-  const isOnHost = sender.owner.details.networkMode === "host";
-  const hostAddresses = isOnHost
-    ? ["127.0.0.1"]
-    : await bridgeGateways(sessions(from.on), ends.from);
-  return { ...ends, hostAddresses, isOnHost };
-}
-
-/**
- * Returns the addresses at which a container reaches its host. A container on an overlay network
- * reaches its host through docker_gwbridge.
- */
-async function bridgeGateways(
-  session: HostSession,
-  { addresses }: ContainerEndpoint,
-): Promise<string[]> {
-  const all = await session.networks();
-  const own = Object.keys(addresses).flatMap((name) => all.get(name) ?? []);
-  const leadsOutside = own.some(({ driver, internal }) => driver === "overlay" && !internal);
-  const outward = leadsOutside ? all.get(GWBRIDGE) : undefined;
-  return [...own, outward].flatMap(
-    (network) => (network?.driver === "bridge" && network.gateway) || [],
-  );
+  const [sender, target] = await Promise.all([endOf(ofSender, from), endOf(ofTarget, to)]);
+  return { ...(await questionBetween(sender, target, port)), name };
 }

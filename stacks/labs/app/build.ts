@@ -54,12 +54,9 @@ export function buildApp(
 
   const expectations = expectationsIn(settings.expect);
   declareProbeImages(lab, shared, expectations, containers);
-  const addressOfHost = (on: HostName) => hostNamed(on)[0]?.address;
   const checks = [
     ...containers.flatMap(checksOfContainer),
-    ...expectations.flatMap((each) =>
-      checksOfExpectation(each, plan.project.model, containers, addressOfHost),
-    ),
+    ...expectations.flatMap((each) => checksOfExpectation(each, plan.project.model, containers)),
     ...checksOfPages(expectedPagesIn(settings.expect), containers),
   ];
   return { ...directionsToAll(containers, shared), checks };

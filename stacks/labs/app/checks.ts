@@ -7,7 +7,6 @@ import {
 import { patternOf } from "../../../components/reachability/pages.ts";
 import { fromHost, type ProbedContainer } from "../../checks/fields.ts";
 import type { LabCheck } from "../../checks/schema.ts";
-import type { HostName } from "../../topology/parts.ts";
 import { reachableAddress } from "../../values/publishing.ts";
 import type { AppContainer } from "./topology.ts";
 
@@ -43,7 +42,6 @@ export function checksOfExpectation(
   { from, verb, to, port }: Expectation,
   model: ComposeModel,
   containers: readonly AppContainer[],
-  addressOfHost: (on: HostName) => string | undefined,
 ): LabCheck[] {
   const containersOf = (service: string) =>
     containers.filter(({ serviceName }) => serviceName === service);
@@ -60,15 +58,9 @@ export function checksOfExpectation(
   if (!isService(model, to))
     return containersOf(from).map((sender) => ({ ...common(sender, to), to: { address: to } }));
   return containersOf(from).flatMap((sender) =>
-    containersOf(to).map((target): LabCheck => {
-      const targetHost = target.on === sender.on ? undefined : addressOfHost(target.on);
-      return {
-        ...common(sender, target.name),
-        to: probed(target),
-        name: to,
-        ...(targetHost !== undefined && { targetHost }),
-      };
-    }),
+    containersOf(to).map(
+      (target): LabCheck => ({ ...common(sender, target.name), to: probed(target), name: to }),
+    ),
   );
 }
 

@@ -296,11 +296,11 @@ describe("the app lab, which runs a Compose project", function () {
       .map((check) => Check.parse(check))
       .filter((check) => check.kind === "reach");
     assert.deepEqual(
-      reaches.map(({ id, from, targetHost }) => [id, from.owner?.container, targetHost]),
+      reaches.map(({ id, from }) => [id, from.owner?.container]),
       [
-        ["12.3-reaches-shop-web-1-shop-db-1-5432", undefined, "10.0.8.2"],
-        ["12.3-reaches-shop-web-1-shop-db-2-5432", undefined, "10.0.8.2"],
-        ["12.4-blocked-shop-sidecar-1-192.0.2.1-80", "shop-web-1", undefined],
+        ["12.3-reaches-shop-web-1-shop-db-1-5432", undefined],
+        ["12.3-reaches-shop-web-1-shop-db-2-5432", undefined],
+        ["12.4-blocked-shop-sidecar-1-192.0.2.1-80", "shop-web-1"],
       ],
     );
     const images = seen.filter(
