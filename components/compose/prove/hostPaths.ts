@@ -10,6 +10,7 @@ import {
 import { askIn } from "../../host-script/ask.ts";
 import { readScript } from "../../host-script/scriptText.ts";
 import { isAddress } from "../../lib/cidr.ts";
+import { isLab } from "../../lib/pulumi/commandLines.ts";
 import { type Finding, problem } from "../../lib/util/finding.ts";
 import { PORTS } from "../../lib/util/ports.ts";
 import { sessionOnHost } from "../connect/ask.ts";
@@ -126,10 +127,13 @@ async function mtuFaults(from: PathEnd, to: PathEnd): Promise<Finding[]> {
   const path = `the path from ${hostInWords(from)} to ${hostInWords(to)}`;
   if (mtu === undefined)
     return [
-      problem("mtu", `${path} loses large packets`, "set overlayMtu to the MTU of that path"),
+      problem("mtu", `${path} loses large packets`, `${mtuAdvice("MTU")}, with the path's MTU`),
     ];
-  return [problem("mtu", `${path} has the MTU ${mtu}`, `set overlayMtu: ${mtu}`)];
+  return [problem("mtu", `${path} has the MTU ${mtu}`, mtuAdvice(mtu))];
 }
+
+export const mtuAdvice = (mtu: number | "MTU", isInLab = isLab()): string =>
+  isInLab ? `set dockernet:swarm.mtu: ${mtu}` : `set overlayMtu: ${mtu}`;
 
 async function sourceFaults(from: PathEnd, to: PathEnd): Promise<Finding[]> {
   const source = await sourceAddressOf(from, to);

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { LOCAL_SHELL, stdinShellCommand } from "../../host-script/hostShell.ts";
 import { assignments, LOCAL_PREAMBLE } from "../../host-script/scriptText.ts";
+import { isLab } from "../../lib/pulumi/commandLines.ts";
 import type { Engine } from "../../lib/pulumi/engine.ts";
 import { runCountOf } from "../../lib/pulumi/onDemand.ts";
 import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
@@ -13,9 +14,12 @@ import type { ProjectContext } from "../connect/types.ts";
 // A probe of a Compose project may need several engines at once. So its step runs on the
 // workstation, and sends a script to each engine.
 
-export const PROBE_IMAGE_ADVICE =
-  "if the host's programs cannot run in a container, as with Docker Desktop, " +
-  'run docker pull busybox on each engine, and set probeImage: "busybox"';
+/** The lab `app` has no setting for the probes' image, and its checks bring an image. */
+export const probeImageAdvice = (): string =>
+  isLab()
+    ? "list the connection in the setting expect of dockernet:app, and npm start tests the connection"
+    : "if the host's programs cannot run in a container, as with Docker Desktop, " +
+      'run docker pull busybox on each engine, and set probeImage: "busybox"';
 
 const MOUNTS = ["/usr", "/bin", "/lib"].map(
   (folder) => `--mount=type=bind,source=${folder},target=${folder},readonly`,

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Outcome } from "../../../container/release.ts";
+import type { Engine } from "../../../lib/pulumi/engine.ts";
 import { reportDrift, reportUnknown } from "../../../lib/pulumi/probing.ts";
 import { digest } from "../../../lib/util/digest.ts";
 import { causeOf } from "../../../lib/util/userError.ts";
@@ -12,7 +13,7 @@ import {
   announceProbeStep,
   hasProbed,
   keepProbeStep,
-  PROBE_IMAGE_ADVICE,
+  probeImageAdvice,
   probeImageOf,
   runProbeStep,
   temporaryName,
@@ -22,9 +23,9 @@ import type { Expectation } from "./expectations.ts";
 import { failedPairsOf, type Pair, type Trial, trialIn, trialScript } from "./trial.ts";
 
 interface Ends {
-  readonly senders: readonly End[];
+  readonly senders: readonly End<Engine>[];
   /** Empty if the target is an address or a DNS name. */
-  readonly targets: readonly End[];
+  readonly targets: readonly End<Engine>[];
 }
 
 /**
@@ -103,7 +104,7 @@ async function hasDrifted(
 }
 
 async function endsOf(outcomes: Outcomes, { from, to }: Expectation): Promise<Ends> {
-  const read = async (service: string, { engine, id, latest }: Outcome): Promise<End> => {
+  const read = async (service: string, { engine, id, latest }: Outcome): Promise<End<Engine>> => {
     if (!engine || !id) throw new EndProblem(`${service} has no container`);
     return readEnd(engine, service, latest ?? id);
   };
@@ -163,7 +164,7 @@ function failureOf(trial: Trial, printed: string, explain: ExplainCommand): stri
     if (failed.length > 1) lines.push(`Failed pairs: ${failed.length} of ${trial.pairs.length}`);
     return lines.join("\n");
   } catch (error) {
-    if (error instanceof ProbeFailure) return `${error.message}\nFix: ${PROBE_IMAGE_ADVICE}`;
+    if (error instanceof ProbeFailure) return `${error.message}\nFix: ${probeImageAdvice()}`;
     throw error;
   }
 }

@@ -14,7 +14,7 @@ import {
   announceProbeStep,
   hasProbed,
   keepProbeStep,
-  PROBE_IMAGE_ADVICE,
+  probeImageAdvice,
   probeImageOf,
   runProbeStep,
   temporaryName,
@@ -77,13 +77,29 @@ export async function proveOverlay(
   const results = pairResultsIn(printed, hosts);
   const failures = await Promise.all(results.map((result) => failureOf(paths, network, result)));
   if (failures.some(Boolean)) return fail(failures.filter(Boolean).join("\n"));
+  const doubt = doubtAbout(network.name, results, printed);
+  if (doubt !== undefined) await pulumi.log.warn(doubt, component);
+}
+
+/** Returns a warning that says what a probe without failures has left unproven. */
+export function doubtAbout(
+  overlay: string,
+  results: readonly PairResult[],
+  printed: string,
+): string | undefined {
   if (results.some(({ fate }) => fate === undefined)) {
-    const reason = `the overlay ${network.name} is unproven, because its probe could not run`;
-    await pulumi.log.warn(
-      `${reason}: ${lastErrorIn(printed)}\nFix: ${PROBE_IMAGE_ADVICE}`,
-      component,
-    );
+    const reason = `the overlay ${overlay} is unproven, because its probe could not run`;
+    return `${reason}: ${lastErrorIn(printed)}\nFix: ${probeImageAdvice()}`;
   }
+  const untested = results.filter(({ fate }) => fate === "large untested");
+  if (untested.length === 0) return undefined;
+  const pairs = untested.map(({ pair }) => pair.join(" and ")).join(", and between ");
+  return (
+    `the MTU of the overlay ${overlay} is unproven between ${pairs}: ` +
+    "small packets pass, but large packets are tested with ping, and no ping is answered\n" +
+    "Fix: install ping on these hosts (package iputils-ping), and check with " +
+    "ping -M do -s 1472 ADDRESS that packets of 1500 bytes pass between the hosts"
+  );
 }
 
 async function isInUse(engine: Engine, id: string): Promise<boolean> {
@@ -98,12 +114,12 @@ async function failureOf(
   { declared }: PlannedNetwork,
   { pair, fate }: PairResult,
 ): Promise<string | undefined> {
-  if (fate === "carried" || fate === undefined) return undefined;
+  if (fate !== "lost" && fate !== "large lost") return undefined;
   const occasion = fate === "lost" && isEncrypted(declared) ? "lost encrypted" : fate;
   const cause =
     (await paths.causeBetween([pair], occasion)) ??
     "Cause: unknown; no port between the hosts was found to be closed\n" +
-      "Fix: check that every firewall allows VXLAN (udp/4789, or your dataPort), " +
+      "Fix: check that every firewall allows VXLAN (udp/4789, unless the swarm has another port), " +
       "and read journalctl --unit docker on both hosts";
   const packets = fate === "lost" ? "packets" : "large packets";
   return `the overlay carries no ${packets} between ${pair.join(" and ")}\n${cause}`;

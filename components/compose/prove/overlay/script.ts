@@ -43,7 +43,7 @@ export function overlayScript(
   return [...functions, STATIONS, `prove ${[...engines.keys()].join(" ")} </dev/null`];
 }
 
-const FATES = ["carried", "lost", "large lost"] as const;
+const FATES = ["carried", "lost", "large lost", "large untested"] as const;
 
 export interface PairResult {
   readonly pair: HostPair;

@@ -39,11 +39,17 @@ is_answered() {
 pings() { engine exec "$STATION" ping -c 1 -W "$SLOWNESS" -s "$2" "$1" >/dev/null 2>&1; }
 
 # A lost large ping proves something only if small pings are answered.
-loses_large_packets() {
-  mtu=$(engine exec "$STATION" cat /sys/class/net/eth0/mtu) || return
+fate_of_large_packets() {
+  fate="large lost"
+  mtu=$(engine exec "$STATION" cat /sys/class/net/eth0/mtu) || mtu=
   for _ in 1 2 3; do
-    if pings "$1" "$((mtu - 28))" || ! pings "$1" 56; then return 1; fi
+    if [ -n "$mtu" ] && pings "$1" "$((mtu - 28))"; then
+      fate=carried
+      break
+    fi
+    [ -n "$mtu" ] && pings "$1" 56 || fate="large untested"
   done
+  echo "$fate"
 }
 
 # ARP for a remote station succeeds once gossip has announced the station, even if VXLAN is blocked.
@@ -58,10 +64,8 @@ try() {
     *" silent" | *" unreachable") echo "<dockernet:overlay> $1 lost" ;;
     *) echo "$said" | sed 's/^<dockernet:.* failed //' ;;
     esac
-  elif loses_large_packets "$2"; then
-    echo "<dockernet:overlay> $1 large lost"
   else
-    echo "<dockernet:overlay> $1 carried"
+    echo "<dockernet:overlay> $1 $(fate_of_large_packets "$2")"
   fi
 }
 

@@ -4,12 +4,18 @@ import type { ComposePlan } from "../../../../components/compose/plan/types.ts";
 import { backEndIn } from "../../../../components/compose/prove/expect/pageClues.ts";
 import { argumentProblems } from "../../../../components/compose/prove/expect/problems.ts";
 import { failedPairsOf } from "../../../../components/compose/prove/expect/trial.ts";
+import { mtuAdvice } from "../../../../components/compose/prove/hostPaths.ts";
+import { doubtAbout } from "../../../../components/compose/prove/overlay/prove.ts";
 import { pairResultsIn } from "../../../../components/compose/prove/overlay/script.ts";
 import { hostPairsOf } from "../../../../components/compose/prove/pathTests.ts";
 import type { EngineShell } from "../../../../components/host-script/providerShell.ts";
+import { readScript } from "../../../../components/host-script/scriptText.ts";
 import { sshDestinationsOf } from "../../../../components/lib/pulumi/engineShell.ts";
 import { ProbeFailure } from "../../../../components/reachability/connect.ts";
 import { parseDestination } from "../../../../lab/hosts/ownSsh.ts";
+import { Settings } from "../../../../stacks/settings/schema.ts";
+import { settingsAfter } from "../../../support/advice.ts";
+import { fakePrograms } from "../../fakes.ts";
 
 const model = {
   name: "shop",
@@ -87,6 +93,34 @@ describe("the proofs across hosts", () => {
       pairResultsIn(printed, ["a", "b", "c"]).map(({ pair, fate }) => `${pair} ${fate}`),
       ["a,b carried", "a,c undefined", "b,c large lost"],
     );
+  });
+
+  for (const [what, ping, expected] of [
+    ["every ping is answered", "true", "carried"],
+    ["only small pings are answered", '[ "$8" = 56 ]', "large lost"],
+    ["ping does not work", "false", "large untested"],
+  ] as const) {
+    it(`reports an overlay as ${expected} if ${what}`, () => {
+      const { program, sh } = fakePrograms();
+      program("docker", `shift; case $2 in cat) echo 1450 ;; *) ${ping} ;; esac`);
+      const { stdout } = sh(`STATION=s SLOWNESS=1
+        ${readScript(new URL("../../../../components/compose/prove/overlay/station.sh", import.meta.url))}
+        connect() { echo refused; }
+        try 0-1 192.0.2.2`);
+      const results = pairResultsIn(stdout, ["a", "b"]);
+      assert.deepEqual(
+        results.map(({ fate }) => fate),
+        [expected],
+      );
+      const isUnproven = /MTU .* a and b/.test(doubtAbout("back", results, stdout) ?? "");
+      assert.equal(isUnproven, expected === "large untested");
+    });
+  }
+
+  it("advises the setting for the MTU that the reader has", () => {
+    const [inLab] = settingsAfter(mtuAdvice(1400, true), { labs: ["swarm"] });
+    assert.equal(Settings.parse(inLab).swarm.mtu, 1400);
+    assert.match(mtuAdvice(1400, false), /overlayMtu: 1400/);
   });
 
   it("tests a path only for a service or a sidecar with a peer on another host", () => {
