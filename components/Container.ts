@@ -197,6 +197,6 @@ async function declareSteps(
     start,
     former,
     id: gated(args.job ? succeeded(context, args, container) : container.id, ready.done),
-    recheck: rechecker(context, args, start, ready.hasFailed),
+    recheck: rechecker(context, args, start, former?.found, ready.hasFailed),
   };
 }

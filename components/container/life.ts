@@ -74,6 +74,28 @@ const RECENT_CRASH_MS = 60_000;
 export const hasJustCrashed = ({ RestartCount, State }: InspectedContainer): boolean =>
   RestartCount > 0 && Date.now() - Date.parse(State.StartedAt) < RECENT_CRASH_MS;
 
+/** `before` is the container as this update has found it, unless the update has started it. */
+export const hasCrashedInUpdate = (
+  found: InspectedContainer,
+  before: InspectedContainer | undefined,
+): boolean => (before ? found.RestartCount > before.RestartCount : hasJustCrashed(found));
+
+/**
+ * How long a container must stay up after a crash during the update. From then on, the engine too
+ * forgets the crashes, and restarts the container without a delay.
+ */
+export const STEADY_SEC = 10;
+
+/** True if a container has crashed during this update, and has not become steady again. */
+export function isCrashing(
+  found: InspectedContainer,
+  before: InspectedContainer | undefined,
+): boolean {
+  const { Status, StartedAt } = found.State;
+  const isSteady = Status === "running" && Date.now() - Date.parse(StartedAt) >= 1000 * STEADY_SEC;
+  return hasCrashedInUpdate(found, before) && !isSteady;
+}
+
 /** Judges a container that has not been watched since its start. */
 export const judgeAtAGlance = (
   life: Life,

@@ -3,26 +3,31 @@ import * as pulumi from "@pulumi/pulumi";
 import { probesOn } from "../lib/pulumi/probing.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { veto } from "../lib/pulumi/veto.ts";
+import type { InspectedContainer } from "../lib/util/inspected.ts";
 import { causeOf } from "../lib/util/userError.ts";
 import type { ContainerArgs } from "./args.ts";
 import type { ContainerContext } from "./context.ts";
-import { isFine, judgeAtAGlance } from "./life.ts";
+import { isCrashing, isFine, judgeAtAGlance, STEADY_SEC } from "./life.ts";
 import type { Recheck } from "./release.ts";
 import type { Start } from "./restart.ts";
 import { declareContainerStep } from "./steps.ts";
-import { startProblem } from "./wait.ts";
+import { startProblem, timeLimitSec } from "./wait.ts";
 
-/** Returns a function that looks again at a container that has been ready. */
+/**
+ * Returns a function that looks again at a container that has been ready. `former` is the container
+ * as the update has found it.
+ */
 export function rechecker(
   context: ContainerContext,
   args: ContainerArgs,
   start: Start,
+  former: InspectedContainer | undefined,
   hasFailed: boolean,
 ): () => Promise<Recheck> {
   if (hasFailed) return async () => ({ state: "failed" });
   let shared: Promise<Recheck> | undefined;
   return async () => {
-    shared ??= recheck(context, args, start);
+    shared ??= recheck(context, args, start, start.wasReady ? former : undefined);
     const result = await shared;
     // A failure is final, because its step can be declared only once.
     if (result.state !== "failed") shared = undefined;
@@ -34,6 +39,7 @@ async function recheck(
   context: ContainerContext,
   args: ContainerArgs,
   { id, wasReady }: Start,
+  before: InspectedContainer | undefined,
 ): Promise<Recheck> {
   const { engine, life, component } = context;
   const isExempt = pulumi.runtime.isDryRun() || life.kind === "job" || (wasReady && !probesOn());
@@ -42,10 +48,11 @@ async function recheck(
   const found = await engine.inspect(id).catch((error) => new Error(causeOf(error)));
   if (found instanceof Error) return awaitRecovery(context, args, id);
   const verdict = judgeAtAGlance(life, found);
-  if (isFine(verdict) || verdict === "unsteady") return { state: "fine", found };
+  const mustSettle = found !== undefined && isCrashing(found, before);
+  if (isFine(verdict) || (verdict === "unsteady" && !mustSettle)) return { state: "fine", found };
 
   const excuse = args.release?.excuse;
-  if (excuse !== undefined && verdict !== "starting") {
+  if (excuse !== undefined && verdict !== "starting" && verdict !== "unsteady") {
     await pulumi.log.warn(
       `the container is not ready. The update goes on, because ${excuse}`,
       component,
@@ -55,8 +62,14 @@ async function recheck(
   // This update may have just mended the cause, such as a stopped database.
   if (verdict !== "dead") await pulumi.log.info(`waiting: the container is ${verdict}`, component);
   const cause = verdict === "unhealthy" ? await args.release?.networkCause() : undefined;
-  if (cause === undefined) return awaitRecovery(context, args, id);
-  return awaitRecovery(context, { ...args, healthTimeoutSec: CUT_OFF_SEC }, id);
+  if (cause !== undefined)
+    return awaitRecovery(context, { ...args, healthTimeoutSec: CUT_OFF_SEC }, id);
+  return awaitRecovery(context, mustSettle ? await withSteadyTime(args) : args, id);
+}
+
+async function withSteadyTime(args: ContainerArgs): Promise<ContainerArgs> {
+  const healthTimeoutSec = (await timeLimitSec(args)) + STEADY_SEC;
+  return { ...args, stayUpSec: Math.max(args.stayUpSec ?? 0, STEADY_SEC), healthTimeoutSec };
 }
 
 /** How long to wait for a container that is proven to be cut off from a peer. */
@@ -67,10 +80,11 @@ async function awaitRecovery(
   args: ContainerArgs,
   id: string,
 ): Promise<Recheck> {
-  const { name, component } = context;
+  const { name, component, engine } = context;
   const excuse = args.release?.excuse;
   const problem = await startProblem(context, args, id, { hasBeenReady: true });
-  if (problem === undefined) return { state: "recovered" };
+  if (problem === undefined)
+    return { state: "recovered", found: await engine?.inspect(id).catch(() => undefined) };
   if (excuse !== undefined) {
     await pulumi.log.warn(`the update goes on, because ${excuse}, although ${problem}`, component);
     return { state: "failed" };

@@ -21,7 +21,7 @@ export interface Outcome extends Pick<ContainerContext, "engine" | "old" | "life
 
 export interface Recheck {
   readonly state: "unchecked" | "fine" | "recovered" | "failed";
-  /** Set if the container is fine. */
+  /** Set if the container is fine, or has recovered. */
   readonly found?: InspectedContainer | undefined;
 }
 

@@ -1,4 +1,4 @@
-import { judgeAtAGlance, resemblesServer } from "../../container/life.ts";
+import { hasCrashedInUpdate, judgeAtAGlance, resemblesServer } from "../../container/life.ts";
 import type { Outcome } from "../../container/release.ts";
 import { quoteIfNeeded } from "../../lib/util/quote.ts";
 import type { Outcomes } from "./outcomes.ts";
@@ -25,13 +25,16 @@ export async function takeLastLook(outcomes: Outcomes): Promise<Outcomes> {
 export const doubtsAbout = (outcomes: Outcomes): string[] =>
   [...outcomes.values()].flat().flatMap((outcome) => doubtAbout(outcome) ?? []);
 
-function doubtAbout({ life, isStarted, latest: found }: Outcome): string | undefined {
-  if (!found || !isStarted) return undefined;
+function doubtAbout({ life, isStarted, former, latest: found }: Outcome): string | undefined {
+  if (!found) return undefined;
   const name = found.Name.slice(1);
   const verdict = judgeAtAGlance(life, found);
-  if (verdict === "unsteady")
+  const hasCrashed = isStarted
+    ? verdict === "unsteady"
+    : former !== undefined && hasCrashedInUpdate(found, former);
+  if (hasCrashed && verdict !== "completed")
     return `${name} runs, but has crashed during this update; see docker logs ${quoteIfNeeded(name)}`;
-  if (verdict !== "completed" || !resemblesServer(life, found)) return undefined;
+  if (!isStarted || verdict !== "completed" || !resemblesServer(life, found)) return undefined;
   return (
     `${name} has exited with code 0, and counts as a finished task. ` +
     "If the service must keep running, set restart: unless-stopped"

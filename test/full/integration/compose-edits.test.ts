@@ -216,6 +216,32 @@ describe("later deploys of a Compose project on the local engine", function () {
     await shop.unchanged();
   });
 
+  it("fails an update of db that keeps the unchanged web crashing, and warns if web recovers", async () => {
+    const shared = { volumes: ["flags:/flags"] };
+    const withDb = (script: string) => ({
+      services: {
+        db: {
+          ...running(`${script}; sleep 4; touch /ready; exec sleep 9999`),
+          ...shared,
+          healthcheck: { test: "test -e /ready", interval: "500ms", retries: 60 },
+        },
+        web: {
+          ...running("until [ -e /flags/broken ]; do sleep 0.1; done; sleep 2; exit 1"),
+          ...shared,
+          restart: "always",
+          depends_on: { db: { condition: "service_healthy" } },
+        },
+      },
+      volumes: { flags: {} },
+    });
+    shop.write(withDb("true"));
+    await shop.up();
+    shop.write(withDb("touch /flags/broken; sleep 1; rm /flags/broken"));
+    assert.match((await shop.up()).message, /warning: .*-web-1 .*crashed/);
+    shop.write(withDb("touch /flags/broken"));
+    naming("shop-web-1")(await shop.failure());
+  });
+
   it("runs a failed migration again at each up, until it has succeeded once", async () => {
     const model = {
       services: {

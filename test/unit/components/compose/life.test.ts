@@ -2,8 +2,9 @@ import assert from "node:assert/strict";
 import type { Service } from "../../../../components/compose/model/types.ts";
 import { lifeOf } from "../../../../components/compose/plan/life.ts";
 import type { PlannedService } from "../../../../components/compose/plan/types.ts";
+import { doubtsAbout } from "../../../../components/compose/release/lastLook.ts";
 import { outageOf } from "../../../../components/compose/release/outages.ts";
-import { judge, type Life } from "../../../../components/container/life.ts";
+import { isCrashing, judge, type Life } from "../../../../components/container/life.ts";
 import { wasStopped } from "../../../../components/container/stopped.ts";
 import { lifeFromArguments } from "../../../../components/container/wait.ts";
 import type { InspectedContainer } from "../../../../components/lib/util/inspected.ts";
@@ -74,6 +75,29 @@ describe("the verdict on a container", () => {
     assert.equal(verdictOn(quit, { restart: "no" }), "dead");
     assert.equal(verdictOn(quit, { restart: "no", stayUpSec: 0 }), "completed");
   });
+});
+
+describe("a service without a health check that an update has not changed", () => {
+  const webAfter = (RestartCount: number, upSec: number, Status = "running") =>
+    inspected(
+      { Status, StartedAt: new Date(Date.now() - 1000 * upSec).toISOString() },
+      { Name: "/web", RestartCount },
+    );
+  const former = webAfter(2, 600);
+  for (const [what, [restarts, upSec, status], mustSettle, isWarned] of [
+    ["has not crashed", [2, 600], false, false],
+    ["had crashed just before the update", [2, 1], false, false],
+    ["has crashed five times", [7, 1], true, true],
+    ["waits for its next start", [7, 30, "restarting"], true, true],
+    ["has crashed, and is steady again", [7, 11], false, true],
+  ] as const) {
+    it(`${mustSettle ? "must become steady" : `passes ${isWarned ? "with" : "without"} a warning`} if it ${what}`, () => {
+      const latest = webAfter(restarts, upSec, status);
+      const outcome = { life: lifeAs("server"), isStarted: false, former, latest };
+      const doubts = doubtsAbout(new Map([["web", [outcome as never]]]));
+      assert.deepEqual([isCrashing(latest, former), doubts.length > 0], [mustSettle, isWarned]);
+    });
+  }
 });
 
 describe("a task that has exited with code 0", () => {
