@@ -102,9 +102,10 @@ export const REATTACH = readScript(new URL("reattach.sh", import.meta.url));
  * built-in Raft store, and workers only run tasks. The join token is secret, and is only ever sent
  * in a request body. An even number of managers causes a warning.
  *
- * A node is refused and left unchanged if its engine uses a cluster store or live-restore, if its
- * engine is in a swarm that this component did not create, or if its host does not have the node's
- * address. A new address for a node is refused, with the steps that move the node.
+ * A node is refused and left unchanged if its engine uses a cluster store, live-restore or the
+ * firewall backend nftables, if its engine is in a swarm that this component did not create, or if
+ * its host does not have the node's address. A new address for a node is refused, with the steps
+ * that move the node.
  *
  * Several stacks may declare the same swarm, with the same nodes and no `owner`. Deleting the
  * component makes each engine leave the swarm, unless the engine still has a container on a network

@@ -1,11 +1,15 @@
 # shellcheck shell=sh
 # Prints two lines: this host's IPv4 addresses, and the engine's two addresses in its swarm. The
-# second line is `none` without a swarm, and `unknown` if the engine does not answer.
+# second line is `none` without a swarm, and `unknown` if the engine does not answer. A third line
+# follows if a setting keeps the engine out of a swarm.
 # shellcheck source=components/swarm-cluster/advertised.sh
 . ./advertised.sh
+# shellcheck source=components/swarm-cluster/excluded.sh
+. ./excluded.sh
 
 # A new host may lack the ip command.
 awk '/32 host LOCAL/ { print address } { address = $2 }' /proc/net/fib_trie | sort -u | paste -sd ' ' -
 advertised=
 if command -v docker >/dev/null; then advertised=$(advertised_addresses 2>/dev/null) || advertised=unknown; fi
 echo "${advertised:-none}"
+[ -n "$advertised" ] || excluding_setting || :

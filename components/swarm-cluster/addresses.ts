@@ -1,4 +1,5 @@
 import { isAddress } from "../lib/cidr.ts";
+import { forTerminal } from "../lib/util/controlCharacters.ts";
 import { quote } from "../lib/util/quote.ts";
 
 // Judges the addresses of a swarm's nodes. Docker fixes them when a node enters the swarm.
@@ -13,6 +14,8 @@ export interface HostAddresses {
   readonly ofInterfaces: readonly string[];
   /** `none` if the engine is in no swarm, and `unknown` if the engine does not answer. */
   readonly inSwarm: NodeAddresses | "none" | "unknown";
+  /** The engine's setting that excludes Swarm mode, with a fix. */
+  readonly exclusion?: string;
 }
 
 export interface SurveyedNode extends NodeAddresses {
@@ -31,12 +34,19 @@ export const isSamePair = (one: NodeAddresses, other: NodeAddresses): boolean =>
 
 /** Parses the output of addresses.sh. */
 export function parseHostAddresses(printed: string): HostAddresses {
-  const [interfaces = "", swarm = ""] = printed.split("\n");
+  const [interfaces = "", swarm = "", exclusion] = printed.split("\n");
   const ofInterfaces = interfaces.split(" ").filter(isAddress);
   const [address = "", dataAddress = ""] = swarm.split(" ");
   if (isAddress(address) && isAddress(dataAddress))
     return { ofInterfaces, inSwarm: { address, dataAddress } };
-  return { ofInterfaces, inSwarm: swarm === "none" ? "none" : "unknown" };
+  if (swarm !== "none") return { ofInterfaces, inSwarm: "unknown" };
+  return { ofInterfaces, inSwarm: "none", ...(exclusion && { exclusion: forTerminal(exclusion) }) };
+}
+
+/** Returns an error message if the node's host has said that its engine cannot enter a swarm. */
+export function exclusionProblem({ nodeName, answer }: SurveyedNode): string | undefined {
+  if (answer instanceof Error || answer?.exclusion === undefined) return undefined;
+  return `swarm node ${nodeName}: ${answer.exclusion}`;
 }
 
 /** Returns an error message if the node's host has said that it lacks one of the node's addresses. */

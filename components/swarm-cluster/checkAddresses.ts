@@ -12,6 +12,7 @@ import { refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { refuseMistakenIdentity } from "../machines/refusals.ts";
 import {
   changedAddressProblem,
+  exclusionProblem,
   isSamePair,
   missingAddressProblem,
   parseHostAddresses,
@@ -23,7 +24,8 @@ const ADDRESSES = readScript(new URL("addresses.sh", import.meta.url));
 
 /**
  * Asks the hosts whose addresses are new or changed, and throws if a swarm cannot use those
- * addresses. A new host that does not answer may still be booting, so node.sh checks that host.
+ * addresses or the host's engine. A new host that does not answer may still be booting, so node.sh
+ * checks that host.
  */
 export async function checkAddresses(
   cluster: pulumi.Resource,
@@ -36,9 +38,10 @@ export async function checkAddresses(
   const surveyed = surveys.filter((node) => node !== undefined);
 
   const missing = surveyed.flatMap((node) => missingAddressProblem(node) ?? []);
-  if (missing.length > 0) {
-    if (hasPlainAddresses(nodes) && !waitsForOthers(opts)) throw refusal(missing.join("\n"));
-    if (pulumi.runtime.isDryRun()) await pulumi.log.warn(missing.join("\n"), cluster);
+  const obstacles = [...missing, ...surveyed.flatMap((node) => exclusionProblem(node) ?? [])];
+  if (obstacles.length > 0) {
+    if (hasPlainAddresses(nodes) && !waitsForOthers(opts)) throw refusal(obstacles.join("\n"));
+    if (pulumi.runtime.isDryRun()) await pulumi.log.warn(obstacles.join("\n"), cluster);
   }
   const changed = changedAddressProblem(surveyed);
   // Nobody should dissolve a swarm for an address that the host lacks.

@@ -6,6 +6,8 @@
 . ../cluster-store-engine/shown.sh
 # shellcheck source=components/cluster-store-engine/gwbridge.sh
 . ../cluster-store-engine/gwbridge.sh
+# shellcheck source=components/swarm-cluster/excluded.sh
+. ./excluded.sh
 # shellcheck source=components/swarm-cluster/manager.sh
 . ./manager.sh
 
@@ -13,7 +15,6 @@ SUBJECT="Swarm mode of this host's Docker engine"
 MANAGER_PORT=2377
 
 engine() { timeout 90 docker "$@" </dev/null; }
-info() { timeout "${LOOK_SEC:-20}" docker info --format "$1" 2>/dev/null </dev/null; }
 ENGINE_DATA=$(info '{{.DockerRootDir}}' | grep '^/') || ENGINE_DATA=
 # Keep dockernet's own files about this swarm node, such as the owner mark, in the engine's data
 # folder. The node's swarm membership is stored there too, so both are kept or deleted together.
@@ -38,10 +39,11 @@ check_engine() {
   # incompatible with Swarm mode.
   [ ! -e /etc/systemd/system/docker.service.d/zz-dockernet-cluster-store.conf ] ||
     refuse "it is still configured for a cluster store; remove the overlay in an update of its own first"
-  [ "$(info '{{.LiveRestoreEnabled}}')" = false ] ||
-    refuse "live-restore is set, which excludes Swarm mode; take it out of daemon.json and restart the engine"
   case $state in
-  inactive) ;;
+  inactive)
+    excluded=$(excluding_setting) || refuse "it does not answer; start it first" 3
+    [ -z "$excluded" ] || refuse "$excluded"
+    ;;
   locked | error) stuck ;;
   *)
     [ -e "$STATE/owner" ] ||

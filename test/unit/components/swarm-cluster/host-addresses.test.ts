@@ -1,12 +1,16 @@
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
 import { identityProblem } from "../../../../components/host-script/identity.ts";
+import { readScript } from "../../../../components/host-script/scriptText.ts";
 import {
   changedAddressProblem,
+  exclusionProblem,
   missingAddressProblem,
   parseHostAddresses,
   type SurveyedNode,
 } from "../../../../components/swarm-cluster/addresses.ts";
 import { naming } from "../../../support/assertions.ts";
+import { fakePrograms } from "../../fakes.ts";
 
 const OLD = "198.51.100.11";
 const NEW = "10.0.0.11";
@@ -65,6 +69,30 @@ describe("the addresses of a swarm node", () => {
       const message =
         missingAddressProblem(node("a", { [key]: OLD, answer: answer("none") })) ?? "";
       naming(OLD, `${NEW}, 172.17.0.1`)({ message });
+    });
+  }
+
+  for (const [setting, liveRestore, backend, daemon] of [
+    [undefined, false, "echo iptables", "{}"],
+    [undefined, false, "exit 1", "{}"],
+    [undefined, false, "echo nftables", '{"features": {"swarm-nftables": true}}'],
+    ["firewall-backend", false, "echo nftables+firewalld", "{}"],
+    ["live-restore", true, "echo iptables", "{}"],
+  ] as const) {
+    it(`refuses ${setting ?? "no setting"} of an engine with ${JSON.stringify({ liveRestore, backend, daemon })}`, () => {
+      const { folder, program, sh } = fakePrograms();
+      writeFileSync(`${folder}/daemon.json`, daemon);
+      program("pidof", "exit 1");
+      program(
+        "docker",
+        `case "$*" in *Firewall*) ${backend} ;; *LiveRestore*) echo ${liveRestore} ;; *) echo inactive / ;; esac`,
+      );
+      const script = readScript(
+        new URL("../../../../components/swarm-cluster/addresses.sh", import.meta.url),
+      );
+      const { stdout } = sh(script, { env: { DAEMON_SETTINGS: `${folder}/daemon.json` } });
+      const problem = exclusionProblem(node("a", { answer: parseHostAddresses(stdout) }));
+      assert.equal(problem && /take (\S+) out/.exec(problem)?.[1], setting);
     });
   }
 
