@@ -3,7 +3,7 @@ import { probeRunState, probesOn, reportDrift, reportUnknown } from "../lib/pulu
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import type { Host, SshHost } from "./host.ts";
 import type { LastRun } from "./lastRun.ts";
-import { maskProbeSecrets } from "./masking.ts";
+import { maskProbeSecrets, type ProbeValues } from "./masking.ts";
 import { type DriftProbeAnswer, PROBE_MARK, type ProbeTarget, runDriftProbe } from "./probe.ts";
 import { recordedLoginOf } from "./recordedLogin.ts";
 import { assignments, withoutComments } from "./scriptText.ts";
@@ -49,7 +49,7 @@ interface Script {
    */
   readonly hasExisted: Promise<boolean>;
   /** Returns the secrets to mask in the message of the script's drift probe. */
-  readonly secretsIn: (last: LastRun) => Promise<readonly string[]>;
+  readonly secretsIn: (last: LastRun) => Promise<ProbeValues>;
 }
 
 export const isDrift = (answer: DriftProbeAnswer | undefined): boolean =>

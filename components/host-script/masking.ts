@@ -8,6 +8,12 @@ import { parseAssignments } from "./scriptText.ts";
 // Masks secrets in the messages of drift probes. Pulumi's own masking is not enough: it covers only
 // the secrets in the stack's configuration, and only where a message contains the whole secret.
 
+export interface ProbeValues {
+  readonly secrets: readonly string[];
+  /** The values of the variables that are known not to be secret. */
+  readonly publicValues?: readonly string[];
+}
+
 /**
  * Returns the secrets that a script's drift probe could print. The probe runs with the values
  * recorded in the Pulumi state, which may differ from the program's current values.
@@ -16,7 +22,7 @@ export async function secretsOf(
   last: LastRun,
   variables: Variables,
   secretOutput: boolean,
-): Promise<string[]> {
+): Promise<ProbeValues> {
   const perVariable = Object.entries(parseAssignments(last.stdin ?? "")).map(
     async ([name, recorded]) => {
       const current = pulumi.output(variables[name]);
@@ -24,20 +30,30 @@ export async function secretsOf(
       // recorded value that differs from the current value may be an old secret, so mask it too.
       const isSecret =
         (await pulumi.isSecret(current)) || (await valueIfKnown(current)) !== recorded;
-      return isSecret ? [recorded] : [];
+      return { recorded, isSecret };
     },
   );
   const output = secretOutput ? [recordedOutput(last.stdout ?? "")] : [];
-  return [...(await Promise.all(perVariable)).flat(), ...output];
+  const values = await Promise.all(perVariable);
+  return {
+    secrets: [
+      ...values.filter(({ isSecret }) => isSecret).map(({ recorded }) => recorded),
+      ...output,
+    ],
+    publicValues: values.filter(({ isSecret }) => !isSecret).map(({ recorded }) => recorded),
+  };
 }
 
 /**
  * Masks the given secrets in the message of a drift probe. The message is a single line that
  * probes.sh may have truncated, so it may contain only part of a secret.
  */
-export function maskProbeSecrets(reason: string, secrets: readonly string[]): string {
+export function maskProbeSecrets(reason: string, { secrets, publicValues }: ProbeValues): string {
   // Truncating the message may have split a UTF-8 character, so drop trailing replacement
   // characters.
   const text = reason.replace(/\ufffd+$/, "");
-  return maskParts(text, secrets.flatMap(partsOf));
+  return maskParts(
+    text,
+    secrets.flatMap((secret) => partsOf(secret, publicValues)),
+  );
 }

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { connection } from "../../components/lib/pulumi/sdk.ts";
 import type { Directions } from "./directions.ts";
 
 /**
@@ -11,6 +12,8 @@ export function showDirections({ urls, notes = [] }: Directions): void {
     .concat(notes);
   if (lines.length === 0 || pulumi.runtime.isDryRun()) return;
   process.once("beforeExit", (code) => {
-    if (code === 0) void pulumi.log.info(lines.join("\n"));
+    // The SDK closes its connection when a step has failed.
+    const hasSucceeded = code === 0 && !pulumi.log.hasErrors() && connection()?.isOpen();
+    if (hasSucceeded) void pulumi.log.info(lines.join("\n"));
   });
 }

@@ -12,12 +12,17 @@ const SHORT = 4;
  */
 const LONG_WORD = 12;
 
-/** Returns the parts of a secret to mask: each line, each long word, and any URL credentials. */
-export function partsOf(secret: string): string[] {
+/**
+ * Returns the parts of a secret to mask: each line, each long word, and any URL credentials. A word
+ * that is one of `publicValues`, such as a name in a secret list, is masked only with its line.
+ */
+export function partsOf(secret: string, publicValues: readonly string[] = []): string[] {
+  const isSecretWord = (word: string): boolean =>
+    word.length >= LONG_WORD && !publicValues.includes(word.replace(/[:,]$/, ""));
   const credentials = secret.match(/(?<=:\/\/)[^\s/]+(?=@)/g) ?? [];
   const parts = [
     ...secret.split("\n"),
-    ...secret.split(/\s+/).filter((word) => word.length >= LONG_WORD),
+    ...secret.split(/\s+/).filter(isSecretWord),
     ...credentials,
     ...credentials.map((userAndPassword) => userAndPassword.replace(/^[^:]*:/, "")),
   ];

@@ -52,16 +52,27 @@ describe("masking secrets in a drift probe's message", () => {
       urn: "",
       stdin: `${assignments({ A: "old", B: "gone", C: "same" })}\nup() { :; }\nD='text'\n`,
     };
-    assert.deepEqual(await secretsOf(last, { A: pulumi.secret("new"), C: "same" }, false), [
-      "old",
-      "gone",
-    ]);
+    assert.deepEqual(await secretsOf(last, { A: pulumi.secret("new"), C: "same" }, false), {
+      secrets: ["old", "gone"],
+      publicValues: ["same"],
+    });
+  });
+
+  it("shows a public name that is also a word of a changed list, but not the list's line", async () => {
+    const NAME = "docker-node1";
+    const PEERS = `${NAME} https://192.0.2.1:2379`;
+    const last = { urn: "", stdin: `${assignments({ NAME, PEERS })}\n`, stdout: `${NAME}: up` };
+    const values = await secretsOf(last, { NAME, PEERS: "another list" }, true);
+    assert.equal(
+      maskProbeSecrets(`etcd member ${NAME}: no ${PEERS}`, values),
+      `etcd member ${NAME}: no [secret]`,
+    );
   });
 
   it("masks overlapping secrets entirely, and the credentials of a URL whose {arch} was filled in", () => {
-    assert.equal(maskProbeSecrets("<abcdefgh>", ["abcde", "defgh", ""]), "<[secret]>");
+    assert.equal(maskProbeSecrets("<abcdefgh>", { secrets: ["abcde", "defgh", ""] }), "<[secret]>");
     assert.equal(
-      maskProbeSecrets("https://me:pw@mirror/arm64", ["https://me:pw@mirror/{arch}"]),
+      maskProbeSecrets("https://me:pw@mirror/arm64", { secrets: ["https://me:pw@mirror/{arch}"] }),
       "https://[secret]@mirror/arm64",
     );
   });

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
 import { globSync, readFileSync } from "node:fs";
 import type { Session } from "node:inspector";
 import { createRequire } from "node:module";
@@ -70,6 +71,40 @@ describe("the Pulumi SDK's internals", function () {
     assert.equal(await debuggable.debuggablePromise(promise, "context"), 7);
     assert.equal(Reflect.get(promise, "_debugStackTrace"), "Error");
     assert.match(String(new Error().stack), /sdk\.test\.ts/);
+  });
+
+  it("let dockernet deliver messages after a failed update, with one line for all its echoes", async () => {
+    const program = `
+      import grpc from "@grpc/grpc-js";
+      import * as pulumi from "@pulumi/pulumi";
+      import services from "@pulumi/pulumi/proto/engine_grpc_pb.js";
+      import empty from "google-protobuf/google/protobuf/empty_pb.js";
+      import { prepareSdk } from "${PROJECT}/components/lib/pulumi/sdk.ts";
+      const cli = new grpc.Server();
+      cli.addService(services.EngineService, {
+        log({ request }, done) {
+          console.log(request.getMessage());
+          done(null, new empty.Empty());
+        },
+      });
+      cli.bindAsync("127.0.0.1:0", grpc.ServerCredentials.createInsecure(), async (_, port) => {
+        pulumi.runtime.resetOptions("p", "s", 1, "127.0.0.1:" + port, "", false, "o");
+        prepareSdk();
+        const unregistered = { urn: { promise: () => Promise.reject(new Error("no URN")) } };
+        const sent = [pulumi.log.warn("queued"), pulumi.log.warn("orphan", unregistered)];
+        pulumi.runtime.terminateRpcs();
+        for (const text of ["Channel has been shut down", "Resource monitor is terminating", "real"])
+          sent.push(pulumi.log.error(text));
+        await Promise.all(sent);
+        process.exit();
+      });`;
+    const { stdout, stderr } = spawnSync(process.execPath, ["--input-type=module", "-e", program], {
+      cwd: PROJECT,
+      encoding: "utf8",
+    });
+    const [queued, orphan, echo, ...rest] = stdout.trim().split("\n");
+    assert.deepEqual([queued, orphan, rest, stderr], ["queued", "orphan", ["real"], ""]);
+    assert.doesNotMatch(echo ?? "", /Channel|monitor/);
   });
 
   it("cause an error if a private field is missing, or ignoreChanges is read too early", () => {
