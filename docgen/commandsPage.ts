@@ -1,10 +1,17 @@
-import { readdirSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import type { Command } from "commander";
 
 const FOLDER = new URL("../lab/commands/", import.meta.url);
 const VERBS = readdirSync(FOLDER).filter((folder) => folder !== "terminal");
-const COMMANDS: readonly Command[] = await Promise.all(
+export const COMMANDS: readonly Command[] = await Promise.all(
   VERBS.map(async (verb) => (await import(`${FOLDER}${verb}/command.ts`))[`${verb}Command`]()),
+);
+/** The subcommands of the package's `dockernet` command. */
+export const PACKAGE_COMMANDS: readonly Command[] = await Promise.all(
+  VERBS.filter((verb) => existsSync(new URL(`${verb}/standalone.ts`, FOLDER))).map(async (verb) => {
+    const name = `standalone${verb.charAt(0).toUpperCase()}${verb.slice(1)}`;
+    return (await import(`${FOLDER}${verb}/standalone.ts`))[name]();
+  }),
 );
 
 /**
