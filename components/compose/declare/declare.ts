@@ -8,7 +8,7 @@ import { engineOf } from "../../lib/pulumi/engine.ts";
 import { gated, gatedExceptInPreview } from "../../lib/pulumi/gated.ts";
 import { asImageId } from "../../lib/pulumi/imageIds.ts";
 import { labelList } from "../../lib/pulumi/labels.ts";
-import { unknown, valueIfKnown } from "../../lib/pulumi/sdk.ts";
+import { unknown, valueIfKnown, watchFailures } from "../../lib/pulumi/sdk.ts";
 import { replacedWithVm } from "../../machines/vmTrigger.ts";
 import type { ConnectedPlan, Connection, ProjectContext } from "../connect/types.ts";
 import { volumeLendersOf } from "../model/services.ts";
@@ -59,7 +59,7 @@ export class ProjectResources {
   private readonly plan: ComposePlan;
   private readonly imageOf: ReturnType<typeof projectImages>;
   /** Resolves to the record once all images are on their engines. */
-  private readonly groundwork: Promise<pulumi.Resource>;
+  private readonly groundwork: Promise<pulumi.Input<pulumi.Resource>>;
   /** Keyed by the name of the host. */
   private readonly copies: ReadonlyMap<string | undefined, HostFileCopies>;
   private readonly volumes = new Map<string, pulumi.Input<string>>();
@@ -79,7 +79,7 @@ export class ProjectResources {
     this.release = new Release(connected, this.containers, this.paths);
     const record = this.declareRecord(opts?.dependsOn);
     this.imageOf = projectImages(component, name, connected, images, record);
-    this.groundwork = valueIfKnown(this.plan.services.map(this.imageOf)).then(() => record);
+    this.groundwork = afterImages(record, this.plan.services.map(this.imageOf));
     this.networks = new Map(
       this.plan.networks.map((each) => [each.key, this.declareNetwork(each)]),
     );
@@ -96,7 +96,7 @@ export class ProjectResources {
   private optionsOn(connection?: Connection): pulumi.ComponentResourceOptions {
     return pulumi.mergeOptions(connection?.options, {
       parent: this.component,
-      dependsOn: [this.groundwork],
+      dependsOn: [this.groundwork as Promise<pulumi.Resource>],
     });
   }
 
@@ -294,6 +294,20 @@ export class ProjectResources {
       },
     };
   }
+}
+
+/**
+ * Resolves to `record` once the images are on their engines. If an image has failed, the result also
+ * depends on the images, so that Pulumi skips its dependents. A lasting dependency would let the
+ * replacement of one VM, or a `--target`, concern the images of all hosts.
+ */
+async function afterImages(
+  record: pulumi.Resource,
+  images: readonly pulumi.Output<string>[],
+): Promise<pulumi.Input<pulumi.Resource>> {
+  const failures = watchFailures();
+  const ids = await valueIfKnown(images);
+  return !ids && failures.hasAny ? gated(record, images) : record;
 }
 
 /**

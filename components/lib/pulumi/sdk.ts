@@ -167,6 +167,29 @@ export const keepResourcesOnError = perRun((): void => {
   Reflect.set(monitor, "signalAndWaitForShutdown", unlessFailed);
 });
 
+/**
+ * Returns a record that tells whether a step has failed since the first call. With
+ * `--continue-on-error`, newer SDKs give a failed resource unknown outputs, just like a resource
+ * that `--target` leaves out.
+ */
+export const watchFailures = perRun((): { readonly hasAny: boolean } => {
+  const failures = { hasAny: false };
+  const monitor = connection()?.run;
+  if (!monitor) return failures;
+  type Done = (error: unknown, response?: messages.RegisterResourceResponse) => void;
+  const register = internal<(request: object, done: Done) => void>(
+    monitor,
+    "registerResource",
+  ).bind(monitor);
+  const watched: typeof register = (request, done) =>
+    register(request, (error, response) => {
+      failures.hasAny ||= response?.getResult() === messages.Result.FAIL;
+      done(error, response);
+    });
+  Reflect.set(monitor, "registerResource", watched);
+  return failures;
+});
+
 export interface StoredResource {
   readonly urn: string;
   readonly type: string;
