@@ -12,16 +12,19 @@ export const findingsOn = (on: string, findings: readonly Finding[]): Finding[] 
  */
 const BLOCKING = ["login-shell", "engine-access"];
 
+/** The ids of problems that remain after a host has been started, and so keep their own fix. */
+const SURVIVING = ["peer-port", "firewall", "read-only", "disk"];
+
 /**
  * Turns a host's findings of level "problem" into warnings, for cases in which the next `up`
- * repairs the host. If `fix` is given, it replaces the advice of each changed finding.
+ * repairs the host. `startFix`, which starts the host, replaces the advice wherever that helps.
  */
-export const lowerToWarnings = (findings: readonly Finding[], fix?: string): Finding[] =>
-  findings.map((each) =>
-    each.level === "problem" && !BLOCKING.includes(each.id)
-      ? { ...each, level: "warning", ...(fix !== undefined && { fix, caution: undefined }) }
-      : each,
-  );
+export const lowerToWarnings = (findings: readonly Finding[], startFix?: string): Finding[] =>
+  findings.map((each) => {
+    if (each.level !== "problem" || BLOCKING.includes(each.id)) return each;
+    if (startFix === undefined || SURVIVING.includes(each.id)) return { ...each, level: "warning" };
+    return { ...each, level: "warning", fix: startFix, caution: undefined };
+  });
 
 export const LAB_REMOVAL_CAUTION =
   "the next up deletes a running lab that is taken out of dockernet:labs, with the lab's data";

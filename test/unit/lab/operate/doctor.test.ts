@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { HOST_PORTS } from "../../../../components/host-path/hostPorts.ts";
 import { readFacts } from "../../../../components/host-script/facts.ts";
-import type { Finding } from "../../../../components/lib/util/finding.ts";
+import { type Finding, problem } from "../../../../components/lib/util/finding.ts";
 import { hasProblem, report } from "../../../../lab/commands/terminal/findings.ts";
 import type { Network } from "../../../../lab/hosts/networks.ts";
 import { judgeAddresses } from "../../../../lab/operate/doctor/addresses.ts";
@@ -18,6 +18,7 @@ import { judgeUsedPorts } from "../../../../lab/operate/doctor/datagrams.ts";
 import { judgeDirectRouting } from "../../../../lab/operate/doctor/directRouting.ts";
 import { judgeWorkstation } from "../../../../lab/operate/doctor/doctor.ts";
 import { judgeEngine } from "../../../../lab/operate/doctor/engine.ts";
+import { lowerToWarnings } from "../../../../lab/operate/doctor/finding.ts";
 import { judgeFirewall } from "../../../../lab/operate/doctor/firewall.ts";
 import { judgeChecks, judgeHost, type PlannedHost } from "../../../../lab/operate/doctor/host.ts";
 import {
@@ -633,6 +634,14 @@ describe("the individual checks of lab doctor", () => {
       assert.deepEqual(
         (await judgeUsedPorts(ports)).map(({ level, id, on }) => `${level} ${id} ${on}`),
         ["problem peer-port bb", "ok peer-port bb", "skipped peer-port bb"],
+      );
+    });
+
+    it("advises the start of a practice node for a dead login, but not for a dropped port", () => {
+      const found = ["ssh", "peer-port"].map((id) => problem(id, "", "its own"));
+      assert.deepEqual(
+        lowerToWarnings(found, "start").map(({ fix }) => fix),
+        ["start", "its own"],
       );
     });
 
