@@ -5,6 +5,8 @@
 # shellcheck source=components/etcd-cluster/common.sh
 . ./common.sh
 
+FSTAB=/etc/fstab
+
 has_data() { [ -d "$STATE/data/member" ]; }
 
 # Prints one of these lines:
@@ -35,16 +37,20 @@ data_condition() {
 absent_condition() {
   if [ -L "$STATE/data" ] && [ ! -e "$STATE/data" ]; then
     echo "unmounted $(readlink -m "$STATE/data" | printable)"
-  elif [ -e "$UNIT_FILE" ] || [ -e "$LOG" ]; then
-    missing_mount | grep . || echo gone
-  else
+  elif [ ! -e "$UNIT_FILE" ] && [ ! -e "$LOG" ]; then
     echo gone # the member has never run on this host
+  elif [ ! -e "$FSTAB" ]; then
+    echo gone
+  elif targets=$(awk '$1 !~ /^#/ && $2 ~ /^\// { print $2 }' "$FSTAB" 2>/dev/null); then
+    missing_mount "$targets" | grep . || echo gone
+  else
+    echo unreadable
   fi
 }
 
-# Prints the first mount point of /etc/fstab that would hold the data, and that is not mounted.
+# missing_mount TARGETS: prints the first mount point that would hold the data, and is not mounted.
 missing_mount() {
-  findmnt --fstab --list --noheadings --output TARGET 2>/dev/null | while read -r target; do
+  printf '%s\n' "$1" | grep . | while read -r target; do
     for place in "$(readlink -m "$STATE/data/member")" "$PRIVATE/data/member"; do
       case $place/ in "${target%/}"/*) mountpoint -q "$target" || echo "unmounted $target" ;; esac
     done

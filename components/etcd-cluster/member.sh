@@ -174,8 +174,9 @@ up() {
   locked install_tools
   locked keep_packaged_off
   check_ports
+  # An empty data folder may belong to root too, as a mount point or a new disk does.
+  [ -z "$(foreign_file)" ] || give_data_to_etcd
   if has_data; then
-    case $(data_condition) in foreign*) give_data_to_etcd ;; esac
     CLUSTER=$OWN
     begin_change # one that fails from now on concerns this one
     note_v2

@@ -6,14 +6,21 @@ import { fakePrograms } from "../../fakes.ts";
 const script = (path: string) => new URL(`../../../../${path}`, import.meta.url);
 const MEMBER = script("components/etcd-cluster/member.sh");
 const WHOLE = `mkdir -p state/data/member/wal state/data/member/snap; echo t >state/token; : >unit
+  printf '%s\\n' '/dev/a / ext4' "#/dev/b $PWD ext4" "/dev/c $PWD/state ext4" >fstab
   : >state/data/member/wal/0.wal; : >state/data/member/snap/db`;
 const PATHS = `STATE=$PWD/state PRIVATE=$PWD/private UNIT_FILE=$PWD/unit LOG=$PWD/log
-  MAY_BE_EMPTY=$PWD/state/may-be-empty CERTIFICATES=$PWD/certificates`;
+  MAY_BE_EMPTY=$PWD/state/may-be-empty CERTIFICATES=$PWD/certificates FSTAB=$PWD/fstab`;
 
 /** Creates a member whose data is whole, and then runs the shell code `damage`. */
 function memberAfter(damage: string, programs: Readonly<Record<string, string>> = {}) {
   const { folder, program, sh } = fakePrograms();
-  const all = { id: "echo 0", stat: "echo 0", findmnt: "echo /", systemctl: "exit 3", ...programs };
+  const all = {
+    id: "echo 0",
+    stat: "echo 0",
+    mountpoint: '[ "$2" != "$PWD" ]',
+    systemctl: "exit 3",
+    ...programs,
+  };
   for (const [name, text] of Object.entries(all)) program(name, text);
   assert.equal(sh(`set -e; cd ${folder}; ${WHOLE}; ${damage}`).status, 0);
   const run = (code: string, file = MEMBER, variables = {}) =>
@@ -28,7 +35,7 @@ function memberAfter(damage: string, programs: Readonly<Record<string, string>> 
 }
 
 const LOSE = "rm -r state/data/member";
-const UNMOUNTED = { findmnt: 'echo /; echo "$PWD/state"', mountpoint: '[ "$2" = / ]' };
+const UNMOUNTED = { mountpoint: '[ "$2" = / ]' };
 const ETCD_USER = { stat: "echo 65000" };
 
 describe("the condition of an etcd member's data", () => {
@@ -50,6 +57,8 @@ describe("the condition of an etcd member's data", () => {
       "unmounted",
       "rm -r state/data; ln -s /no/disk state/data",
     ],
+    ["was deleted on a host without fstab", "gone", `${LOSE} fstab`],
+    ["is missing while fstab cannot be read", "unreadable", LOSE, { awk: "exit 2" }],
     ["is on a failing disk", "unreadable", ":", { ls: "echo Input/output error >&2; exit 2" }],
   ];
   for (const [what, condition, damage, programs] of CASES) {
