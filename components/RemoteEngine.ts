@@ -1,25 +1,25 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { whenBooted } from "./host-script/boot.ts";
-import { refuseRejectedLogin } from "./host-script/firstLogin.ts";
-import { engineHolderOf, type SshHost } from "./host-script/host.ts";
-import { engineLoginOf } from "./host-script/hostSessions.ts";
-import { recordedMachineOfEngine } from "./host-script/identity.ts";
-import { planLogins } from "./host-script/plannedLogins.ts";
-import { sshOptionsOf } from "./host-script/sshOptionsOf.ts";
-import { awaitsItsVm } from "./host-script/vm.ts";
-import { childOptions, componentOptions } from "./lib/pulumi/childOptions.ts";
-import { engineChainKey, lastInChain } from "./lib/pulumi/dependencyChain.ts";
-import { providerEnvironment, providerHosts } from "./lib/pulumi/engineShell.ts";
-import { gated } from "./lib/pulumi/gated.ts";
-import { waitsForOthers } from "./lib/pulumi/independent.ts";
-import { connection as pulumiConnection, valueIfKnown } from "./lib/pulumi/sdk.ts";
+import { engineChainKey, lastInChain } from "./engine-access/dependencyChain.ts";
+import { providerEnvironment, providerHosts } from "./engine-access/engineShell.ts";
+import { vmTriggerOf, vmTriggers } from "./engine-access/vmTrigger.ts";
+import { whenBooted } from "./host-access/boot.ts";
+import { refuseRejectedLogin } from "./host-access/firstLogin.ts";
+import { engineLoginOf } from "./host-access/hostSessions.ts";
+import { recordedMachineOfEngine } from "./host-access/identity.ts";
+import { planLogins } from "./host-access/plannedLogins.ts";
 import {
   allMachinesAccepted,
   refuseChangedMachine,
   refuseMistakenIdentity,
-} from "./machines/refusals.ts";
-import { vmTriggerOf, vmTriggers } from "./machines/vmTrigger.ts";
+} from "./host-access/refusals.ts";
+import { sshOptionsOf } from "./host-access/sshOptionsOf.ts";
+import { awaitsItsVm } from "./host-access/vm.ts";
+import { childOptions, componentOptions } from "./lib/pulumi/childOptions.ts";
+import { gated } from "./lib/pulumi/gated.ts";
+import { waitsForOthers } from "./lib/pulumi/independent.ts";
+import { connection as pulumiConnection, valueIfKnown } from "./lib/pulumi/sdk.ts";
+import { engineHolderOf, type SshHost } from "./machines/host.ts";
 
 export interface RemoteEngineArgs {
   /**

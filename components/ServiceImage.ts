@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
+import { replacedWithVm } from "./engine-access/vmTrigger.ts";
 import { childOptions, componentOptions } from "./lib/pulumi/childOptions.ts";
 import { asImageId } from "./lib/pulumi/imageIds.ts";
-import { replacedWithVm } from "./machines/vmTrigger.ts";
 import type { BuiltImage } from "./service-image/builtImage.ts";
 import { declareBuiltImage } from "./service-image/declareBuiltImage.ts";
 import { declarePulledImage, type PullAction } from "./service-image/pull.ts";

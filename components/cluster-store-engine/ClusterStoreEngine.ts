@@ -1,18 +1,18 @@
 import * as pulumi from "@pulumi/pulumi";
+import { appendToChain, engineChainKey } from "../engine-access/dependencyChain.ts";
 import { type Credentials, credentialsProblem } from "../etcd-cluster/certificateText.ts";
 import { endpointProblem } from "../etcd-cluster/settings.ts";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
-import { readScript } from "../host-script/scriptText.ts";
 import { isAddress } from "../lib/cidr.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
-import { appendToChain, engineChainKey } from "../lib/pulumi/dependencyChain.ts";
 import { gatedExceptInPreview } from "../lib/pulumi/gated.ts";
 import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
 import { socketProblem } from "../lib/util/dockerNames.ts";
 import { ownerOf } from "../lib/util/identity.ts";
 import { portProblem } from "../lib/util/numbers.ts";
 import { PortGuard } from "../port-guard/PortGuard.ts";
+import { readScript } from "../shell/scriptText.ts";
 
 export interface ClusterStoreEngineArgs {
   /**

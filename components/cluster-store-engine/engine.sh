@@ -31,8 +31,8 @@
 . ./unrestored.sh
 # shellcheck source=components/cluster-store-engine/restart.sh
 . ./restart.sh
-# shellcheck source=components/cluster-store-engine/gossip.sh
-. ./gossip.sh
+# shellcheck source=components/host-script/gossip.sh
+. ../host-script/gossip.sh
 # shellcheck source=components/cluster-store-engine/gwbridge.sh
 . ./gwbridge.sh
 # shellcheck source=components/etcd-cluster/etcdctl.sh

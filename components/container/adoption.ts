@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type * as pulumi from "@pulumi/pulumi";
-import type { Engine } from "../lib/pulumi/engine.ts";
+import type { Engine } from "../engine-access/engine.ts";
 import { recordedOfType } from "../lib/pulumi/recorded.ts";
 import { perRun, refusal } from "../lib/pulumi/sdk.ts";
 import { LAB_LABEL } from "../lib/util/identity.ts";

@@ -1,6 +1,6 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { type Engine, engineOf } from "../lib/pulumi/engine.ts";
+import { type Engine, engineOf } from "../engine-access/engine.ts";
 import { recordedUnderAlias } from "../lib/pulumi/plainAliases.ts";
 import { probeRunState } from "../lib/pulumi/probing.ts";
 import { type RecordedResource, recordedChild, recordedOfType } from "../lib/pulumi/recorded.ts";

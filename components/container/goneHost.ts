@@ -1,7 +1,7 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { dockerProviderOf, providerHosts } from "../engine-access/engineShell.ts";
 import { isLab, recoverCommand } from "../lib/pulumi/commandLines.ts";
-import { dockerProviderOf, providerHosts } from "../lib/pulumi/engineShell.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { refuseInPreviewIfReplaced } from "../lib/pulumi/veto.ts";
 import type { ContainerContext } from "./context.ts";

@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
+import { replacedWithVm } from "../engine-access/vmTrigger.ts";
 import { childOptions } from "../lib/pulumi/childOptions.ts";
-import { replacedWithVm } from "../machines/vmTrigger.ts";
 
 /**
  * Container properties that no engine can change in place. The official Docker provider would

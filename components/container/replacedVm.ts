@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
-import { engineHolderOf } from "../host-script/host.ts";
-import { dockerProviderOf, providerHosts } from "../lib/pulumi/engineShell.ts";
+import { dockerProviderOf, providerHosts } from "../engine-access/engineShell.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";
+import { engineHolderOf } from "../machines/host.ts";
 import type { ContainerContext } from "./context.ts";
 
 /** Warns in a preview that replaces the VM on which the container has volumes. */

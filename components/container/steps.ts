@@ -1,10 +1,10 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { readScriptWithoutComments } from "../host-script/scriptText.ts";
 import { commandOptions } from "../lib/pulumi/commandProvider.ts";
 import { IDLE, runCountOf } from "../lib/pulumi/onDemand.ts";
 import { recordedChild } from "../lib/pulumi/recorded.ts";
 import { valueIfKnown, withFinalTransformation } from "../lib/pulumi/sdk.ts";
+import { readScriptWithoutComments } from "../shell/scriptText.ts";
 import type { ContainerContext } from "./context.ts";
 
 // Declares the helper steps of a `Container`: child resources that run before or after the

@@ -1,4 +1,4 @@
-import type { Engine } from "../lib/pulumi/engine.ts";
+import type { Engine } from "../engine-access/engine.ts";
 import { probesOn, reportUnknown } from "../lib/pulumi/probing.ts";
 import type { InspectedContainer } from "../lib/util/inspected.ts";
 import { causeOf } from "../lib/util/userError.ts";

@@ -2,11 +2,11 @@ import { randomBytes } from "node:crypto";
 import { local } from "@pulumi/command";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { replacedWithVm } from "../engine-access/vmTrigger.ts";
 import { isImageId } from "../lib/pulumi/imageIds.ts";
 import { unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { nonEmptyOrUndefined } from "../lib/util/lists.ts";
 import { quoteIfNeeded } from "../lib/util/quote.ts";
-import { replacedWithVm } from "../machines/vmTrigger.ts";
 import { existingAnonymousVolumes } from "./adoption.ts";
 import type { ContainerContext } from "./context.ts";
 import {

@@ -1,21 +1,17 @@
 import { local } from "@pulumi/command";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { engineOf } from "../engine-access/engine.ts";
+import { dockerProviderOf, providerHosts } from "../engine-access/engineShell.ts";
+import { previewableOnNewVm } from "../host-access/vm.ts";
 import { HostScript } from "../host-script/HostScript.ts";
-import {
-  assignments,
-  LOCAL_PREAMBLE,
-  readScriptWithoutComments,
-} from "../host-script/scriptText.ts";
-import { previewableOnNewVm } from "../host-script/vm.ts";
 import { childOptions } from "../lib/pulumi/childOptions.ts";
 import { commandOptions, ensureCommandProvider } from "../lib/pulumi/commandProvider.ts";
-import { engineOf } from "../lib/pulumi/engine.ts";
-import { dockerProviderOf, providerHosts } from "../lib/pulumi/engineShell.ts";
 import { withoutDependencies } from "../lib/pulumi/gated.ts";
 import { labelList } from "../lib/pulumi/labels.ts";
 import { isOnOtherEngine } from "../lib/pulumi/otherEngine.ts";
 import { ownLabels } from "../lib/pulumi/ownLabels.ts";
+import { assignments, LOCAL_PREAMBLE, readScriptWithoutComments } from "../shell/scriptText.ts";
 
 const FREE = new URL("free.sh", import.meta.url);
 

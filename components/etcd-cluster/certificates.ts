@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
-import { unframed } from "../host-script/frame.ts";
+import { lastRunOf, type Variables, variablesUnchanged } from "../host-access/lastRun.ts";
 import { HostScript } from "../host-script/HostScript.ts";
-import { lastRunOf, type Variables, variablesUnchanged } from "../host-script/lastRun.ts";
-import { parseAssignments } from "../host-script/scriptText.ts";
 import { reportDrift } from "../lib/pulumi/probing.ts";
 import { refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { unframed } from "../shell/frame.ts";
+import { parseAssignments } from "../shell/scriptText.ts";
 import { type KeyPair, readCertificates, serialsNotValidYet } from "./certificateText.ts";
 import { CLOCK_FIX, describeClockOffset, nowSec, rejectsNewCertificates } from "./clocks.ts";
 import type { HostClock } from "./hostClocks.ts";

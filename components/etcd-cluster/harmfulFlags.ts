@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { recordedVariables } from "../host-script/lastRun.ts";
+import { recordedVariables } from "../host-access/lastRun.ts";
 import { gated } from "../lib/pulumi/gated.ts";
 import { refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { parseEtcdFlags } from "./flags.ts";

@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import { askIn, shellOn } from "../host-script/ask.ts";
-import { type Host, isGone, type SshHost } from "../host-script/host.ts";
+import { askIn, shellOn } from "../host-access/ask.ts";
 import { probesOn } from "../lib/pulumi/probing.ts";
 import { stripControlCharacters } from "../lib/util/controlCharacters.ts";
 import { errorTail } from "../lib/util/run.ts";
+import { type Host, isGone, type SshHost } from "../machines/host.ts";
 import { clockOffset, nowSec } from "./clocks.ts";
 
 export interface HostClock {

@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
+import { recordedVariables } from "../host-access/lastRun.ts";
 import { HostScript } from "../host-script/HostScript.ts";
-import { vmOf } from "../host-script/host.ts";
-import { recordedVariables } from "../host-script/lastRun.ts";
 import { labRecoverCommand } from "../lib/pulumi/commandLines.ts";
 import { recordedAs } from "../lib/pulumi/recorded.ts";
+import { vmOf } from "../machines/host.ts";
 import type { EtcdMember } from "./EtcdMember.ts";
 import type { Membership } from "./roster.ts";
 import { evenSizeWarning, memberLine, quorumText } from "./settings.ts";

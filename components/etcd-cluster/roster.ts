@@ -1,13 +1,13 @@
 import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
-import { recordedOutput } from "../host-script/frame.ts";
+import { awaitsItsVm } from "../host-access/vm.ts";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
-import { diskIdOf, vmOf } from "../host-script/host.ts";
-import { parseAssignments } from "../host-script/scriptText.ts";
-import { awaitsItsVm } from "../host-script/vm.ts";
 import { gated } from "../lib/pulumi/gated.ts";
 import { recordedOfType } from "../lib/pulumi/recorded.ts";
 import { unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { diskIdOf, vmOf } from "../machines/host.ts";
+import { recordedOutput } from "../shell/frame.ts";
+import { parseAssignments } from "../shell/scriptText.ts";
 import {
   lossWarning,
   nextRoster,

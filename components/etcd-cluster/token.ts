@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import { recordedOutput } from "../host-script/frame.ts";
+import type { LastRun } from "../host-access/lastRun.ts";
 import { HostScript } from "../host-script/HostScript.ts";
-import type { LastRun } from "../host-script/lastRun.ts";
 import { recordedChild } from "../lib/pulumi/recorded.ts";
 import { possibleUrns, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { recordedOutput } from "../shell/frame.ts";
 import { firstReleaseEtcdToken } from "./compat/firstReleaseToken.ts";
 import { prefixOfToken } from "./settings.ts";
 import type { Cluster } from "./validate.ts";

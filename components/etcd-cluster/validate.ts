@@ -1,12 +1,12 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { isGone } from "../host-script/host.ts";
+import { refuseDeadEtcdLeavers } from "../host-access/leavers.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { gated } from "../lib/pulumi/gated.ts";
 import { refusal } from "../lib/pulumi/sdk.ts";
 import { urlVariable } from "../lib/pulumi/urlVariable.ts";
 import { wholeNumberProblem } from "../lib/util/numbers.ts";
 import { PORTS } from "../lib/util/ports.ts";
-import { refuseDeadEtcdLeavers } from "../machines/leavers.ts";
+import { isGone } from "../machines/host.ts";
 import type { EtcdClusterArgs, EtcdClusterMember } from "./args.ts";
 import { flagsProblem } from "./flags.ts";
 import {

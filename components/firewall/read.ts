@@ -1,4 +1,4 @@
-import type { FactScript, Facts } from "../host-script/facts.ts";
+import type { FactScript, Facts } from "../shell/facts.ts";
 import { readIptables, tablesIn } from "./iptables.ts";
 import { type NativeRule, readNftables } from "./nftables.ts";
 import type { Firewall, Rule } from "./rules.ts";

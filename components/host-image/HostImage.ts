@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
+import { engineChainKey, lastInChain } from "../engine-access/dependencyChain.ts";
 import { HostScript, type SshHost } from "../host-script/HostScript.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
-import { engineChainKey, lastInChain } from "../lib/pulumi/dependencyChain.ts";
 import { gated } from "../lib/pulumi/gated.ts";
 import { asImageId } from "../lib/pulumi/imageIds.ts";
 import { ownIdentity } from "../lib/pulumi/ownLabels.ts";

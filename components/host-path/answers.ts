@@ -1,4 +1,4 @@
-import type { Facts } from "../host-script/facts.ts";
+import type { Facts } from "../shell/facts.ts";
 
 export const PEERS_SCRIPT = new URL("peers.sh", import.meta.url);
 

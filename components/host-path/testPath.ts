@@ -1,8 +1,8 @@
 import { FIREWALL_FACTS, readFirewall } from "../firewall/read.ts";
-import { type FactScript, type Facts, readFacts, shellScript } from "../host-script/facts.ts";
 import { isAddress } from "../lib/cidr.ts";
 import type { Finding } from "../lib/util/finding.ts";
 import { type Shell, sh } from "../lib/util/shell.ts";
+import { type FactScript, type Facts, readFacts, shellScript } from "../shell/facts.ts";
 import { answersAbout, PEERS_SCRIPT } from "./answers.ts";
 import {
   blockingRuleFindings,

@@ -3,10 +3,16 @@ import * as pulumi from "@pulumi/pulumi";
 import { withAfter } from "../compat/firstRelease.ts";
 import { gatedExceptInPreview } from "../lib/pulumi/gated.ts";
 import { prepareSdk } from "../lib/pulumi/sdk.ts";
+import {
+  type Host,
+  isGone,
+  type JumpHost,
+  type PinnedConnection,
+  type SshHost,
+} from "../machines/host.ts";
 import { anchored, declareIdentityAnchor } from "./anchors.ts";
 import type { HostScriptArgs } from "./args.ts";
 import { declareCommand } from "./command.ts";
-import { type Host, isGone, type JumpHost, type PinnedConnection, type SshHost } from "./host.ts";
 import { outputOf, withPreviewValue } from "./output.ts";
 import { assessStepDrift, describeStep, reportWhenRegistered } from "./step.ts";
 import { checkLoginOfStep, logInEarly, planLoginsOfStep } from "./stepLogin.ts";

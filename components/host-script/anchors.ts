@@ -1,10 +1,10 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
+import { previewableOnNewVm } from "../host-access/vm.ts";
 import { gated, withoutDependencies } from "../lib/pulumi/gated.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import type { Step } from "./step.ts";
 import { identityOf } from "./triggers.ts";
-import { previewableOnNewVm } from "./vm.ts";
 
 // An overlay belongs to its cluster, but the overlay's script runs on one VM, and Pulumi replaces
 // the script with that VM. Containers on other hosts must not be replaced along with the script. So

@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { After } from "../compat/firstRelease.ts";
-import type { Host, SshHost } from "./host.ts";
+import type { Host, SshHost } from "../machines/host.ts";
 
 export interface HostScriptArgs {
   /**

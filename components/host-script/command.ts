@@ -1,19 +1,19 @@
 import { local, remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { firstReleaseParentUrn } from "../compat/firstRelease.ts";
-import { deletingLastIf } from "../lib/pulumi/deletingLast.ts";
-import { refusal } from "../lib/pulumi/sdk.ts";
+import { whenBooted } from "../host-access/boot.ts";
+import { machineOfRun } from "../host-access/identity.ts";
 import {
   allMachinesAccepted,
   refuseChangedMachine,
   refuseMistakenIdentity,
-} from "../machines/refusals.ts";
-import { whenBooted } from "./boot.ts";
+} from "../host-access/refusals.ts";
+import { deletingLastIf } from "../lib/pulumi/deletingLast.ts";
+import { refusal } from "../lib/pulumi/sdk.ts";
+import { isGone, type JumpHost, type PinnedConnection, type SshHost } from "../machines/host.ts";
+import { LOCAL_PREAMBLE } from "../shell/scriptText.ts";
+import { loginProblem } from "../shell/sshOptions.ts";
 import { dialLimits } from "./dialLimits.ts";
-import { isGone, type JumpHost, type PinnedConnection, type SshHost } from "./host.ts";
-import { machineOfRun } from "./identity.ts";
-import { LOCAL_PREAMBLE } from "./scriptText.ts";
-import { loginProblem } from "./sshOptions.ts";
 import type { Step } from "./step.ts";
 import { triggersOf } from "./triggers.ts";
 

@@ -1,12 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { LastRun } from "../host-access/lastRun.ts";
 import { probeRunState, probesOn, reportDrift, reportUnknown } from "../lib/pulumi/probing.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
-import type { Host, SshHost } from "./host.ts";
-import type { LastRun } from "./lastRun.ts";
+import type { Host, SshHost } from "../machines/host.ts";
+import { recordedLoginOf } from "../machines/recordedLogin.ts";
+import { assignments, withoutComments } from "../shell/scriptText.ts";
 import { maskProbeSecrets, type ProbeValues } from "./masking.ts";
 import { type DriftProbeAnswer, PROBE_MARK, type ProbeTarget, runDriftProbe } from "./probe.ts";
-import { recordedLoginOf } from "./recordedLogin.ts";
-import { assignments, withoutComments } from "./scriptText.ts";
 
 // A drift probe runs a script with the text, variables and SSH login that are recorded in the
 // Pulumi state. A probe therefore waits for no other resource, and all probes of a host start

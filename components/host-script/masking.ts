@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { LastRun, Variables } from "../host-access/lastRun.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { maskParts, partsOf } from "../lib/util/mask.ts";
-import { recordedOutput } from "./frame.ts";
-import type { LastRun, Variables } from "./lastRun.ts";
-import { parseAssignments } from "./scriptText.ts";
+import { recordedOutput } from "../shell/frame.ts";
+import { parseAssignments } from "../shell/scriptText.ts";
 
 // Masks secrets in the messages of drift probes. Pulumi's own masking is not enough: it covers only
 // the secrets in the stack's configuration, and only where a message contains the whole secret.

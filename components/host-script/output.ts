@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
+import { predictedOutput } from "../host-access/lastRun.ts";
 import { pulumiProgram } from "../lib/pulumi/commandLines.ts";
 import { refusal } from "../lib/pulumi/sdk.ts";
 import { quote } from "../lib/util/quote.ts";
+import { unframed } from "../shell/frame.ts";
 import type { Command } from "./command.ts";
 import type { DriftAssessment } from "./drift.ts";
-import { unframed } from "./frame.ts";
-import { predictedOutput } from "./lastRun.ts";
 import type { Step } from "./step.ts";
 
 /**

@@ -1,8 +1,8 @@
 # shellcheck shell=sh
 # Functions shared by several host scripts. A script that includes this file must set SUBJECT to the
 # name of the script's object, which starts every error message.
-# shellcheck source=components/host-script/path.sh
-. ./path.sh
+# shellcheck source=components/shell/path.sh
+. ../shell/path.sh
 
 # refuse MESSAGE [CODE]: prints an error and exits the script with CODE, which defaults to 1. Code 3
 # tells look.sh that a check's result is unknown.

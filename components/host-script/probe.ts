@@ -5,12 +5,12 @@ import { perRun } from "../lib/pulumi/sdk.ts";
 import { stripControlCharacters } from "../lib/util/controlCharacters.ts";
 import { quote } from "../lib/util/quote.ts";
 import { errorTail } from "../lib/util/run.ts";
+import { LOCAL_SHELL, openShell } from "../shell/hostShell.ts";
+import { LOCAL_PREAMBLE, readScript } from "../shell/scriptText.ts";
 import type { PinnedLogin } from "../ssh-session/account.ts";
 import { pinnedLogin } from "../ssh-session/login.ts";
 import { sessionFor } from "../ssh-session/sessions.ts";
-import { LOCAL_SHELL, openShell } from "./hostShell.ts";
 import { startProbeDeadline } from "./probeDeadline.ts";
-import { LOCAL_PREAMBLE, readScript } from "./scriptText.ts";
 
 /** The prefix of every result line that a drift probe prints (see verbs.sh and probes.sh). */
 export const PROBE_MARK = "<dockernet:probe>";

@@ -1,15 +1,22 @@
 import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
+import { type LastRun, lastRunOf, resourceNameOf, type Variables } from "../host-access/lastRun.ts";
+import {
+  type Holder,
+  holderOf,
+  vmVariables,
+  type Whereabouts,
+  whereaboutsOf,
+} from "../host-access/vm.ts";
 import { noteChange } from "../lib/pulumi/probing.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { type Host, isGone, type SshHost } from "../machines/host.ts";
+import { assignments, LOCAL_PREAMBLE, readScript } from "../shell/scriptText.ts";
 import { forgetFailedLogins } from "../ssh-session/sessions.ts";
 import type { HostScriptArgs } from "./args.ts";
 import { assessDrift, type DriftAssessment, hasProbe, isDrift, reportAssessment } from "./drift.ts";
-import { type Host, isGone, type SshHost } from "./host.ts";
-import { type LastRun, lastRunOf, resourceNameOf, type Variables } from "./lastRun.ts";
 import { secretsOf } from "./masking.ts";
-import { assignments, LOCAL_PREAMBLE, readScript, withVerbs } from "./scriptText.ts";
-import { type Holder, holderOf, vmVariables, type Whereabouts, whereaboutsOf } from "./vm.ts";
+import { withVerbs } from "./verbs.ts";
 
 /** The default host of a script: the workstation that runs Pulumi. */
 const LOCAL: Host = { kind: "local" };

@@ -1,16 +1,16 @@
 import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
+import { providerEnvironment } from "../engine-access/engineShell.ts";
+import { refuseRejectedLogin } from "../host-access/firstLogin.ts";
+import { scriptLoginOf, sessionOf } from "../host-access/hostSessions.ts";
+import { planLogins } from "../host-access/plannedLogins.ts";
 import { isPlain } from "../lib/pulumi/checked.ts";
-import { providerEnvironment } from "../lib/pulumi/engineShell.ts";
 import { waitsForOthers } from "../lib/pulumi/independent.ts";
 import { probesOn } from "../lib/pulumi/probing.ts";
 import { connection, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { recordedLoginOf } from "../machines/recordedLogin.ts";
 import type { Command } from "./command.ts";
 import { type DriftAssessment, isDrift } from "./drift.ts";
-import { refuseRejectedLogin } from "./firstLogin.ts";
-import { scriptLoginOf, sessionOf } from "./hostSessions.ts";
-import { planLogins } from "./plannedLogins.ts";
-import { recordedLoginOf } from "./recordedLogin.ts";
 import type { Step } from "./step.ts";
 
 // The command provider logs in for each run of a script. These checks come before that login.

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import type * as pulumi from "@pulumi/pulumi";
+import { type LastRun, variablesUnchanged } from "../host-access/lastRun.ts";
 import { gatedExceptInPreview, withoutDependencies } from "../lib/pulumi/gated.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
+import type { Host } from "../machines/host.ts";
 import type { HostScriptArgs } from "./args.ts";
-import type { Host } from "./host.ts";
-import { type LastRun, variablesUnchanged } from "./lastRun.ts";
 import type { Step } from "./step.ts";
 
 // A script's triggers are the values whose change makes Pulumi run `down`, and then `up`.

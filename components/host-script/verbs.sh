@@ -19,10 +19,10 @@
 # Variables:
 #   STEP      the id of the HostScript resource; runs with the same id never overlap on a host
 #   EXPECTED  an extended regular expression that every output line of up must match; may be empty
-# shellcheck source=components/host-script/frame.sh
-. ./frame.sh
-# shellcheck source=components/host-script/path.sh
-. ./path.sh
+# shellcheck source=components/shell/frame.sh
+. ../shell/frame.sh
+# shellcheck source=components/shell/path.sh
+. ../shell/path.sh
 set -eu
 umask 022 # files for other users are readable whatever the login's umask; scripts with secrets set their own
 LC_ALL=C

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
+import { sshOptionsOf } from "../host-access/sshOptionsOf.ts";
 import { stackImageName } from "../host-image/ownName.ts";
 import { HostScript, type SshHost } from "../host-script/HostScript.ts";
-import { sshOptionsOf } from "../host-script/sshOptionsOf.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { gated } from "../lib/pulumi/gated.ts";
 import { asImageId } from "../lib/pulumi/imageIds.ts";

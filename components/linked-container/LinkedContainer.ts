@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
-import { vmOf } from "../host-script/host.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { gated } from "../lib/pulumi/gated.ts";
 import { ownLabels } from "../lib/pulumi/ownLabels.ts";
 import { labelLines } from "../lib/util/labelLines.ts";
+import { vmOf } from "../machines/host.ts";
 
 export interface LinkedContainerArgs {
   /**

@@ -1,7 +1,6 @@
 import { setTimeout } from "node:timers/promises";
-import { runScript, type ScriptShell, sshShell, textOf } from "../host-script/hostShell.ts";
-import { loginOfConnection } from "../host-script/recordedLogin.ts";
 import { errorTail } from "../lib/util/run.ts";
+import { runScript, type ScriptShell, sshShell, textOf } from "../shell/hostShell.ts";
 import {
   loginOfShell,
   pinnedLogin,
@@ -11,6 +10,7 @@ import {
 import type { LoginResponse } from "../ssh-session/response.ts";
 import { Session } from "../ssh-session/session.ts";
 import type { Machine } from "./recorded.ts";
+import { loginOfConnection } from "./recordedLogin.ts";
 
 /** What a login says about a recorded machine. `unclear` says nothing. */
 export interface Response {

@@ -1,6 +1,6 @@
-import { readFacts } from "../host-script/facts.ts";
-import { readScript } from "../host-script/scriptText.ts";
 import { quote } from "../lib/util/quote.ts";
+import { readFacts } from "../shell/facts.ts";
+import { readScript } from "../shell/scriptText.ts";
 
 export interface Endpoint {
   readonly address: string;

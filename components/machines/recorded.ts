@@ -1,8 +1,8 @@
-import type { Login } from "../host-script/lastRun.ts";
-import { parseSshOptions } from "../host-script/providerShell.ts";
-import { parseAssignments } from "../host-script/scriptText.ts";
-import { keyOf } from "../host-script/sshOptions.ts";
 import { nameIn, typeIn } from "../lib/util/urn.ts";
+import { parseSshOptions } from "../shell/providerShell.ts";
+import { parseAssignments } from "../shell/scriptText.ts";
+import { keyOf } from "../shell/sshOptions.ts";
+import type { Login } from "./recordedLogin.ts";
 
 // Reads from a Pulumi state which machine each resource dials. Both the Pulumi program and
 // `dockernet recover` use this file, so the two agree on what a machine is called.

@@ -1,5 +1,5 @@
-import { readFacts } from "../host-script/facts.ts";
-import { readScript } from "../host-script/scriptText.ts";
+import { readFacts } from "../shell/facts.ts";
+import { readScript } from "../shell/scriptText.ts";
 
 /** What a node's engine says about its swarm. */
 export interface Standing {

@@ -1,5 +1,5 @@
-import { readScript } from "../host-script/scriptText.ts";
 import { typeIn } from "../lib/util/urn.ts";
+import { readScript } from "../shell/scriptText.ts";
 import { etcdMemberOf, swarmNodeIdOf } from "./clusters.ts";
 import { DOCKER_PROVIDER, type Machine, type Recorded, resourcesOn } from "./recorded.ts";
 

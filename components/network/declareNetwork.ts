@@ -1,14 +1,14 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { unprotectedContainers, volumeLossProblem } from "../container/adoption.ts";
+import { engineOf } from "../engine-access/engine.ts";
+import { replacedWithVm } from "../engine-access/vmTrigger.ts";
 import { childOptions } from "../lib/pulumi/childOptions.ts";
-import { engineOf } from "../lib/pulumi/engine.ts";
 import { recordedUnderAlias } from "../lib/pulumi/plainAliases.ts";
 import { type RecordedResource, recordedChild } from "../lib/pulumi/recorded.ts";
 import { declareChildrenAsync, possibleUrns, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { refuseInPreviewIfReplaced, veto } from "../lib/pulumi/veto.ts";
 import { manualPage } from "../lib/util/manualPage.ts";
-import { replacedWithVm } from "../machines/vmTrigger.ts";
 import { type NetworkSettings, spelledOutDefaults } from "./defaults.ts";
 
 export const NETWORK_TYPE = "docker:index/network:Network";

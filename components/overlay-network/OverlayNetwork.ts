@@ -1,6 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
-import { isGone } from "../host-script/host.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { gated, gatedExceptInPreview, withoutDependencies } from "../lib/pulumi/gated.ts";
@@ -11,6 +10,7 @@ import { networkNameProblem } from "../lib/util/dockerNames.ts";
 import { labelLines, labelLinesProblem } from "../lib/util/labelLines.ts";
 import { reservedProblem } from "../lib/util/ranges.ts";
 import { childUrn, nameIn } from "../lib/util/urn.ts";
+import { isGone } from "../machines/host.ts";
 import { mtuProblem, mtuVariables } from "./mtu.ts";
 
 /** A Docker engine that is configured with a cluster store and takes part in an overlay network. */

@@ -2,8 +2,8 @@
 # Restarts this host's engine if a dockerd thread is stuck in a deleted network namespace, before
 # containers rejoin the overlay network NAME. With a stuck thread, the engine may fail to resolve
 # container names or to reach its cluster store. network.sh and visible.sh include this file.
-# shellcheck source=components/cluster-store-engine/gossip.sh
-. ../cluster-store-engine/gossip.sh
+# shellcheck source=components/host-script/gossip.sh
+. ../host-script/gossip.sh
 # shellcheck source=components/cluster-store-engine/restart.sh
 . ../cluster-store-engine/restart.sh
 # shellcheck source=components/cluster-store-engine/strays.sh

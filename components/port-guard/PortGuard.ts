@@ -1,9 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { peersProblem } from "../docker-engine/peers.ts";
+import { type LastRun, lastRunOf, resourceNameOf } from "../host-access/lastRun.ts";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
-import { isGone } from "../host-script/host.ts";
-import { type LastRun, lastRunOf, resourceNameOf } from "../host-script/lastRun.ts";
-import { parseAssignments, readScriptWithoutComments } from "../host-script/scriptText.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { noteHarmless } from "../lib/pulumi/independent.ts";
@@ -13,6 +11,8 @@ import { digest } from "../lib/util/digest.ts";
 import { ownerOf } from "../lib/util/identity.ts";
 import { PORTS } from "../lib/util/ports.ts";
 import { isPublic } from "../lib/util/ranges.ts";
+import { isGone } from "../machines/host.ts";
+import { parseAssignments, readScriptWithoutComments } from "../shell/scriptText.ts";
 import { admittedLines, nextClaimName } from "./claim.ts";
 import { type ClusterKind, publicAddressWarning, resultWarning } from "./warnings.ts";
 

@@ -6,10 +6,10 @@
 #   doubt       why the cluster may not be the declared cluster; otherwise empty
 # shellcheck source=components/host-script/engineObjects.sh
 . ../host-script/engineObjects.sh
-# shellcheck source=components/cluster-store-engine/gossip.sh
-. ../cluster-store-engine/gossip.sh
-# shellcheck source=components/swarm-cluster/advertised.sh
-. ../swarm-cluster/advertised.sh
+# shellcheck source=components/host-script/gossip.sh
+. ../host-script/gossip.sh
+# shellcheck source=components/host-script/advertised.sh
+. ../host-script/advertised.sh
 
 # shellcheck disable=SC2034 # used by the including script
 survey_swarm() {

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Writes the rules of dockernet's port guard before each start of the Docker engine.
-# shellcheck source=components/host-script/path.sh
-. ../host-script/path.sh
+# shellcheck source=components/shell/path.sh
+. ../shell/path.sh
 # shellcheck source=components/port-guard/rules.sh
 . ./rules.sh
 

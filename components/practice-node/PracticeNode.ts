@@ -5,14 +5,14 @@ import { containerContextOf } from "../container/context.ts";
 import { reconnect } from "../container/networks.ts";
 import { containerOptions } from "../container/options.ts";
 import { dataVolume } from "../data-volume/dataVolume.ts";
+import { appendToChain, lastInChain } from "../engine-access/dependencyChain.ts";
 import { HostScript, type SshHost } from "../host-script/HostScript.ts";
-import { readScript } from "../host-script/scriptText.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
-import { appendToChain, lastInChain } from "../lib/pulumi/dependencyChain.ts";
 import { gated } from "../lib/pulumi/gated.ts";
 import { labelList } from "../lib/pulumi/labels.ts";
 import { wholeNumberProblem } from "../lib/util/numbers.ts";
+import { readScript } from "../shell/scriptText.ts";
 import { SshKey } from "../ssh-key/SshKey.ts";
 import { nodeHosts } from "./nodeHosts.ts";
 

@@ -1,6 +1,6 @@
-import { readScriptWithoutComments } from "../host-script/scriptText.ts";
 import { stripControlCharacters } from "../lib/util/controlCharacters.ts";
 import { quote } from "../lib/util/quote.ts";
+import { readScriptWithoutComments } from "../shell/scriptText.ts";
 
 // The TCP probe that the component `Reachability` and the checks of labs share. This file does not
 // import Pulumi.

@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
-import { LOCAL_PREAMBLE } from "../host-script/scriptText.ts";
-import { engineOf } from "../lib/pulumi/engine.ts";
-import { sshDestinationsOf } from "../lib/pulumi/engineShell.ts";
+import { engineOf } from "../engine-access/engine.ts";
+import { sshDestinationsOf } from "../engine-access/engineShell.ts";
 import { reportDrift, reportUnknown } from "../lib/pulumi/probing.ts";
 import { connection, refusal } from "../lib/pulumi/sdk.ts";
 import { digest } from "../lib/util/digest.ts";
 import { quote } from "../lib/util/quote.ts";
+import { LOCAL_PREAMBLE } from "../shell/scriptText.ts";
 import { connectCommand, inNetworkOf, ProbeFailure } from "./connect.ts";
 import {
   type ExpectedReachability,

@@ -1,6 +1,6 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { engineOf } from "../lib/pulumi/engine.ts";
+import { engineOf } from "../engine-access/engine.ts";
 import { recordedChild } from "../lib/pulumi/recorded.ts";
 import { connection, possibleUrns } from "../lib/pulumi/sdk.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";

@@ -1,5 +1,5 @@
 import { fileURLToPath } from "node:url";
-import type { Engine } from "../lib/pulumi/engine.ts";
+import type { Engine } from "../engine-access/engine.ts";
 import { errorTail, run, TimeoutError } from "../lib/util/run.ts";
 
 export const REGISTRY_CLIENT = fileURLToPath(new URL("registryClient.js", import.meta.url));

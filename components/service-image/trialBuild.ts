@@ -1,6 +1,6 @@
 import { fileURLToPath } from "node:url";
 import * as pulumi from "@pulumi/pulumi";
-import { engineOf } from "../lib/pulumi/engine.ts";
+import { engineOf } from "../engine-access/engine.ts";
 import { isOnOtherEngine } from "../lib/pulumi/otherEngine.ts";
 import { recordedChild } from "../lib/pulumi/recorded.ts";
 import { asRefusal, connection, possibleUrns } from "../lib/pulumi/sdk.ts";

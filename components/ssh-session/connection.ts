@@ -1,10 +1,10 @@
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
-import { openShell, type Question, SSH_FAILED } from "../host-script/hostShell.ts";
-import { readScriptWithoutComments } from "../host-script/scriptText.ts";
 import { stripControlCharacters } from "../lib/util/controlCharacters.ts";
 import { quote } from "../lib/util/quote.ts";
+import { openShell, type Question, SSH_FAILED } from "../shell/hostShell.ts";
+import { readScriptWithoutComments } from "../shell/scriptText.ts";
 import type { SessionLogin } from "./login.ts";
 import { type LoginResponse, responseIn } from "./response.ts";
 

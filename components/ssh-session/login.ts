@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type HostShell, sshShell } from "../host-script/hostShell.ts";
-import { keyOf, loginProblem, type SshJump, sshOptions } from "../host-script/sshOptions.ts";
 import type { Finding } from "../lib/util/finding.ts";
 import { privateFolder } from "../lib/util/privateFolder.ts";
+import { type HostShell, sshShell } from "../shell/hostShell.ts";
+import { keyOf, loginProblem, type SshJump, sshOptions } from "../shell/sshOptions.ts";
 import type { Account, PinnedLogin } from "./account.ts";
 import { adviceOn } from "./advice.ts";
 import type { LoginResponse } from "./response.ts";

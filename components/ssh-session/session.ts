@@ -1,6 +1,6 @@
-import { type Question, type SessionShell, SSH_FAILED } from "../host-script/hostShell.ts";
 import type { Finding } from "../lib/util/finding.ts";
 import { TimeoutError } from "../lib/util/run.ts";
+import { type Question, type SessionShell, SSH_FAILED } from "../shell/hostShell.ts";
 import { Connection, ConnectionLost } from "./connection.ts";
 import type { SessionLogin } from "./login.ts";
 import type { LoginResponse } from "./response.ts";

@@ -2,8 +2,8 @@
 # Prints two lines: this host's IPv4 addresses, and the engine's two addresses in its swarm. The
 # second line is `none` without a swarm, and `unknown` if the engine does not answer. A third line
 # follows if a setting keeps the engine out of a swarm.
-# shellcheck source=components/swarm-cluster/advertised.sh
-. ./advertised.sh
+# shellcheck source=components/host-script/advertised.sh
+. ../host-script/advertised.sh
 # shellcheck source=components/swarm-cluster/excluded.sh
 . ./excluded.sh
 

@@ -1,15 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
-import { askHost } from "../host-script/ask.ts";
-import { isGone } from "../host-script/host.ts";
-import { machineOfRun } from "../host-script/identity.ts";
-import { lastRunOf, resourceNameOf } from "../host-script/lastRun.ts";
-import { parseAssignments, readScript } from "../host-script/scriptText.ts";
-import { keyOf } from "../host-script/sshOptions.ts";
-import { holderOf, whereaboutsOf } from "../host-script/vm.ts";
+import { askHost } from "../host-access/ask.ts";
+import { machineOfRun } from "../host-access/identity.ts";
+import { lastRunOf, resourceNameOf } from "../host-access/lastRun.ts";
+import { refuseMistakenIdentity } from "../host-access/refusals.ts";
+import { holderOf, whereaboutsOf } from "../host-access/vm.ts";
 import { isPlain } from "../lib/pulumi/checked.ts";
 import { waitsForOthers } from "../lib/pulumi/independent.ts";
 import { refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
-import { refuseMistakenIdentity } from "../machines/refusals.ts";
+import { isGone } from "../machines/host.ts";
+import { parseAssignments, readScript } from "../shell/scriptText.ts";
+import { keyOf } from "../shell/sshOptions.ts";
 import {
   changedAddressProblem,
   exclusionProblem,

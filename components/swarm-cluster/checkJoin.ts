@@ -1,13 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
+import { askHost } from "../host-access/ask.ts";
+import { lastRunOf, resourceNameOf, variablesUnchanged } from "../host-access/lastRun.ts";
 import { USES } from "../host-path/hostPorts.ts";
 import type { PathEnd } from "../host-path/testPath.ts";
-import { askHost } from "../host-script/ask.ts";
-import { isGone } from "../host-script/host.ts";
-import { lastRunOf, resourceNameOf, variablesUnchanged } from "../host-script/lastRun.ts";
 import { failInStep } from "../lib/pulumi/failingStep.ts";
 import { connection, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { findingsInWords } from "../lib/util/finding.ts";
 import { PORTS } from "../lib/util/ports.ts";
+import { isGone } from "../machines/host.ts";
 import type { HostedNode } from "./settings.ts";
 
 interface Join {

@@ -1,5 +1,5 @@
-import type { Host } from "../host-script/host.ts";
 import { perRun } from "../lib/pulumi/sdk.ts";
+import type { Host } from "../machines/host.ts";
 
 // Programs copy a host to rename it, but keep its `connection`.
 const connections = perRun(() => new WeakSet<object>());

@@ -2,8 +2,8 @@
 # Runs after each start of an engine in a swarm (reattachUnit.sh). The engine tries only once, for 20 s, to attach a container with a
 # restart policy to the swarm's networks. This starts those for which that has failed (docs/internals/design.md).
 # The arguments are filters for docker ps.
-# shellcheck source=components/host-script/path.sh
-. ../host-script/path.sh
+# shellcheck source=components/shell/path.sh
+. ../shell/path.sh
 
 # The engine's errors if the managers did not take its request, and if the network was not ready in time after they did.
 NOT_TAKEN="Could not attach to network"

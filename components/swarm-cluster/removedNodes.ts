@@ -1,10 +1,10 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { askHost } from "../host-script/ask.ts";
-import { type Host, isGone } from "../host-script/host.ts";
-import { lastRunOf, resourceNameOf } from "../host-script/lastRun.ts";
+import { askHost } from "../host-access/ask.ts";
+import { lastRunOf, resourceNameOf } from "../host-access/lastRun.ts";
 import { upCommand } from "../lib/pulumi/commandLines.ts";
 import { refusal } from "../lib/pulumi/sdk.ts";
 import { nodesListedBy } from "../machines/clusters.ts";
+import { type Host, isGone } from "../machines/host.ts";
 import { leaveStep } from "./addresses.ts";
 import type { HostedNode } from "./settings.ts";
 

@@ -1,9 +1,9 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { failureTolerance } from "../etcd-cluster/settings.ts";
-import type { Host } from "../host-script/host.ts";
 import { isAddress } from "../lib/cidr.ts";
 import { counted, firstDuplicate } from "../lib/util/lists.ts";
 import { reservedProblem } from "../lib/util/ranges.ts";
+import type { Host } from "../machines/host.ts";
 
 /** Name, address and role of a node of a swarm. */
 export interface SwarmPlace {

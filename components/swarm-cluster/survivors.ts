@@ -1,14 +1,14 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { askHost } from "../host-script/ask.ts";
-import { type Host, isGone } from "../host-script/host.ts";
-import { machineOfRun } from "../host-script/identity.ts";
-import { type LastRun, lastRunOf, resourceNameOf } from "../host-script/lastRun.ts";
-import { parseAssignments } from "../host-script/scriptText.ts";
-import { holderOf, whereaboutsOf } from "../host-script/vm.ts";
+import { askHost } from "../host-access/ask.ts";
+import { machineOfRun } from "../host-access/identity.ts";
+import { type LastRun, lastRunOf, resourceNameOf } from "../host-access/lastRun.ts";
+import { holderOf, whereaboutsOf } from "../host-access/vm.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { PORTS } from "../lib/util/ports.ts";
+import { type Host, isGone } from "../machines/host.ts";
 import { type Endpoint, reachIn, reachScript } from "../machines/reach.ts";
 import { parseStanding, STANDING, type Standing } from "../machines/standing.ts";
+import { parseAssignments } from "../shell/scriptText.ts";
 import type { HostedNode } from "./settings.ts";
 import type { Survivor } from "./wayBack.ts";
 

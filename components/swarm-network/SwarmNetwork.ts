@@ -1,8 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
+import { lastRunOf, resourceNameOf } from "../host-access/lastRun.ts";
+import { awaitsItsVm } from "../host-access/vm.ts";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
-import { isGone } from "../host-script/host.ts";
-import { lastRunOf, resourceNameOf } from "../host-script/lastRun.ts";
-import { awaitsItsVm } from "../host-script/vm.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { gated, gatedExceptInPreview, withoutDependencies } from "../lib/pulumi/gated.ts";
@@ -10,6 +9,7 @@ import { ownLabels } from "../lib/pulumi/ownLabels.ts";
 import { networkNameProblem } from "../lib/util/dockerNames.ts";
 import { labelLines, labelLinesProblem } from "../lib/util/labelLines.ts";
 import { reservedProblem } from "../lib/util/ranges.ts";
+import { isGone } from "../machines/host.ts";
 import { mtuProblem, mtuVariables } from "../overlay-network/mtu.ts";
 import { compareEngines } from "./encryption.ts";
 

@@ -1,6 +1,6 @@
-import { askHost } from "../host-script/ask.ts";
-import type { Host } from "../host-script/host.ts";
-import { readScript } from "../host-script/scriptText.ts";
+import { askHost } from "../host-access/ask.ts";
+import type { Host } from "../machines/host.ts";
+import { readScript } from "../shell/scriptText.ts";
 
 /**
  * The engines that derive other IPsec parameters (SPIs) from the hosts' addresses than all other

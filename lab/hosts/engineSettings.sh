@@ -8,8 +8,8 @@
 
 # shellcheck source=components/cluster-store-engine/strays.sh
 . ../../components/cluster-store-engine/strays.sh
-# shellcheck source=components/cluster-store-engine/gossip.sh
-. ../../components/cluster-store-engine/gossip.sh
+# shellcheck source=components/host-script/gossip.sh
+. ../../components/host-script/gossip.sh
 
 settings() {
   pid=$(cat /var/run/docker.pid 2>/dev/null)

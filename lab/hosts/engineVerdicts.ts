@@ -1,7 +1,7 @@
-import type { Facts } from "../../components/host-script/facts.ts";
 import type { EngineSetting } from "../../components/lib/util/dockerNames.ts";
 import { type Finding, problem } from "../../components/lib/util/finding.ts";
 import { sh } from "../../components/lib/util/shell.ts";
+import type { Facts } from "../../components/shell/facts.ts";
 import { privateRange } from "./addresses.ts";
 import { type EngineInfo, engineInfo, nonDockerEngineName } from "./engineInfo.ts";
 import {

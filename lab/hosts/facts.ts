@@ -3,7 +3,7 @@ import {
   type Facts,
   readFacts,
   shellScript,
-} from "../../components/host-script/facts.ts";
+} from "../../components/shell/facts.ts";
 import type { HostSession } from "./session.ts";
 
 /**

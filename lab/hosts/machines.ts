@@ -4,7 +4,7 @@ import {
   type Facts,
   readFacts,
   shellScript,
-} from "../../components/host-script/facts.ts";
+} from "../../components/shell/facts.ts";
 import type { Topology } from "../../stacks/topology/topology.ts";
 import type { HostSession } from "./session.ts";
 

@@ -1,4 +1,5 @@
 import { resolve } from "node:path";
+import { type CommandFailure, run, TimeoutError } from "../../components/lib/util/run.ts";
 import {
   type HostShell,
   type Limits,
@@ -7,13 +8,12 @@ import {
   SSH_FAILED,
   sshShell,
   textOf,
-} from "../../components/host-script/hostShell.ts";
+} from "../../components/shell/hostShell.ts";
 import {
   SSH_CONTROL_PERSIST_SEC,
   type SshTarget,
   sshOptions,
-} from "../../components/host-script/sshOptions.ts";
-import { type CommandFailure, run, TimeoutError } from "../../components/lib/util/run.ts";
+} from "../../components/shell/sshOptions.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { accountHome } from "../../toolchain/home.ts";

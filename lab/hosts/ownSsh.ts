@@ -1,14 +1,14 @@
 import { randomBytes } from "node:crypto";
+import { stripControlCharacters } from "../../components/lib/util/controlCharacters.ts";
+import { errorTail } from "../../components/lib/util/run.ts";
 import {
   type HostShell,
   runScript,
   scriptOf,
   sshShell,
   textOf,
-} from "../../components/host-script/hostShell.ts";
-import { isUser } from "../../components/host-script/sshOptions.ts";
-import { stripControlCharacters } from "../../components/lib/util/controlCharacters.ts";
-import { errorTail } from "../../components/lib/util/run.ts";
+} from "../../components/shell/hostShell.ts";
+import { isUser } from "../../components/shell/sshOptions.ts";
 import { LabError } from "./errors.ts";
 import type { HostSession } from "./session.ts";
 import { openSession, type Runner } from "./sessions.ts";

@@ -1,16 +1,16 @@
-import {
-  type HostShell,
-  LOCAL_SHELL,
-  runCommand,
-  type ScriptShell,
-} from "../../components/host-script/hostShell.ts";
-import { providerShell, type Settings } from "../../components/host-script/providerShell.ts";
 import type { Finding } from "../../components/lib/util/finding.ts";
 import type { InspectedContainer, InspectedNetwork } from "../../components/lib/util/inspected.ts";
 import { inspectObjects } from "../../components/lib/util/inspectObjects.ts";
 import { errorTail } from "../../components/lib/util/run.ts";
 import { onMachine } from "../../components/machines/knock.ts";
 import { machineOf, nameOfMachine, resourcesOn } from "../../components/machines/recorded.ts";
+import {
+  type HostShell,
+  LOCAL_SHELL,
+  runCommand,
+  type ScriptShell,
+} from "../../components/shell/hostShell.ts";
+import { providerShell, type Settings } from "../../components/shell/providerShell.ts";
 import { LabError } from "../hosts/errors.ts";
 import { logIn, parseDestination } from "../hosts/ownSsh.ts";
 import { removeContainer, STOP_MS } from "./removeContainer.ts";

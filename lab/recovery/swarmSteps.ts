@@ -1,7 +1,7 @@
-import { type FactScript, readFacts, shellScript } from "../../components/host-script/facts.ts";
-import { runScript, textOf } from "../../components/host-script/hostShell.ts";
 import type { Finding } from "../../components/lib/util/finding.ts";
 import { onMachine } from "../../components/machines/knock.ts";
+import { type FactScript, readFacts, shellScript } from "../../components/shell/facts.ts";
+import { runScript, textOf } from "../../components/shell/hostShell.ts";
 import type { RecordedNode } from "./recordedSwarms.ts";
 import { STOP_MS } from "./removeContainer.ts";
 import { step } from "./step.ts";

@@ -1,6 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { SshHost } from "../../components/host-script/HostScript.ts";
-import { withoutPrivateKey } from "../../components/host-script/sshOptions.ts";
 import { hostAddress } from "../../components/lib/cidr.ts";
 import { gated } from "../../components/lib/pulumi/gated.ts";
 import { type Identity, ownerOf } from "../../components/lib/util/identity.ts";
@@ -8,6 +7,7 @@ import { PracticeNode } from "../../components/practice-node/PracticeNode.ts";
 import { PracticeVm } from "../../components/practice-vm/PracticeVm.ts";
 import { VmDisk } from "../../components/practice-vm/VmDisk.ts";
 import { RemoteEngine } from "../../components/RemoteEngine.ts";
+import { withoutPrivateKey } from "../../components/shell/sshOptions.ts";
 import { SshKey } from "../../components/ssh-key/SshKey.ts";
 import type { LabName } from "../labs/index.ts";
 import type { HostAccess } from "../settings/access.ts";

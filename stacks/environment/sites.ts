@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { engineChainKey, lastInChain } from "../../components/lib/pulumi/dependencyChain.ts";
+import { engineChainKey, lastInChain } from "../../components/engine-access/dependencyChain.ts";
 import { MACHINE_LABEL } from "../../components/lib/util/identity.ts";
 import type { RemoteEngine } from "../../components/RemoteEngine.ts";
 import { machineOf, publishAddressOn } from "../settings/placement.ts";

@@ -1,5 +1,5 @@
-import { unframed } from "../../components/host-script/frame.ts";
 import { nameIn } from "../../components/lib/util/urn.ts";
+import { unframed } from "../../components/shell/frame.ts";
 import type { ExistingResource } from "./lastOutputs.ts";
 import type { Config } from "./resolved.ts";
 

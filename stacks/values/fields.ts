@@ -1,5 +1,4 @@
 import * as z from "zod";
-import { isHostKey, isUser } from "../../components/host-script/sshOptions.ts";
 import {
   cableProblem,
   hostAddress,
@@ -11,6 +10,7 @@ import {
 } from "../../components/lib/cidr.ts";
 import { LOOPBACK, reservedProblem } from "../../components/lib/util/ranges.ts";
 import { expected, text } from "../../components/lib/util/words.ts";
+import { isHostKey, isUser } from "../../components/shell/sshOptions.ts";
 
 /** The maximum number of hosts in an environment, whether practice nodes or the user's hosts. */
 export const MAX_HOSTS = 7;

@@ -19,6 +19,10 @@ function importsOf(file: string, loaded = false): string[] {
 
 /** The folders of lab/, lowest layer first. A folder may import only from earlier folders. */
 const LAYERS = ["hosts", "network", "recovery", "verify", "operate", "teach", "commands"];
+/** A row of the map of components/ in CONTRIBUTING.md, which is the only list of those layers. */
+const MAP_ROW = /^\| (\d+) \| ([^|]+) \| ([^|]+) \|/gm;
+/** Matches a path that a script includes, or that a module reads at run time. */
+const INCLUDED = /^\. (\.\S+)$|new URL\(\s*"(\.\.\/[^"]+)"/gm;
 /** The subcommand files that may import from another subcommand's folder, each with its reason. */
 const EXCEPTIONS: Readonly<Record<string, string>> = {
   "lab/commands/capture/command.ts": "takes the names that explain takes",
@@ -76,6 +80,67 @@ const loadsPulumi = (file: string): boolean =>
 
 const formatImports = (found: readonly Import[]) =>
   found.map(([file, imported]) => `${file} imports ${imported}`);
+
+/** Returns each trail that leads back to its beginning. */
+function cyclesAmong(nodes: readonly string[], next: (node: string) => string[]): string[] {
+  const done = new Set<string>();
+  const cycles: string[] = [];
+  const walk = (node: string, trail: readonly string[]): void => {
+    if (trail.includes(node)) cycles.push([...trail.slice(trail.indexOf(node)), node].join(" -> "));
+    if (trail.includes(node) || done.has(node)) return;
+    for (const following of next(node)) walk(following, [...trail, node]);
+    done.add(node);
+  };
+  for (const node of nodes) walk(node, []);
+  return cycles;
+}
+
+describe("the map of components/", () => {
+  const parts = [...textOf("CONTRIBUTING.md").matchAll(MAP_ROW)].flatMap(([, layer, role, names]) =>
+    [...(names ?? "").matchAll(/`([^`]+)`/g)].map(([, name = ""]) => ({
+      name,
+      role,
+      layer: Number(layer),
+    })),
+  );
+  /** Returns the folder of components/ that contains a file, or else the file's own name. */
+  const partOf = (file: string) => /^components\/([^/]+\/?)/.exec(file)?.[1] ?? file;
+  const layerOfPart = (file: string) => parts.find(({ name }) => name === partOf(file))?.layer ?? 0;
+  const sources = globSync("components/**/*.{ts,js,sh}", { cwd: PROJECT });
+  const uses = sources.flatMap((file) => {
+    const included = [...textOf(file).matchAll(INCLUDED)].map(([, script, read]) =>
+      join(dirname(file), script ?? read ?? ""),
+    );
+    return [...importsOf(file), ...included]
+      .filter((used) => used.startsWith("components/") && partOf(used) !== partOf(file))
+      .map((used): Import => [file, used]);
+  });
+
+  it("names every folder and source file exactly once", () => {
+    const names = parts.map(({ name }) => name);
+    assert.deepEqual(names.toSorted(), [...new Set(sources.map(partOf))].sort());
+  });
+
+  it("calls exactly those parts public from which the package exports a value", () => {
+    const exports = textOf("components/index.ts").matchAll(/export \{([^}]*)\} from "([^"]+)"/g);
+    const exporting = [...exports].map(([, , file = ""]) => partOf(join("components", file)));
+    const marked = parts.filter(({ role }) => role === "public").map(({ name }) => name);
+    assert.deepEqual(marked.sort(), exporting.sort());
+  });
+
+  it("lets no part use a higher layer, in TypeScript or in shell", () => {
+    assert.ok(uses.some(([file]) => file.endsWith(".sh")));
+    const upward = uses.filter(([file, used]) => layerOfPart(used) > layerOfPart(file));
+    assert.deepEqual(formatImports(upward), []);
+  });
+
+  it("lets no parts use each other in a cycle", () => {
+    const usedBy = (part: string) =>
+      uses.filter(([file]) => partOf(file) === part).map(([, used]) => partOf(used));
+    const names = parts.map(({ name }) => name);
+    assert.deepEqual(cyclesAmong(names, usedBy), []);
+  });
+});
 
 describe("the layout of the sources", () => {
   it("has only relative imports that resolve to known files", () => {
@@ -167,10 +232,9 @@ describe("the layout of the sources", () => {
         imports.filter(([file, imported]) => file.startsWith(from) && to.test(imported)),
       );
     assert.deepEqual(wrong("components/", /^(stacks|lab|test)\//), []);
-    assert.deepEqual(wrong("stacks/", /^(lab|test)\//), []);
+    assert.deepEqual(wrong("stacks/", /^(lab\/|test\/|index\.ts)/), []);
     assert.deepEqual(wrong("stacks/labs/", /^stacks\/settings\//), []);
     assert.deepEqual(wrong("stacks/values/", /^stacks\/(?!values)/), []);
-    assert.deepEqual(wrong("components/compat/", /^components\/(?!lib|compat)/), []);
     assert.deepEqual(wrong("toolchain/", /^(lab|test)\//), []);
     assert.deepEqual(wrong("lab/", /^test\//), []);
   });
@@ -191,18 +255,8 @@ describe("the layout of the sources", () => {
   });
 
   it("has no import cycles, counting type-only imports in components, stacks and lab", () => {
-    const done = new Set<string>();
-    const circles: string[] = [];
-    const walk = (file: string, trail: readonly string[]): void => {
-      if (trail.includes(file))
-        circles.push([...trail.slice(trail.indexOf(file)), file].join(" -> "));
-      if (trail.includes(file) || done.has(file)) return;
-      for (const imported of importsOf(file, !/^(components|stacks|lab)\//.test(file)))
-        walk(imported, [...trail, file]);
-      done.add(file);
-    };
-    for (const file of files) walk(file, []);
-    assert.deepEqual(circles, []);
+    const importedBy = (file: string) => importsOf(file, !/^(components|stacks|lab)\//.test(file));
+    assert.deepEqual(cyclesAmong(files, importedBy), []);
   });
 
   it("assigns every test file to exactly one stage, and runs them all in the release tier", () => {

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import * as pulumi from "@pulumi/pulumi";
-import { assignments, readScript, withVerbs } from "../../components/host-script/scriptText.ts";
+import { withVerbs } from "../../components/host-script/verbs.ts";
+import { assignments, readScript } from "../../components/shell/scriptText.ts";
 import type { StateResource } from "../../lab/recovery/state.ts";
 import { withoutStackTraces } from "../support/stackTraces.ts";
 

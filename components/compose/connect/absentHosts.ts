@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
+import { leaveEngineOut } from "../../engine-access/engine.ts";
+import { ifLostAdvice } from "../../host-access/refusals.ts";
 import { isLab, upCommand } from "../../lib/pulumi/commandLines.ts";
-import { leaveEngineOut } from "../../lib/pulumi/engine.ts";
 import { failUnlessSkipped } from "../../lib/pulumi/failingStep.ts";
 import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { forTerminal } from "../../lib/util/controlCharacters.ts";
-import { ifLostAdvice } from "../../machines/refusals.ts";
 import type { ComposePlan } from "../plan/types.ts";
 import { ComposeError } from "../read/command.ts";
 import { type AskedHost, judgeAbsences } from "./absences.ts";

@@ -1,13 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { SshHost } from "../../host-script/host.ts";
-import type { EngineShell } from "../../host-script/providerShell.ts";
+import { engineOf } from "../../engine-access/engine.ts";
+import { dockerProviderOf, providerHosts } from "../../engine-access/engineShell.ts";
 import { childOptions } from "../../lib/pulumi/childOptions.ts";
-import { engineOf } from "../../lib/pulumi/engine.ts";
-import { dockerProviderOf, providerHosts } from "../../lib/pulumi/engineShell.ts";
 import { unknown, valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { MACHINE_LABEL, machineId } from "../../lib/util/identity.ts";
 import { abridged } from "../../lib/util/lists.ts";
+import type { SshHost } from "../../machines/host.ts";
 import { RemoteEngine } from "../../RemoteEngine.ts";
+import type { EngineShell } from "../../shell/providerShell.ts";
 import { planProject } from "../plan/plan.ts";
 import type { ComposePlan, Site } from "../plan/types.ts";
 import { type Project, throwIfComposeProblems } from "../read/readProject.ts";

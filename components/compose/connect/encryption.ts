@@ -1,4 +1,4 @@
-import type { SshHost } from "../../host-script/host.ts";
+import type { SshHost } from "../../machines/host.ts";
 import { compareEngines, lacksEsp } from "../../swarm-network/encryption.ts";
 import type { PlannedNetwork } from "../plan/types.ts";
 

@@ -1,9 +1,9 @@
-import { recordedMachineOfEngine } from "../../host-script/identity.ts";
+import { recordedMachineOfEngine } from "../../host-access/identity.ts";
+import { refuseChangedMachine, refuseIfDead } from "../../host-access/refusals.ts";
 import { isLab, recoverCommand } from "../../lib/pulumi/commandLines.ts";
 import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { MACHINE_LABEL, parseMachineId } from "../../lib/util/identity.ts";
 import { nameIn } from "../../lib/util/urn.ts";
-import { refuseChangedMachine, refuseIfDead } from "../../machines/refusals.ts";
 import type { History } from "../plan/history.ts";
 import type { ComposePlan } from "../plan/types.ts";
 import { ComposeError } from "../read/command.ts";

@@ -1,4 +1,4 @@
-import { refuseRejectedLogin } from "../../host-script/firstLogin.ts";
+import { refuseRejectedLogin } from "../../host-access/firstLogin.ts";
 import { isLab } from "../../lib/pulumi/commandLines.ts";
 import type { ComposePlan } from "../plan/types.ts";
 import { loginOnHost, sessionOnHost } from "./ask.ts";

@@ -1,4 +1,4 @@
-import type { SshHost } from "../../host-script/host.ts";
+import type { SshHost } from "../../machines/host.ts";
 import type { RemoteEngine } from "../../RemoteEngine.ts";
 import type { ComposeProjectArgs } from "../args.ts";
 import type { ComposeModel } from "../model/types.ts";

@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
-import { diskIdOf, engineHolderOf, type SshHost } from "../../host-script/host.ts";
+import { dockerProviderOf, providerHosts } from "../../engine-access/engineShell.ts";
 import { configSetCommand, isLab } from "../../lib/pulumi/commandLines.ts";
-import { dockerProviderOf, providerHosts } from "../../lib/pulumi/engineShell.ts";
 import { recordedState } from "../../lib/pulumi/recorded.ts";
 import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { forTerminal } from "../../lib/util/controlCharacters.ts";
 import { manualPage } from "../../lib/util/manualPage.ts";
+import { diskIdOf, engineHolderOf, type SshHost } from "../../machines/host.ts";
 import type { DataHolders } from "../plan/record.ts";
 import { ComposeError } from "../read/command.ts";
 import { dataLostOn, type LostData, withoutLostData } from "../review/lostData.ts";

@@ -1,4 +1,4 @@
-import { awaitsItsVm } from "../../host-script/vm.ts";
+import { awaitsItsVm } from "../../host-access/vm.ts";
 import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import type { ComposePlan, SwarmAccess } from "../plan/types.ts";
 import { isEncrypted } from "../read/networkValues.ts";

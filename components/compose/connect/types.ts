@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { SshHost } from "../../host-script/host.ts";
+import type { SshHost } from "../../machines/host.ts";
 import type { ComposeProjectArgs } from "../args.ts";
 import type { History } from "../plan/history.ts";
 import type { ProjectRecord } from "../plan/record.ts";

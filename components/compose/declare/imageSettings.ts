@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { normalizeContainerPath } from "../../container/mounts.ts";
-import type { Engine } from "../../lib/pulumi/engine.ts";
+import type { Engine } from "../../engine-access/engine.ts";
 import { refusal, unknown, valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { forTerminal } from "../../lib/util/controlCharacters.ts";
 import type { PlannedService } from "../plan/types.ts";

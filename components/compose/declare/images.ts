@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { SshHost } from "../../host-script/host.ts";
 import { ImageCopy } from "../../image-copy/ImageCopy.ts";
 import { asImageId } from "../../lib/pulumi/imageIds.ts";
 import { unknown } from "../../lib/pulumi/sdk.ts";
 import { digest } from "../../lib/util/digest.ts";
+import type { SshHost } from "../../machines/host.ts";
 import { ServiceImage } from "../../ServiceImage.ts";
 import type { ConnectedPlan } from "../connect/types.ts";
 import { hostSuffix } from "../plan/resourceNames.ts";

@@ -1,3 +1,4 @@
+import { askIn } from "../../host-access/ask.ts";
 import { encryptionGuess, hostInWords, sourceRouteFinding } from "../../host-path/findings.ts";
 import { USES } from "../../host-path/hostPorts.ts";
 import {
@@ -7,12 +8,11 @@ import {
   portFaultsBothWays,
   sourceAddressOf,
 } from "../../host-path/testPath.ts";
-import { askIn } from "../../host-script/ask.ts";
-import { readScript } from "../../host-script/scriptText.ts";
 import { isAddress } from "../../lib/cidr.ts";
 import { isLab } from "../../lib/pulumi/commandLines.ts";
 import { type Finding, problem } from "../../lib/util/finding.ts";
 import { PORTS } from "../../lib/util/ports.ts";
+import { readScript } from "../../shell/scriptText.ts";
 import { sessionOnHost } from "../connect/ask.ts";
 import { sshHostNamed } from "../connect/names.ts";
 import type { Surroundings } from "./surroundings.ts";

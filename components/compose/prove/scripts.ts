@@ -1,14 +1,14 @@
 import * as pulumi from "@pulumi/pulumi";
-import { LOCAL_SHELL, stdinShellCommand } from "../../host-script/hostShell.ts";
-import { assignments, LOCAL_PREAMBLE } from "../../host-script/scriptText.ts";
+import type { Engine } from "../../engine-access/engine.ts";
 import { isLab } from "../../lib/pulumi/commandLines.ts";
-import type { Engine } from "../../lib/pulumi/engine.ts";
 import { runCountOf } from "../../lib/pulumi/onDemand.ts";
 import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { digest } from "../../lib/util/digest.ts";
 import { quote } from "../../lib/util/quote.ts";
 import type { ProbeImage } from "../../reachability/connect.ts";
 import { declareProbe, type LastProbe } from "../../reachability/probeStep.ts";
+import { LOCAL_SHELL, stdinShellCommand } from "../../shell/hostShell.ts";
+import { assignments, LOCAL_PREAMBLE } from "../../shell/scriptText.ts";
 import type { ProjectContext } from "../connect/types.ts";
 
 // A probe of a Compose project may need several engines at once. So its step runs on the

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ContainerContext } from "../../container/context.ts";
 import { isFine, judgeAtAGlance } from "../../container/life.ts";
 import type { Outcome } from "../../container/release.ts";
-import type { Engine } from "../../lib/pulumi/engine.ts";
+import type { Engine } from "../../engine-access/engine.ts";
 import { connection, refusal } from "../../lib/pulumi/sdk.ts";
 import type { InspectedContainer } from "../../lib/util/inspected.ts";
 import { abridged } from "../../lib/util/lists.ts";

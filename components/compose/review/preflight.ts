@@ -1,12 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { EngineShell } from "../../host-script/providerShell.ts";
+import { engineOf } from "../../engine-access/engine.ts";
+import { sshDestinationsOf } from "../../engine-access/engineShell.ts";
 import { isLab, labRecoverCommand, recoverCommand } from "../../lib/pulumi/commandLines.ts";
-import { engineOf } from "../../lib/pulumi/engine.ts";
-import { sshDestinationsOf } from "../../lib/pulumi/engineShell.ts";
 import { ownIdentity } from "../../lib/pulumi/ownLabels.ts";
 import { reportUnknown } from "../../lib/pulumi/probing.ts";
 import { ownerOf } from "../../lib/util/identity.ts";
 import { causeOf } from "../../lib/util/userError.ts";
+import type { EngineShell } from "../../shell/providerShell.ts";
 import type { ConnectedPlan } from "../connect/types.ts";
 import type { History } from "../plan/history.ts";
 import type { PlannedSite } from "../plan/types.ts";

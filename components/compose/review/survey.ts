@@ -1,11 +1,11 @@
 import { posix } from "node:path";
 import { surveyContainers } from "../../container/context.ts";
 import { isCdiName } from "../../container/devices.ts";
-import { LOCAL_SHELL, runScript, type ScriptShell, textOf } from "../../host-script/hostShell.ts";
-import { assignments, readScript } from "../../host-script/scriptText.ts";
-import type { Engine } from "../../lib/pulumi/engine.ts";
+import type { Engine } from "../../engine-access/engine.ts";
 import { quote } from "../../lib/util/quote.ts";
 import { errorTail } from "../../lib/util/run.ts";
+import { LOCAL_SHELL, runScript, type ScriptShell, textOf } from "../../shell/hostShell.ts";
+import { assignments, readScript } from "../../shell/scriptText.ts";
 import { copyVariables } from "../declare/copies/copyVariables.ts";
 import { volumeNamesOf } from "../plan/stores.ts";
 import { currentHoldings, recordedSiteHoldings } from "./held.ts";

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
-import { providerEnvironment } from "../../lib/pulumi/engineShell.ts";
+import { providerEnvironment } from "../../engine-access/engineShell.ts";
 import { recordedChild } from "../../lib/pulumi/recorded.ts";
 import { possibleUrns } from "../../lib/pulumi/sdk.ts";
 import type { BuiltImage } from "../builtImage.ts";

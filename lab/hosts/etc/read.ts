@@ -1,5 +1,5 @@
-import { shellScript } from "../../../components/host-script/facts.ts";
 import { type Shell, sh } from "../../../components/lib/util/shell.ts";
+import { shellScript } from "../../../components/shell/facts.ts";
 import type { Container } from "../containers.ts";
 import { ProbeError } from "../probeError.ts";
 import type { HostSession } from "../session.ts";

@@ -1,7 +1,7 @@
 import { certificatesIn } from "../../../components/etcd-cluster/certificateText.ts";
 import { CLOCK_FIX } from "../../../components/etcd-cluster/clocks.ts";
-import type { FactScript, Facts } from "../../../components/host-script/facts.ts";
 import { type Finding, problem } from "../../../components/lib/util/finding.ts";
+import type { FactScript, Facts } from "../../../components/shell/facts.ts";
 import { factsOn } from "../facts.ts";
 import type { HostSession } from "../session.ts";
 

@@ -1,6 +1,6 @@
-import { type Facts, readFacts } from "../../../components/host-script/facts.ts";
 import { type Finding, problem } from "../../../components/lib/util/finding.ts";
 import { type Shell, sh } from "../../../components/lib/util/shell.ts";
+import { type Facts, readFacts } from "../../../components/shell/facts.ts";
 import { remountAdvice } from "../remount.ts";
 import type { HostSession } from "../session.ts";
 import { etcdScriptText } from "./script.ts";

@@ -1,7 +1,7 @@
-import { type Facts, readFacts } from "../../../components/host-script/facts.ts";
-import { scriptOf } from "../../../components/host-script/hostShell.ts";
-import { assignments, readScript } from "../../../components/host-script/scriptText.ts";
 import { errorTail } from "../../../components/lib/util/run.ts";
+import { type Facts, readFacts } from "../../../components/shell/facts.ts";
+import { scriptOf } from "../../../components/shell/hostShell.ts";
+import { assignments, readScript } from "../../../components/shell/scriptText.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { LabError } from "../errors.ts";
 import { askOverSsh } from "../overSsh.ts";

@@ -1,5 +1,5 @@
-import { recordedOutput } from "../../../components/host-script/frame.ts";
 import { counted } from "../../../components/lib/util/lists.ts";
+import { recordedOutput } from "../../../components/shell/frame.ts";
 import {
   digestOf,
   type EtcdKey,

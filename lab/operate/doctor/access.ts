@@ -1,10 +1,10 @@
 import { createHash } from "node:crypto";
-import { LoginShellError, ScriptError, textOf } from "../../../components/host-script/hostShell.ts";
-import { jumpCommand } from "../../../components/host-script/sshOptions.ts";
 import { type Finding, problem } from "../../../components/lib/util/finding.ts";
 import { counted } from "../../../components/lib/util/lists.ts";
 import { quoteIfNeeded } from "../../../components/lib/util/quote.ts";
 import { errorTail, run, TimeoutError } from "../../../components/lib/util/run.ts";
+import { LoginShellError, ScriptError, textOf } from "../../../components/shell/hostShell.ts";
+import { jumpCommand } from "../../../components/shell/sshOptions.ts";
 import {
   LOGIN_SHELL_FIX,
   loginArguments,

@@ -1,13 +1,13 @@
+import { overlap } from "../../../components/lib/cidr.ts";
+import { type Finding, ok, problem, skipped } from "../../../components/lib/util/finding.ts";
+import { type Identity, ownerOf } from "../../../components/lib/util/identity.ts";
+import { operands, type Shell, sh } from "../../../components/lib/util/shell.ts";
 import {
   type FactScript,
   type Facts,
   readFacts,
   shellScript,
-} from "../../../components/host-script/facts.ts";
-import { overlap } from "../../../components/lib/cidr.ts";
-import { type Finding, ok, problem, skipped } from "../../../components/lib/util/finding.ts";
-import { type Identity, ownerOf } from "../../../components/lib/util/identity.ts";
-import { operands, type Shell, sh } from "../../../components/lib/util/shell.ts";
+} from "../../../components/shell/facts.ts";
 import { hostInterfaces } from "../../../stacks/environment/unlabelled.ts";
 import { publishAddressOn } from "../../../stacks/settings/placement.ts";
 import { type Reservation, reservationsOn } from "../../../stacks/settings/reservations.ts";

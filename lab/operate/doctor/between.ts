@@ -11,7 +11,6 @@ import { readFirewall } from "../../../components/firewall/read.ts";
 import { answersAbout, PEERS_SCRIPT } from "../../../components/host-path/answers.ts";
 import { type NeededPort, silentPortFinding } from "../../../components/host-path/findings.ts";
 import { HOST_PORTS, isClusterLab } from "../../../components/host-path/hostPorts.ts";
-import { type Facts, readFacts, shellScript } from "../../../components/host-script/facts.ts";
 import {
   type Finding,
   ok,
@@ -20,6 +19,7 @@ import {
   warning,
 } from "../../../components/lib/util/finding.ts";
 import { UNTIL_BOOT } from "../../../components/lib/util/untilBoot.ts";
+import { type Facts, readFacts, shellScript } from "../../../components/shell/facts.ts";
 import { clusterSettings, hasEtcdTls } from "../../../stacks/settings/etcdCluster.ts";
 import { overlayOf } from "../../../stacks/settings/placement.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";

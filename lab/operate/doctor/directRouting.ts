@@ -1,8 +1,8 @@
 import { isDockerRule } from "../../../components/firewall/foreignRules.ts";
 import { readFirewall } from "../../../components/firewall/read.ts";
 import type { Firewall, Rule } from "../../../components/firewall/rules.ts";
-import type { Facts } from "../../../components/host-script/facts.ts";
 import { type Finding, ok, skipped, warning } from "../../../components/lib/util/finding.ts";
+import type { Facts } from "../../../components/shell/facts.ts";
 import { describedLab } from "../../../stacks/labs/index.ts";
 import { labsOn, publishAddressOn } from "../../../stacks/settings/placement.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";

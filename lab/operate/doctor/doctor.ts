@@ -1,5 +1,4 @@
 import { FIREWALL_FACTS } from "../../../components/firewall/read.ts";
-import { type Facts, readFacts, shellScript } from "../../../components/host-script/facts.ts";
 import {
   type Finding,
   ok,
@@ -9,6 +8,7 @@ import {
 } from "../../../components/lib/util/finding.ts";
 import { ownerOf } from "../../../components/lib/util/identity.ts";
 import { errorTail, run } from "../../../components/lib/util/run.ts";
+import { type Facts, readFacts, shellScript } from "../../../components/shell/facts.ts";
 import { vmName } from "../../../stacks/environment/unlabelled.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { parseHosts, settingPaths } from "../../../stacks/settings/config.ts";

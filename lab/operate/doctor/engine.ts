@@ -1,4 +1,3 @@
-import type { Facts } from "../../../components/host-script/facts.ts";
 import {
   type Finding,
   ok,
@@ -7,6 +6,7 @@ import {
   warning,
 } from "../../../components/lib/util/finding.ts";
 import { chainedWithAnd, type Shell, sh } from "../../../components/lib/util/shell.ts";
+import type { Facts } from "../../../components/shell/facts.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import { engineRefusal } from "../../../toolchain/engineRefusal.ts";
 import { pulumiHome } from "../../../toolchain/plugins.ts";

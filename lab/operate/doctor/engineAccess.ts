@@ -1,10 +1,4 @@
 import {
-  type FactScript,
-  type Facts,
-  readFacts,
-  shellScript,
-} from "../../../components/host-script/facts.ts";
-import {
   type Finding,
   ok,
   problem,
@@ -13,6 +7,12 @@ import {
 } from "../../../components/lib/util/finding.ts";
 import { errorTail } from "../../../components/lib/util/run.ts";
 import { chainedWithAnd, type Shell, sh } from "../../../components/lib/util/shell.ts";
+import {
+  type FactScript,
+  type Facts,
+  readFacts,
+  shellScript,
+} from "../../../components/shell/facts.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { hostEngine } from "../../../stacks/settings/hostNeeds.ts";
 import { accessToOwnHost } from "../../../stacks/settings/hosts.ts";

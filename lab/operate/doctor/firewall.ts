@@ -8,7 +8,6 @@ import { hasGuard } from "../../../components/firewall/guard.ts";
 import { readFirewall } from "../../../components/firewall/read.ts";
 import type { Backend, Firewall } from "../../../components/firewall/rules.ts";
 import { type PacketProperties, rulePathsIn } from "../../../components/firewall/ways.ts";
-import type { Facts } from "../../../components/host-script/facts.ts";
 import {
   distinctFindings,
   type Finding,
@@ -17,6 +16,7 @@ import {
   skipped,
   warning,
 } from "../../../components/lib/util/finding.ts";
+import type { Facts } from "../../../components/shell/facts.ts";
 import { engineInfo, nonDockerEngineName } from "../../hosts/engineInfo.ts";
 import {
   type EngineSettings,

@@ -4,12 +4,6 @@ import { sourceVariables } from "../../../components/etcd-cluster/settings.ts";
 import { FIREWALL_FACTS } from "../../../components/firewall/read.ts";
 import { type ClusterLab, isClusterLab } from "../../../components/host-path/hostPorts.ts";
 import {
-  type FactScript,
-  type Facts,
-  readFacts,
-  shellScript,
-} from "../../../components/host-script/facts.ts";
-import {
   type Finding,
   ok,
   problem,
@@ -18,6 +12,12 @@ import {
 } from "../../../components/lib/util/finding.ts";
 import { ownerOf } from "../../../components/lib/util/identity.ts";
 import { PORTS } from "../../../components/lib/util/ports.ts";
+import {
+  type FactScript,
+  type Facts,
+  readFacts,
+  shellScript,
+} from "../../../components/shell/facts.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { clusterSettings } from "../../../stacks/settings/etcdCluster.ts";

@@ -4,9 +4,9 @@ import {
   parseSshConnection,
 } from "../../../components/firewall/loginLimit.ts";
 import { FIREWALL_FACTS, readFirewall } from "../../../components/firewall/read.ts";
-import { type Facts, readFacts, shellScript } from "../../../components/host-script/facts.ts";
 import { type Finding, skipped, withHostInFixes } from "../../../components/lib/util/finding.ts";
 import { errorTail } from "../../../components/lib/util/run.ts";
+import { type Facts, readFacts, shellScript } from "../../../components/shell/facts.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { accessToOwnHost } from "../../../stacks/settings/hosts.ts";
 import { runOverSsh } from "../../hosts/overSsh.ts";

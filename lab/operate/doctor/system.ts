@@ -1,4 +1,3 @@
-import type { Facts } from "../../../components/host-script/facts.ts";
 import {
   type Finding,
   ok,
@@ -7,6 +6,7 @@ import {
   warning,
 } from "../../../components/lib/util/finding.ts";
 import { UNTIL_BOOT } from "../../../components/lib/util/untilBoot.ts";
+import type { Facts } from "../../../components/shell/facts.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import { RESTART_CAUTION } from "../../hosts/engineSettings.ts";
 import { judgeFreeSpace, LAB_REMOVAL_CAUTION } from "./finding.ts";

@@ -1,4 +1,3 @@
-import type { FactScript, Facts } from "../../../components/host-script/facts.ts";
 import {
   type Finding,
   ok,
@@ -7,6 +6,7 @@ import {
   warning,
 } from "../../../components/lib/util/finding.ts";
 import { VM_DEFAULTS } from "../../../components/practice-vm/defaults.ts";
+import type { FactScript, Facts } from "../../../components/shell/facts.ts";
 import type { HostMachine } from "../../hosts/machines.ts";
 import { machineTitle } from "../../verify/findings/machine.ts";
 import { judgeFreeSpace } from "./finding.ts";

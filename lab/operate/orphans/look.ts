@@ -1,8 +1,8 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import * as z from "zod";
-import { shellScript } from "../../../components/host-script/facts.ts";
 import { errorTail } from "../../../components/lib/util/run.ts";
+import { shellScript } from "../../../components/shell/facts.ts";
 import { userKeyFile } from "../../../stacks/environment/unlabelled.ts";
 import { PROJECT, PROJECT_NAME } from "../../../toolchain/environment.ts";
 import { SERVICE_LABEL } from "../../hosts/containers.ts";

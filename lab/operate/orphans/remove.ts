@@ -1,6 +1,7 @@
-import { assignments, readScript, withVerbs } from "../../../components/host-script/scriptText.ts";
+import { withVerbs } from "../../../components/host-script/verbs.ts";
 import { COMPOSE_PROJECT } from "../../../components/lib/util/dockerNames.ts";
 import { errorTail } from "../../../components/lib/util/run.ts";
+import { assignments, readScript } from "../../../components/shell/scriptText.ts";
 import { removeContainer } from "../../recovery/removeContainer.ts";
 import { environmentOwnerMark } from "../../verify/declared/ours.ts";
 import { ORPHAN_KINDS, type SweptKind } from "./kinds.ts";

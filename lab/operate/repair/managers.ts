@@ -1,7 +1,7 @@
 import { failureTolerance } from "../../../components/etcd-cluster/settings.ts";
-import { type Facts, readFacts, shellScript } from "../../../components/host-script/facts.ts";
 import type { Finding } from "../../../components/lib/util/finding.ts";
 import { errorTail } from "../../../components/lib/util/run.ts";
+import { type Facts, readFacts, shellScript } from "../../../components/shell/facts.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { runOverSsh } from "../../hosts/overSsh.ts";
 import { hostNamed, hostSessions } from "../../hosts/sshSessions.ts";

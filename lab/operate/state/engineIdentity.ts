@@ -1,9 +1,9 @@
-import { recordedOutput } from "../../../components/host-script/frame.ts";
-import { assignments, readScript } from "../../../components/host-script/scriptText.ts";
 import { DEFAULT_ENGINE } from "../../../components/lib/util/dockerNames.ts";
 import { type Finding, problem } from "../../../components/lib/util/finding.ts";
 import { errorTail, run } from "../../../components/lib/util/run.ts";
 import { sh } from "../../../components/lib/util/shell.ts";
+import { recordedOutput } from "../../../components/shell/frame.ts";
+import { assignments, readScript } from "../../../components/shell/scriptText.ts";
 import { renameProblem } from "../../../stacks/settings/renamed.ts";
 import { backendFolder } from "../../../toolchain/fileBackend.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";

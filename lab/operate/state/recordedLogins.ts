@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { dialLimits } from "../../../components/host-script/dialLimits.ts";
-import { sshOptions } from "../../../components/host-script/sshOptions.ts";
+import { sshOptions } from "../../../components/shell/sshOptions.ts";
 import { accessToOwnHost, type OwnHost } from "../../../stacks/settings/hosts.ts";
 import { asSecret, revealed } from "../../recovery/secrets.ts";
 import { editState } from "./editState.ts";

@@ -1,7 +1,7 @@
-import { readScript } from "../../../components/host-script/scriptText.ts";
 import { distinctFindings, type Finding } from "../../../components/lib/util/finding.ts";
 import { hostId } from "../../../components/lib/util/nodeId.ts";
 import { errorTail } from "../../../components/lib/util/run.ts";
+import { readScript } from "../../../components/shell/scriptText.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { beginJournal, refuseRunning, runLocked, undoDrill } from "../../operate/state/journal.ts";
 import { selectChecks } from "../../verify/checks/select.ts";

@@ -1,6 +1,9 @@
 import { ClusterStoreEngine } from "../../../components/cluster-store-engine/ClusterStoreEngine.ts";
+import {
+  appendToChain,
+  engineChainKey,
+} from "../../../components/engine-access/dependencyChain.ts";
 import { lastHostAddress } from "../../../components/lib/cidr.ts";
-import { appendToChain, engineChainKey } from "../../../components/lib/pulumi/dependencyChain.ts";
 import { GWBRIDGE } from "../../../components/lib/util/dockerNames.ts";
 import { ownerOf } from "../../../components/lib/util/identity.ts";
 import { OverlayNetwork } from "../../../components/overlay-network/OverlayNetwork.ts";

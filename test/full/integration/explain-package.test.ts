@@ -3,7 +3,7 @@ import { chmodSync, copyFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { dropPolicyFindings } from "../../../components/firewall/foreignRules.ts";
 import { readFirewall } from "../../../components/firewall/read.ts";
-import { readFacts } from "../../../components/host-script/facts.ts";
+import { readFacts } from "../../../components/shell/facts.ts";
 import { bundle } from "../../../toolchain/package/bundle.js";
 import { VPN, WITH_CHECKED_ADVICE } from "../../support/explain/advice.ts";
 import { type Cause, NO_TABLE, nft } from "../../support/explain/causes.ts";

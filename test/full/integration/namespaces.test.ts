@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
-import { readScript } from "../../../components/host-script/scriptText.ts";
 import { run } from "../../../components/lib/util/run.ts";
 import { NetworkNamespace } from "../../../components/network-namespace/NetworkNamespace.ts";
+import { readScript } from "../../../components/shell/scriptText.ts";
 import { VethPair } from "../../../components/veth-pair/VethPair.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { assignments } from "../../../components/host-script/scriptText.ts";
+import { assignments } from "../../../components/shell/scriptText.ts";
 import { visit } from "./application.ts";
 import { type BareHosts, bareHostsOfSuite } from "./bareHosts.ts";
 import { makeTeam } from "./colleague.ts";

@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { assignments, readScript, withVerbs } from "../../../components/host-script/scriptText.ts";
+import { withVerbs } from "../../../components/host-script/verbs.ts";
+import { assignments, readScript } from "../../../components/shell/scriptText.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { fakePrograms } from "../fakes.ts";
 

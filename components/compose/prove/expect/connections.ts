@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Outcome } from "../../../container/release.ts";
-import type { Engine } from "../../../lib/pulumi/engine.ts";
+import type { Engine } from "../../../engine-access/engine.ts";
 import { reportDrift, reportUnknown } from "../../../lib/pulumi/probing.ts";
 import { digest } from "../../../lib/util/digest.ts";
 import { causeOf } from "../../../lib/util/userError.ts";

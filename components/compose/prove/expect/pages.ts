@@ -1,6 +1,5 @@
 import type { Outcome } from "../../../container/release.ts";
-import { runCommand } from "../../../host-script/hostShell.ts";
-import type { Engine } from "../../../lib/pulumi/engine.ts";
+import type { Engine } from "../../../engine-access/engine.ts";
 import { valueIfKnown } from "../../../lib/pulumi/sdk.ts";
 import { errorTail } from "../../../lib/util/run.ts";
 import { causeOf } from "../../../lib/util/userError.ts";
@@ -15,6 +14,7 @@ import {
   pageIn,
   patternOf,
 } from "../../../reachability/pages.ts";
+import { runCommand } from "../../../shell/hostShell.ts";
 import type { PlannedService } from "../../plan/types.ts";
 import type { Outcomes } from "../../release/outcomes.ts";
 import type { Surroundings } from "../surroundings.ts";

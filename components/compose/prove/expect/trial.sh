@@ -3,8 +3,8 @@
 #
 # Variables: BORROWED (see borrow.sh), and
 #   SLOWNESS  the factor for time limits
-# shellcheck source=components/host-script/path.sh
-. ../../../host-script/path.sh
+# shellcheck source=components/shell/path.sh
+. ../../../shell/path.sh
 # shellcheck source=components/compose/prove/borrow.sh
 . ../borrow.sh
 

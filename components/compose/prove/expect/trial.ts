@@ -1,5 +1,4 @@
-import { readScriptWithoutComments } from "../../../host-script/scriptText.ts";
-import type { Engine } from "../../../lib/pulumi/engine.ts";
+import type { Engine } from "../../../engine-access/engine.ts";
 import { quote } from "../../../lib/util/quote.ts";
 import {
   connectCommand,
@@ -25,6 +24,7 @@ import {
   type Violation,
   violationsOf,
 } from "../../../reachability/violations.ts";
+import { readScriptWithoutComments } from "../../../shell/scriptText.ts";
 import { hereDocument, preambleFor, shellCodeOf } from "../scripts.ts";
 
 // Turns one expectation into one script for all its pairs of containers, and reads the output.

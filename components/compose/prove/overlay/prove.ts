@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import { isGone } from "../../../host-script/host.ts";
-import type { Engine } from "../../../lib/pulumi/engine.ts";
+import type { Engine } from "../../../engine-access/engine.ts";
 import { failInStep } from "../../../lib/pulumi/failingStep.ts";
 import { connection, valueIfKnown } from "../../../lib/pulumi/sdk.ts";
 import { digest } from "../../../lib/util/digest.ts";
+import { isGone } from "../../../machines/host.ts";
 import { lastErrorIn } from "../../../reachability/connect.ts";
 import { lastProbeOf } from "../../../reachability/probeStep.ts";
 import { sshHostNamed } from "../../connect/names.ts";

@@ -1,7 +1,7 @@
-import { assignments, readScriptWithoutComments } from "../../../host-script/scriptText.ts";
-import type { Engine } from "../../../lib/pulumi/engine.ts";
+import type { Engine } from "../../../engine-access/engine.ts";
 import { quote } from "../../../lib/util/quote.ts";
 import { connectCommand, inNetworkOf, type ProbeImage } from "../../../reachability/connect.ts";
+import { assignments, readScriptWithoutComments } from "../../../shell/scriptText.ts";
 import type { HostPair } from "../pathTests.ts";
 import { hereDocument, preambleFor, shellCodeOf, temporaryName } from "../scripts.ts";
 

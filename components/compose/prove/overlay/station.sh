@@ -6,8 +6,8 @@
 #   NETWORK   the overlay's id
 #   SLOWNESS  the factor for time limits
 # The caller defines `run_station`, and `connect ADDRESS`, which runs connect.sh in the station.
-# shellcheck source=components/host-script/path.sh
-. ../../../host-script/path.sh
+# shellcheck source=components/shell/path.sh
+. ../../../shell/path.sh
 # shellcheck source=components/compose/prove/borrow.sh
 . ../borrow.sh
 # shellcheck source=components/swarm-cluster/await.sh

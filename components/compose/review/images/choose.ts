@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { engineOf } from "../../../lib/pulumi/engine.ts";
-import { providerEnvironment } from "../../../lib/pulumi/engineShell.ts";
+import { engineOf } from "../../../engine-access/engine.ts";
+import { providerEnvironment } from "../../../engine-access/engineShell.ts";
 import { reportUnknown } from "../../../lib/pulumi/probing.ts";
 import { connection } from "../../../lib/pulumi/sdk.ts";
 import { forTerminal } from "../../../lib/util/controlCharacters.ts";

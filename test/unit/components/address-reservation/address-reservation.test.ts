@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { shellScript } from "../../../../components/host-script/facts.ts";
-import { readScript } from "../../../../components/host-script/scriptText.ts";
+import { shellScript } from "../../../../components/shell/facts.ts";
+import { readScript } from "../../../../components/shell/scriptText.ts";
 import { naming } from "../../../support/assertions.ts";
 import { fakePrograms } from "../../fakes.ts";
 

@@ -14,12 +14,9 @@ import { join, relative } from "node:path";
 import { copyVariables } from "../../../../components/compose/declare/copies/copyVariables.ts";
 import { historyOf } from "../../../../components/compose/plan/history.ts";
 import { surveyFiles } from "../../../../components/compose/review/survey.ts";
-import { LOCAL_SHELL } from "../../../../components/host-script/hostShell.ts";
-import {
-  assignments,
-  readScript,
-  withVerbs,
-} from "../../../../components/host-script/scriptText.ts";
+import { withVerbs } from "../../../../components/host-script/verbs.ts";
+import { LOCAL_SHELL } from "../../../../components/shell/hostShell.ts";
+import { assignments, readScript } from "../../../../components/shell/scriptText.ts";
 import { writeFiles } from "../../../support/compose/projects.ts";
 import { planOf } from "../../../support/compose/simulated.ts";
 import { scratchFolder } from "../../../support/workshop.ts";

@@ -6,7 +6,7 @@ import {
   decideImage,
   type ImageFacts,
 } from "../../../../components/compose/review/images/decide.ts";
-import { Engine } from "../../../../components/lib/pulumi/engine.ts";
+import { Engine } from "../../../../components/engine-access/engine.ts";
 import { credentialsFor } from "../../../../components/service-image/dockerLogin.js";
 import { askRegistry, REGISTRY_CLIENT } from "../../../../components/service-image/registry.ts";
 import { fakePrograms } from "../../fakes.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readScriptWithoutComments } from "../../../../components/host-script/scriptText.ts";
+import { readScriptWithoutComments } from "../../../../components/shell/scriptText.ts";
 import { fakeProgramsOnPath } from "../../fakes.ts";
 
 const LATE =

@@ -6,8 +6,8 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSy
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { assignments, readScript } from "../../../../components/host-script/scriptText.ts";
 import { run } from "../../../../components/lib/util/run.ts";
+import { assignments, readScript } from "../../../../components/shell/scriptText.ts";
 import { scratchFolder } from "../../../support/workshop.ts";
 import { fakePrograms } from "../../fakes.ts";
 

@@ -6,7 +6,7 @@ import {
   engineVariables,
 } from "../../../../components/docker-engine/source.ts";
 import { sourceVariables } from "../../../../components/etcd-cluster/settings.ts";
-import { assignments, readScript } from "../../../../components/host-script/scriptText.ts";
+import { assignments, readScript } from "../../../../components/shell/scriptText.ts";
 import { scratchFolder } from "../../../support/workshop.ts";
 import { fakePrograms } from "../../fakes.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readScript } from "../../../../components/host-script/scriptText.ts";
+import { readScript } from "../../../../components/shell/scriptText.ts";
 import { fakePrograms } from "../../fakes.ts";
 
 const ENGINE = readScript(

@@ -9,13 +9,10 @@ import {
   serialsNotValidYet,
 } from "../../../../components/etcd-cluster/certificateText.ts";
 import { BACKDATED_SEC, nowSec } from "../../../../components/etcd-cluster/clocks.ts";
-import { readFacts } from "../../../../components/host-script/facts.ts";
-import { unframed } from "../../../../components/host-script/frame.ts";
-import {
-  assignments,
-  readScript,
-  withVerbs,
-} from "../../../../components/host-script/scriptText.ts";
+import { withVerbs } from "../../../../components/host-script/verbs.ts";
+import { readFacts } from "../../../../components/shell/facts.ts";
+import { unframed } from "../../../../components/shell/frame.ts";
+import { assignments, readScript } from "../../../../components/shell/scriptText.ts";
 import {
   certificatesOf,
   type HostCertificate,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readScript } from "../../../../components/host-script/scriptText.ts";
+import { readScript } from "../../../../components/shell/scriptText.ts";
 import { fakePrograms } from "../../fakes.ts";
 
 const SCRIPT = new URL("../../../../components/etcd-cluster/etcdctl.sh", import.meta.url);

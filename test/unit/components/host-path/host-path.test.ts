@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { incomingFaults } from "../../../../components/firewall/peers.ts";
 import { readFirewall } from "../../../../components/firewall/read.ts";
 import { portFaults } from "../../../../components/host-path/testPath.ts";
-import { readFacts } from "../../../../components/host-script/facts.ts";
 import { UNTIL_BOOT } from "../../../../components/lib/util/untilBoot.ts";
+import { readFacts } from "../../../../components/shell/facts.ts";
 import { naming } from "../../../support/assertions.ts";
 
 const [SENDER, RECEIVER] = ["192.0.2.11", "192.0.2.12"];

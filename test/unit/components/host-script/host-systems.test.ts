@@ -1,13 +1,10 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { dirname } from "node:path";
-import { shellScript } from "../../../../components/host-script/facts.ts";
-import { unframed } from "../../../../components/host-script/frame.ts";
-import {
-  assignments,
-  readScript,
-  withVerbs,
-} from "../../../../components/host-script/scriptText.ts";
+import { withVerbs } from "../../../../components/host-script/verbs.ts";
+import { shellScript } from "../../../../components/shell/facts.ts";
+import { unframed } from "../../../../components/shell/frame.ts";
+import { assignments, readScript } from "../../../../components/shell/scriptText.ts";
 import { runOverSsh } from "../../../../lab/hosts/overSsh.ts";
 import { scratchFolder } from "../../../support/workshop.ts";
 import { fakePrograms, fakeProgramsOnPath } from "../../fakes.ts";

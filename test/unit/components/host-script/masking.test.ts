@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { assessDrift } from "../../../../components/host-script/drift.ts";
 import { maskProbeSecrets, secretsOf } from "../../../../components/host-script/masking.ts";
-import { assignments, withVerbs } from "../../../../components/host-script/scriptText.ts";
+import { withVerbs } from "../../../../components/host-script/verbs.ts";
+import { assignments } from "../../../../components/shell/scriptText.ts";
 
 describe("masking secrets in a drift probe's message", () => {
   /**

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { readScript } from "../../../../components/host-script/scriptText.ts";
 import { run } from "../../../../components/lib/util/run.ts";
+import { readScript } from "../../../../components/shell/scriptText.ts";
 import { scratchFolder } from "../../../support/workshop.ts";
 
 const SCRIPT = new URL("../../../../components/image-copy/send.sh", import.meta.url);

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readScript } from "../../../../components/host-script/scriptText.ts";
 import { run } from "../../../../components/lib/util/run.ts";
 import { showsTrace } from "../../../../components/machines/traces.ts";
+import { readScript } from "../../../../components/shell/scriptText.ts";
 import { scratchFolder } from "../../../support/workshop.ts";
 
 const SCRIPT = readScript(new URL("../../../../components/machines/traces.sh", import.meta.url));

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { assignments, readScript } from "../../../../components/host-script/scriptText.ts";
+import { assignments, readScript } from "../../../../components/shell/scriptText.ts";
 import { PROJECT } from "../../../../toolchain/environment.ts";
 import { fakePrograms } from "../../fakes.ts";
 

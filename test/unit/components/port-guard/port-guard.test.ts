@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
+import { ClusterStoreEngine, SwarmCluster } from "../../../../components/index.ts";
+import { admittedLines, nextClaimName } from "../../../../components/port-guard/claim.ts";
 import {
   assignments,
   parseAssignments,
   readScript,
-} from "../../../../components/host-script/scriptText.ts";
-import { ClusterStoreEngine, SwarmCluster } from "../../../../components/index.ts";
-import { admittedLines, nextClaimName } from "../../../../components/port-guard/claim.ts";
+} from "../../../../components/shell/scriptText.ts";
 import { fakePrograms } from "../../fakes.ts";
 import { recordRequests, recordResources, settled, textOf } from "../../mocks.ts";
 

@@ -9,13 +9,10 @@ import {
   HostScript,
   type SshHost,
 } from "../../../../components/host-script/HostScript.ts";
-import {
-  assignments,
-  readScript,
-  withVerbs,
-} from "../../../../components/host-script/scriptText.ts";
+import { withVerbs } from "../../../../components/host-script/verbs.ts";
 import { PracticeNode } from "../../../../components/practice-node/PracticeNode.ts";
 import { RemoteEngine } from "../../../../components/RemoteEngine.ts";
+import { assignments, readScript } from "../../../../components/shell/scriptText.ts";
 import { SshKey } from "../../../../components/ssh-key/SshKey.ts";
 import { scratchFolder } from "../../../support/workshop.ts";
 import { fakePrograms } from "../../fakes.ts";

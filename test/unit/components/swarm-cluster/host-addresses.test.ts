@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
-import { identityProblem } from "../../../../components/host-script/identity.ts";
-import { readScript } from "../../../../components/host-script/scriptText.ts";
+import { identityProblem } from "../../../../components/host-access/identity.ts";
+import { readScript } from "../../../../components/shell/scriptText.ts";
 import {
   changedAddressProblem,
   exclusionProblem,

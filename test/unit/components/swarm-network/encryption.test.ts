@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readScript } from "../../../../components/host-script/scriptText.ts";
+import { readScript } from "../../../../components/shell/scriptText.ts";
 import { mixedEnginesProblem } from "../../../../components/swarm-network/encryption.ts";
 import { fakePrograms } from "../../fakes.ts";
 

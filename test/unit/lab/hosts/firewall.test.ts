@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { dropPolicyFindings, foreignRules } from "../../../../components/firewall/foreignRules.ts";
 import { mayHold, packetsBetween, rulePathsIn } from "../../../../components/firewall/ways.ts";
-import { readFacts } from "../../../../components/host-script/facts.ts";
+import { readFacts } from "../../../../components/shell/facts.ts";
 import { readEngineSettings } from "../../../../lab/hosts/engineSettings.ts";
 import {
   dnatRulesOfPort,

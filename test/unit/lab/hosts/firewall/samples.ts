@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import type { FirewallManager } from "../../../../../components/firewall/managers.ts";
 import { readFirewall } from "../../../../../components/firewall/read.ts";
 import type { Firewall } from "../../../../../components/firewall/rules.ts";
-import { type Facts, readFacts } from "../../../../../components/host-script/facts.ts";
+import { type Facts, readFacts } from "../../../../../components/shell/facts.ts";
 import type { Network } from "../../../../../lab/hosts/networks.ts";
 
 /**

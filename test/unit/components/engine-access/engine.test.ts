@@ -3,12 +3,12 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { Engine } from "../../../../../components/lib/pulumi/engine.ts";
-import { engineShellOf } from "../../../../../components/lib/pulumi/engineShell.ts";
-import { RemoteEngine } from "../../../../../components/RemoteEngine.ts";
-import { scratchFolder } from "../../../../support/workshop.ts";
-import { fakeProgramsOnPath } from "../../../fakes.ts";
-import { recordResources } from "../../../mocks.ts";
+import { Engine } from "../../../../components/engine-access/engine.ts";
+import { engineShellOf } from "../../../../components/engine-access/engineShell.ts";
+import { RemoteEngine } from "../../../../components/RemoteEngine.ts";
+import { scratchFolder } from "../../../support/workshop.ts";
+import { fakeProgramsOnPath } from "../../fakes.ts";
+import { recordResources } from "../../mocks.ts";
 
 describe("Engine, which queries the engine of a Docker provider", () => {
   const { program } = fakeProgramsOnPath();

@@ -1,6 +1,12 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { parseAssignments } from "../shell/scriptText.ts";
 import type { PinnedLogin } from "../ssh-session/account.ts";
-import type { LastRun, Login } from "./lastRun.ts";
-import { parseAssignments } from "./scriptText.ts";
+import type { PinnedConnection } from "./host.ts";
+
+/** An SSH connection as recorded in the Pulumi state, with plain values instead of outputs. */
+export type Login = pulumi.Unwrap<PinnedConnection> & {
+  readonly proxy?: pulumi.Unwrap<PinnedConnection>;
+};
 
 export type Surroundings = Pick<PinnedLogin, "agentSocket" | "slowness" | "vmId">;
 
@@ -25,7 +31,7 @@ export function loginOfConnection(login: Login, surroundings: Surroundings): Pin
 
 /** Returns the login of a script's last run. */
 export function recordedLoginOf(
-  { connection: login, stdin = "" }: Pick<LastRun, "connection" | "stdin">,
+  { connection: login, stdin = "" }: { readonly connection?: Login; readonly stdin?: string },
   slowness = 1,
 ): PinnedLogin | undefined {
   const vmId = parseAssignments(stdin).MACHINE;

@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
+import { engineLoginOf, sessionOf } from "../host-access/hostSessions.ts";
+import type { SshHost } from "../machines/host.ts";
+import { sshShell } from "../shell/hostShell.ts";
+import type { EngineShell } from "../shell/providerShell.ts";
+import { sshOptions } from "../shell/sshOptions.ts";
 import { loginOfShell } from "../ssh-session/login.ts";
 import type { Session } from "../ssh-session/session.ts";
 import { sessionFor } from "../ssh-session/sessions.ts";
-import type { SshHost } from "./host.ts";
-import { engineLoginOf, sessionOf } from "./hostSessions.ts";
-import { sshShell } from "./hostShell.ts";
-import type { EngineShell } from "./providerShell.ts";
-import { sshOptions } from "./sshOptions.ts";
 
 /**
  * Returns the session for the questions to a Docker provider's engine, if the provider uses SSH.

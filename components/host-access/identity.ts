@@ -1,8 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { recordedAs } from "../lib/pulumi/recorded.ts";
 import { DOCKER_PROVIDER, type Machine, machineOf } from "../machines/recorded.ts";
+import { keyOf } from "../shell/sshOptions.ts";
 import type { LastRun } from "./lastRun.ts";
-import { keyOf } from "./sshOptions.ts";
 
 // Pulumi knows a machine by its `identity`, or else by its SSH address. A new value replaces
 // everything on the machine, although the host key may show that the machine is the same.

@@ -1,8 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
-import { previewableOnNewVm } from "../host-script/vm.ts";
-import { dockerProviderOf, providerHosts } from "../lib/pulumi/engineShell.ts";
-import { recordedAs, recordedOfType } from "../lib/pulumi/recorded.ts";
+import {
+  previewableOnNewVm,
+  REMOTE_ENGINE,
+  type RecordedEngine,
+  recordedEngines,
+} from "../host-access/vm.ts";
+import { recordedAs } from "../lib/pulumi/recorded.ts";
 import { unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { dockerProviderOf, providerHosts } from "./engineShell.ts";
 
 // Pulumi replaces the objects of an engine along with the engine's VM only from CLI 3.260 on, and
 // only within the update that replaces the VM. A replacement trigger also works with older CLIs, and
@@ -10,16 +15,6 @@ import { unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
 //
 // The trigger is not among the public options of `RemoteEngine`. Pulumi would delete a replaced
 // plain volume or image by its name, which means the successor on the new VM.
-
-const REMOTE_ENGINE = "dockernet:index:RemoteEngine";
-
-/** The outputs of a `RemoteEngine` on a VM that the program creates. */
-interface RecordedEngine {
-  readonly vmId: string;
-  readonly vmTrigger: string;
-}
-
-export const recordedEngines = () => recordedOfType<RecordedEngine>(REMOTE_ENGINE);
 
 /** Keyed by Docker provider. */
 export const vmTriggers = new WeakMap<object, pulumi.Output<string>>();

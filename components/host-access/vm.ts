@@ -1,12 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
 import { deletingLastIf } from "../lib/pulumi/deletingLast.ts";
+import { recordedOfType } from "../lib/pulumi/recorded.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
-import { type Host, type SshHost, vmOf } from "./host.ts";
+import { type Host, type SshHost, vmOf } from "../machines/host.ts";
+import { parseAssignments } from "../shell/scriptText.ts";
+import { keyOf } from "../shell/sshOptions.ts";
 import type { LastRun, Variables } from "./lastRun.ts";
-import { parseAssignments } from "./scriptText.ts";
-import { keyOf } from "./sshOptions.ts";
 
-// Relates a script to the VM that the program has created for the script's host.
+// Relates scripts and engines to the VM that the program has created for their host.
 
 /** The resource whose deletion ends a script's object, and the variable that records its id. */
 export interface Holder {
@@ -20,6 +21,16 @@ export function holderOf(host: Host, isOutsideEngine = false): Holder | undefine
     ? { resource: host.storage, variable: "STORAGE" }
     : { resource: host.resource, variable: "MACHINE" };
 }
+
+export const REMOTE_ENGINE = "dockernet:index:RemoteEngine";
+
+/** The outputs of a `RemoteEngine` on a VM that the program creates. */
+export interface RecordedEngine {
+  readonly vmId: string;
+  readonly vmTrigger: string;
+}
+
+export const recordedEngines = () => recordedOfType<RecordedEngine>(REMOTE_ENGINE);
 
 /** True in a preview that creates or replaces the host's VM. Its address may still lead to the former VM. */
 export const awaitsItsVm = async ({ resource }: SshHost): Promise<boolean> =>

@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { refusal } from "../lib/pulumi/sdk.ts";
 import { amountProblem } from "../lib/util/numbers.ts";
-import type { SshHost } from "./HostScript.ts";
-import { loginProblem, sshOptions, withoutPrivateKey } from "./sshOptions.ts";
+import type { SshHost } from "../machines/host.ts";
+import { loginProblem, sshOptions, withoutPrivateKey } from "../shell/sshOptions.ts";
 
 /** Returns the ssh options for a host (see {@link sshOptions}), which contain no private keys. */
 export function sshOptionsOf({

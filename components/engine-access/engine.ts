@@ -1,26 +1,26 @@
 import { setImmediate } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import { sessionOfProvider } from "../../host-script/engineSession.ts";
-import { runCommand, type ScriptShell } from "../../host-script/hostShell.ts";
-import type { EngineShell } from "../../host-script/providerShell.ts";
-import type { Session } from "../../ssh-session/session.ts";
-import { EngineReader } from "../util/engineReader.ts";
+import { FIRST_RESPONSE_TIMEOUT_MS } from "../lib/pulumi/probing.ts";
+import { connection, perRun } from "../lib/pulumi/sdk.ts";
+import { EngineReader } from "../lib/util/engineReader.ts";
 import type {
   Config,
   ImageIdentity,
   InspectedContainer,
   InspectedVolume,
-} from "../util/inspected.ts";
-import { quote } from "../util/quote.ts";
-import { type CommandFailure, TimeoutError } from "../util/run.ts";
+} from "../lib/util/inspected.ts";
+import { quote } from "../lib/util/quote.ts";
+import { type CommandFailure, TimeoutError } from "../lib/util/run.ts";
+import { runCommand, type ScriptShell } from "../shell/hostShell.ts";
+import type { EngineShell } from "../shell/providerShell.ts";
+import type { Session } from "../ssh-session/session.ts";
+import { sessionOfProvider } from "./engineSession.ts";
 import {
   dockerProviderOf,
   engineShellOf,
   providerEnvironment,
   providerHosts,
 } from "./engineShell.ts";
-import { FIRST_RESPONSE_TIMEOUT_MS } from "./probing.ts";
-import { connection, perRun } from "./sdk.ts";
 
 const TIMEOUT_MS = 60_000;
 

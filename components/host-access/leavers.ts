@@ -1,6 +1,6 @@
 import { recordedState } from "../lib/pulumi/recorded.ts";
-import { isScriptOf, membersListedBy, stepNameOf, swarmLeaversIn } from "./clusters.ts";
-import { machineOf } from "./recorded.ts";
+import { isScriptOf, membersListedBy, stepNameOf, swarmLeaversIn } from "../machines/clusters.ts";
+import { machineOf } from "../machines/recorded.ts";
 import { refuseIfDead } from "./refusals.ts";
 
 // Pulumi deletes a dropped member's script on that member's host. A member that was `gone` in the

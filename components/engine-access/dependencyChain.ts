@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { SshHost } from "../../host-script/HostScript.ts";
+import type { SshHost } from "../machines/host.ts";
 
 /**
  * The last resource in the dependency chain of each network or engine. Pulumi creates and deletes

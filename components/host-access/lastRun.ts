@@ -1,14 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type RecordedResource, recordedAs, recordedOfType } from "../lib/pulumi/recorded.ts";
 import { perRun, valueIfKnown } from "../lib/pulumi/sdk.ts";
-import { recordedOutput } from "./frame.ts";
-import type { Host, PinnedConnection } from "./host.ts";
-import { assignments, parseAssignments } from "./scriptText.ts";
-
-/** An SSH connection as recorded in the Pulumi state, with plain values instead of outputs. */
-export type Login = pulumi.Unwrap<PinnedConnection> & {
-  readonly proxy?: pulumi.Unwrap<PinnedConnection>;
-};
+import type { Host } from "../machines/host.ts";
+import type { Login } from "../machines/recordedLogin.ts";
+import { recordedOutput } from "../shell/frame.ts";
+import { assignments, parseAssignments } from "../shell/scriptText.ts";
 
 interface Outputs {
   /** The text sent to the shell: the variable assignments, followed by the script. */

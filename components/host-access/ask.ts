@@ -2,16 +2,16 @@ import * as pulumi from "@pulumi/pulumi";
 import { connection, perRun } from "../lib/pulumi/sdk.ts";
 import { stripControlCharacters } from "../lib/util/controlCharacters.ts";
 import { errorTail } from "../lib/util/run.ts";
-import { whenBooted } from "./boot.ts";
-import type { Host, SshHost } from "./host.ts";
-import { scriptLoginOf, sessionOf } from "./hostSessions.ts";
+import type { Host, SshHost } from "../machines/host.ts";
 import {
   LOCAL_SHELL,
   runScript,
   type ScriptShell,
   type SessionShell,
   textOf,
-} from "./hostShell.ts";
+} from "../shell/hostShell.ts";
+import { whenBooted } from "./boot.ts";
+import { scriptLoginOf, sessionOf } from "./hostSessions.ts";
 
 /**
  * The limit is longer than a drift probe's, so that a busy host still answers. A host that is off

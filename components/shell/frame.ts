@@ -1,4 +1,4 @@
-// The markers that host-script/frame.sh prints around a script's output, and at each split in a
+// The markers that frame.sh prints around a script's output, and at each split in a
 // long line.
 const BEGIN = "<dockernet:1>";
 const END = "</dockernet:1>";

@@ -2,11 +2,11 @@ import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { connection, perRun, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";
-import { recordedEngines } from "../machines/vmTrigger.ts";
+import type { Host, SshHost } from "../machines/host.ts";
 import type { LoginError, Session } from "../ssh-session/session.ts";
-import type { Host, SshHost } from "./host.ts";
 import { scriptLoginOf, sessionOf } from "./hostSessions.ts";
 import { recordedVariables } from "./lastRun.ts";
+import { recordedEngines } from "./vm.ts";
 
 const DEFAULT_BOOT_SEC = 300;
 const PAUSE_MS = 2_000;

@@ -1,18 +1,18 @@
 import { setImmediate } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import { askHost } from "../host-script/ask.ts";
-import type { Host, SshHost } from "../host-script/host.ts";
-import { identityProblem, RESOURCE_ADVICE } from "../host-script/identity.ts";
-import { keyOf } from "../host-script/sshOptions.ts";
 import { isPlain } from "../lib/pulumi/checked.ts";
 import { isLab, recoverCommand, upCommand } from "../lib/pulumi/commandLines.ts";
 import { recordedState } from "../lib/pulumi/recorded.ts";
 import { connection, perRun, refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";
+import type { Host, SshHost } from "../machines/host.ts";
+import { isAway, knockIn, loginOn } from "../machines/knock.ts";
+import { endpointOf, type Machine, nameOfMachine } from "../machines/recorded.ts";
+import { expectedTraces, showsTrace, TRACES } from "../machines/traces.ts";
+import { keyOf } from "../shell/sshOptions.ts";
 import { sessionFor } from "../ssh-session/sessions.ts";
-import { isAway, knockIn, loginOn } from "./knock.ts";
-import { endpointOf, type Machine, nameOfMachine } from "./recorded.ts";
-import { expectedTraces, showsTrace, TRACES } from "./traces.ts";
+import { askHost } from "./ask.ts";
+import { identityProblem, RESOURCE_ADVICE } from "./identity.ts";
 
 // Stops an update that would take a new machine for the recorded machine, or delete from a dead
 // machine. Labs are exempt, because their wrapper of `pulumi` adapts the state to the hosts.

@@ -51,15 +51,6 @@ export const LOCAL_PREAMBLE: string = readScriptWithoutComments(
   new URL("timeout.sh", import.meta.url),
 );
 
-const VERBS = included(new URL("verbs.sh", import.meta.url));
-
-/**
- * Appends the verb dispatcher (verbs.sh) to a script that defines `check`, `up` and `down`.
- * Comments and empty lines are stripped to keep the Pulumi state small: each command resource
- * stores the text twice, and Pulumi writes the state at every step of an update.
- */
-export const withVerbs = (script: string): string => withoutComments(`${script}\n${VERBS}`);
-
 /** Formats variables as sh assignments, sorted by name. */
 export const assignments = (variables: Readonly<Record<string, string>>): string =>
   Object.entries(variables)

@@ -3,10 +3,10 @@ import { probesOn } from "../lib/pulumi/probing.ts";
 import { perRun, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";
 import { type Finding, findingsInWords, withHostInFixes } from "../lib/util/finding.ts";
-import { checkOnce } from "../machines/refusals.ts";
+import type { SshHost } from "../machines/host.ts";
+import { readFacts, shellScript } from "../shell/facts.ts";
 import { askHost } from "./ask.ts";
-import { readFacts, shellScript } from "./facts.ts";
-import type { SshHost } from "./host.ts";
+import { checkOnce } from "./refusals.ts";
 
 // Counts the logins that a preview plans for each host, and compares them with the host's rate limit.
 

@@ -6,7 +6,7 @@
 # engines that start together can split into two groups, whose containers cannot reach each other.
 
 # shellcheck source=components/cluster-store-engine/journal.sh
-. ./journal.sh
+. ../cluster-store-engine/journal.sh
 
 # Succeeds if the other engines may still know this host's name under a different address: Docker's
 # log reports a name conflict, or the log cannot be read. After a name conflict, the engine stops

@@ -1,14 +1,7 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import type { SshHost } from "../../host-script/host.ts";
-import {
-  type EngineShell,
-  providerShell,
-  SETTINGS,
-  type Settings,
-} from "../../host-script/providerShell.ts";
-import { awaitsItsVm } from "../../host-script/vm.ts";
-import { commandOptions } from "./commandProvider.ts";
+import { awaitsItsVm } from "../host-access/vm.ts";
+import { commandOptions } from "../lib/pulumi/commandProvider.ts";
 import {
   connection,
   isSecretSetting,
@@ -16,7 +9,14 @@ import {
   perRun,
   providerSetting,
   valueIfKnown,
-} from "./sdk.ts";
+} from "../lib/pulumi/sdk.ts";
+import type { SshHost } from "../machines/host.ts";
+import {
+  type EngineShell,
+  providerShell,
+  SETTINGS,
+  type Settings,
+} from "../shell/providerShell.ts";
 
 /** Returns the hosts of the shells that use SSH, as ssh(1) takes them. */
 export function sshDestinationsOf(shells: readonly EngineShell[]): string[] {

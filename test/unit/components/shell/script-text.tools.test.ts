@@ -12,12 +12,9 @@ import {
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { hasProbe } from "../../../../components/host-script/drift.ts";
-import { shellScript } from "../../../../components/host-script/facts.ts";
-import {
-  assignments,
-  readScript,
-  withVerbs,
-} from "../../../../components/host-script/scriptText.ts";
+import { withVerbs } from "../../../../components/host-script/verbs.ts";
+import { shellScript } from "../../../../components/shell/facts.ts";
+import { assignments, readScript } from "../../../../components/shell/scriptText.ts";
 import { PROJECT } from "../../../../toolchain/environment.ts";
 import { fakePrograms } from "../../fakes.ts";
 

@@ -2,11 +2,7 @@ import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import {
-  jumpCommand,
-  loginProblem,
-  sshOptions,
-} from "../../../../components/host-script/sshOptions.ts";
+import { jumpCommand, loginProblem, sshOptions } from "../../../../components/shell/sshOptions.ts";
 import { which } from "../../../../toolchain/run.ts";
 import { scratchFolder } from "../../../support/workshop.ts";
 

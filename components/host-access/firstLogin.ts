@@ -5,14 +5,14 @@ import { perRun } from "../lib/pulumi/sdk.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";
 import { type Finding, findingsInWords, withHostInFixes } from "../lib/util/finding.ts";
 import { errorTail } from "../lib/util/run.ts";
-import { checkOnce } from "../machines/refusals.ts";
+import type { SshHost } from "../machines/host.ts";
 import type { PinnedLogin } from "../ssh-session/account.ts";
 import { NO_KEY, sudoRefusal } from "../ssh-session/advice.ts";
 import { isRejection } from "../ssh-session/response.ts";
 import type { Session } from "../ssh-session/session.ts";
 import { isNewVm } from "./boot.ts";
-import type { SshHost } from "./host.ts";
 import { sessionOf } from "./hostSessions.ts";
+import { checkOnce } from "./refusals.ts";
 
 // Judges the first login to a host, before the providers try the same login for each step.
 

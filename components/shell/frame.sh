@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Prints a script's output between a begin marker and an end marker, because a login shell may print
-# its own text before and after the output. components/host-script/frame.ts defines the same markers
+# its own text before and after the output. components/shell/frame.ts defines the same markers
 # and strips them.
 FRAME_BEGIN='<dockernet:1>'
 FRAME_END='</dockernet:1>'

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { unframed, unframedBytes } from "../../../../components/host-script/frame.ts";
-import { withVerbs } from "../../../../components/host-script/scriptText.ts";
+import { withVerbs } from "../../../../components/host-script/verbs.ts";
 import { quote } from "../../../../components/lib/util/quote.ts";
+import { unframed, unframedBytes } from "../../../../components/shell/frame.ts";
 
 /** Runs a verb the way HostScript does, on a script whose `up` function has the body `up`. */
 function runVerb(
@@ -106,7 +106,7 @@ describe("binary data in a frame", () => {
     ]);
     const printed = spawnSync(
       "sh",
-      ["-c", `echo noise; . components/host-script/frame.sh; (run_framed cat); echo bye`],
+      ["-c", `echo noise; . components/shell/frame.sh; (run_framed cat); echo bye`],
       { input: bytes },
     ).stdout;
     assert.deepEqual(unframedBytes(printed), bytes);

@@ -1,11 +1,11 @@
 import { asRefusal, connection, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import type { SshHost } from "../machines/host.ts";
+import { loginOfConnection, type Surroundings } from "../machines/recordedLogin.ts";
+import { withoutPrivateKey } from "../shell/sshOptions.ts";
 import type { PinnedLogin } from "../ssh-session/account.ts";
 import { pinnedLogin } from "../ssh-session/login.ts";
 import type { Session } from "../ssh-session/session.ts";
 import { sessionFor } from "../ssh-session/sessions.ts";
-import type { SshHost } from "./host.ts";
-import { loginOfConnection, type Surroundings } from "./recordedLogin.ts";
-import { withoutPrivateKey } from "./sshOptions.ts";
 import { awaitsItsVm } from "./vm.ts";
 
 // Scripts log in as the command provider does, and questions to an engine as the Docker provider
