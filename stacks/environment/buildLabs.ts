@@ -3,18 +3,7 @@ import { markProgramAsLab } from "../../components/lib/pulumi/commandLines.ts";
 import type { Check } from "../checks/kinds.ts";
 import { placeCheckOnHost } from "../checks/onHost.ts";
 import { checksOf, type LabOutputs } from "../checks/schema.ts";
-import { buildApp } from "../labs/app/build.ts";
-import { buildBridge } from "../labs/bridge/build.ts";
-import { buildCounter } from "../labs/counter/build.ts";
-import { buildEtcd } from "../labs/etcd/build.ts";
 import { describedLab, type LabName, type LabSettings } from "../labs/index.ts";
-import { buildIsolation } from "../labs/isolation/build.ts";
-import { buildLinks } from "../labs/links/build.ts";
-import { buildMacvlan } from "../labs/macvlan/build.ts";
-import { buildNamespaces } from "../labs/namespaces/build.ts";
-import { buildOverlay } from "../labs/overlay/build.ts";
-import { buildPorts } from "../labs/ports/build.ts";
-import { buildSwarm } from "../labs/swarm/build.ts";
 import type { HostAccess } from "../settings/access.ts";
 import {
   hostsOf,
@@ -38,29 +27,23 @@ type Build<L extends LabName> = (
   shared: SharedResources,
 ) => LabOutputs;
 
-const BUILDS: { readonly [L in LabName]: Build<L> } = {
-  ports: buildPorts,
-  counter: buildCounter,
-  namespaces: buildNamespaces,
-  bridge: buildBridge,
-  links: buildLinks,
-  isolation: buildIsolation,
-  overlay: buildOverlay,
-  macvlan: buildMacvlan,
-  swarm: buildSwarm,
-  etcd: buildEtcd,
-  app: buildApp,
-};
+/** The function that declares each lab's resources. index.ts has the table. */
+export type Builds = { readonly [L in LabName]: Build<L> };
 
 interface BuiltLab extends LabOutputs {
   readonly name: LabName;
   readonly parts: readonly TopologyPart[];
 }
 
-function build<L extends LabName>(name: L, config: Config, shared: SharedResources): BuiltLab {
+function build<L extends LabName>(
+  builds: Builds,
+  name: L,
+  config: Config,
+  shared: SharedResources,
+): BuiltLab {
   const on = primaryHostOf(config, name);
   const lab = new Lab(name, name, shared, shared.siteOf(on));
-  const outputs = BUILDS[name](lab, config.settings[name], shared);
+  const outputs = builds[name](lab, config.settings[name], shared);
   return {
     ...outputs,
     name,
@@ -73,14 +56,14 @@ function build<L extends LabName>(name: L, config: Config, shared: SharedResourc
  * Builds all configured labs. Multi-host labs are built first, because they restart the engines and
  * supply the overlay network that single-host labs may join.
  */
-function buildAll(config: Config, shared: SharedResources): BuiltLab[] {
+function buildAll(builds: Builds, config: Config, shared: SharedResources): BuiltLab[] {
   const { labs } = config;
   const isMultiHost = (name: LabName) => hostsOf(config, name) === "all";
-  const multiHost = labs.filter(isMultiHost).map((name) => build(name, config, shared));
+  const multiHost = labs.filter(isMultiHost).map((name) => build(builds, name, config, shared));
   const [overlay] = multiHost.flatMap((each) => each.overlay ?? []);
   const singleHost = labs
     .filter((name) => !isMultiHost(name) && !isLabOnGoneHost(config, name))
-    .map((name) => build(name, config, { ...shared, overlay }));
+    .map((name) => build(builds, name, config, { ...shared, overlay }));
   return [...multiHost, ...singleHost].sort((a, b) => labs.indexOf(a.name) - labs.indexOf(b.name));
 }
 
@@ -106,11 +89,11 @@ export interface Outputs extends Directions {
 }
 
 /** Builds the configured labs and merges their outputs. */
-export function buildLabs(config: Config): Outputs {
+export function buildLabs(builds: Builds, config: Config): Outputs {
   markProgramAsLab();
   for (const warning of publicAddressWarnings(config)) pulumi.log.warn(warning);
   const shared = createSharedResources(config);
-  const built = buildAll(config, shared);
+  const built = buildAll(builds, config, shared);
   keepLostImages(config, shared);
   const hosts = usesHosts(config)
     ? shared.hosts().filter(({ name }) => labsOn(config, name).length > 0)

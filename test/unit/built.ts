@@ -1,3 +1,4 @@
+import { BUILDS } from "../../index.ts";
 import { buildLabs } from "../../stacks/environment/buildLabs.ts";
 import { withApplication } from "../../stacks/settings/application.ts";
 import { parseConfig } from "../../stacks/settings/config.ts";
@@ -24,7 +25,7 @@ export async function buildWithMocks(
   const seen = await recordResources(identity);
   const requests = recordRequests();
   const outputs = await withoutStackTraces(async () => {
-    const built = buildLabs(config);
+    const built = buildLabs(BUILDS, config);
     await settled(seen);
     return built;
   });

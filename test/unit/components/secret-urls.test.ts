@@ -4,6 +4,7 @@ import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { DockerEngine } from "../../../components/docker-engine/DockerEngine.ts";
 import { EtcdCluster } from "../../../components/etcd-cluster/EtcdCluster.ts";
+import { BUILDS } from "../../../index.ts";
 import { checkSettings } from "../../../lab/operate/state/checkSettings.ts";
 import { parseSettingsFile } from "../../../lab/operate/state/settingsFile.ts";
 import { buildLabs } from "../../../stacks/environment/buildLabs.ts";
@@ -81,7 +82,7 @@ describe("the URL of an archive", () => {
       ),
     };
     const outputs = pulumi.output(
-      buildLabs({ ...parseConfig(IDENTITY, raw, "debian"), secret: true }),
+      buildLabs(BUILDS, { ...parseConfig(IDENTITY, raw, "debian"), secret: true }),
     );
     assert.doesNotMatch(JSON.stringify(await resolved(outputs)), /hush/);
     await settled(seen);

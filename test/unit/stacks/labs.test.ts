@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { describedLab, LAB_NAMES, LABS_BY_ROW } from "../../../stacks/labs/index.ts";
+import { BUILDS } from "../../../index.ts";
+import { describedLab, LAB_NAMES, LABS_BY_ROW, type LabName } from "../../../stacks/labs/index.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 
 const FOLDER = join(PROJECT, "stacks/labs");
@@ -32,6 +33,14 @@ describe("the labs", () => {
       "etcd",
     ];
     assert.deepEqual(LAB_NAMES.slice(0, places.length), places);
+  });
+
+  it("stand in index.ts in the order of their tutorial rows", () => {
+    const rows = Object.keys(BUILDS).map((name) => describedLab(name as LabName).row);
+    assert.deepEqual(
+      rows,
+      LABS_BY_ROW.map((name) => describedLab(name).row),
+    );
   });
 
   it("each have a lesson in docs/course", () => {

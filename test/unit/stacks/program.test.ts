@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { output, runtime } from "@pulumi/pulumi";
+import { BUILDS } from "../../../index.ts";
 import { imagesOf } from "../../../lab/operate/doctor/needs.ts";
 import { Check } from "../../../stacks/checks/kinds.ts";
 import { buildLabs } from "../../../stacks/environment/buildLabs.ts";
@@ -132,7 +133,7 @@ describe("the Pulumi program", () => {
   it("keeps the swarm web service's variables secret if the settings are secret", async () => {
     const seen = await recordResources(SWARM);
     const raw = { labs: '["swarm"]', swarm: '{"environment":{"TOKEN":"hush"}}' };
-    buildLabs({ ...parseConfig(SWARM, raw, "debian"), secret: true });
+    buildLabs(BUILDS, { ...parseConfig(SWARM, raw, "debian"), secret: true });
     await settled(seen);
     const withToken = seen.filter((each) => JSON.stringify(each).includes("hush"));
     assert.deepEqual(
@@ -209,7 +210,7 @@ describe("the Pulumi program", () => {
     const stdin = (seen: readonly Registered[]) =>
       seen.find(({ name, inputs }) => name === "engine" && inputs.stdin);
     const elsewhere = await recordResources(BASICS);
-    buildLabs(parseConfig(BASICS, {}, "debian", "tcp://10.1.2.3:2375"));
+    buildLabs(BUILDS, parseConfig(BASICS, {}, "debian", "tcp://10.1.2.3:2375"));
     await settled(elsewhere);
     assert.match(
       String(stdin(elsewhere)?.inputs.stdin),

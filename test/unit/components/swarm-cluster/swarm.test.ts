@@ -16,6 +16,7 @@ import {
   serviceParts,
   updateDelaySec,
 } from "../../../../components/swarm-service/spec.ts";
+import { BUILDS } from "../../../../index.ts";
 import { buildLabs } from "../../../../stacks/environment/buildLabs.ts";
 import { parseConfig } from "../../../../stacks/settings/config.ts";
 import { publicAddressWarnings } from "../../../../stacks/settings/publicAddresses.ts";
@@ -301,7 +302,7 @@ describe("the swarm lab on the user's own hosts", () => {
       ["0.0.0.0", 1, 0],
     ] as const) {
       const seen = await recordResources();
-      const { urls, checks } = buildLabs(config(publishAddress));
+      const { urls, checks } = buildLabs(BUILDS, config(publishAddress));
       await settled(seen);
       const variable = (name: string, script: string) =>
         new RegExp(`^${name}='(.*)'$`, "m")
