@@ -17,7 +17,7 @@ const LISTS = [
 ];
 const TIMEOUT_MS = 30_000;
 
-interface Labelled {
+export interface Labelled {
   readonly ids: readonly string[];
   /**
    * The hosts that could not be inspected and may have more labelled objects, each with the reason.

@@ -6,7 +6,8 @@ import {
   type Checkpoint,
 } from "../../../toolchain/fileBackend.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { goodCopies, idsIn, inspectStateFile, type StateFileCondition } from "./copies.ts";
+import { chooseCopy, recordsAny } from "./chooseCopy.ts";
+import { goodCopies, inspectStateFile, type StateFileCondition } from "./copies.ts";
 import { labelledObjects } from "./labelled.ts";
 
 /**
@@ -47,59 +48,36 @@ export async function lostState(
 ): Promise<LostState | undefined> {
   const state = inspectStateFile(backend, environment);
   if (state.kind === "good") return undefined;
-  const { ids: existingIds, unseen } = await labelledObjects(environment);
-  const copies = goodCopies(backend, environment);
-  if (
-    unseen.length > 0 &&
-    copies.length > 0 &&
-    !copies.some((copy) => recordsAny(copy, existingIds))
-  ) {
-    throw new LabError(
-      `cannot tell which copy replaces the ${state.kind} state of environment ` +
-        `${environment} (${unseen.join("; ")}): ` +
-        "fix that first; set gone: true only for a host that no longer exists",
-    );
+  const existing = await labelledObjects(environment);
+  const choice = chooseCopy(state, goodCopies(backend, environment), existing);
+  const why = stateProblem(environment, state, existing.ids.length);
+  switch (choice.kind) {
+    case "nothing to restore":
+      return undefined;
+    case "fits":
+      return { copy: choice.copy, why };
+    case "depends on unseen hosts":
+      throw new LabError(
+        `cannot tell which copy replaces the ${state.kind} state of environment ` +
+          `${environment} (${existing.unseen.join("; ")}): ` +
+          "fix that first; set gone: true only for a host that no longer exists",
+      );
+    case "no copy": {
+      const inCheckout = checkoutFix(backend, environment, existing.ids);
+      if (inCheckout !== undefined) throw new LabError(`${why}: ${inCheckout}`);
+      throw new LabError(`${why}, and there is no good copy of it: ${startOver(environment)}`);
+    }
+    case "of other objects":
+      throw new LabError(
+        `${why}, and the newest good copy of it, from ${choice.copy.time.toISOString()}, ` +
+          `has none of the existing objects: ${startOver(environment)}`,
+      );
   }
-  if (state.kind === "missing" && existingIds.length === 0) return undefined;
-  const why = stateProblem(environment, state, existingIds.length);
-  const copy = copyFor(state, copies, existingIds);
-  const inCheckout = copy ? undefined : checkoutFix(backend, environment, existingIds);
-  if (inCheckout !== undefined) throw new LabError(`${why}: ${inCheckout}`);
-  const otherwise =
-    "if another checkout or backend has its state, work there; otherwise remove " +
-    "its objects with " +
-    `npx lab sweep ${environment} --yes, then npm start -- ${environment}`;
-  if (!copy) throw new LabError(`${why}, and there is no good copy of it: ${otherwise}`);
-  if (copy.resources > 0 && existingIds.length > 0 && !recordsAny(copy, existingIds)) {
-    const time = copy.time.toISOString();
-    throw new LabError(
-      `${why}, and the newest good copy of it, from ${time}, has none of the ` +
-        `existing objects: ${otherwise}`,
-    );
-  }
-  return { copy, why };
 }
 
-/**
- * Chooses the state copy to restore, normally the newest copy that has resources. The exception is
- * a state that was damaged during the first update ever, or the first update after a destroy. That
- * update created all existing objects, so the empty copy from before the update is chosen.
- */
-export function copyFor(
-  state: StateFileCondition,
-  copies: readonly Checkpoint[],
-  existingIds: readonly string[],
-): Checkpoint | undefined {
-  const [newest] = copies;
-  const full = copies.find(({ resources }) => resources > 0);
-  if (
-    state.kind === "damaged" &&
-    newest?.resources === 0 &&
-    !(full && recordsAny(full, existingIds))
-  )
-    return newest;
-  return full;
-}
+const startOver = (environment: string): string =>
+  "if another checkout or backend has its state, work there; otherwise remove its objects with " +
+  `npx lab sweep ${environment} --yes, then npm start -- ${environment}`;
 
 /**
  * Returns advice on switching to the Pulumi file backend in this checkout, if another backend is in
@@ -121,11 +99,6 @@ export function checkoutFix(
     return undefined;
   const recover = sh`npx lab recover ${environment}`;
   return `this checkout has a copy of its state; to restore the copy, run ${variable} ${recover}`;
-}
-
-function recordsAny(copy: Checkpoint, objectIds: readonly string[]): boolean {
-  const known = idsIn(copy);
-  return objectIds.some((id) => known.has(id));
 }
 
 export const stateProblem = (

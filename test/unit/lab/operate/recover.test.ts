@@ -14,9 +14,10 @@ import { orphans, type Process } from "../../../../lab/hosts/processes.ts";
 import { memberScript } from "../../../../lab/operate/repair/members.ts";
 import { ownedBy } from "../../../../lab/operate/repair/owned.ts";
 import { isRecreatedWithLab } from "../../../../lab/operate/repair/rebuild.ts";
+import { chooseCopy } from "../../../../lab/operate/state/chooseCopy.ts";
 import { goodCopies, inspectStateFile, restore } from "../../../../lab/operate/state/copies.ts";
 import { settingsOf } from "../../../../lab/operate/state/environments.ts";
-import { copyFor, lostState } from "../../../../lab/operate/state/lost.ts";
+import { lostState } from "../../../../lab/operate/state/lost.ts";
 import type { Resource } from "../../../../lab/operate/state/stackExport.ts";
 import { age } from "../../../../lab/recovery/locks.ts";
 import {
@@ -95,6 +96,14 @@ describe("backup copies of the Pulumi state", () => {
     utimesSync(state, seconds, seconds);
     backUpStateFiles(url());
   };
+  /** Returns the copy for the damaged state of an environment that has one object. */
+  const fittingCopy = (id: string) => {
+    const loss = inspectStateFile(backend, "mine");
+    assert.ok(loss.kind === "damaged");
+    const choice = chooseCopy(loss, goodCopies(backend, "mine"), { ids: [id], unseen: [] });
+    assert.ok(choice.kind === "fits");
+    return choice.copy;
+  };
 
   beforeEach(() => {
     root = scratchFolder();
@@ -118,9 +127,7 @@ describe("backup copies of the Pulumi state", () => {
     write(checkpoint("new", "newer"), 2);
     write(checkpoint(), 3);
     write("", 4);
-    const copy =
-      copyFor({ kind: "missing" }, goodCopies(backend, "mine"), []) ??
-      assert.fail("there is no copy");
+    const copy = fittingCopy("new");
     assert.equal(copy.resources, 2);
     assert.equal(copy.time.getTime(), 2000);
     restore(backend, "mine", copy);
@@ -131,18 +138,33 @@ describe("backup copies of the Pulumi state", () => {
       1,
     );
   });
-  it("chooses the empty copy if the first update after a destroy damaged the state", () => {
-    const damaged = { kind: "damaged", reason: "it is empty" } as const;
-    write(checkpoint("before the destroy"), 1);
-    write(checkpoint(), 2);
-    const copies = goodCopies(backend, "mine");
-    assert.equal(copyFor(damaged, copies, ["made by that run"])?.resources, 0);
-    assert.equal(
-      copyFor(damaged, copies, ["made by that run", "before the destroy"])?.resources,
-      1,
-    );
-    assert.equal(copyFor({ kind: "missing" }, copies, ["somebody else's"])?.resources, 1);
-  });
+  const MISSING = { kind: "missing" } as const;
+  const DAMAGED = { kind: "damaged", reason: "it is empty" } as const;
+  // Each row has the ids in each copy, oldest first, and the number of ids in the chosen copy.
+  for (const [loss, history, ids, unseen, kind, resources] of [
+    [MISSING, [["a"]], ["a"], [], "fits", 1],
+    [MISSING, [["a"]], ["a"], ["node1"], "fits", 1],
+    [MISSING, [["a"]], [], [], "nothing to restore"],
+    [MISSING, [], [], ["node1"], "nothing to restore"],
+    [MISSING, [["a"]], [], ["node1"], "depends on unseen hosts"],
+    [MISSING, [], ["a"], [], "no copy"],
+    [MISSING, [[]], ["a"], [], "no copy"],
+    [MISSING, [["a"], []], ["b"], [], "of other objects", 1],
+    [DAMAGED, [], [], [], "no copy"],
+    [DAMAGED, [["a"]], [], [], "fits", 1],
+    [DAMAGED, [["a"]], ["b"], [], "of other objects", 1],
+    [DAMAGED, [["a"], []], ["b"], [], "fits", 0],
+    [DAMAGED, [["a"], []], ["a", "b"], [], "fits", 1],
+    [DAMAGED, [["a"], []], ["b"], ["node1"], "depends on unseen hosts"],
+  ] as const) {
+    const input = JSON.stringify({ copies: history, objects: ids, unseen });
+    it(`decides "${kind}" for a ${loss.kind} state with ${input}`, () => {
+      for (const [index, recorded] of history.entries()) write(checkpoint(...recorded), index + 1);
+      const choice = chooseCopy(loss, goodCopies(backend, "mine"), { ids, unseen });
+      const chosen = "copy" in choice ? choice.copy.resources : undefined;
+      assert.deepEqual([choice.kind, chosen], [kind, resources]);
+    });
+  }
   it("chooses no copy while a host is unreachable or the hosts setting is invalid", async () => {
     const name = uniqueName("silent");
     state = join(stacksFolder(backend), `${name}.json`);
@@ -168,13 +190,7 @@ describe("backup copies of the Pulumi state", () => {
     write(checkpoint("older"), 1);
     write(checkpoint("now"), 2);
     writeFileSync(`${state}.attrs`, "");
-    const seen = inspectStateFile(backend, "mine");
-    assert.equal(seen.kind, "damaged");
-    restore(
-      backend,
-      "mine",
-      copyFor(seen, goodCopies(backend, "mine"), ["now"]) ?? assert.fail("there is no copy"),
-    );
+    restore(backend, "mine", fittingCopy("now"));
     assert.equal(readFileSync(state, "utf8"), checkpoint("now"));
     assert.deepEqual(inspectStateFile(backend, "mine"), { kind: "good" });
   });
