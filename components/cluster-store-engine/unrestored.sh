@@ -2,8 +2,8 @@
 # What the engine says at a start if it lists endpoints whose network namespaces are gone, after a crash. It then attaches no
 # container to such a network. It removes only the first of these endpoints, and fails on the others at every start (see launch.sh).
 
-# shellcheck source=components/cluster-store-engine/journal.sh
-. ./journal.sh
+# shellcheck source=components/host-script/journal.sh
+. ../host-script/journal.sh
 
 UNRESTORED="Failure during overlay endpoints restore"
 # Exists from such a start until the next.

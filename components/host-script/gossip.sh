@@ -5,8 +5,8 @@
 # (nodeJoin in https://github.com/moby/libnetwork/blob/master/drivers/overlay/overlay.go). So
 # engines that start together can split into two groups, whose containers cannot reach each other.
 
-# shellcheck source=components/cluster-store-engine/journal.sh
-. ../cluster-store-engine/journal.sh
+# shellcheck source=components/host-script/journal.sh
+. ./journal.sh
 
 # Succeeds if the other engines may still know this host's name under a different address: Docker's
 # log reports a name conflict, or the log cannot be read. After a name conflict, the engine stops
