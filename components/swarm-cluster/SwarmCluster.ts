@@ -16,7 +16,7 @@ import { PortGuard } from "../port-guard/PortGuard.ts";
 import { readScript } from "../shell/scriptText.ts";
 import { checkAddresses, hasPlainAddresses } from "./checkAddresses.ts";
 import { checkJoin } from "./checkJoin.ts";
-import { noteDeclaredNode } from "./declaredNodes.ts";
+import { declaredNodes } from "./declaredNodes.ts";
 import { refuseGuardedHandover } from "./handover.ts";
 import { declareRejoin } from "./rejoin.ts";
 import { refuseRemovedNodes } from "./removedNodes.ts";
@@ -141,7 +141,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
     super("dockernet:index:SwarmCluster", name, {}, componentOptions(opts));
     const { nodes, readyTimeoutSec = 60 } = args;
     checked(this, readyTimeoutSec, (seconds) => wholeNumberProblem("readyTimeoutSec", seconds));
-    for (const { host } of nodes) noteDeclaredNode(host);
+    for (const { host } of nodes) declaredNodes().add(host);
     const validPlaces = checked(this, nodes.map(placeOf), swarmProblem);
     if (hasPlainAddresses(nodes)) noteHarmless(this, opts);
     const isGuarded = args.guardPorts !== false;

@@ -4,7 +4,7 @@ import { isPlain } from "../../lib/pulumi/checked.ts";
 import { dependsOnOthers } from "../../lib/pulumi/independent.ts";
 import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { forTerminal } from "../../lib/util/controlCharacters.ts";
-import { isDeclaredNode } from "../../swarm-cluster/declaredNodes.ts";
+import { declaredNodes } from "../../swarm-cluster/declaredNodes.ts";
 import { SwarmCluster } from "../../swarm-cluster/SwarmCluster.ts";
 import { throwIfComposeProblems } from "../read/readProject.ts";
 import type { HostProblem } from "./manager.ts";
@@ -56,7 +56,7 @@ export async function reportHostProblems(
   const usedHosts = Object.values(history.record?.services ?? {}).map(({ host }) => host);
   const refused: string[] = [];
   for (const { kind, host = "", message } of problems) {
-    const isNode = isDeclaredNode(args.hosts?.[host]);
+    const isNode = declaredNodes().has(args.hosts?.[host]);
     const isNew = !usedHosts.includes(host);
     const severity = severityInPreview(kind, { maySwarmChange, isNode, isNew });
     if (severity === "refused") refused.push(message);
