@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { blocksOfGuide } from "../../support/guides.ts";
 import { visit } from "../../support/hosts/application.ts";
 import { authorizeKeysScript } from "../../support/hosts/colleague.ts";
 import {
@@ -8,10 +9,11 @@ import {
   suggested,
   variablesOf,
 } from "../../support/hosts/runningShop.ts";
-import { commandsOfGuide, writeSshConfig } from "../../support/hosts/templateProject.ts";
+import { writeSshConfig } from "../../support/hosts/templateProject.ts";
 
 const daily = (text: string) =>
-  commandsOfGuide().daily.find((each) => each.includes(text)) ?? assert.fail(text);
+  blocksOfGuide("operating-application.md").find((each) => each.includes(text)) ??
+  assert.fail(text);
 
 describe("a project from the template that loses its hosts", function () {
   this.timeout(1_800_000);

@@ -4,12 +4,12 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { startRequests } from "../../../bench/requests.ts";
 import { eventually, naming } from "../../support/assertions.ts";
+import { blocksOfGuide, CI_JOBS } from "../../support/guides.ts";
 import { visit } from "../../support/hosts/application.ts";
 import { type BareHosts, makeBareHosts } from "../../support/hosts/bareHosts.ts";
 import { makeTeam } from "../../support/hosts/colleague.ts";
 import { PINGS, pingsFromStranger, portsOpenToStranger } from "../../support/hosts/stranger.ts";
 import {
-  commandsOfGuide,
   createShop,
   DATABASE,
   makeShopOwner,
@@ -22,7 +22,7 @@ const PASSWORD = "a $ecret 'pass' word";
 
 describe("a project from the template, on two bare hosts behind NAT", function () {
   this.timeout(1_800_000);
-  const unusedBlocks = new Set(commandsOfGuide().daily);
+  const unusedBlocks = new Set(blocksOfGuide("operating-application.md"));
   let hosts: BareHosts;
   let first: ShopOwner;
   let second: ShopOwner;
@@ -118,7 +118,7 @@ describe("a project from the template, on two bare hosts behind NAT", function (
     await inShop(
       `git clone ../shop.bundle .; npm ci
       for stack in production staging; do pulumi preview --stack $stack --expect-no-changes; done
-      SSH_KEY=$(cat ~/.ssh/id_ed25519)\n${block("ssh-agent")}`,
+      SSH_KEY=$(cat ~/.ssh/id_ed25519)\n${CI_JOBS.program}`,
       second,
     );
     assert.deepEqual(await onBoth("docker ps --quiet"), before);

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { hostAddress } from "../../../components/lib/cidr.ts";
 import type { Finding } from "../../../components/lib/util/finding.ts";
 import { run } from "../../../components/lib/util/run.ts";
-import { PROJECT } from "../../../toolchain/environment.ts";
 import { naming } from "../../support/assertions.ts";
+import { CI_JOBS } from "../../support/guides.ts";
 import {
   authorizeKeysScript,
   type Colleague,
@@ -18,8 +18,6 @@ import { UFW_LIMIT } from "../../support/hosts/ufwLimit.ts";
 import { type HostRegistry, serveImages } from "../../support/online/hostRegistry.ts";
 import { conclusivePreview } from "../../support/stacks/previews.ts";
 
-const PAGE = readFileSync(join(PROJECT, "docs/guides/teams.md"), "utf8");
-const JOB = /`ci\.sh`.*?```sh\n(.*?)```/s.exec(PAGE)?.[1] ?? assert.fail("the page has no ci.sh");
 const UP = "npx pulumi up -s team --yes --skip-preview";
 const VOLUME = "dockernet-team-redis-hits";
 
@@ -77,7 +75,7 @@ describe("an environment on one host, shared by a CI job and two users who have 
     registry = await serveImages(hostAddress(shop.subnet, 1));
     const team = makeTeam();
     [ann, bob] = await Promise.all([makeColleague("ann", team), makeColleague("bob", team)]);
-    writeFileSync(join(bob.clone, "ci.sh"), JOB);
+    writeFileSync(join(bob.clone, "ci.sh"), CI_JOBS.labs);
     await onHost(`${authorizeKeysScript(ann, bob)}\n${registry.connect}`);
     clean = await traces();
     for (const each of [ann, bob])

@@ -13,8 +13,10 @@ import { containerOf, on } from "../../support/environment/onNode.ts";
 import { packEtcd } from "../../support/etcd/archive.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
-const PAGE = readFileSync(join(PROJECT, "docs/guides/operating-etcd.md"), "utf8");
-const BLOCKS = [...PAGE.matchAll(/^```\w*\n(.*?)\n```$/gms)].map(([, text = ""]) => text);
+const TEXT = ["operating-etcd.md", "when-something-is-lost.md"]
+  .map((name) => readFileSync(join(PROJECT, "docs/guides", name), "utf8"))
+  .join("");
+const BLOCKS = [...TEXT.matchAll(/^```\w*\n(.*?)\n```$/gms)].map(([, text = ""]) => text);
 const recipe = (word: string): string =>
   (BLOCKS.find((block) => block.includes(word)) ?? assert.fail(word)).replaceAll(
     "node1",

@@ -1,18 +1,13 @@
 import assert from "node:assert/strict";
 import { assignments } from "../../../components/shell/scriptText.ts";
+import { blocksOfGuide } from "../guides.ts";
 import { visit } from "./application.ts";
 import { type BareHosts, bareHostsOfSuite } from "./bareHosts.ts";
 import { makeTeam } from "./colleague.ts";
-import {
-  commandsOfGuide,
-  createShop,
-  makeShopOwner,
-  type ShopOwner,
-  tarballOf,
-} from "./templateProject.ts";
+import { createShop, makeShopOwner, type ShopOwner, tarballOf } from "./templateProject.ts";
 
 const [forgetHost = "", rebuild = "", restore = "", killedJob = "", lostState = "", ...untested] =
-  commandsOfGuide().afterLoss;
+  blocksOfGuide("when-something-is-lost.md");
 assert.deepEqual(untested, []);
 
 /** The blocks of commands in "When something is lost". */

@@ -1,8 +1,7 @@
-import { copyFileSync, readFileSync } from "node:fs";
+import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { quote } from "../../../components/lib/util/quote.ts";
 import { run } from "../../../components/lib/util/run.ts";
-import { PROJECT } from "../../../toolchain/environment.ts";
 import { buildPackage } from "../../../toolchain/package/build.ts";
 import { composeProgram, writeFiles } from "../compose/projects.ts";
 import { buildTestImage } from "../images/build.ts";
@@ -61,15 +60,6 @@ export function writeSshConfig(home: string, hosts: BareHosts): void {
       .join(""),
     ".ssh/known_hosts": nodes.map(({ address, hostKey }) => `${address} ${hostKey}\n`).join(""),
   });
-}
-
-/** Returns the blocks of commands in "Operating your application", split at its last section. */
-export function commandsOfGuide(): { daily: string[]; afterLoss: string[] } {
-  const page = readFileSync(join(PROJECT, "docs/guides/operating-application.md"), "utf8");
-  const [daily = [], afterLoss = []] = page
-    .split("## When something is lost")
-    .map((part) => [...part.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, text = ""]) => text));
-  return { daily, afterLoss };
 }
 
 export const privateAddressAnswers = ({ settings }: BareHosts): string[] =>
