@@ -15,7 +15,7 @@ export const PACKAGE_COMMANDS: readonly Command[] = await Promise.all(
 );
 
 /**
- * Returns the text of docs/reference/commands.md. The table of `lab` subcommands and options is
+ * Returns the text of docs/reference/commands.md. The tables of subcommands and options are
  * generated from their `--help` texts.
  */
 export const commandsPage = (): string => `# Commands
@@ -25,7 +25,7 @@ An environment is a Pulumi stack with [settings](../guides/environments.md).
 | command | what it does |
 |---|---|
 | \`npm start -- ENV\` | set-up, doctor, \`pulumi up --refresh\` and all checks; the default is \`practice\`. \`--verbose\` lists every check; \`--yes\` [deletes data without asking](../guides/environments.md#protection-against-data-loss) |
-| \`npx pulumi preview -s ENV\` | show what \`up\` would change, and what has [drifted](../internals/design.md#drift) |
+| \`npx pulumi preview -s ENV\` | show what \`up\` would change, and what has [drifted](../guides/environments.md#drift) |
 | \`npx pulumi up -s ENV\` | create, update or repair it; with \`--refresh\` also stopped or removed containers and networks |
 | \`npx pulumi destroy -s ENV\` | remove the labs and practice nodes with their data. Elsewhere the volumes and folders of \`app\` stay, and are named. Local images stay as a cache |
 
@@ -59,13 +59,27 @@ Every verb has \`--help\`. Exit codes: 0 all is well, 1 something is wrong, 2 it
 | verb, options | what it does |
 |---|---|
 ${COMMANDS.flatMap(rows).join("\n")}
+
+## The package's npx dockernet
+
+In a project that has installed the package, \`explain\` and \`capture\` work as above, [without an environment](../guides/failing-connections.md).
+The package's \`recover\` [differs from a checkout's](../guides/when-something-is-lost.md):
+
+| verb, options | what it does |
+|---|---|
+${PACKAGE_COMMANDS.filter((command) => command.name() === "recover")
+  .flatMap(rows)
+  .join("\n")}
 `;
 
 function rows(command: Command): string[] {
   const help = command.createHelp();
   const options = help.visibleOptions(command).filter(({ long }) => long !== "--help");
+  const parameters = command.usage().replace(/\[options\] ?/, "");
+  const name = `**${command.name()}**`;
+  const heading = parameters === "" ? name : `${name} \`${parameters}\``;
   return [
-    `| **${command.name()}** \`${command.usage().replace("[options] ", "")}\` | **${command.summary()}** |`,
+    `| ${heading} | **${command.summary()}** |`,
     ...options.map((option) => `| \`${option.flags}\` | ${help.optionDescription(option)} |`),
   ];
 }
