@@ -41,7 +41,9 @@ check_package() {
     found=$(version_of /usr/bin/etcd)
   else
     has_apt || refuse "no package etcd-server is installed, and there is no apt to install it"
-    candidate etcd-server >/dev/null || fetch_lists
+    # Another script may be installing Docker, and an update of apt's lists deletes the cache file
+    # that any other apt is writing.
+    candidate etcd-server >/dev/null || locked fetch_lists
     found=$(candidate etcd-server) || refuse "the distribution has no package etcd-server"
   fi
   supported "$found" "the package etcd-server"

@@ -13,7 +13,13 @@ describe("every component on VMs of the same program, deployed with 1.3.0", func
   this.bail(true);
   const project = vmProjectOfSuite(VMS, { release: "e13297f7", parts: ALL_PARTS, bootSec: 120 });
   const starts = () => Promise.all(VMS.map((vm) => project().on(vm, STARTS)));
-  before(() => project().runs("pulumi up --yes --skip-preview"));
+  before(async () => {
+    // 1.3.0 can fail in apt if it installs etcd and Docker on a host at the same time.
+    project().edit({ parts: ALL_PARTS.filter((part) => part !== "overlay") });
+    await project().runs("pulumi up --yes --skip-preview");
+    project().edit({ parts: ALL_PARTS });
+    await project().runs("pulumi up --yes --skip-preview");
+  });
 
   it("restarts and replaces nothing in the first up after the upgrade", async () => {
     const before = await starts();

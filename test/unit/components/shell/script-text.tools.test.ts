@@ -284,6 +284,17 @@ check_unknown() { echo "no lists" >&2; exit 3; }
     assert.match(stderr, /waits .*: Could not get lock/);
   });
 
+  it("update apt's lists for etcd's check only under the lock that an installation of Docker holds", () => {
+    const fakes = fakePrograms();
+    const script = readScript(urlOf("components/etcd-cluster/install.sh"));
+    const host = `flock() { echo lock; }; apt_get() { echo "$1"; has_package=yes; }
+      candidate() { [ -n "$has_package" ] && echo 3.5.16; }
+      has_apt() { :; }; await_cloud_init() { :; }`;
+    const onBareHost = script.replaceAll("/usr/bin/etcd", "/absent/etcd");
+    const { stdout } = fakes.sh(`V2=yes\n${onBareHost}\n${host}\ncheck_package; echo "$WANTED"`);
+    assert.equal(stdout, "lock\nupdate\n3.5.16\n");
+  });
+
   it("give up on apt's lock after ten minutes, and say why they wait while the verb's output is held back", () => {
     const script = readScript(urlOf("components/host-script/packages.sh"));
     const host = `now=0; date() { echo $now; }; sleep() { now=$((now + 60)); }
