@@ -16,7 +16,7 @@ import { ServiceImage } from "../../../components/ServiceImage.ts";
 import { SshKey } from "../../../components/ssh-key/SshKey.ts";
 import { imageSource } from "../../../stacks/environment/images.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
-import { eventually, messageOf } from "../../support/assertions.ts";
+import { eventually, messageOf, naming } from "../../support/assertions.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
@@ -226,14 +226,16 @@ describe("a practice node", function () {
       });
       new docker.Network("never", { name: "never" }, { provider });
     };
-    assert.match(await failure(impostor), /Host key verification failed/);
+    naming("docker-node1", "hostKey")({ message: await failure(impostor) });
     await stack.up({ program });
   });
 
   it("reports an error if sudo asks for a password", async () => {
     await onNode("mv", "/etc/sudoers.d/lab", "/root/lab");
-    const error = /Command \(as-lab@docker-node1\):\s+error: .*\n\s+sudo: a password is required\n/;
-    assert.match(await failure(withText("changed")), error);
+    naming(
+      "docker-node1",
+      "lab ALL=(ALL) NOPASSWD",
+    )({ message: await failure(withText("changed")) });
     await onNode("mv", "/root/lab", "/etc/sudoers.d/lab");
   });
 

@@ -10,7 +10,7 @@ import { local } from "@pulumi/command";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { HostScript, type SshHost } from "../../../components/host-script/HostScript.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
-import { eventually, messageOf } from "../../support/assertions.ts";
+import { eventually, messageOf, naming } from "../../support/assertions.ts";
 import { previewChanges } from "../../support/environment/drift.ts";
 import { type SshServer, startSshServer } from "../../support/hosts/sshServer.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
@@ -116,15 +116,14 @@ describe("HostScript's connection to its host", function () {
   });
 
   it("fails with the host's name when the host rejects the user's key or presents the wrong host key", async () => {
-    const stranger = await failure(onHost({ privateKey: server.strangerKey }));
-    assert.equal(stranger.resource, "file@docker-node9");
-    assert.match(
-      stranger.error ?? "",
-      /ssh: unable to authenticate, attempted methods \[none publickey\]/,
+    await assert.rejects(
+      stack.up({ program: onHost({ privateKey: server.strangerKey }) }),
+      naming("docker-node9", "authorized_keys"),
     );
-    const other = await failure(onHost({ hostKey: server.otherKey }));
-    assert.equal(other.resource, "file@docker-node9");
-    assert.match(other.error ?? "", /ssh: host key mismatch$/);
+    await assert.rejects(
+      stack.up({ program: onHost({ hostKey: server.otherKey }) }),
+      naming("docker-node9", "hostKey"),
+    );
     assert.deepEqual(await journal(), [""]);
   });
 
