@@ -139,6 +139,11 @@ export interface Request {
   }[];
 }
 
+/** Returns the registration request of the resource with this type and name. */
+export const requestOf = (requests: readonly Request[], type: string, name: string): Request =>
+  requests.find((each) => each.getType() === type && each.getName() === name) ??
+  assert.fail(`no ${type} named ${name}`);
+
 type Response = { readonly getUrn: () => string; readonly getId: () => string };
 type Done = (error: unknown, response: Response) => void;
 

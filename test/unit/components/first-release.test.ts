@@ -11,6 +11,7 @@ import {
   type Request,
   recordRequests,
   recordResources,
+  requestOf,
   resolved,
   settled,
 } from "../mocks.ts";
@@ -27,11 +28,8 @@ describe("the classes of the first release", () => {
     requests = recordRequests();
   });
 
-  const requestOf = (type: string, name: string) =>
-    requests.find((each) => each.getType() === type && each.getName() === name) ??
-    assert.fail(`no ${type} named ${name}`);
   const dependsOnNetwork = (name: string) =>
-    requestOf(CONTAINER, name)
+    requestOf(requests, CONTAINER, name)
       .getDependenciesList()
       .some((urn) => urn.endsWith("docker:index/network:Network::net"));
   const network = () => new BridgeNetwork("net", { networkName: "net", subnet: "172.30.5.0/24" });
@@ -66,7 +64,7 @@ describe("the classes of the first release", () => {
     new LabContainer("box", { ...COMMON, containerName: "box", network: "bridge", engine });
     await settled(seen);
     const providerUrn = await resolved(engine.provider.urn);
-    assert.ok(requestOf(CONTAINER, "box").getProvider().startsWith(`${providerUrn}::`));
+    assert.ok(requestOf(requests, CONTAINER, "box").getProvider().startsWith(`${providerUrn}::`));
   });
 
   const SERVICE = {

@@ -15,6 +15,7 @@ import {
   type Request,
   recordRequests,
   recordResources,
+  requestOf,
   resolved,
   settled,
 } from "../mocks.ts";
@@ -36,9 +37,7 @@ describe("resource options given to a component", () => {
     seen = await recordResources();
     requests = recordRequests();
   });
-  const request = (type: string, name: string) =>
-    requests.find((each) => each.getType().includes(type) && each.getName() === name) ??
-    assert.fail(`${type} ${name}`);
+  const request = (type: string, name: string) => requestOf(requests, type, name);
   const names = (urns: readonly string[]) => urns.map((urn) => urn.split("::").at(-1));
 
   it("dependsOn applies to the component's children, not to the component itself", async () => {
@@ -52,11 +51,11 @@ describe("resource options given to a component", () => {
       { dependsOn: first },
     );
     await settled(seen);
-    assert.deepEqual(names(request("docker:index/network", "net").getDependenciesList()), [
+    assert.deepEqual(names(request("docker:index/network:Network", "net").getDependenciesList()), [
       "first",
     ]);
-    assert.deepEqual(names(request("command:local", "script").getDependenciesList()), ["first"]);
-    assert.deepEqual(request("BridgeNetwork", "net").getDependenciesList(), []);
+    assert.deepEqual(names(request(COMMAND, "script").getDependenciesList()), ["first"]);
+    assert.deepEqual(request("dockernet:index:BridgeNetwork", "net").getDependenciesList(), []);
   });
 
   it("dependsOn and deletedWith reach nested components' children, which keep their own dependencies", async () => {
@@ -69,14 +68,14 @@ describe("resource options given to a component", () => {
     };
     new HitCounter("hits", args, { dependsOn: first, deletedWith: first });
     await settled(seen);
-    const web = request("docker:index/container", "hits");
+    const web = request("docker:index/container:Container", "hits");
     assert.deepEqual(names(web.getDependenciesList()).sort(), [
       "first",
       "hits-redis",
       "hits-redis-ready",
     ]);
     assert.deepEqual(names([web.getDeletedwith()]), ["first"]);
-    assert.equal(request("HitCounter", "hits").getDeletedwith(), "");
+    assert.equal(request("dockernet:index:HitCounter", "hits").getDeletedwith(), "");
   });
 
   it("dependsOn may name a container's own parent, and then covers the parent's other children", async function () {
@@ -91,7 +90,9 @@ describe("resource options given to a component", () => {
     };
     await resolved(new Container("it", args, { parent, dependsOn: parent }).containerId);
     assert.ok(
-      names(request("docker:index/container", "it").getDependenciesList()).includes("first"),
+      names(request("docker:index/container:Container", "it").getDependenciesList()).includes(
+        "first",
+      ),
     );
   });
 
@@ -108,13 +109,13 @@ describe("resource options given to a component", () => {
       options,
     );
     await settled(seen);
-    const network = request("docker:index/network", "net");
+    const network = request("docker:index/network:Network", "net");
     assert.match(network.getProvider(), /providers:docker::far/);
     assert.deepEqual(names([network.getDeletedwith(), ...network.getReplaceWithList()]), [
       "storage",
       "storage",
     ]);
-    assert.deepEqual(request("BridgeNetwork", "net").getReplaceWithList(), []);
+    assert.deepEqual(request("dockernet:index:BridgeNetwork", "net").getReplaceWithList(), []);
   });
 
   /**

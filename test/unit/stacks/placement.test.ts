@@ -25,7 +25,7 @@ import { RELEASES } from "../../support/released/releases.ts";
 import { readStored } from "../../support/released/stored.ts";
 import { scratchFolder, uniqueName } from "../../support/workshop.ts";
 import { buildWithMocks } from "../built.ts";
-import { inputsOf } from "../mocks.ts";
+import { inputsOf, requestOf } from "../mocks.ts";
 
 const hostKey = `ssh-ed25519 ${"AAAAC3NzaC1lZDI1NTE5AAAAI".padEnd(68, "B")}`;
 
@@ -195,8 +195,7 @@ describe("placing labs on the user's hosts", () => {
       assert.match(urls.counter ?? "", /^http:\/\/10\.0\.8\.1:/);
 
       const followedBy = (type: string, name: string) => {
-        const request = requests.find((each) => each.getType() === type && each.getName() === name);
-        const dependencies = request?.getDependenciesList() ?? assert.fail(name);
+        const dependencies = requestOf(requests, type, name).getDependenciesList();
         return dependencies.flatMap(
           (urn) => /container:Container::(test\d+)$/.exec(urn)?.[1] ?? [],
         );
