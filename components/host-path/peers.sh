@@ -63,8 +63,15 @@ send_datagrams() {
   bash --norc -c 'for ((n = 0; n < $2; n++)); do exec 3<>"/dev/udp/$0/$1" || exit; echo >&3; done; echo "$0 sent $n"' "$@" 2>/dev/null
 }
 
-# arrivals: prints how many UDP datagrams have passed this host's firewall, to open or closed ports.
-arrivals() { awk '$1 == "Udp:" && $2 ~ /^[0-9]/ { printf "arrivals %.0f\n", $2 + $3 + $4 }' /proc/net/snmp; }
+# arrivals PORT: prints how many UDP datagrams have passed this host's firewall, to open or closed
+# ports. The kernel counts a datagram to an open port only when a program reads the datagram, so the
+# function also prints `unread` if datagrams wait at PORT. The queues come first, so that a datagram
+# that is read meanwhile is in the count.
+arrivals() {
+  cat /proc/net/udp /proc/net/udp6 2>/dev/null |
+    awk -v port="$(printf ':%04X$' "$1")" '$2 ~ port && $5 !~ /:0+$/ { print "unread", $5 }'
+  awk '$1 == "Udp:" && $2 ~ /^[0-9]/ { printf "arrivals %.0f\n", $2 + $3 + $4 }' /proc/net/snmp
+}
 
 device_with() { ip -o -4 address show to "$1" 2>/dev/null | awk '{ print "device", $2; exit }'; }
 

@@ -23,6 +23,9 @@ export interface PathEnd extends NamedAddress {
 /** Far more datagrams than the engines' gossip sends during a probe. */
 const DATAGRAMS = 100;
 
+/** How often the arrivals are counted while a busy program has yet to read its datagrams. */
+const MOST_COUNTS = 10;
+
 async function ask(end: PathEnd, call: Shell, ...more: readonly FactScript[]): Promise<Facts> {
   const script = shellScript([{ script: PEERS_SCRIPT, call: `${call} || :` }, ...more]);
   return readFacts((await end.run(script)) ?? "");
@@ -81,21 +84,26 @@ async function connectionFate(from: PathEnd, to: PathEnd, port: string): Promise
 
 /**
  * No open UDP port answers, so ask the receiver's kernel how many datagrams have arrived. Other
- * traffic can only raise that count, so a low count proves the loss.
+ * traffic can only raise that count, so a low count proves the loss, unless a busy program has yet
+ * to read its datagrams.
  */
 async function datagramFate(from: PathEnd, to: PathEnd, port: string): Promise<Fate> {
-  const count = async () => Number((await ask(to, sh`arrivals`)).get("arrivals"));
-  const before = await count();
+  const readArrivals = async () => {
+    const facts = await ask(to, sh`arrivals ${port}`);
+    return { count: Number(facts.get("arrivals")), hasUnread: facts.get("unread") !== undefined };
+  };
+  const before = await readArrivals();
   const said = await askAbout(from, to, sh`send_datagrams ${to.address} ${port} ${DATAGRAMS}`);
   if (!said.has("sent")) return "unproven";
-  const fateByCount = async (): Promise<Fate> => {
-    const arrived = (await count()) - before;
+  for (let counts = 1; counts <= MOST_COUNTS; counts++) {
+    const after = await readArrivals();
+    const arrived = after.count - before.count;
     if (Number.isNaN(arrived)) return "unproven";
-    return arrived < DATAGRAMS / 2 ? "lost" : "arrived";
-  };
-  const first = await fateByCount();
-  // The datagrams may still be on their way at the first count.
-  return first === "lost" ? fateByCount() : first;
+    if (arrived >= DATAGRAMS / 2) return "arrived";
+    // The datagrams may still be on their way at the first count.
+    if (counts > 1 && !after.hasUnread) return "lost";
+  }
+  return "unproven";
 }
 
 async function withFirewall(end: PathEnd): Promise<FilteringHost> {

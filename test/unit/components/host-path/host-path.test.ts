@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { createSocket } from "node:dgram";
+import { once } from "node:events";
 import { incomingFaults } from "../../../../components/firewall/peers.ts";
 import { readFirewall } from "../../../../components/firewall/read.ts";
-import { portFaults } from "../../../../components/host-path/testPath.ts";
+import { portFaults, testPort } from "../../../../components/host-path/testPath.ts";
 import { UNTIL_BOOT } from "../../../../components/lib/util/untilBoot.ts";
 import { readFacts } from "../../../../components/shell/facts.ts";
 import { naming } from "../../../support/assertions.ts";
@@ -33,7 +36,7 @@ function faultsOf(
     name,
     address,
     async run(script: string) {
-      if (/^arrivals \|/m.test(script)) return `arrivals ${count}`;
+      if (/^arrivals \S+ \|/m.test(script)) return `arrivals ${count}`;
       if (/^device_with /m.test(script)) return `device eth0\n${rules}`;
       if (/^source_address /m.test(script)) return `${RECEIVER} source ${SENDER}`;
       if (!sends) return undefined;
@@ -58,6 +61,36 @@ describe("the test of the path between two hosts", () => {
     ["a connection that could not be tried", "tcp/2377", { sends: false }],
   ] satisfies [string, string, object][])
     it(`stays silent about ${title}`, async () => assert.deepEqual(await faultsOf(port, path), []));
+
+  for (const [type, listensOn] of [
+    ["udp4", "127.0.0.1"],
+    ["udp6", "::ffff:127.0.0.1"],
+  ] as const)
+    it(`proves no loss while a busy program leaves the datagrams of its ${type} socket unread`, async () => {
+      const listener = createSocket(type).bind(0, listensOn);
+      await once(listener, "listening");
+      // The scripts run synchronously, so this process cannot read the socket in between.
+      const loopback = {
+        name: "busy",
+        address: "127.0.0.1",
+        run: async (input: string) => spawnSync("sh", { input, encoding: "utf8" }).stdout,
+      };
+      const needed = { port: `udp/${listener.address().port}`, use: "a test" };
+      const { fate, faults } = await testPort(loopback, loopback, needed).finally(() =>
+        listener.close(),
+      );
+      // Other traffic of this machine may raise the count.
+      assert.match(fate, /^(unproven|arrived)$/);
+      assert.deepEqual(faults, []);
+    });
+
+  it("counts again until a busy program has read its datagrams", async () => {
+    const counts = ["arrivals 0", ...Array(4).fill("unread 1\narrivals 9"), "arrivals 100"];
+    const sender = { name: "node1", address: SENDER, run: async () => `${RECEIVER} sent 100` };
+    const receiver = { name: "node2", address: RECEIVER, run: async () => counts.shift() };
+    const { fate } = await testPort(sender, receiver, { port: "udp/7946", use: "a test" });
+    assert.equal(fate, "arrived");
+  });
 
   for (const port of ["udp/4789", "tcp/2377"])
     it(`names both hosts and no command if ${port} is lost between the hosts`, async () => {

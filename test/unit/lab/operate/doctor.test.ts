@@ -623,7 +623,7 @@ describe("the individual checks of lab doctor", () => {
         name,
         address,
         async run(script: string) {
-          if (/^arrivals \|/m.test(script)) return `arrivals ${count}`;
+          if (/^arrivals \S+ \|/m.test(script)) return `arrivals ${count}`;
           const [, port] = /^send_datagrams \S+ (\d+)/m.exec(script) ?? [];
           if (port === "7946") count += 100;
           return port === "4790" ? undefined : "10.0.0.1 sent 100";
