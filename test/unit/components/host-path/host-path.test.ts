@@ -66,7 +66,7 @@ describe("the test of the path between two hosts", () => {
     ["udp4", "127.0.0.1"],
     ["udp6", "::ffff:127.0.0.1"],
   ] as const)
-    it(`proves no loss while a busy program leaves the datagrams of its ${type} socket unread`, async () => {
+    it(`reports no fault while a busy program leaves the datagrams of its ${type} socket unread`, async () => {
       const listener = createSocket(type).bind(0, listensOn);
       await once(listener, "listening");
       // The scripts run synchronously, so this process cannot read the socket in between.
