@@ -1,9 +1,9 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { engineChainKey, lastInChain } from "./engine-access/dependencyChain.ts";
+import { engineRecordOf } from "./engine-access/engineRecord.ts";
 import { providerEnvironment, providerHosts } from "./engine-access/engineShell.ts";
-import { vmTriggerOf, vmTriggers } from "./engine-access/vmTrigger.ts";
-import { whenBooted } from "./host-access/boot.ts";
+import { vmTriggers } from "./engine-access/vmTrigger.ts";
 import { refuseRejectedLogin } from "./host-access/firstLogin.ts";
 import { engineLoginOf } from "./host-access/hostSessions.ts";
 import { recordedMachineOfEngine } from "./host-access/identity.ts";
@@ -14,12 +14,12 @@ import {
   refuseMistakenIdentity,
 } from "./host-access/refusals.ts";
 import { sshOptionsOf } from "./host-access/sshOptionsOf.ts";
-import { awaitsItsVm } from "./host-access/vm.ts";
+import { awaitsItsVm, holderOf, vmHolderOf } from "./host-access/vm.ts";
 import { childOptions, componentOptions } from "./lib/pulumi/childOptions.ts";
 import { gated } from "./lib/pulumi/gated.ts";
 import { waitsForOthers } from "./lib/pulumi/independent.ts";
 import { connection as pulumiConnection, valueIfKnown } from "./lib/pulumi/sdk.ts";
-import { engineHolderOf, type SshHost } from "./machines/host.ts";
+import type { SshHost } from "./machines/host.ts";
 
 export interface RemoteEngineArgs {
   /**
@@ -67,6 +67,8 @@ export class RemoteEngine extends pulumi.ComponentResource {
   constructor(name: string, args: RemoteEngineArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:RemoteEngine", name, {}, componentOptions(opts));
     const { connection, identity, resource, storage } = args.host;
+    const vm = vmHolderOf(args.host);
+    const holder = holderOf(args.host);
     // Encode the user name for the URL, because the name of a domain user contains a backslash.
     const user = pulumi.output(connection.user ?? "root").apply(encodeURI);
     const machine = identity ?? args.address ?? connection.host;
@@ -94,16 +96,26 @@ export class RemoteEngine extends pulumi.ComponentResource {
     providerHosts.set(this.provider, args.host);
     this.options = {
       provider: this.provider,
-      ...(resource ? { deletedWith: engineHolderOf(args.host) } : { replacementTrigger: machine }),
+      ...(holder ? { deletedWith: holder.resource } : { replacementTrigger: machine }),
       ...(storage && { replaceWith: [storage] }),
     };
 
-    const vmTrigger =
-      resource && !storage
-        ? pulumi.output(vmTriggerOf(name, opts?.parent, resource, machine))
-        : undefined;
-    if (vmTrigger) vmTriggers.set(this.provider, vmTrigger);
-    this.registerOutputs({ vmId: resource?.id, vmTrigger });
+    if (!vm) {
+      // The trigger must stay if `resource` later takes the place of `identity`.
+      this.registerOutputs({ vmTrigger: identity });
+      return;
+    }
+    const onVm = {
+      name,
+      engine: this,
+      parent: opts?.parent,
+      host: args.host,
+      plainTrigger: machine,
+    };
+    const record = vm.identity.then((identity) => engineRecordOf(onVm, identity));
+    if (!storage)
+      vmTriggers.set(this.provider, pulumi.output(record.then(({ trigger }) => trigger)));
+    this.registerOutputs(record.then(({ outputs }) => outputs));
   }
 }
 
@@ -124,7 +136,7 @@ async function checkMachine(
     await refuseChangedMachine(host, recorded);
   }
   await allMachinesAccepted();
-  await whenBooted(host);
+  await vmHolderOf(host)?.identity;
   await checkLogin(engine, host, opts);
 }
 

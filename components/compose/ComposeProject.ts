@@ -7,7 +7,7 @@ import { asRefusal, declareChildrenAsync, possibleUrns } from "../lib/pulumi/sdk
 import { wholeNumberProblem } from "../lib/util/numbers.ts";
 import type { ComposeExpectation, ComposeProjectArgs } from "./args.ts";
 import { planAndConnect } from "./connect/connect.ts";
-import { withVms } from "./connect/replacedVms.ts";
+import { identifyVmsEarly, withVms } from "./connect/replacedVms.ts";
 import { ProjectResources } from "./declare/declare.ts";
 import { type ComposeContainer, containerOutputs } from "./declare/outputs.ts";
 import { historyOf } from "./plan/history.ts";
@@ -59,6 +59,7 @@ export class ComposeProject extends pulumi.ComponentResource {
   constructor(name: string, args: ComposeProjectArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:ComposeProject", name, {}, componentOptions(opts));
     ensureCommandProvider(this, name);
+    identifyVmsEarly(args);
 
     const { variables = {} } = args;
     // Without outputs among the variables, the constructor itself refuses a wrong file.

@@ -1,16 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
 import { dockerProviderOf, providerHosts } from "../engine-access/engineShell.ts";
-import { valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { holderOf } from "../host-access/vm.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";
-import { engineHolderOf } from "../machines/host.ts";
 import type { ContainerContext } from "./context.ts";
 
 /** Warns in a preview that replaces the VM on which the container has volumes. */
 export async function warnIfVolumesEndWithVm({ component, old }: ContainerContext): Promise<void> {
   const provider = dockerProviderOf(component);
   const host = provider && providerHosts.get(provider);
-  const holder = host && engineHolderOf(host);
-  if (!pulumi.runtime.isDryRun() || !old || !holder || (await valueIfKnown(holder.id))) return;
+  const holder = host && holderOf(host);
+  if (!pulumi.runtime.isDryRun() || !old || !holder || !(await holder.identity).isNew) return;
   const volumes = [
     ...(old.volumes ?? []).flatMap(({ volumeName }) => volumeName || []),
     ...(old.mounts ?? []).flatMap(({ type, source }) => (type === "volume" && source) || []),

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { engineLoginOf, sessionOf } from "../host-access/hostSessions.ts";
+import { sessionOf } from "../host-access/commandLogin.ts";
+import { engineLoginOf } from "../host-access/hostSessions.ts";
 import type { SshHost } from "../machines/host.ts";
 import { sshShell } from "../shell/hostShell.ts";
 import type { EngineShell } from "../shell/providerShell.ts";

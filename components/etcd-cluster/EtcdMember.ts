@@ -73,12 +73,13 @@ export class EtcdMember extends pulumi.ComponentResource {
 
   constructor(name: string, args: EtcdMemberArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:EtcdMember", name, {}, componentOptions(opts));
-    const { member, issued } = args;
+    const { host, member, issued } = args;
+    const disk = host.kind === "ssh" ? host.disk : undefined;
 
     const script = new HostScript(
       name,
       {
-        host: args.host,
+        host,
         script: new URL("member.sh", import.meta.url),
         variables: {
           NAME: args.memberName,
@@ -99,6 +100,7 @@ export class EtcdMember extends pulumi.ComponentResource {
           CA: issued?.caCertificate ?? "",
           CERTIFICATE: issued?.certificate ?? "",
           KEY: issued?.key ?? "",
+          ...(disk !== undefined && { DISK: disk }),
           ...args.installation,
         },
         identity: ["NAME", "TOKEN"],

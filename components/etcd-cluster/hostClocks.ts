@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { askIn, shellOn } from "../host-access/ask.ts";
+import { shellOn } from "../host-access/ask.ts";
+import { askIn } from "../host-access/askIn.ts";
 import { probesOn } from "../lib/pulumi/probing.ts";
 import { stripControlCharacters } from "../lib/util/controlCharacters.ts";
 import { errorTail } from "../lib/util/run.ts";

@@ -27,7 +27,8 @@
 #   ALONE                   the member to recover the cluster from (alone.sh); may be empty
 #   FLAGS                   additional etcd flags; may be empty
 #   OWNER                   project/stack; may be empty
-#   MACHINE                 the id of the host's VM; unset unless the program creates the VM
+#   DISK                    not read; the id of the host's disk, which shows in the Pulumi state
+#                           that the member has joined with that disk
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/look.sh
@@ -169,7 +170,8 @@ up() {
   own_urls
   echo "$TOKEN" >"$STATE/token"
   echo "${OWNER-}" >"$STATE/owner"
-  echo "${MACHINE-}" >"$STATE/machine"
+  # The down that 1.4.0 has recorded for a replaced VM reads this file, and then spares this member.
+  echo "${dockernet_machine-}" >"$STATE/machine"
   if has_data; then existed; fi
   locked install_tools
   locked keep_packaged_off
@@ -240,16 +242,9 @@ go_back() {
   exit "$1"
 }
 
-# Succeeds if the member's last up ran for another VM. A floating address, and a host key that the
-# program injects, may lead the down of a replaced VM to its successor.
-is_on_other_vm() {
-  last_vm=$(grep -s . "$STATE/machine") && [ -n "${MACHINE-}" ] && [ "$last_vm" != "$MACHINE" ]
-}
-
 down() {
   : "${NAME:?}"
   as_root
-  if is_on_other_vm; then return; fi
   refuse_data unmounted unreadable
   if [ -n "${TOKEN-}" ] && ! (check_claim); then return; fi
   refuse_data read-only

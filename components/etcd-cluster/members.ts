@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Certificates } from "./certificates.ts";
 import { EtcdMember } from "./EtcdMember.ts";
 import { timingFlags } from "./flags.ts";
-import { hasHadQuorum } from "./quorum.ts";
+import { hasHadQuorum } from "./recordedRoster.ts";
 import type { Membership } from "./roster.ts";
 import { initialCluster, type MemberIdentity } from "./settings.ts";
 import type { Cluster } from "./validate.ts";

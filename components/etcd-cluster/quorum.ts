@@ -1,9 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
-import { recordedVariables } from "../host-access/lastRun.ts";
+import { vmSerialOf } from "../host-access/vm.ts";
 import { HostScript } from "../host-script/HostScript.ts";
 import { labRecoverCommand } from "../lib/pulumi/commandLines.ts";
 import { recordedAs } from "../lib/pulumi/recorded.ts";
-import { vmOf } from "../machines/host.ts";
 import type { EtcdMember } from "./EtcdMember.ts";
 import type { Membership } from "./roster.ts";
 import { evenSizeWarning, memberLine, quorumText } from "./settings.ts";
@@ -22,12 +21,12 @@ export function waitForQuorum(
   const { name, firstLivingMember, livingIdentities, quorumTimeoutSec, options } = cluster;
   const starts = pulumi.all(members.map(({ started }) => started));
   const repairCounts = Promise.all(members.map(({ repairs }) => repairs));
-  const machineIds = pulumi.all(cluster.members.map(({ host }) => vmOf(host)?.id ?? ""));
+  const serials = pulumi.all(cluster.members.map(({ host }) => vmSerialOf(host)));
   const rerunTriggers = {
     ROSTER: rosterDigest,
     STARTED: starts.apply((lines) => lines.join("")),
     REPAIRS: repairCounts.then((counts) => counts.join(" ")),
-    MACHINES: machineIds.apply((ids) => ids.join(" ")),
+    MACHINES: serials.apply((all) => all.join(" ")),
   };
   const { stdout } = new HostScript(
     `${name}-quorum`,
@@ -52,15 +51,6 @@ export function waitForQuorum(
     { ...options, retainOnDelete: true },
   );
   return stdout;
-}
-
-/**
- * True if the state records a successful run of quorum.sh for this roster. The run is found by its
- * variable, because the step's name and type change with its host.
- */
-export async function hasHadQuorum(rosterDigest: string): Promise<boolean> {
-  const runs = await recordedVariables();
-  return runs.some((variables) => variables.ROSTER === rosterDigest);
 }
 
 /** Returns the summary of the quorum. Logs a changed summary, and warns of a new even size. */

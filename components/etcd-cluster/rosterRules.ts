@@ -1,12 +1,10 @@
 import { refusal } from "../lib/pulumi/sdk.ts";
+import { digest } from "../lib/util/digest.ts";
 import { clientUrl, type MemberIdentity, memberLine } from "./settings.ts";
 
 /** An etcd member together with the identity of its host. */
 export interface RosterMember extends MemberIdentity {
-  /**
-   * Id of the member's host: the id of the Pulumi resource that creates the host, or else the
-   * host's address.
-   */
+  /** The host's `disk`, or else the serial of the host's VM, or else the host's address. */
   readonly hostId: string;
   /** True if Pulumi creates the member's host. A new `hostId` then means a new, empty disk. */
   readonly made: boolean;
@@ -46,23 +44,48 @@ export interface Roster extends RosterSettings {
   readonly former: readonly RosterMember[];
 }
 
+/** The roster of the last update, with what the state shows about its members. */
+export interface LastRoster extends Roster {
+  /** The names of the members that have not joined with their recorded host, and so are no copy. */
+  readonly unjoined?: readonly string[];
+}
+
 const MAX_FORMER_MEMBERS = 20;
 
 /**
  * Returns the etcd cluster's new roster (its members, and whether to bootstrap, join or recover),
  * given the roster in the Pulumi state and the current settings.
  */
-export function nextRoster(last: Roster | undefined, settings: RosterSettings, now: Date): Roster {
+export function nextRoster(
+  last: LastRoster | undefined,
+  settings: RosterSettings,
+  now: Date,
+): Roster {
   const { token, members, continueFrom } = settings;
   const request = continueFrom && `${continueFrom} ${timeWord(now)}`;
   if (last?.token !== token) return { ...settings, exists: "no", recovery: request, former: [] };
-  if (!last.members.some((old) => mayHaveData(old, members))) {
+  if (isAllDataLost(last, settings)) {
     return { ...settings, exists: "lost", recovery: request, former: [] };
   }
   const newRequest = continueFrom === last.continueFrom ? "" : request;
-  const recovery = newRequest || survivor(last.members, members) || last.recovery;
+  const recovery = newRequest || survivor(last, members) || last.recovery;
   return { ...settings, exists: "yes", recovery, former: formerMembers(last, members) };
 }
+
+export const isAllDataLost = (
+  last: LastRoster,
+  { members, continueFrom }: RosterSettings,
+): boolean => !copiesIn(last, continueFrom).some((old) => mayHaveData(old, members));
+
+/**
+ * Returns the members that may have the data. A member may have joined unrecorded, in an update that
+ * was interrupted, so a person can vouch for that member with `continueFrom`.
+ */
+export const copiesIn = (
+  { members, unjoined = [] }: LastRoster,
+  continueFrom = "",
+): RosterMember[] =>
+  members.filter(({ memberName }) => memberName === continueFrom || !unjoined.includes(memberName));
 
 /**
  * Formats a time as the id of an etcd cluster recovery. The id has no colons, because it becomes
@@ -86,23 +109,24 @@ function mayHaveData(old: RosterMember, members: readonly RosterMember[]): boole
 }
 
 /**
- * Returns `MEMBER INCIDENT_ID` if too many members lost their data for a quorum, or else undefined.
- * MEMBER is the first member that still has its data, and the incident id is built from the lost
- * hosts' ids.
+ * Returns `MEMBER INCIDENT_ID` if this update loses a member, and leaves too few members with data
+ * for a quorum. MEMBER is the first member that still has its data.
  */
-function survivor(
-  before: readonly RosterMember[],
-  members: readonly RosterMember[],
-): string | undefined {
+function survivor(last: LastRoster, members: readonly RosterMember[]): string | undefined {
+  const { members: before } = last;
   // A member that the user removed from the settings leaves the cluster in an orderly way, so that
   // member does not count as lost. A new VM may have another address, but has the member's name.
   const hasNamesake = (old: RosterMember): boolean =>
     members.some(({ memberName, made }) => made && memberName === old.memberName);
   const staying = before.filter((old) => inPlaceOf(old, members) || (old.made && hasNamesake(old)));
   const lost = staying.filter((old) => !mayHaveData(old, members));
-  const first = staying.find((old) => !lost.includes(old));
-  if (!first || 2 * lost.length < before.length) return undefined;
-  return `${first.memberName} lost-${lost.map(({ hostId }) => hostId.slice(0, 12)).join("-")}`;
+  const keeping = staying.filter((old) => !lost.includes(old) && copiesIn(last).includes(old));
+  const [first] = keeping;
+  const emptyCount = staying.length - keeping.length;
+  if (!first || lost.length === 0 || 2 * emptyCount < before.length) return undefined;
+  // The incident's id becomes part of a folder's name, and must differ from the last incident's id.
+  const incident = digest([last.recovery, ...lost.map(({ hostId }) => hostId)]);
+  return `${first.memberName} lost-${incident}`;
 }
 
 const formerMembers = (last: Roster, members: readonly RosterMember[]): RosterMember[] =>
@@ -110,18 +134,9 @@ const formerMembers = (last: Roster, members: readonly RosterMember[]): RosterMe
     .filter((old) => !inPlaceOf(old, members))
     .slice(0, MAX_FORMER_MEMBERS);
 
-/**
- * Returns a warning if this update replaces so many hosts that the cluster loses its quorum or all
- * of its data.
- */
-export function lossWarning(last: Roster | undefined, next: Roster): string | undefined {
-  if (next.exists === "lost") {
-    return (
-      "the hosts of all members were replaced, so all etcd data is lost " +
-      "and the cluster starts empty"
-    );
-  }
-  if (!last || next.exists === "no" || !survivor(last.members, next.members)) return undefined;
+/** Returns a warning if this update replaces so many hosts that the cluster loses its quorum. */
+export function recoveryWarning(last: LastRoster | undefined, next: Roster): string | undefined {
+  if (!last || next.exists !== "yes" || !survivor(last, next.members)) return undefined;
   const [name] = next.recovery.split(" ");
   return (
     "too many hosts were replaced to keep a quorum. The cluster is recovered from " +
@@ -148,6 +163,9 @@ export function rosterText({
   for (const member of former) lines.push(`former ${rosterLine(member)}`);
   return lines.join("\n");
 }
+
+/** A cloud's id may contain white space, which separates the fields of a roster. */
+export const asHostId = (id: string): string => id.replace(/\s/g, encodeURIComponent);
 
 export const rosterLine = (member: RosterMember): string =>
   `${memberLine(member)} ${member.hostId} ${member.made ? "made" : "own"}`;

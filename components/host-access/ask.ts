@@ -1,23 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { connection, perRun } from "../lib/pulumi/sdk.ts";
-import { stripControlCharacters } from "../lib/util/controlCharacters.ts";
-import { errorTail } from "../lib/util/run.ts";
 import type { Host, SshHost } from "../machines/host.ts";
-import {
-  LOCAL_SHELL,
-  runScript,
-  type ScriptShell,
-  type SessionShell,
-  textOf,
-} from "../shell/hostShell.ts";
-import { whenBooted } from "./boot.ts";
-import { scriptLoginOf, sessionOf } from "./hostSessions.ts";
-
-/**
- * The limit is longer than a drift probe's, so that a busy host still answers. A host that is off
- * does not cost this long, because ssh gives up earlier.
- */
-const TIMEOUT_MS = 30_000;
+import { LOCAL_SHELL, type SessionShell } from "../shell/hostShell.ts";
+import { askIn } from "./askIn.ts";
+import { sessionOf } from "./commandLogin.ts";
+import { scriptLoginOf } from "./hostSessions.ts";
 
 /**
  * Runs a script that only reads on a host, from the Pulumi program, and returns the output. Returns
@@ -40,15 +27,5 @@ const previewed = perRun(() => new Map<object, Map<string, Promise<string | Erro
 
 /** Waits for a new VM. Returns undefined where {@link askHost} does. */
 export async function shellOn(host: SshHost): Promise<SessionShell | undefined> {
-  const session = sessionOf(await scriptLoginOf(host));
-  if (session) await whenBooted(host);
-  return session?.shell(host.sudo);
-}
-
-export function askIn(shell: ScriptShell, script: string): Promise<string | Error> {
-  const timeoutMs = Math.ceil(TIMEOUT_MS * (shell.slowness ?? 1));
-  return runScript(shell, script, { timeoutMs }).then(
-    textOf,
-    (error) => new Error(stripControlCharacters(errorTail(error, 1))),
-  );
+  return sessionOf(await scriptLoginOf(host))?.shell(host.sudo);
 }

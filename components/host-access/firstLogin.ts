@@ -10,9 +10,9 @@ import type { PinnedLogin } from "../ssh-session/account.ts";
 import { NO_KEY, sudoRefusal } from "../ssh-session/advice.ts";
 import { isRejection } from "../ssh-session/response.ts";
 import type { Session } from "../ssh-session/session.ts";
-import { isNewVm } from "./boot.ts";
-import { sessionOf } from "./hostSessions.ts";
+import { sessionOf } from "./commandLogin.ts";
 import { checkOnce } from "./refusals.ts";
+import { identifyVm } from "./serials/identify.ts";
 
 // Judges the first login to a host, before the providers try the same login for each step.
 
@@ -55,7 +55,7 @@ async function rejectionOf(use: Use): Promise<Finding | undefined> {
 async function mayStillBePrepared(host: SshHost): Promise<boolean> {
   const { bootSec = 0, resource, connection } = host;
   if (pulumi.runtime.isDryRun() && (resource || !isPlain(connection.host))) return true;
-  return bootSec > 0 || (await isNewVm(host));
+  return bootSec > 0 || (await identifyVm(host))?.mayBeBooting === true;
 }
 
 function sudoProblemOf(session: Session, login: PinnedLogin): Promise<Finding | undefined> {

@@ -1,36 +1,48 @@
 import * as pulumi from "@pulumi/pulumi";
 import { deletingLastIf } from "../lib/pulumi/deletingLast.ts";
-import { recordedOfType } from "../lib/pulumi/recorded.ts";
-import { valueIfKnown } from "../lib/pulumi/sdk.ts";
-import { type Host, type SshHost, vmOf } from "../machines/host.ts";
+import { unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import type { Host, SshHost } from "../machines/host.ts";
+import { serialIn, storageSerialIn } from "../machines/vmVariables.ts";
 import { parseAssignments } from "../shell/scriptText.ts";
 import { keyOf } from "../shell/sshOptions.ts";
 import type { LastRun, Variables } from "./lastRun.ts";
+import { hasReplaced, type Identity, identifyStorage, identifyVm } from "./serials/identify.ts";
 
 // Relates scripts and engines to the VM that the program has created for their host.
 
-/** The resource whose deletion ends a script's object, and the variable that records its id. */
+/** The resource whose deletion ends an object on a host. */
 export interface Holder {
+  readonly kind: "vm" | "storage";
   readonly resource: pulumi.CustomResource;
-  readonly variable: "MACHINE" | "STORAGE";
+  readonly identity: Promise<Identity>;
 }
 
+/** Returns undefined for a host that the program does not create. */
 export function holderOf(host: Host, isOutsideEngine = false): Holder | undefined {
   if (host.kind === "local" || !host.resource) return undefined;
-  return host.storage && !isOutsideEngine
-    ? { resource: host.storage, variable: "STORAGE" }
-    : { resource: host.resource, variable: "MACHINE" };
+  const { resource, storage } = host;
+  const identity = identifyVm(host) as Promise<Identity>;
+  return storage && !isOutsideEngine
+    ? { kind: "storage", resource: storage, identity: identifyStorage(storage) }
+    : { kind: "vm", resource, identity };
 }
 
-export const REMOTE_ENGINE = "dockernet:index:RemoteEngine";
+export const vmHolderOf = (host: Host): Holder | undefined => holderOf(host, true);
 
-/** The outputs of a `RemoteEngine` on a VM that the program creates. */
-export interface RecordedEngine {
-  readonly vmId: string;
-  readonly vmTrigger: string;
+/** Returns a value that is new for each new machine or disk, and that depends on the holder. */
+export const serialOf = (holder: Holder): pulumi.Output<string> => fieldOf(holder, "serial");
+
+const fieldOf = (
+  { resource, identity }: Holder,
+  field: "serial" | "token",
+): pulumi.Output<string> =>
+  resource.id.apply(async () => (await identity)[field] ?? (unknown as string));
+
+/** Returns the serial of the host's VM, and an empty string for a host without a VM. */
+export function vmSerialOf(host: Host): pulumi.Input<string> {
+  const vm = vmHolderOf(host);
+  return vm ? serialOf(vm) : "";
 }
-
-export const recordedEngines = () => recordedOfType<RecordedEngine>(REMOTE_ENGINE);
 
 /** True in a preview that creates or replaces the host's VM. Its address may still lead to the former VM. */
 export const awaitsItsVm = async ({ resource }: SshHost): Promise<boolean> =>
@@ -48,9 +60,19 @@ export function previewableOnNewVm(host: Host | undefined): pulumi.CustomResourc
   return deletingLastIf(() => awaitsItsVm(host));
 }
 
+/** verbs.sh describes these variables. */
 export function vmVariables(host: Host, holder: Holder | undefined): Variables {
-  const vm = vmOf(host);
-  return vm && holder ? { MACHINE: vm.id, [holder.variable]: holder.resource.id } : {};
+  const vm = vmHolderOf(host);
+  if (!vm || !holder) return {};
+  return {
+    MACHINE: vm.resource.id,
+    dockernet_machine: serialOf(vm),
+    dockernet_token: fieldOf(vm, "token"),
+    ...(holder.kind === "storage" && {
+      STORAGE: holder.resource.id,
+      dockernet_storage: serialOf(holder),
+    }),
+  };
 }
 
 /**
@@ -68,10 +90,11 @@ export async function whereaboutsOf(
 ): Promise<Whereabouts> {
   if (host.kind === "local" || !holder || !last) return "here";
   const recorded = parseAssignments(last.stdin ?? "");
-  if (recorded.MACHINE === undefined) return whereaboutsByLogin(host, last);
-  const formerId = recorded[holder.variable];
-  const isSame = formerId === undefined || formerId === (await valueIfKnown(holder.resource.id));
-  return isSame ? "here" : "on replaced VM";
+  const vmSerial = serialIn(recorded);
+  if (vmSerial === undefined) return whereaboutsByLogin(host, last);
+  const former = holder.kind === "vm" ? vmSerial : storageSerialIn(recorded);
+  const isReplaced = former !== undefined && hasReplaced(await holder.identity, former);
+  return isReplaced ? "on replaced VM" : "here";
 }
 
 /** Judges a host that has got its `resource` since the last run. A new VM may get the same key. */

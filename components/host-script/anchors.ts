@@ -19,7 +19,7 @@ export interface ScriptOutputs {
 }
 
 const needsAnchors = ({ args, holder }: Step): boolean =>
-  args.spansHosts === true && holder?.variable === "MACHINE";
+  args.spansHosts === true && holder?.kind === "vm";
 
 /** Declares the anchor that the script's command must wait for, if the script needs that anchor. */
 export function declareIdentityAnchor(

@@ -1,7 +1,7 @@
 import { local, remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { firstReleaseParentUrn } from "../compat/firstRelease.ts";
-import { whenBooted } from "../host-access/boot.ts";
+import { commandConnection, REMOTE_INPUTS } from "../host-access/commandConnection.ts";
 import { machineOfRun } from "../host-access/identity.ts";
 import {
   allMachinesAccepted,
@@ -9,11 +9,8 @@ import {
   refuseMistakenIdentity,
 } from "../host-access/refusals.ts";
 import { deletingLastIf } from "../lib/pulumi/deletingLast.ts";
-import { refusal } from "../lib/pulumi/sdk.ts";
-import { isGone, type JumpHost, type PinnedConnection, type SshHost } from "../machines/host.ts";
+import { isGone, type SshHost } from "../machines/host.ts";
 import { LOCAL_PREAMBLE } from "../shell/scriptText.ts";
-import { loginProblem } from "../shell/sshOptions.ts";
-import { dialLimits } from "./dialLimits.ts";
 import type { Step } from "./step.ts";
 import { triggersOf } from "./triggers.ts";
 
@@ -26,19 +23,6 @@ const UNDO_SEC = 30;
  * identical on all of them.
  */
 const LOCAL_INTERPRETER = ["/bin/sh", "-c", `${LOCAL_PREAMBLE}eval "$1"`, "sh"];
-
-/** The names of the inputs of a `remote.Command`. */
-const INPUTS = [
-  "addPreviousOutputInEnv",
-  "connection",
-  "create",
-  "delete",
-  "environment",
-  "logging",
-  "stdin",
-  "triggers",
-  "update",
-];
 
 export type Command = local.Command | remote.Command;
 
@@ -79,7 +63,7 @@ function inputsOf({ args, host, stdin, hasExisted }: Step, repairs: Promise<numb
 }
 
 async function checkMachine(
-  { args, host, lastRun, isIdle }: Step,
+  { host, lastRun, isIdle }: Step,
   { retainOnDelete }: pulumi.CustomResourceOptions,
   checkLogin: () => Promise<void>,
 ): Promise<void> {
@@ -87,7 +71,6 @@ async function checkMachine(
   await refuseMistakenIdentity(host, recorded);
   if (!isIdle && !retainOnDelete) await refuseChangedMachine(host, recorded);
   await allMachinesAccepted();
-  await whenBooted(args.reaches ?? host);
   await checkLogin();
 }
 
@@ -129,50 +112,17 @@ function remoteCommand(
   args: Process,
   options: pulumi.CustomResourceOptions,
 ) {
-  const { connection, gone } = host;
-  const limited = {
-    ...dialLimits(host.bootSec),
-    ...pinned(connection),
-    ...(host.jump && { proxy: proxy(host.jump) }),
-  };
-  if (gone) {
+  const connection = commandConnection(host);
+  if (host.gone) {
     // The host is gone, so declare the resource without commands. A new resource then opens no SSH
     // connection. An existing resource keeps its recorded output, and deleting it only removes it
     // from the Pulumi state.
-    const idle = { connection: limited };
+    const idle = { connection };
     return new remote.Command(name, idle, {
       ...options,
-      ignoreChanges: INPUTS,
+      ignoreChanges: REMOTE_INPUTS,
       retainOnDelete: true,
     });
   }
-  return new remote.Command(name, { ...args, connection: limited }, options);
+  return new remote.Command(name, { ...args, connection }, options);
 }
-
-/**
- * Returns the SSH connection with a host key that resolves only after the address, user, port and
- * key have been validated, so that invalid values fail before any connection is opened. The host
- * key must be ed25519: for RSA keys the command provider offers SHA-1, which servers reject.
- */
-const pinned = <T extends Pick<PinnedConnection, "host" | "user" | "port" | "hostKey">>(
-  connection: T,
-): T => {
-  const { host: address, user, port, hostKey } = connection;
-  const valid = pulumi.output({ address, user, port, hostKey }).apply((known) => {
-    const problem = loginProblem(known);
-    if (problem) throw refusal(problem);
-    return known.hostKey;
-  });
-  return { ...connection, hostKey: valid };
-};
-
-/** Converts a jump host to the command provider's format, assuming that it has already booted. */
-const proxy = ({ address, user, port, hostKey, privateKey }: JumpHost) =>
-  pinned({
-    ...dialLimits(),
-    host: address,
-    user,
-    port,
-    hostKey,
-    ...(privateKey !== undefined && { privateKey }),
-  });

@@ -1,8 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 import { providerEnvironment } from "../engine-access/engineShell.ts";
+import { sessionOf } from "../host-access/commandLogin.ts";
 import { refuseRejectedLogin } from "../host-access/firstLogin.ts";
-import { scriptLoginOf, sessionOf } from "../host-access/hostSessions.ts";
+import { scriptLoginOf } from "../host-access/hostSessions.ts";
 import { planLogins } from "../host-access/plannedLogins.ts";
 import { isPlain } from "../lib/pulumi/checked.ts";
 import { waitsForOthers } from "../lib/pulumi/independent.ts";

@@ -19,6 +19,15 @@
 # Variables:
 #   STEP      the id of the HostScript resource; runs with the same id never overlap on a host
 #   EXPECTED  an extended regular expression that every output line of up must match; may be empty
+#
+# Variables on a VM that the program creates:
+#   MACHINE            the cloud's id of the VM, which the VM's successor may get too
+#   STORAGE            the cloud's id of the engine's storage, if the object lives on that storage
+#   dockernet_machine  the VM's serial, which is new for each machine
+#   dockernet_storage  the serial of STORAGE
+#   dockernet_token    the token that the stack has left on the VM; may be empty
+# shellcheck source=components/machines/token.sh
+. ../machines/token.sh
 # shellcheck source=components/shell/frame.sh
 . ../shell/frame.sh
 # shellcheck source=components/shell/path.sh
@@ -148,6 +157,23 @@ run() {
   fi
   return "$code"
 }
+
+# dockernet_check_machine VERB: exits unless this is the machine that the step is meant for. A
+# floating address, and a host key that the program injects, may lead to the VM's successor.
+dockernet_check_machine() {
+  [ -n "${dockernet_token-}" ] || return 0
+  # An object on the engine's storage has moved to the successor.
+  if [ "$1" = down ] && [ -n "${dockernet_storage-}" ]; then return; fi
+  case $1-$(dockernet_find_token "$dockernet_token") in
+  *-present) return ;;
+  down-absent) exit 0 ;; # the object has ended with its VM
+  *-absent) echo "this is another machine than the recorded VM, and was left unchanged; run pulumi up again, without --target" >&2 ;;
+  *) echo "cannot read $dockernet_tokens, which shows whether this is the recorded VM; dmesg may show the cause" >&2 ;;
+  esac
+  exit 1
+}
+
+dockernet_check_machine "${1-}"
 
 # Reduce the previous run's output to what up itself printed: strip the marker lines around that
 # output (frame.sh), and any text of the login shell.

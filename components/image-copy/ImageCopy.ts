@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { sshOptionsOf } from "../host-access/sshOptionsOf.ts";
+import { vmSerialOf } from "../host-access/vm.ts";
 import { stackImageName } from "../host-image/ownName.ts";
 import { HostScript, type SshHost } from "../host-script/HostScript.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
@@ -55,7 +56,7 @@ export class ImageCopy extends pulumi.ComponentResource {
 
   constructor(name: string, args: ImageCopyArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:ImageCopy", name, {}, componentOptions(opts));
-    const { connection, sudo, resource, name: hostName } = args.host;
+    const { connection, sudo, name: hostName } = args.host;
     const image = pulumi.output(args.image);
     const options = sshOptionsOf(args.host).apply((all) => all.join("\n"));
 
@@ -72,7 +73,7 @@ export class ImageCopy extends pulumi.ComponentResource {
           SSH_PORT: pulumi.output(connection.port ?? 22).apply(String),
           SSH_OPTIONS: options,
           SUDO: sudo ? "sudo -n" : "",
-          MACHINE: resource?.id ?? "",
+          MACHINE: vmSerialOf(args.host),
         },
         // Existing Pulumi states record DESTINATION, the SSH user@address, as a replacement
         // trigger, so the trigger stays. `ignoreChanges` below ignores the trigger, because a host

@@ -10,7 +10,7 @@
 #   SSH_PORT     the remote host's SSH port
 #   SSH_OPTIONS  further arguments for ssh, one per line
 #   SUDO         the prefix of remote commands; may be empty
-#   MACHINE      the host's resource id if Pulumi creates the host; a new id reruns this script
+#   MACHINE      the serial of the host's VM, or empty; a new machine reruns this script
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/engineInUse.sh

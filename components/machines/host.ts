@@ -56,9 +56,9 @@ export interface SshHost {
   readonly slowness?: pulumi.Input<number>;
   /**
    * The Pulumi resource that creates the host, if Pulumi manages the host
-   * (docs/guides/vms-in-program.md). The machine is known by the resource's id, which scripts get
-   * in the variable MACHINE. When the resource is replaced, each script's `up` runs again on the
-   * new machine. A script's `down` is skipped on a machine that Pulumi deletes.
+   * (docs/guides/vms-in-program.md). Scripts get the resource's id in the variable MACHINE. When
+   * the resource is replaced, even under the same id, each script's `up` runs again on the new
+   * machine. A script's `down` is skipped on a machine that Pulumi deletes.
    * @default - none: the host exists independently of Pulumi
    */
   readonly resource?: pulumi.CustomResource;
@@ -72,8 +72,9 @@ export interface SshHost {
   readonly storage?: pulumi.CustomResource;
   /**
    * Id of the disk on which scripts store their data, if that disk outlives `resource`. An etcd
-   * member on a replaced host then comes back with its data.
-   * @default - the id of `resource`
+   * member on a replaced host then comes back with its data. Give an id that the cloud never gives
+   * to another disk.
+   * @default - none: the data ends with `resource`
    */
   readonly disk?: pulumi.Input<string>;
   /**
@@ -132,10 +133,11 @@ export const isGone = (host: Host): boolean => host.kind === "ssh" && host.gone 
 export const vmOf = (host: Host | undefined): pulumi.CustomResource | undefined =>
   host?.kind === "ssh" ? host.resource : undefined;
 
-/** Returns the Pulumi resource whose deletion ends the containers and volumes of a host's engine. */
-export const engineHolderOf = ({ resource, storage }: SshHost): pulumi.CustomResource | undefined =>
-  resource && (storage ?? resource);
+const trusted = new WeakSet<pulumi.CustomResource>();
 
-/** Returns the id of the disk on which scripts store their data, if the program knows that disk. */
-export const diskIdOf = ({ disk, resource }: SshHost): pulumi.Input<string> | undefined =>
-  disk ?? resource?.id;
+/** Declares that a resource of ours needs no steps for a serial, because its id can be trusted. */
+export function trustIdOf(resource: pulumi.CustomResource): void {
+  trusted.add(resource);
+}
+
+export const hasTrustedId = (resource: pulumi.CustomResource): boolean => trusted.has(resource);

@@ -24,11 +24,11 @@ const RATE_LIMIT_MS = 31_000;
 export const isAway = ({ kind }: Response): boolean => kind === "silent" || kind === "other key";
 
 export function loginOn(machine: Machine): SessionLogin {
-  const { access, vmId } = machine;
+  const { access, vmSerial } = machine;
   if ("sshOptions" in access)
     return loginOfShell(sshShell({ ...machine, user: access.user }, access.sshOptions), "fresh");
   const agentSocket = process.env.SSH_AUTH_SOCK;
-  return pinnedLogin(loginOfConnection(access.login, { agentSocket, slowness: 1, vmId }));
+  return pinnedLogin(loginOfConnection(access.login, { agentSocket, slowness: 1, vmSerial }));
 }
 
 /** For commands. A Pulumi program has a session for the whole run. */

@@ -3,6 +3,7 @@ import { parseSshOptions } from "../shell/providerShell.ts";
 import { parseAssignments } from "../shell/scriptText.ts";
 import { keyOf } from "../shell/sshOptions.ts";
 import type { Login } from "./recordedLogin.ts";
+import { serialIn } from "./vmVariables.ts";
 
 // Reads from a Pulumi state which machine each resource dials. Both the Pulumi program and
 // `dockernet recover` use this file, so the two agree on what a machine is called.
@@ -28,6 +29,8 @@ export interface Machine {
   readonly identity?: string | undefined;
   /** The id of the resource that has created the machine, if the program creates the machine. */
   readonly vmId?: string | undefined;
+  /** Tells the machine from other machines that have had `vmId`. */
+  readonly vmSerial?: string | undefined;
   readonly access:
     | { readonly login: Login; readonly sudo: boolean }
     | { readonly user: string; readonly sshOptions: readonly string[] };
@@ -53,7 +56,8 @@ function machineOfCommand(resource: Recorded): Machine | undefined {
   const { connection, triggers, create } = resource.outputs ?? {};
   const login = connection as Login | undefined;
   if (typeof login?.host !== "string") return undefined;
-  const { STEP, MACHINE } = variablesOf(resource);
+  const variables = variablesOf(resource);
+  const { STEP, MACHINE } = variables;
   // The triggers of a host that Pulumi manages do not begin with the host's identity.
   const [identity] = Array.isArray(triggers) && MACHINE === undefined ? triggers : [];
   return {
@@ -63,6 +67,7 @@ function machineOfCommand(resource: Recorded): Machine | undefined {
     name: STEP === undefined ? undefined : /@([^@]+)$/.exec(nameIn(resource.urn))?.[1],
     identity: typeof identity === "string" ? identity : undefined,
     vmId: MACHINE,
+    vmSerial: serialIn(variables),
     access: { login, sudo: String(create).startsWith("sudo ") },
   };
 }

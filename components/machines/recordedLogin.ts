@@ -2,13 +2,14 @@ import type * as pulumi from "@pulumi/pulumi";
 import { parseAssignments } from "../shell/scriptText.ts";
 import type { PinnedLogin } from "../ssh-session/account.ts";
 import type { PinnedConnection } from "./host.ts";
+import { serialIn } from "./vmVariables.ts";
 
 /** An SSH connection as recorded in the Pulumi state, with plain values instead of outputs. */
 export type Login = pulumi.Unwrap<PinnedConnection> & {
   readonly proxy?: pulumi.Unwrap<PinnedConnection>;
 };
 
-export type Surroundings = Pick<PinnedLogin, "agentSocket" | "slowness" | "vmId">;
+export type Surroundings = Pick<PinnedLogin, "agentSocket" | "slowness" | "vmSerial">;
 
 /** Translates a connection of the command provider. */
 export function loginOfConnection(login: Login, surroundings: Surroundings): PinnedLogin {
@@ -34,7 +35,7 @@ export function recordedLoginOf(
   { connection: login, stdin = "" }: { readonly connection?: Login; readonly stdin?: string },
   slowness = 1,
 ): PinnedLogin | undefined {
-  const vmId = parseAssignments(stdin).MACHINE;
+  const vmSerial = serialIn(parseAssignments(stdin));
   const agentSocket = process.env.SSH_AUTH_SOCK;
-  return login && loginOfConnection(login, { agentSocket, slowness, vmId });
+  return login && loginOfConnection(login, { agentSocket, slowness, vmSerial });
 }

@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { SshHost } from "../host-script/HostScript.ts";
 import { gated } from "../lib/pulumi/gated.ts";
+import { trustIdOf } from "../machines/host.ts";
 import type { SshKey } from "../ssh-key/SshKey.ts";
 
 /** The address and keys that are needed to log in to a practice node. */
@@ -22,6 +23,10 @@ export function nodeHosts(
   { hostname, address, userKey, hostKey, ready }: Node,
   extraFields: Partial<SshHost>,
 ): { readonly host: SshHost; readonly userHost: SshHost } {
+  // A node's id is random, and a new volume always comes with a new node.
+  for (const resource of [extraFields.resource, extraFields.storage]) {
+    if (resource) trustIdOf(resource);
+  }
   const host = (user: string): SshHost => ({
     kind: "ssh",
     name: hostname,

@@ -15,6 +15,6 @@ export interface PinnedLogin extends Account {
   readonly password?: string | undefined;
   readonly agentSocket: string | undefined;
   readonly slowness: number;
-  /** The id of the machine's resource. A VM's successor may have the same address and keys. */
-  readonly vmId?: string | undefined;
+  /** The serial of a VM of the program. A VM's successor may have the same address and keys. */
+  readonly vmSerial?: string | undefined;
 }

@@ -25,10 +25,10 @@ export interface SessionLogin {
 export function pinnedLogin(login: PinnedLogin): SessionLogin {
   const problem = loginProblem(login) ?? (login.jump && loginProblem(login.jump));
   if (problem) throw new Error(problem);
-  const { address, user, jump, passphrase, password, agentSocket, slowness, vmId } = login;
+  const { address, user, jump, passphrase, password, agentSocket, slowness, vmSerial } = login;
   const accounts = [login, jump].map((each) => each && accountId(each, agentSocket));
   return {
-    id: JSON.stringify([accounts, passphrase, password, slowness, vmId]),
+    id: JSON.stringify([accounts, passphrase, password, slowness, vmSerial]),
     address,
     name: `${user}@${address}`,
     slowness,

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { lastRunOf, resourceNameOf } from "../host-access/lastRun.ts";
-import { awaitsItsVm } from "../host-access/vm.ts";
+import { holderOf, whereaboutsOf } from "../host-access/vm.ts";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
@@ -170,8 +170,8 @@ export class SwarmNetwork extends pulumi.ComponentResource {
 /** A preview cannot list the containers that go with the network (see `previewableOnNewVm`). */
 async function warnOfNewManager(network: SwarmNetwork, name: string, manager: Host): Promise<void> {
   if (!pulumi.runtime.isDryRun() || manager.kind !== "ssh" || manager.storage) return;
-  if (!(await awaitsItsVm(manager))) return;
-  if (!(await lastRunOf(resourceNameOf(name, manager), manager, network))) return;
+  const last = await lastRunOf(resourceNameOf(name, manager), manager, network);
+  if ((await whereaboutsOf(manager, holderOf(manager), last)) === "here") return;
   const warning =
     "the VM of the overlay's manager is replaced. Unless another manager keeps the swarm, " +
     "up recreates this overlay's containers on all hosts, with their volumes";

@@ -9,6 +9,7 @@ import {
   nameOfMachine,
   resourcesOn,
 } from "../../components/machines/recorded.ts";
+import { isSuperseded } from "../../components/machines/serials.ts";
 import { LabError } from "../hosts/errors.ts";
 import { recordedNodeOf } from "./recordedSwarms.ts";
 import { labelsOf, referenceTo, type StateResource } from "./state.ts";
@@ -77,8 +78,11 @@ export async function missingMachines(
 
   const living = responses.filter((each) => !isAway(each)).map(({ machine }) => machine);
   // A new VM may have the injected host key of the VM that Pulumi has replaced.
-  const hasBeenReplaced = ({ vmId }: Machine): boolean =>
-    vmId !== undefined && !state.some((each) => each.id === vmId && !each.delete);
+  const hasBeenReplaced = ({ vmId, vmSerial }: Machine): boolean => {
+    if (vmId === undefined || vmSerial === undefined) return false;
+    const isIdInUse = state.some((each) => each.id === vmId && !each.delete);
+    return !isIdInUse || isSuperseded(vmId, vmSerial, state);
+  };
   const lost = responses
     .filter(({ machine }) =>
       hasBeenReplaced(machine)

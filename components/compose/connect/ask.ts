@@ -1,8 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { Engine } from "../../engine-access/engine.ts";
 import { providerEnvironment } from "../../engine-access/engineShell.ts";
-import { whenBooted } from "../../host-access/boot.ts";
-import { engineLoginOf, sessionOf } from "../../host-access/hostSessions.ts";
+import { sessionOf } from "../../host-access/commandLogin.ts";
+import { engineLoginOf } from "../../host-access/hostSessions.ts";
 import { awaitsItsVm } from "../../host-access/vm.ts";
 import { perRun } from "../../lib/pulumi/sdk.ts";
 import { causeOf } from "../../lib/util/userError.ts";
@@ -22,9 +22,7 @@ export async function loginOnHost(
   host: SshHost,
 ): Promise<PinnedLogin | undefined> {
   if (host.gone || (await awaitsItsVm(host))) return undefined;
-  const login = await engineLoginOf(host, await providerEnvironment(component));
-  if (login) await whenBooted(host);
-  return login;
+  return engineLoginOf(host, await providerEnvironment(component));
 }
 
 export const sessionOnHost = async (

@@ -3,7 +3,7 @@ import { engineOf } from "../../engine-access/engine.ts";
 import { dockerProviderOf, providerHosts } from "../../engine-access/engineShell.ts";
 import { childOptions } from "../../lib/pulumi/childOptions.ts";
 import { unknown, valueIfKnown } from "../../lib/pulumi/sdk.ts";
-import { MACHINE_LABEL, machineId } from "../../lib/util/identity.ts";
+import { MACHINE_LABEL, machineId, parseMachineId } from "../../lib/util/identity.ts";
 import { abridged } from "../../lib/util/lists.ts";
 import type { SshHost } from "../../machines/host.ts";
 import { RemoteEngine } from "../../RemoteEngine.ts";
@@ -13,7 +13,7 @@ import type { ComposePlan, Site } from "../plan/types.ts";
 import { type Project, throwIfComposeProblems } from "../read/readProject.ts";
 import { leaveOutAbsentHosts } from "./absentHosts.ts";
 import { membershipOf } from "./ask.ts";
-import { checkFormerMachines } from "./formerMachines.ts";
+import { checkFormerMachines, recordedMachineOfHost } from "./formerMachines.ts";
 import { refuseRejectedLogins, retryLogins } from "./logins.ts";
 import { givenEngineOf, hostOfService, placementProblems, sshHostNamed } from "./names.ts";
 import { mayBePreparedLater, mayHostsBeStartedFirst } from "./preview.ts";
@@ -132,8 +132,12 @@ async function machineOf(context: ProjectContext, name: string): Promise<string>
   const address = identity ?? (await publicValue(connection.host));
   if (address === undefined) return recorded ?? machineId(name);
   const byAddress = machineId(name, address);
-  // A host that has got its `resource` since the last update is still the same machine.
-  return resource && recorded !== byAddress ? machineId(name) : byAddress;
+  if (!resource || recorded === byAddress) return byAddress;
+  // A host that has got its `resource` since the last update, also in place of its `identity`, is
+  // still the same machine.
+  const engine = await recordedMachineOfHost(context, name);
+  const isAtRecordedAddress = engine?.address === (await valueIfKnown(connection.host));
+  return recorded !== undefined && isAtRecordedAddress ? recorded : machineId(name);
 }
 
 async function connect(
@@ -142,7 +146,7 @@ async function connect(
 ): Promise<Connection> {
   const { args, opts } = context;
   const ssh = sshHostNamed(args, host);
-  const engine = givenEngineOf(args, host) ?? (await declareEngine(context, host, ssh));
+  const engine = givenEngineOf(args, host) ?? (await declareEngine(context, host, ssh, machine));
   // The provider is registered after the project's dependencies, which may create the swarm.
   await valueIfKnown(engine.provider.urn);
   return {
@@ -159,6 +163,7 @@ async function declareEngine(
   context: ProjectContext,
   hostName: string,
   ssh: SshHost,
+  machine: string,
 ): Promise<RemoteEngine> {
   const { component, name, args, opts } = context;
   await valueIfKnown(args.clusterId);
@@ -167,7 +172,9 @@ async function declareEngine(
     ? { ...ssh, connection: { ...ssh.connection, host: pulumi.output(unknown as string) } }
     : ssh;
   const options = { parent: component, dependsOn: opts?.dependsOn };
-  return new RemoteEngine(`${name}-${hostName}`, { host, address: ssh.connection.host }, options);
+  // The containers on a VM keep the replacement trigger that their host had without `resource`.
+  const address = (ssh.resource && parseMachineId(machine).identity) ?? ssh.connection.host;
+  return new RemoteEngine(`${name}-${hostName}`, { host, address }, options);
 }
 
 /** True in a preview for a new host without an engine, which a dependency may install. */

@@ -4,6 +4,7 @@ import { isLab, recoverCommand } from "../../lib/pulumi/commandLines.ts";
 import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { MACHINE_LABEL, parseMachineId } from "../../lib/util/identity.ts";
 import { nameIn } from "../../lib/util/urn.ts";
+import type { Machine } from "../../machines/recorded.ts";
 import type { History } from "../plan/history.ts";
 import type { ComposePlan } from "../plan/types.ts";
 import { ComposeError } from "../read/command.ts";
@@ -34,13 +35,13 @@ export async function checkFormerMachines(
 }
 
 async function checkFormerMachine(
-  { name, args }: ProjectContext,
+  context: ProjectContext,
   plan: ComposePlan,
   machine: string,
   resources: readonly string[],
 ): Promise<void> {
   const { host: hostName, identity } = parseMachineId(machine);
-  const host = args.hosts?.[hostName];
+  const host = context.args.hosts?.[hostName];
   const site = plan.sites.find((each) => each.machine === machine);
   if (host?.gone) {
     const planned = site?.services.flatMap(({ containers }) => containers) ?? [];
@@ -51,12 +52,19 @@ async function checkFormerMachine(
     );
   }
 
-  const givenEngine = givenEngineOf(args, hostName);
-  const givenUrn = await valueIfKnown(givenEngine?.urn);
-  const engineName = givenUrn ? nameIn(givenUrn) : `${name}-${hostName}`;
-  const recorded = await recordedMachineOfEngine(engineName, givenEngine);
+  const recorded = await recordedMachineOfHost(context, hostName);
   if (!recorded || identity === undefined) return;
   const isStillUsed = plan.sites.some((each) => each.host === hostName);
   if (host && isStillUsed) await refuseChangedMachine(host, { ...recorded, identity });
   else await refuseIfDead(recorded);
+}
+
+/** Returns the machine that the Docker provider of a host has dialled in the last update. */
+export async function recordedMachineOfHost(
+  { name, args }: ProjectContext,
+  hostName: string,
+): Promise<Machine | undefined> {
+  const givenEngine = givenEngineOf(args, hostName);
+  const givenUrn = await valueIfKnown(givenEngine?.urn);
+  return recordedMachineOfEngine(givenUrn ? nameIn(givenUrn) : `${name}-${hostName}`, givenEngine);
 }

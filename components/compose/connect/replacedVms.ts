@@ -1,20 +1,37 @@
 import * as pulumi from "@pulumi/pulumi";
 import { dockerProviderOf, providerHosts } from "../../engine-access/engineShell.ts";
-import { configSetCommand, isLab } from "../../lib/pulumi/commandLines.ts";
+import {
+  acceptingCommand,
+  DISCARD_SETTING,
+  isLossAccepted,
+  warnOfStandingAcceptance,
+} from "../../host-access/acceptedLosses.ts";
+import { type Holder, holderOf, vmHolderOf } from "../../host-access/vm.ts";
+import { isLab } from "../../lib/pulumi/commandLines.ts";
 import { recordedState } from "../../lib/pulumi/recorded.ts";
 import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { forTerminal } from "../../lib/util/controlCharacters.ts";
 import { manualPage } from "../../lib/util/manualPage.ts";
-import { diskIdOf, engineHolderOf, type SshHost } from "../../machines/host.ts";
-import type { DataHolders } from "../plan/record.ts";
+import type { SshHost } from "../../machines/host.ts";
+import type { ComposeProjectArgs } from "../args.ts";
+import type { DataHolders, RecordedVm } from "../plan/record.ts";
 import { ComposeError } from "../read/command.ts";
-import { dataLostOn, type LostData, withoutLostData } from "../review/lostData.ts";
+import {
+  containersLosing,
+  dataLostOn,
+  type LostData,
+  withoutLostData,
+} from "../review/lostData.ts";
 import type { ProjectContext } from "./types.ts";
 
-// A person accepts a loss in a setting. The setting names the project and the id of the replaced
-// resource, and so covers no other project and no later replacement.
-
-const SETTING = "discardData";
+/**
+ * Makes the project's logins the first logins of their VMs. The login of a later resource may wait
+ * for the project, which would then wait for that login.
+ */
+export function identifyVmsEarly({ hosts = {} }: ComposeProjectArgs): void {
+  // `withVms` reports a failure.
+  for (const host of Object.values(hosts)) vmHolderOf(host)?.identity.catch(() => undefined);
+}
 
 /**
  * Throws if the update replaces a VM that holds data of the project. Otherwise returns the
@@ -24,18 +41,24 @@ const SETTING = "discardData";
 export async function withVms(context: ProjectContext): Promise<ProjectContext> {
   const vms = Object.entries(hostsOf(context)).filter(([, host]) => host.resource);
   if (vms.length === 0 || isLab()) return context;
-  const { history } = context;
-  const holders: Record<string, DataHolders> = {};
+  const { component, history } = context;
+  const holders: Record<string, RecordedVm> = {};
   const losses: Loss[] = [];
   for (const [name, host] of vms) {
-    const now = await holdersOf(host);
-    const former = history.record?.vms?.[name] ?? (await holdersInState(name, host, now));
+    const recorded = history.record?.vms?.[name];
+    const now = await holdersOf(host, recorded);
+    const former = recorded ?? (await holdersInState(name, host, now));
     const lost = dataLostOn(name, former, now, history);
     losses.push(...lost.map((data) => ({ ...data, host: name || (host.name ?? "the host") })));
-    holders[name] = now;
+    const lostContainers =
+      lost.length > 0 ? containersLosing(lost, history) : recorded?.lostContainers;
+    holders[name] = { ...now, lostContainers };
   }
   await refuseUnaccepted(context, losses);
-  return { ...context, vms: holders, history: withoutLostData(history, losses) };
+  const serials = Object.values(holders).flatMap(({ volume, folder }) => [volume, folder]);
+  await warnOfStandingAcceptance(component, context.name, serials);
+  const allLost = Object.values(holders).flatMap(({ lostContainers = [] }) => lostContainers);
+  return { ...context, vms: holders, history: withoutLostData(history, allLost) };
 }
 
 function hostsOf({ component, args }: ProjectContext): Readonly<Record<string, SshHost>> {
@@ -45,24 +68,35 @@ function hostsOf({ component, args }: ProjectContext): Readonly<Record<string, S
   return host ? { "": host } : {};
 }
 
-const holdersOf = async (host: SshHost): Promise<DataHolders> => ({
-  volume: (await valueIfKnown(engineHolderOf(host)?.id)) ?? "",
-  folder: (await valueIfKnown(diskIdOf(host))) ?? "",
-});
+/** A holder that Pulumi has skipped stays as recorded. */
+async function holdersOf(host: SshHost, recorded: DataHolders | undefined): Promise<DataHolders> {
+  const serialOf = async (holder: Holder | undefined, former = ""): Promise<string> => {
+    const identity = await holder?.identity;
+    return identity?.isSkipped ? former : (identity?.serial ?? "");
+  };
+  const diskId = async (): Promise<string> =>
+    (await valueIfKnown(host.disk)) ?? (pulumi.runtime.isDryRun() ? "" : (recorded?.folder ?? ""));
+  return {
+    volume: await serialOf(holderOf(host), recorded?.volume),
+    folder: await (host.disk ? diskId() : serialOf(vmHolderOf(host), recorded?.folder)),
+  };
+}
 
 /** Infers the former holders for a record without the host's VM, such as a record of 1.3.0. */
 async function holdersInState(name: string, host: SshHost, now: DataHolders): Promise<DataHolders> {
   const state = await recordedState();
-  const idOf = async (resource: pulumi.Resource | undefined): Promise<string | undefined> => {
-    const urn = await valueIfKnown(resource?.urn);
-    const id = state.find((each) => each.urn === urn)?.outputs.id;
-    return typeof id === "string" ? id : undefined;
+  const formerOf = async (holder: Holder | undefined, serial: string): Promise<string> => {
+    const identity = await holder?.identity;
+    if (identity?.isSkipped) return serial;
+    const urn = await valueIfKnown(holder?.resource.urn);
+    const recordedId = state.find((each) => each.urn === urn)?.outputs.id;
+    // Not every provider has the id among a resource's outputs.
+    if (typeof recordedId !== "string") return serial || name || "host";
+    return recordedId === (await valueIfKnown(holder?.resource.id)) ? serial : recordedId;
   };
-  // Not every provider has the id among a resource's outputs.
-  const standIn = name || "host";
   return {
-    volume: (await idOf(engineHolderOf(host))) ?? (now.volume || standIn),
-    folder: host.disk ? now.folder : ((await idOf(host.resource)) ?? (now.folder || standIn)),
+    volume: await formerOf(holderOf(host), now.volume),
+    folder: host.disk ? now.folder : await formerOf(vmHolderOf(host), now.folder),
   };
 }
 
@@ -75,21 +109,18 @@ async function refuseUnaccepted(
   losses: readonly Loss[],
 ): Promise<void> {
   if (losses.length === 0) return;
-  const accepted = new pulumi.Config("dockernet").get(SETTING)?.split(",") ?? [];
-  const entryOf = ({ holderId }: Loss): string => `${name}@${holderId}`;
+  const serials = losses.map(({ serial }) => serial);
   const list = losses.map(({ host, service, what }) => `  on ${host}, of ${service}: ${what}`);
-  if (losses.every((loss) => accepted.includes(entryOf(loss)))) {
-    const warning = [`as dockernet:${SETTING} allows, this data is lost with its VM:`, ...list];
+  if (serials.every((serial) => isLossAccepted(name, serial))) {
+    const warning = [`as ${DISCARD_SETTING} allows, this data is lost with its VM:`, ...list];
     return pulumi.log.warn(forTerminal(warning.join("\n")), component);
   }
-  const ofOtherProjects = accepted.filter((entry) => !entry.startsWith(`${name}@`));
-  const entries = [...new Set([...ofOtherProjects, ...losses.map(entryOf)])];
   const lines = [
     "a new VM would start without the data of the VM that it replaces:",
     ...list,
     "Back the data up, if the former VM still exists " +
       `(${manualPage("docs/guides/vms-in-program.md#vms-with-data")}). Then accept the loss, and update again:`,
-    `  ${configSetCommand(`dockernet:${SETTING}`, entries.join(","))}`,
+    `  ${acceptingCommand(name, serials)}`,
   ];
   throw new ComposeError(forTerminal(lines.join("\n")));
 }

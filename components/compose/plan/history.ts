@@ -31,6 +31,8 @@ export interface History {
 interface RecordedContainer {
   /** True if the container has been ready, so the engine must have created its mounts. */
   readonly hasBeenReady: boolean;
+  /** The id of the container that was ready last. */
+  readonly readyId?: string | undefined;
   readonly anonymousVolumes: readonly AnonymousVolume[];
   readonly binds: readonly RecordedMount[];
   /** The mounts with options such as `nocopy`, which the provider takes in another input. */
@@ -100,8 +102,11 @@ export function historyOf(urns: readonly string[], state: readonly Stored[]): Hi
     const child = (type: string, suffix = "") =>
       byUrn.get(childUrn(urn, type, nameIn(urn) + suffix));
     const { volumes: binds, mounts, labels } = child(CONTAINER_TYPE)?.outputs ?? {};
+    const ready = child(COMMAND_TYPE, "-ready");
+    const [readyId] = (ready?.outputs?.triggers ?? []) as string[];
     containers.set(resource, {
-      hasBeenReady: child(COMMAND_TYPE, "-ready") !== undefined,
+      hasBeenReady: ready !== undefined,
+      readyId,
       anonymousVolumes: JSON.parse(variableOf(child(COMMAND_TYPE, "-volumes"), "VOLUMES") ?? "[]"),
       binds: Array.isArray(binds) ? binds : [],
       mounts: Array.isArray(mounts) ? mounts : [],

@@ -15,11 +15,19 @@ export interface ProjectRecord {
   readonly pinnedPaths?: ComposePlan["pinnedPaths"];
   readonly swarm?: SwarmAccess | undefined;
   /** Keyed by the name of a host that the program creates; by "" for a project without `hosts`. */
-  readonly vms?: Readonly<Record<string, DataHolders>> | undefined;
+  readonly vms?: Readonly<Record<string, RecordedVm>> | undefined;
 }
 
-/** The ids of the resources that hold a host's volumes and folders. Empty before a resource exists. */
+/** The serials of the VM or the disks with a host's volumes and folders. Empty before these exist. */
 export type DataHolders = Readonly<Record<StoreId["kind"], string>>;
+
+export interface RecordedVm extends DataHolders {
+  /**
+   * The containers whose data was lost with the VM's predecessor, as `RESOURCE ID`. The update that
+   * accepts a loss may fail before it has replaced these containers.
+   */
+  readonly lostContainers?: readonly string[] | undefined;
+}
 
 export interface RecordedService extends Pick<Site, "host" | "machine"> {
   /** The named volumes that the service mounts. */

@@ -1,4 +1,4 @@
-import { askIn } from "../../host-access/ask.ts";
+import { askIn } from "../../host-access/askIn.ts";
 import { encryptionGuess, hostInWords, sourceRouteFinding } from "../../host-path/findings.ts";
 import { USES } from "../../host-path/hostPorts.ts";
 import {

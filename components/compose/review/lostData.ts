@@ -5,8 +5,8 @@ import type { DataHolders } from "../plan/record.ts";
 
 /** Data of the last update, on a resource that this update replaces. */
 export interface LostData {
-  /** The id of the replaced resource. */
-  readonly holderId: string;
+  /** The serial of the replaced VM or disk. */
+  readonly serial: string;
   readonly service: string;
   readonly what: string;
 }
@@ -27,18 +27,28 @@ export function dataLostOn(
       return [...stores, ...anonymous]
         .filter(({ kind }) => former[kind] !== "" && former[kind] !== now[kind])
         .map(({ kind, value }) => ({
-          holderId: former[kind],
+          serial: former[kind],
           service,
           what: `the ${kind} ${value}`,
         }));
     });
 }
 
-/** Returns a history in which no engine has created the mounts of the services that lose data. */
-export function withoutLostData(history: History, lost: readonly LostData[]): History {
+const entryOf = (resource: string, readyId = ""): string => `${resource} ${readyId}`;
+
+/** Returns the value of `lostContainers` for the services that lose data. */
+export function containersLosing(lost: readonly LostData[], history: History): string[] {
+  const services: (string | undefined)[] = lost.map(({ service }) => service);
+  return [...history.containers]
+    .filter(([resource]) => services.includes(serviceOf(history.record, resource)))
+    .map(([resource, { readyId }]) => entryOf(resource, readyId));
+}
+
+/** Returns a history in which no engine has created the mounts of these containers. */
+export function withoutLostData(history: History, lostContainers: readonly string[]): History {
   const containers = [...history.containers].map(([resource, container]) => {
-    const hasLost = lost.some(({ service }) => service === serviceOf(history.record, resource));
-    return [resource, hasLost ? { ...container, hasBeenReady: false } : container] as const;
+    const isLost = lostContainers.includes(entryOf(resource, container.readyId));
+    return [resource, isLost ? { ...container, hasBeenReady: false } : container] as const;
   });
   return { ...history, containers: new Map(containers) };
 }

@@ -32,6 +32,9 @@ export const upCommand = (...words: readonly string[]): string =>
 export const configSetCommand = (key: string, value: string): string =>
   onOwnStack(`${pulumiProgram()} config set`, ["--plaintext", key, value]);
 
+export const configRemoveCommand = (key: string): string =>
+  onOwnStack(`${pulumiProgram()} config rm`, [key]);
+
 export const recoverCommand = (...words: readonly string[]): string =>
   onOwnStack("npx dockernet recover", words);
 

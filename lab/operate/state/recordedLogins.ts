@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { dialLimits } from "../../../components/host-script/dialLimits.ts";
+import { dialLimits } from "../../../components/host-access/dialLimits.ts";
 import { sshOptions } from "../../../components/shell/sshOptions.ts";
 import { accessToOwnHost, type OwnHost } from "../../../stacks/settings/hosts.ts";
 import { asSecret, revealed } from "../../recovery/secrets.ts";

@@ -171,32 +171,6 @@ describe("an etcd member", () => {
     }
   });
 
-  it("keeps its data if the down of a replaced VM reaches the successor", () => {
-    const keepsData = (noted: string, vmId: string) => {
-      const { run, path } = host({
-        "dockernet-etcd-a/token": "t",
-        "dockernet-etcd-a/machine": noted,
-      });
-      const idle = ["as_root", "leave", "stop_systemd", "stop_nohup", "locked"].map(
-        (name) => `${name}() { :; }`,
-      );
-      const { status, stderr } = run(
-        `${idle.join("; ")}; LOG=log CERTIFICATES=tls MACHINE=${vmId}; down`,
-      );
-      assert.equal(status, 0, stderr);
-      return existsSync(path("dockernet-etcd-a"));
-    };
-    assert.deepEqual(
-      [
-        keepsData("new", "old"),
-        keepsData("new", "new"),
-        keepsData("", "old"),
-        keepsData("new", ""),
-      ],
-      [true, false, false, false],
-    );
-  });
-
   it("is accepted beside a member on other ports, or under a new owner if the token matches", () => {
     for (const files of [
       other("b", 23790),

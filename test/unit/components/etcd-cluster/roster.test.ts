@@ -1,12 +1,14 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import fc from "fast-check";
+import { unjoinedMembers } from "../../../../components/etcd-cluster/recordedRoster.ts";
 import {
-  lossWarning,
+  asHostId,
   nextRoster,
   type RosterMember,
   type RosterSettings,
   readRoster,
+  recoveryWarning,
   rosterLine,
   rosterText,
 } from "../../../../components/etcd-cluster/rosterRules.ts";
@@ -52,18 +54,28 @@ describe("the roster of an etcd cluster", () => {
 
   it("names the survivor when one of two hosts is replaced, and keeps naming it in later updates", () => {
     const lost = roster([member(1, "a"), member(2, "c")], roster(both));
-    assert.equal(readRoster(lost).recovery, "node1 lost-b");
+    const { recovery } = readRoster(lost);
+    assert.match(recovery, /^node1 lost-/);
     const later = roster([member(1, "a"), member(2, "c")], lost);
-    assert.deepEqual(decisions(later), { exists: "yes", recovery: "node1 lost-b", former: [] });
-    assert.equal(
-      readRoster(roster([member(1, "d"), member(2, "c")], later)).recovery,
-      "node2 lost-a",
-    );
+    assert.deepEqual(decisions(later), { exists: "yes", recovery, former: [] });
+    const next = roster([member(1, "d"), member(2, "c")], later);
+    assert.match(readRoster(next).recovery, /^node2 lost-/);
+  });
+
+  it("gives each loss an id of its own that fits a folder's name, whatever the hosts' ids are", () => {
+    const path = (name: string) => asHostId(`projects/acme/zones/a/my disks/${name}`);
+    let text = roster([member(1, "a"), member(2, path("x"))]);
+    const incidents = ["y", "x", "y"].map((name) => {
+      text = roster([member(1, "a"), member(2, path(name))], text);
+      return readRoster(text).recovery;
+    });
+    assert.equal(new Set(incidents).size, 3);
+    for (const incident of incidents) assert.match(incident, /^node1 lost-[0-9a-f]+$/);
   });
 
   it("names the survivor when the new VM has another address, but not when the old VM has", () => {
     const moved = (hostId: string) => [member(1, "a"), member(2, hostId, { address: "10.0.0.9" })];
-    assert.equal(readRoster(roster(moved("c"), roster(both))).recovery, "node1 lost-b");
+    assert.match(readRoster(roster(moved("c"), roster(both))).recovery, /^node1 lost-/);
     assert.equal(readRoster(roster(moved("b"), roster(both))).recovery, "");
   });
 
@@ -144,6 +156,47 @@ describe("the roster of an etcd cluster", () => {
   });
 });
 
+describe("an etcd member that has not joined", () => {
+  const three = [member(1, "a"), member(2, "b"), member(3, "c")];
+  const next = (before: RosterMember[], members: RosterMember[], continueFrom = "") => {
+    const last = { ...readRoster(roster(before)), unjoined: ["node2"] };
+    return nextRoster(last, { members, token: "t", continueFrom }, new Date());
+  };
+
+  it("is no copy, unless a person continues from that member", () => {
+    const replaced = [member(1, "x"), member(2, "b")];
+    assert.equal(next(three.slice(0, 2), replaced).exists, "lost");
+    assert.equal(next(three.slice(0, 2), replaced, "node2").exists, "yes");
+  });
+
+  it("counts against the quorum, and is never the survivor", () => {
+    assert.match(next(three, [member(1, "x"), ...three.slice(1)]).recovery, /^node3 lost-/);
+  });
+
+  it("causes no recovery in an update that loses no host", () => {
+    assert.equal(next(three.slice(0, 2), three).recovery, "");
+  });
+
+  const ran = (name: string, variables: object) => ({
+    NAME: name,
+    PEER_PORT: "2380",
+    ...variables,
+  });
+  for (const [what, run, withDisk, unjoined] of [
+    ["has run on its machine", ran("node2", { dockernet_machine: "b" }), [], []],
+    ["has run on its machine with 1.4.0", ran("node2", { MACHINE: "b" }), [], []],
+    ["has run on the predecessor", ran("node2", { dockernet_machine: "old" }), [], ["node2"]],
+    ["has run with its disk", ran("node2", { MACHINE: "vm", DISK: "b" }), ["node2"], []],
+    ["has run with another disk", ran("node2", { DISK: "old" }), ["node2"], ["node2"]],
+    ["has only waited for the quorum", { NAME: "node2", dockernet_machine: "b" }, [], ["node2"]],
+  ] as const) {
+    it(`is [${unjoined}] if the script of node2 ${what}`, () => {
+      const runs = [ran("node1", { MACHINE: "a" }), run];
+      assert.deepEqual(unjoinedMembers(three.slice(0, 2), runs, withDisk), unjoined);
+    });
+  }
+});
+
 describe("the roster code and the roster script of earlier releases", () => {
   /** Generates `usual` four times out of five, so that consecutive settings are similar. */
   const usually = <T>(usual: T, ...others: T[]): fc.Arbitrary<T> =>
@@ -184,8 +237,11 @@ describe("the roster code and the roster script of earlier releases", () => {
       env: { PATH: process.env.PATH, ...variables, PULUMI_COMMAND_STDOUT: last },
       encoding: "utf8",
     });
-    return { text: stdout.trimEnd(), warns: stderr !== "" };
+    return { text: withoutIncidentId(stdout.trimEnd()), warns: stderr !== "" };
   }
+
+  /** The script cut an incident's id out of the hosts' ids. */
+  const withoutIncidentId = (text: string) => text.replace(/^(alone \S+ lost-).*/m, "$1");
 
   /** The script took such a member for a removed member, and so never recovered the quorum. */
   const hasVmAtNewUrl = (before: readonly RosterMember[], now: readonly RosterMember[]) =>
@@ -207,7 +263,8 @@ describe("the roster code and the roster script of earlier releases", () => {
         const expected = released(text, settings, `1970-01-01T00-00-0${second}Z`);
         text = rosterText(next);
         if (hasVmAtNewUrl(last.members, next.members)) continue;
-        assert.deepEqual({ text, warns: lossWarning(last, next) !== undefined }, expected);
+        const warns = next.exists === "lost" || recoveryWarning(last, next) !== undefined;
+        assert.deepEqual({ text: withoutIncidentId(text), warns }, expected);
         texts.push(text);
       }
     };

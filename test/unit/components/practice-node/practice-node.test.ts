@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import { dialLimits } from "../../../../components/host-script/dialLimits.ts";
+import { dialLimits } from "../../../../components/host-access/dialLimits.ts";
 import {
   type Host,
   HostScript,

@@ -39,7 +39,7 @@ describe("the logins that share a session", () => {
   it("have the same machine, user and credentials", () => {
     const changes = [
       {},
-      { vmId: "successor" },
+      { vmSerial: "successor" },
       { hostKey: "ssh-ed25519 BBBB" },
       { port: 2222 },
       { user: "admin" },

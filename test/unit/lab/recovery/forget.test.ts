@@ -213,6 +213,25 @@ describe("a lost VM whose successor has the same host key", () => {
     assert.deepEqual(names(resourcesToForget(state, lost)), ["a@node2"]);
   });
 
+  it("is told by its serial from a successor that has the same id", async () => {
+    const environment = { DOCKERNET_ID: "new", DOCKERNET_SERIAL: "second", DOCKERNET_TOKEN: "t" };
+    const state = [
+      ...stateWith("new").slice(0, 2),
+      command(
+        "b@node2",
+        { host: "10.0.0.2", hostKey },
+        "MACHINE='new'\nSTEP='b'\ndockernet_machine='second'\n",
+      ),
+      {
+        urn: "urn:pulumi:production::shop::cloud:index:Vm$command:local:Command::node2-serial",
+        type: "command:local:Command",
+        outputs: { environment },
+      },
+    ];
+    const lost = await missingMachines("node2", state.map(inPlain), ask);
+    assert.deepEqual(names(resourcesToForget(state, lost)), ["a@node2"]);
+  });
+
   it("is not lost if only the address of the same VM has changed", () =>
     assert.rejects(missingMachines("node2", stateWith("new").map(inPlain), ask), LabError));
 });
