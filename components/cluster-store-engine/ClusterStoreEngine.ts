@@ -2,11 +2,12 @@ import * as pulumi from "@pulumi/pulumi";
 import { appendToChain, engineChainKey } from "../engine-access/dependencyChain.ts";
 import { type Credentials, credentialsProblem } from "../etcd-cluster/certificateText.ts";
 import { endpointProblem } from "../etcd-cluster/settings.ts";
+import { awaitAddresses } from "../host-access/lateAddresses.ts";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { isAddress } from "../lib/cidr.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
-import { gatedExceptInPreview } from "../lib/pulumi/gated.ts";
+import { gated, gatedExceptInPreview } from "../lib/pulumi/gated.ts";
 import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
 import { socketProblem } from "../lib/util/dockerNames.ts";
 import { ownerOf } from "../lib/util/identity.ts";
@@ -126,8 +127,9 @@ export class ClusterStoreEngine extends pulumi.ComponentResource {
 
   constructor(name: string, args: ClusterStoreEngineArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:ClusterStoreEngine", name, {}, componentOptions(opts));
-    const { address, port, store, listen } = validate(this, args);
+    const { address: validAddress, port, store, listen } = validate(this, args);
     const { host, guardPorts = true, peers: members } = args;
+    const address = gated(validAddress, awaitAddresses(host, [validAddress]));
     // The guard waits for etcd, whose installation brings iproute2 to a host that lacks it.
     const addresses = [gatedExceptInPreview(address, args.endpoint)];
     const guard = guardPorts

@@ -1,7 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
+import { awaitAddresses } from "../host-access/lateAddresses.ts";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { labRecoverCommand } from "../lib/pulumi/commandLines.ts";
+import { gated } from "../lib/pulumi/gated.ts";
 import type { EtcdMemberPlace, EtcdSettings } from "./args.ts";
 import type { IssuedCertificate } from "./certificates.ts";
 import { formatEtcdFlags } from "./flags.ts";
@@ -83,7 +85,7 @@ export class EtcdMember extends pulumi.ComponentResource {
         script: new URL("member.sh", import.meta.url),
         variables: {
           NAME: args.memberName,
-          ADDRESS: member.address,
+          ADDRESS: gated(member.address, awaitAddresses(host, [member.address])),
           CLIENT_PORT: member.clientPort.apply(String),
           PEER_PORT: member.peerPort.apply(String),
           TOKEN: args.token,

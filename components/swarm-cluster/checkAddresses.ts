@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { askHost } from "../host-access/ask.ts";
 import { machineOfRun } from "../host-access/identity.ts";
 import { lastRunOf, resourceNameOf } from "../host-access/lastRun.ts";
+import { awaitAddresses } from "../host-access/lateAddresses.ts";
 import { refuseMistakenIdentity } from "../host-access/refusals.ts";
 import { holderOf, whereaboutsOf } from "../host-access/vm.ts";
 import { isPlain } from "../lib/pulumi/checked.ts";
@@ -63,6 +64,7 @@ async function survey(
   const recorded = ADDRESS ? { address: ADDRESS, dataAddress: DATA_ADDRESS ?? ADDRESS } : undefined;
   if (recorded && isSamePair(recorded, declared)) return declared;
 
+  await awaitAddresses(host, [address, dataAddress]);
   const printed = await askHost(host, ADDRESSES);
   const answer = typeof printed === "string" ? parseHostAddresses(printed) : printed;
   if (host.kind === "local") return { ...declared, answer, recorded };
