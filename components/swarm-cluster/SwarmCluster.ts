@@ -20,6 +20,7 @@ import { declaredNodes } from "./declaredNodes.ts";
 import { refuseGuardedHandover } from "./handover.ts";
 import { declareRejoin } from "./rejoin.ts";
 import { refuseRemovedNodes } from "./removedNodes.ts";
+import { refuseManagersReplacedNewFirst } from "./replacementOrder.ts";
 import {
   dataPortProblem,
   managersWarning,
@@ -149,6 +150,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
       .all([nodes.filter(isAlive).flatMap(addressesOf), args.peers ?? []])
       .apply(([ofNodes, peers]) => [...ofNodes, ...peers]);
     const accepted = valueIfKnown(validPlaces).then(async () => {
+      if (isGuarded) await refuseManagersReplacedNewFirst(this, name, nodes);
       await refuseDeadSwarmLeavers(
         name,
         nodes.map(({ nodeName }) => nodeName),
