@@ -1,12 +1,9 @@
 import assert from "node:assert/strict";
 import { ALL_PARTS, ETCD_VMS, SWARM_VMS, vmProjectOfSuite } from "../../support/vms/project.ts";
-import { replaceEtcdVm } from "../../support/vms/stories.ts";
+import { replaceEtcdVm, STARTS } from "../../support/vms/stories.ts";
 import { harmOfUnrelated, harmToOtherVms } from "../../support/vms/takenAlong.ts";
 
 const VMS = [...ETCD_VMS, ...SWARM_VMS];
-/** Prints what a restart of an engine, an etcd member or a container would change. */
-const STARTS = `systemctl show --property InvocationID docker 'dockernet-etcd-*'
-  docker inspect --format '{{.Name}} {{.State.StartedAt}}' $(docker ps --quiet) | sort`;
 
 describe("every component on VMs of the same program, deployed with 1.3.0", function () {
   this.timeout(1_200_000);

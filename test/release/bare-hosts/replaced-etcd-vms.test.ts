@@ -4,7 +4,7 @@ import { replaceEtcdVm, replacementsOf, titleOf } from "../../support/vms/storie
 describe("an etcd pair on VMs of the same program", function () {
   this.timeout(900_000);
   this.bail(true);
-  const project = vmProjectOfSuite(ETCD_VMS);
+  const project = vmProjectOfSuite(ETCD_VMS, { hasCloudIds: true });
   before(() => project().runs("pulumi up --yes"));
 
   for (const replacement of replacementsOf(ETCD_VMS)) {

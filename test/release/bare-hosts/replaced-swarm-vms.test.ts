@@ -5,7 +5,7 @@ import { replacementsOf, replaceSwarmVm, titleOf } from "../../support/vms/stori
 describe("a swarm with a Compose project on VMs of the same program", function () {
   this.timeout(900_000);
   this.bail(true);
-  const project = vmProjectOfSuite(SWARM_VMS, { smallMtuOn: "s2" });
+  const project = vmProjectOfSuite(SWARM_VMS, { smallMtuOn: "s2", hasCloudIds: true });
   before(() => project().runs("pulumi up --yes"));
 
   it("gives the overlay the smaller MTU of the worker", async () => {

@@ -9,10 +9,10 @@ import { run } from "../../../components/lib/util/run.ts";
 export type CloudShape = "two-interfaces" | "nat";
 
 /** No real host has an address of this range (RFC 5737). */
-const SUBNET = "198.51.100.0/24";
+export const PUBLIC_SUBNET = "198.51.100.0/24";
 const BRIDGE = "test-public";
 
-export const publicAddress = (number: number): string => hostAddress(SUBNET, number);
+export const publicAddress = (number: number): string => hostAddress(PUBLIC_SUBNET, number);
 
 interface Machine {
   readonly container: string;
@@ -28,7 +28,7 @@ export async function makePublicSide(network: string, shape: CloudShape) {
     sh(ways.map((way) => `iptables ${verb} DOCKER-USER ${way} -j ACCEPT`).join("\n"));
   // On an internal network, Docker neither masquerades a sender nor changes a host's default route.
   await sh(
-    `docker network create --internal --subnet ${SUBNET} --opt com.docker.network.bridge.name=${BRIDGE} ${network}`,
+    `docker network create --internal --subnet ${PUBLIC_SUBNET} --opt com.docker.network.bridge.name=${BRIDGE} ${network}`,
   );
   await forwarding("-I");
   const undoScripts = new Map<string, string>();

@@ -19,12 +19,27 @@ export interface Plan {
   /** The id of an image on this machine. */
   readonly localImage: string;
   /** `e1` and `e2` form an etcd cluster, and `s1` and `s2` a swarm. */
-  readonly vms: Record<string, { image: string; number: number; isOldFirst: boolean }>;
+  readonly vms: Record<string, PlannedVm>;
   /** Together, these parts have every other component that can use a host. */
   readonly parts?: readonly ("overlay" | "floating address" | "on swarm")[];
   readonly lacksResource?: boolean;
+  readonly hasIdentity?: boolean;
   readonly continueFrom?: string;
   readonly bootSec?: number;
+}
+
+export interface PlannedVm {
+  readonly image: string;
+  /** The last octet of the VM's address. */
+  readonly number: number;
+  readonly isOldFirst: boolean;
+  /** A new value replaces the VM. */
+  readonly generation?: number;
+  /** The id of the host's `resource`. By default, that resource is the VM's container. */
+  readonly cloudId?: string;
+  readonly failsToUpdate?: boolean;
+  /** True if the VM gets its address in the cluster 30 s after sshd listens. */
+  readonly isAddressLate?: boolean;
 }
 
 const plan: Plan = JSON.parse(readFileSync("plan.json", "utf8"));
@@ -35,8 +50,41 @@ const unrelated = new local.Command("unrelated", { create: "true" }, { deleteBef
 const fed = <T>(value: pulumi.Input<T>) =>
   pulumi.all([value, unrelated.id]).apply(([known]) => known as T);
 
+type CloudInputs = Record<"containerId" | "cloudId" | "address" | "failsToUpdate", unknown>;
+
+/** Stands for a cloud's resource, which has any id, and is replaced with the VM's container. */
+class CloudVm extends pulumi.dynamic.Resource {
+  declare readonly address: pulumi.Output<string>;
+
+  constructor(name: string, inputs: CloudInputs, deleteBeforeReplace: boolean) {
+    const provider: pulumi.dynamic.ResourceProvider = {
+      create: async (news) => ({ id: news.cloudId, outs: news }),
+      diff: async (_, olds, news) => {
+        const isReplaced = olds.containerId !== news.containerId;
+        const changes = isReplaced || olds.failsToUpdate !== news.failsToUpdate;
+        return { changes, replaces: isReplaced ? ["containerId"] : [] };
+      },
+      update: () => Promise.reject(new Error("the cloud has refused the update")),
+      // Only the tests of a deleted VM refresh this resource.
+      read: async () => ({ id: "" }),
+    };
+    super(provider, name, inputs, { deleteBeforeReplace });
+  }
+}
+
+/** A bare host has no `ip`, so the script calls the ioctls SIOCSIFADDR and SIOCSIFNETMASK. */
+const addingLate = (
+  address: string,
+) => `systemd-run --on-active=30 --timer-property=AccuracySec=1 \\
+  perl -e 'socket S, 2, 2, 0; while (($call, $value) = splice @ARGV, 0, 2) {
+    ioctl S, hex $call, $r = pack "a16 S x2 C4 x16", "eth0:1", 2, split /[.]/, $value or die }' \\
+  8916 ${address} 891c 255.255.255.0`;
+
 function declareVm(name: string) {
-  const { image, number, isOldFirst } = plan.vms[name] as Plan["vms"][string];
+  const planned = plan.vms[name] as PlannedVm;
+  const { image, number, isOldFirst, generation = 0, cloudId, failsToUpdate = false } = planned;
+  const lateAddress = planned.isAddressLate ? `${plan.block}.${number + 100}` : undefined;
+  const userData = [plan.userData, lateAddress && addingLate(lateAddress), `# ${generation}`];
   const hostKey = new dockernet.SshKey(`${name}-host`);
   const vm = new docker.Container(
     `vm-${name}`,
@@ -54,7 +102,7 @@ function declareVm(name: string) {
       uploads: [
         { file: "/etc/ssh/authorized_keys", content: pulumi.interpolate`${userKey.publicKey}\n` },
         { file: "/etc/ssh/ssh_host_ed25519_key", content: hostKey.privateKey },
-        { file: "/etc/user-data.sh", content: plan.userData },
+        { file: "/etc/user-data.sh", content: userData.join("\n") },
         {
           file: "/etc/systemd/system/ssh.service.d/late.conf",
           content: "[Service]\nExecStartPre=/bin/sh /etc/user-data.sh\n",
@@ -63,7 +111,10 @@ function declareVm(name: string) {
     },
     { deleteBeforeReplace: isOldFirst },
   );
-  const address = vm.networkDatas.apply(([first]) => first?.ipAddress ?? "");
+  const ownAddress = vm.networkDatas.apply(([first]) => first?.ipAddress ?? "");
+  const inputs = { containerId: vm.id, cloudId, address: ownAddress, failsToUpdate };
+  const inCloud = cloudId ? new CloudVm(`cloud-${name}`, inputs, isOldFirst) : undefined;
+  const address = inCloud?.address ?? ownAddress;
   const host: dockernet.SshHost = {
     kind: "ssh",
     name,
@@ -76,9 +127,10 @@ function declareVm(name: string) {
     keyFile: userKey.file,
     sudo: true,
     bootSec: plan.bootSec,
-    ...(!plan.lacksResource && { resource: vm }),
+    ...(!plan.lacksResource && { resource: inCloud ?? vm }),
+    ...(plan.hasIdentity && { identity: name }),
   };
-  return { name, address, host };
+  return { name, address: lateAddress ?? address, host };
 }
 
 type Vm = ReturnType<typeof declareVm>;

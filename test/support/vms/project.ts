@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
-import { copyFileSync, readFileSync, symlinkSync } from "node:fs";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { copyFileSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { hostAddress } from "../../../components/lib/cidr.ts";
 import { run } from "../../../components/lib/util/run.ts";
@@ -7,14 +9,15 @@ import { CAPABILITIES } from "../../../components/practice-node/PracticeNode.ts"
 import type { StateResource } from "../../../lab/recovery/state.ts";
 import { composeProgram, writeFiles } from "../compose/projects.ts";
 import { bareImage } from "../hosts/bareHosts.ts";
+import { PUBLIC_SUBNET } from "../hosts/publicSide.ts";
 import { bringImages } from "../images/bring.ts";
 import { serveImages } from "../online/hostRegistry.ts";
 import { installPackage } from "../package/built.ts";
 import { writeProject } from "../package/installed.ts";
 import { releasedSources } from "../released/checkout.ts";
 import { conclusivePreview } from "../stacks/previews.ts";
-import { objectsNamedLike, scratchFolder, workshop } from "../workshop.ts";
-import type { Plan } from "./program.ts";
+import { objectsNamedLike, scratchFolder, uniqueName, workshop } from "../workshop.ts";
+import type { Plan, PlannedVm } from "./program.ts";
 
 export const ETCD_VMS = ["e1", "e2"] as const;
 export const SWARM_VMS = ["s1", "s2"] as const;
@@ -31,9 +34,9 @@ const lowerMtu = (vm = "") =>
   `[ "$(uname -n)" != "${vm}" ] ||
   perl -e 'socket S, 2, 2, 0; ioctl S, 0x8922, $r = pack "a16 i x20", "eth0", ${SMALL_MTU} or die'`;
 
-export const composeFileOf = (image: string) => {
+export const composeFileOf = (source: { image: string } | { build: string }) => {
   const database = (volume: string) => ({
-    image,
+    ...source,
     command: "redis-server --appendonly yes --appendfsync always --protected-mode no",
     environment: { PASSWORD: "$PASSWORD" },
     volumes: [`${volume}:/data`],
@@ -45,8 +48,25 @@ export const composeFileOf = (image: string) => {
   };
 };
 
+/**
+ * The id that the cloud gives to a VM's successor. Paths share their beginning, and a VM with a
+ * reused id also gets its address back.
+ */
+export type IdKind = "unique" | "path" | "reused";
+
+const pathOf = (instance: string) =>
+  `projects/acme-shop/zones/europe-west3-a/instances/${instance}`;
+
+/** The CLI starts this program for a dynamic resource, and a CLI built from source lacks it. */
+const DYNAMIC_PROVIDER = `#!/bin/sh
+exec node node_modules/@pulumi/pulumi/cmd/dynamic-provider "$@"
+`;
+
 export type VmProject = Awaited<ReturnType<typeof makeVmProject>>;
-type Options = Pick<Plan, "parts" | "lacksResource" | "bootSec"> & {
+type Options = Pick<Plan, "parts" | "lacksResource" | "hasIdentity" | "bootSec"> & {
+  /** True to put a resource whose id is a path between each VM and its host. */
+  readonly hasCloudIds?: boolean;
+  readonly hasPublicAddresses?: boolean;
   /** The VM whose interface has {@link SMALL_MTU}. */
   readonly smallMtuOn?: string;
   /** A released commit, whose package is installed instead of this checkout's. */
@@ -65,8 +85,9 @@ export function vmProjectOfSuite(names: readonly string[], options?: Options): (
 
 /** Creates a project in which the packed package runs program.ts, with the named VMs. */
 export async function makeVmProject(names: readonly string[], options: Options = {}) {
-  const { release, smallMtuOn, ...settings } = options;
-  const { name: lan, subnet, work } = workshop("dockernet-vms");
+  const { release, smallMtuOn, hasCloudIds, hasPublicAddresses, ...settings } = options;
+  const { name: lan, subnet: privateSubnet, work } = workshop("dockernet-vms");
+  const subnet = hasPublicAddresses ? PUBLIC_SUBNET : privateSubnet;
   const folder = join(work, "shop");
   const backend = scratchFolder();
   const vms: Plan["vms"] = {};
@@ -76,7 +97,8 @@ export async function makeVmProject(names: readonly string[], options: Options =
     const tag = await bareImage(name.startsWith("e") ? "bookworm" : "trixie");
     const image = await run("docker", ["image", "inspect", "--format", "{{.Id}}", tag]);
     lastNumber += 1;
-    vms[name] = { image, number: lastNumber, isOldFirst: true };
+    const cloudId = hasCloudIds ? pathOf(name) : undefined;
+    vms[name] = { image, number: lastNumber, isOldFirst: true, cloudId };
   }
   await run("docker", ["network", "create", "--subnet", subnet, lan]);
   const registry = await serveImages(hostAddress(subnet, 1));
@@ -106,13 +128,14 @@ export async function makeVmProject(names: readonly string[], options: Options =
   writeFiles(folder, {
     "index.ts": source.replace("../../../components/index.ts", "dockernet"),
     "package.json": JSON.stringify({ type: "module" }),
-    "compose.yaml": composeFileOf(redis),
+    "compose.yaml": composeFileOf({ image: redis }),
   });
   writeProject(folder, "index.ts");
   copyFileSync(join(import.meta.dirname, "../hosts/file.sh"), join(folder, "file.sh"));
   edit({});
   await install(release);
   symlinkSync(await composeProgram(), join(work, "docker-compose"));
+  writeFileSync(join(work, "pulumi-resource-pulumi-nodejs"), DYNAMIC_PROVIDER, { mode: 0o755 });
 
   const env = {
     PATH: `${process.env.PATH}:${dirname(folder)}`,
@@ -134,9 +157,13 @@ export async function makeVmProject(names: readonly string[], options: Options =
 
   const vmNamed = (name: string) => plan.vms[name] ?? assert.fail(name);
   const container = (name: string) => `${lan}-${name}-${vmNamed(name).number}`;
+  const editVm = (name: string, changes: Partial<PlannedVm>): void =>
+    edit({ vms: { ...plan.vms, [name]: { ...vmNamed(name), ...changes } } });
   return {
     folder,
     edit,
+    editVm,
+    vmNamed,
     install,
     runs,
     /** Asserts that commands fail, and returns their output. */
@@ -150,10 +177,30 @@ export async function makeVmProject(names: readonly string[], options: Options =
       run("docker", ["exec", container(name), "sh", "-euc", script]),
     containerOf: container,
     cutPower: (name: string) => run("docker", ["kill", container(name)]),
-    /** Edits the program, so that the next update replaces a VM with one at a new address. */
-    replace(name: string, isOldFirst: boolean): void {
+    /** Edits the program, so that the next update replaces a VM. */
+    replace(name: string, isOldFirst: boolean, id: IdKind = "unique"): void {
+      const { generation = 0, cloudId } = vmNamed(name);
+      editVm(name, { generation: generation + 1, isOldFirst });
+      if (id === "reused") return;
       lastNumber += 1;
-      edit({ vms: { ...plan.vms, [name]: { ...vmNamed(name), number: lastNumber, isOldFirst } } });
+      const nextId = id === "path" ? pathOf(`${name}-${lastNumber}`) : uniqueName("i");
+      editVm(name, { number: lastNumber, cloudId: cloudId && nextId });
+    },
+    /** Runs an update, and presses Ctrl-C once the update has printed a match for `moment`. */
+    async interrupt(moment: RegExp): Promise<void> {
+      const options = { cwd: folder, env: { ...process.env, ...env }, detached: true };
+      const update = spawn("pulumi", ["up", "--yes", "--skip-preview"], options);
+      let printed = "";
+      let isInterrupted = false;
+      update.stdout.on("data", (part) => {
+        printed += part;
+        if (isInterrupted || !moment.test(printed)) return;
+        isInterrupted = true;
+        process.kill(-Number(update.pid), "SIGINT");
+      });
+      update.stderr.resume();
+      await once(update, "exit");
+      assert.ok(isInterrupted, printed);
     },
     resources: async (): Promise<StateResource[]> =>
       JSON.parse(await runs("pulumi stack export")).deployment.resources ?? [],

@@ -1,28 +1,43 @@
 import assert from "node:assert/strict";
 import { naming } from "../assertions.ts";
 import { etcdctl } from "../hosts/freshPair.ts";
-import { ETCD_VMS, SWARM_VMS, type VmProject } from "./project.ts";
+import { ETCD_VMS, type IdKind, SWARM_VMS, type VmProject } from "./project.ts";
 
 export interface Replacement {
   readonly vm: string;
   readonly order: "old first" | "new first";
   readonly former: "alive" | "dead";
+  readonly id?: IdKind;
 }
 
-export const titleOf = ({ vm, order, former }: Replacement) =>
-  `${vm} is replaced ${order}, ${former}`;
+export const titleOf = ({ vm, order, former, id = "unique" }: Replacement) =>
+  `${vm} is replaced ${order}, ${former}, with a ${id} id`;
 
-/** Returns every way to replace each of the VMs. The VMs take turns. */
-export const replacementsOf = (vms: readonly string[]): Replacement[] =>
-  (["old first", "new first"] as const).flatMap((order) =>
-    (["alive", "dead"] as const).flatMap((former) => vms.map((vm) => ({ vm, order, former }))),
-  );
+/**
+ * Returns every way to replace each of the VMs. The VMs and the kinds of ids take turns. A cloud
+ * can reuse an id only after it has deleted the old VM.
+ */
+export function replacementsOf(vms: readonly string[]): Replacement[] {
+  const inTurns = (order: Replacement["order"], ids: readonly IdKind[]) =>
+    (["alive", "dead"] as const).flatMap((former) =>
+      vms.map((vm, index) => ({ vm, order, former, id: ids[index % ids.length] })),
+    );
+  return [...inTurns("old first", ["reused"]), ...inTurns("new first", ["path", "unique"])];
+}
+
+/** Prints what a restart of an engine, an etcd member or a container would change. */
+export const STARTS = `systemctl show --property InvocationID docker 'dockernet-etcd-*'
+  command -v docker >/dev/null || exit 0
+  docker inspect --format '{{.Name}} {{.State.StartedAt}}' $(docker ps --quiet) | sort`;
+
+/** Returns the flags that select only the two resources of a VM with a cloud's id. */
+export const targetsOf = (vm: string) => `--target '**::vm-${vm}' --target '**::cloud-${vm}'`;
 
 const UP = "pulumi up --yes";
 
-async function prepare(project: VmProject, { vm, order, former }: Replacement): Promise<void> {
+async function prepare(project: VmProject, { vm, order, former, id }: Replacement): Promise<void> {
   if (former === "dead") await project.cutPower(vm);
-  project.replace(vm, order === "old first");
+  project.replace(vm, order === "old first", id);
 }
 
 const otherOf = (vms: readonly string[], vm: string) =>

@@ -3,7 +3,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { historyOf } from "../../../components/compose/plan/history.ts";
-import { dataLostOn } from "../../../components/compose/review/lostData.ts";
+import {
+  containersLosing,
+  dataLostOn,
+  withoutLostData,
+} from "../../../components/compose/review/lostData.ts";
 import { withoutDependencies } from "../../../components/lib/pulumi/gated.ts";
 import { nameIn, typeIn } from "../../../components/lib/util/urn.ts";
 import { inPlain, type StateResource } from "../../../lab/recovery/state.ts";
@@ -53,7 +57,7 @@ async function mockedState(): Promise<StateResource[]> {
   writeFiles(folder, {
     "program.mts": program,
     "plan.json": JSON.stringify(PLAN),
-    "compose.yaml": composeFileOf("redis"),
+    "compose.yaml": composeFileOf({ image: "redis" }),
     "file.sh": readFileSync(join(PROJECT, "test/support/hosts/file.sh")),
   });
   const seen = await recordResources({ project: "shop", stack: "vms" }, outputsOf);
@@ -61,6 +65,12 @@ async function mockedState(): Promise<StateResource[]> {
   await withoutStackTraces(() => import(join(folder, "program.mts")));
   await settled(seen);
   return state;
+}
+
+function historyIn(state: readonly StateResource[]) {
+  const projects = state.filter(({ urn }) => typeIn(urn) === "dockernet:index:ComposeProject");
+  const urns = projects.map(({ urn }) => urn);
+  return historyOf(urns, state.map(inPlain));
 }
 
 const namesOf = (resources: readonly StateResource[]) => resources.map(({ urn }) => nameIn(urn));
@@ -135,15 +145,34 @@ describe("the state that 1.3.0 has recorded for that program", () => {
     ["a VM that had not been created", { volume: "", folder: "" }, FORMER, []],
   ] as const) {
     it(`loses [${lost}] of the Compose project on ${what}`, () => {
-      const project = state.filter(({ urn }) => typeIn(urn) === "dockernet:index:ComposeProject");
-      const history = historyOf(
-        project.map(({ urn }) => urn),
-        state.map(inPlain),
-      );
+      const history = historyIn(state);
       assert.deepEqual(
         dataLostOn("s2", former, now, history).map(({ what }) => what),
         lost,
       );
     });
   }
+});
+
+describe("the state that 1.4.0 has recorded for that program, after an accepted loss on s2", () => {
+  it("expects the volume of s2 again only once a new container has been ready", () => {
+    const state = decryptedResources(vmsRecording("460204e7"));
+    const history = historyIn(state);
+    const former = history.record?.vms?.s2 ?? assert.fail("no VM is recorded");
+    const lost = dataLostOn("s2", former, { volume: "new", folder: "new" }, history);
+    const lostContainers = containersLosing(lost, history);
+    const expectingVolumes = (resources: readonly StateResource[]) =>
+      [...withoutLostData(historyIn(resources), lostContainers).containers]
+        .filter(([, { hasBeenReady }]) => hasBeenReady)
+        .map(([resource]) => resource)
+        .sort();
+
+    assert.deepEqual(expectingVolumes(state), ["db1-1-s1"]);
+    const withNewContainer = state.map((each) =>
+      nameIn(each.urn) === "shop-db2-1-s2-ready"
+        ? { ...each, outputs: { triggers: ["new"] } }
+        : each,
+    );
+    assert.deepEqual(expectingVolumes(withNewContainer), ["db1-1-s1", "db2-1-s2"]);
+  });
 });
