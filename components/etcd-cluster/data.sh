@@ -34,27 +34,45 @@ data_condition() {
   fi
 }
 
+# A new VM may get the disk of its predecessor, so fstab also counts before the member's first run.
 absent_condition() {
   if [ -L "$STATE/data" ] && [ ! -e "$STATE/data" ]; then
     echo "unmounted $(readlink -m "$STATE/data" | printable)"
-  elif [ ! -e "$UNIT_FILE" ] && [ ! -e "$LOG" ]; then
-    echo gone # the member has never run on this host
   elif [ ! -e "$FSTAB" ]; then
     echo gone
-  elif targets=$(awk '$1 !~ /^#/ && $2 ~ /^\// { print $2 }' "$FSTAB" 2>/dev/null); then
+  elif targets=$(disk_mount_points); then
     missing_mount "$targets" | grep . || echo gone
   else
     echo unreadable
   fi
 }
 
+# Prints the mount points in fstab whose file system could bring data along. That includes entries
+# with the option noauto, such as an encrypted disk that a person unlocks. The root is always there,
+# although a chroot does not show it as a mount point.
+disk_mount_points() {
+  awk '$1 !~ /^#/ && $2 ~ /^\/./ && $3 !~ /^(swap|tmpfs|ramfs)$/ { print $2 }' "$FSTAB" 2>/dev/null
+}
+
 # missing_mount TARGETS: prints the first mount point that would hold the data, and is not mounted.
 missing_mount() {
   printf '%s\n' "$1" | grep . | while read -r target; do
-    for place in "$(readlink -m "$STATE/data/member")" "$PRIVATE/data/member"; do
-      case $place/ in "${target%/}"/*) mountpoint -q "$target" || echo "unmounted $target" ;; esac
+    if is_inherited_entry "$target"; then continue; fi
+    real_target=$(readlink -m "$target")
+    for home in "$STATE" "$PRIVATE"; do
+      place=$(readlink -m "$home/data/member")
+      case $place/ in "$real_target"/*) mountpoint -q "$target" || echo "unmounted $target" ;; esac
     done
   done | head -n 1 | printable
+}
+
+# is_inherited_entry TARGET: a container or chroot that was made from a machine's image has that
+# machine's fstab, and never mounts the system's partitions. A member that has run here may have
+# left data on any disk, so no entry is ignored then.
+is_inherited_entry() {
+  if [ -e "$UNIT_FILE" ] || [ -e "$LOG" ]; then return 1; fi
+  case ${1%/} in /var | /var/lib) ;; *) return 1 ;; esac
+  systemd-detect-virt --quiet --container 2>/dev/null || systemd-detect-virt --quiet --chroot 2>/dev/null
 }
 
 # is_incomplete LISTING: without its write-ahead log, etcd would start as a new, empty member. A

@@ -19,6 +19,7 @@ function memberAfter(damage: string, programs: Readonly<Record<string, string>> 
     stat: "echo 0",
     mountpoint: '[ "$2" != "$PWD" ]',
     systemctl: "exit 3",
+    "systemd-detect-virt": "exit 1",
     ...programs,
   };
   for (const [name, text] of Object.entries(all)) program(name, text);
@@ -108,6 +109,39 @@ describe("the condition of an etcd member's data", () => {
         .stdout;
     assert.equal(complaintAfter('{"msg":"starting","initial-corrupt-check":false}'), "");
     assert.equal(complaintAfter("walpb: crc mismatch"), "crc mismatch\n");
+  });
+});
+
+describe("the condition of etcd's data on a host where the member has never run", () => {
+  const CONTAINER = { "systemd-detect-virt": '[ "$2" = --container ]' };
+  const CHROOT = { "systemd-detect-virt": '[ "$2" = --chroot ]' };
+  const CASES: [entry: string, host: string, condition: string, programs?: object][] = [
+    ["/dev/b /var/lib/private ext4 nofail", "a VM", "unmounted"],
+    ["/dev/b /var/lib/private/ ext4 noauto", "a VM", "unmounted"],
+    ["/dev/b /var/lib ext4 nofail", "a VM", "unmounted"],
+    ["/dev/b /var/lib/private ext4", "a container", "unmounted", CONTAINER],
+    ["/dev/b /var/lib/private ext4", "a VM that has mounted it", "gone", { mountpoint: ":" }],
+    ["/dev/b /var ext4", "a container", "gone", CONTAINER],
+    ["/dev/b /var/lib ext4", "a chroot", "gone", CHROOT],
+    ["/dev/a / ext4", "a host whose root is no mount point", "gone"],
+    ["/dev/b none swap sw", "a VM", "gone"],
+    ["tmpfs /var/lib/private tmpfs", "a VM", "gone"],
+    ["/dev/sr0 /media/cdrom iso9660 noauto", "a VM", "gone"],
+  ];
+  for (const [entry, host, condition, programs] of CASES) {
+    it(`is ${condition} with "${entry}" in the fstab of ${host}`, () => {
+      const newHost = `rm -r state unit; echo '${entry}' >fstab`;
+      const { run } = memberAfter(newHost, { mountpoint: "exit 32", ...programs });
+      const printed = run("PRIVATE=/var/lib/private/of-a-test; data_condition").stdout;
+      assert.equal(printed.split(/\s/)[0], condition);
+    });
+  }
+
+  it("is unmounted if fstab names the mount point through a link", () => {
+    const linked = `rm -r state unit; mkdir -p private/data; ln -s private state
+      echo "/dev/b $PWD/state/data ext4" >fstab`;
+    const { folder, run } = memberAfter(linked, UNMOUNTED);
+    assert.equal(run("data_condition").stdout.trim(), `unmounted ${folder}/state/data`);
   });
 });
 
