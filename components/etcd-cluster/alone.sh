@@ -4,8 +4,8 @@
 # includes this file after membership.sh.
 #
 # Variable:
-#   ALONE  the surviving member's name and an id for the incident; empty if no recovery was ever
-#          needed
+#   ALONE  the surviving member's name and an id for the incident, which may have any characters;
+#          empty if no recovery was ever needed
 
 # Succeeds if the etcd cluster is being recovered from one surviving member (the variable ALONE is
 # set), and this member has not yet taken part in that recovery.
@@ -26,15 +26,35 @@ after_the_loss() {
   enter
 }
 
-# Stops the member, backs up its data, and sets `aside` to the backup's path. The backup gets its
-# final name only when the copy is complete.
+# Stops the member, backs up its data, and sets `aside` to the backup's path. A repeated recovery
+# keeps its first backup, because the earlier attempt may have changed the data.
 stop_and_copy() {
-  aside=$STATE/data.before-${ALONE#* }
+  aside=$(backup_path)
   stop
   [ ! -e "$aside" ] || return 0
-  rm -rf "$aside.part"
-  cp -a "$STATE/data" "$aside.part" || refuse "its data could not be copied to $aside, and was left unchanged"
-  mv "$aside.part" "$aside"
+  if copy_data_to "$aside" "$ALONE"; then return; fi
+  start_as_before || echo "etcd member $NAME: it could not be started again" >&2
+  refuse "its data could not be copied to $aside, and was left unchanged. Make room on that disk, or fix the error above, and run up again"
+}
+
+# Prints the path of this incident's backup, or else an unused path. A name does not prove whose
+# backup a folder is, because different ids can give the same name.
+backup_path() {
+  safe_id=$(printf %s "${ALONE#* }" | LC_ALL=C tr -c 'A-Za-z0-9._-' _ | cut -c 1-200)
+  candidate=$STATE/data.before-$safe_id
+  number=1
+  while [ -e "$candidate" ] || [ -L "$candidate" ]; do
+    incident=$(cat "$candidate/incident" 2>/dev/null) || incident=
+    [ "$incident" != "$ALONE" ] || break
+    number=$((number + 1))
+    candidate=$STATE/data.before-$safe_id.$number
+  done
+  echo "$candidate"
+}
+
+# An existing unit is not rewritten, because the disk may be full.
+start_as_before() {
+  if [ -e "$UNIT_FILE" ]; then systemctl start --no-block "$UNIT"; else "start_$SUPERVISOR"; fi
 }
 
 # Backs up this member's data, then restarts the member as a single-member cluster with that data

@@ -21,9 +21,11 @@ has_data() { [ -d "$STATE/data/member" ]; }
 data_condition() {
   if [ "$(id -u)" != 0 ]; then
     echo unknown
+  elif link=$(dangling_link); then
+    echo "unmounted $(readlink -m "$link" | printable)"
   elif ! listing=$(LC_ALL=C ls "$STATE/data/member/." 2>&1); then
     case $listing in *"No such file or directory"*) absent_condition ;; *) echo unreadable ;; esac
-  elif ! listing=$(LC_ALL=C ls -R "$STATE/data/member/." 2>&1); then
+  elif ! listing=$(LC_ALL=C ls -RL "$STATE/data/member/." 2>&1); then
     echo unreadable
   elif [ ! -w "$STATE/data/member" ]; then
     echo read-only
@@ -34,11 +36,20 @@ data_condition() {
   fi
 }
 
+# Prints the first of the data's folders that is a symlink without a target. Fails if there is none.
+dangling_link() {
+  for data_folder in data data/member data/member/wal data/member/snap; do
+    if [ -L "$STATE/$data_folder" ] && [ ! -e "$STATE/$data_folder" ]; then
+      echo "$STATE/$data_folder"
+      return
+    fi
+  done
+  return 1
+}
+
 # A new VM may get the disk of its predecessor, so fstab also counts before the member's first run.
 absent_condition() {
-  if [ -L "$STATE/data" ] && [ ! -e "$STATE/data" ]; then
-    echo "unmounted $(readlink -m "$STATE/data" | printable)"
-  elif [ ! -e "$FSTAB" ]; then
+  if [ ! -e "$FSTAB" ]; then
     echo gone
   elif targets=$(disk_mount_points); then
     missing_mount "$targets" | grep . || echo gone
@@ -94,16 +105,36 @@ foreign_file() {
 give_data_to_etcd() {
   chown -R --reference="$STATE/." "$STATE/."
   chmod -R u+rwX "$STATE/."
+  # A symlink may lead to a disk that has other files too, so follow only the links to etcd's files.
+  if has_data; then chown -RL --reference="$STATE/." "$STATE/data/member"; fi
 }
+
+# copy_data_to FOLDER INCIDENT: copies the stopped member's data to the new data folder FOLDER, with
+# files in place of symlinks, and records in the file `incident` what the copy was made for. FOLDER
+# appears only when the copy is complete. After a failure, nothing of the copy is left.
+copy_data_to() {
+  rm -rf "$1.part" &&
+    mkdir -m 700 "$1.part" &&
+    printf '%s\n' "$2" >"$1.part/incident" &&
+    cp -aL "$STATE/data/member" "$1.part/member" &&
+    mv -T "$1.part" "$1" &&
+    return
+  rm -rf "$1.part"
+  return 1
+}
+
+# The folder `data` stays, because it may be a symlink or a mount point that keeps the member on
+# another disk.
+remove_data() { rm -rf "$STATE/data/member"; }
 
 # fault_in_words CONDITION: says why nothing may be done with the data, and how to fix that. Prints
 # nothing for data that is whole, gone or foreign.
 fault_in_words() {
   case $1 in
-  unmounted*) echo "its data may be on the disk of ${1#* }, which is not mounted; mount the disk. If the disk is lost for good, remove ${1#* } from /etc/fstab, or remove the link $STATE/data" ;;
+  unmounted*) echo "its data may be on the disk of ${1#* }, which is not mounted; mount the disk. If the disk is lost for good, remove ${1#* } from /etc/fstab, or remove the link to it in $STATE" ;;
   unreadable) echo "its data in $STATE/data cannot be read; dmesg shows the cause. If the disk is lost for good, replace the disk" ;;
   read-only) echo "its data in $STATE/data is on a read-only file system; mount the file system writable. dmesg shows the cause" ;;
-  incomplete) echo "its data in $STATE/data lacks the write-ahead log or the database; finish the copy. If no complete copy exists, give the data up: mv $STATE/data $STATE/data.incomplete-$(date +%s)" ;;
+  incomplete) echo "its data in $STATE/data lacks the write-ahead log or the database; finish the copy. If no complete copy exists, give the data up: mv $STATE/data/member $STATE/data.incomplete-$(date +%s)" ;;
   esac
 }
 

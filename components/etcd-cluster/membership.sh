@@ -52,7 +52,7 @@ own_row() { rows "$1" | grep "^$(member_id), " || :; }
 
 wipe() {
   stop
-  rm -rf "$STATE/data"
+  remove_data
 }
 
 start() {

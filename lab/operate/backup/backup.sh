@@ -46,11 +46,12 @@ copy() {
   [ "$before" = "$(raft_files)" ]
 }
 
+# Follows symlinks, because a copied link would let the scratch member write to the live log.
 copy_log() {
   rm -rf "$WORK/raw"
   mkdir -p "$WORK/raw/member/snap"
-  cp -R --sparse=always "$STATE/data/member/wal" "$WORK/raw/member/"
-  find "$STATE/data/member/snap" -name '*.snap' -exec cp {} "$WORK/raw/member/snap/" \;
+  cp -RL --sparse=always "$STATE/data/member/wal" "$WORK/raw/member/"
+  find -H "$STATE/data/member/snap" -name '*.snap' -exec cp {} "$WORK/raw/member/snap/" \;
 }
 
 # compress: compresses standard input like gzip -1. gzip wastes seconds on 100 MB of incompressible

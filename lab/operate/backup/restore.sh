@@ -73,9 +73,33 @@ part() {
   (umask 077 && printf %s "${PART:?}" | base64 -d >>"$COPY")
 }
 
+# Succeeds if the data folder is a symlink or a mount point. Such a folder must stay in place, or
+# the restored member would be on another disk.
+is_data_elsewhere() { [ -L "$DATA" ] || mountpoint -q "$DATA"; }
+
+move_aside() {
+  if ! is_data_elsewhere; then
+    [ ! -e "$DATA" ] || mv "$DATA" "$ASIDE"
+  elif has_data; then
+    copy_data_to "$ASIDE" "restore ${STAMP-}" || refuse "its data could not be copied to $ASIDE, and was left unchanged"
+    remove_data
+  fi
+}
+
+move_back() {
+  if is_data_elsewhere; then
+    remove_data
+    cp -a "$ASIDE/member" "$DATA/member"
+    rm -rf "$ASIDE"
+  else
+    rm -rf "$DATA"
+    mv "$ASIDE" "$DATA"
+  fi
+}
+
 halt() {
   stop_member
-  [ ! -e "$DATA" ] || mv "$DATA" "$ASIDE"
+  move_aside
   [ ! -e "$ASIDE" ] || echo "aside $ASIDE"
 }
 
@@ -137,7 +161,9 @@ begin() {
 
 first() {
   begin
-  tar -C "$STATE" -xzf "$COPY" data || refuse "the copy could not be unpacked"
+  mkdir -p "$DATA"
+  # Unpacking the folder `data` itself would replace a symlink of that name.
+  tar -C "$DATA" --strip-components=1 -xzf "$COPY" data || refuse "the copy could not be unpacked"
   # No Docker engine may write to etcd before the restored keys are listed for verification, so this
   # temporary etcd accepts clients only on the loopback interface.
   FORCE=--force-new-cluster temporary listen-client-urls "$OWN_MEMBER"
@@ -190,10 +216,7 @@ finish() { await_own; }
 
 put_back() {
   stop_member
-  if [ -e "$ASIDE" ]; then
-    rm -rf "$DATA"
-    mv "$ASIDE" "$DATA"
-  fi
+  if [ -e "$ASIDE" ]; then move_back; fi
   rm -f "$COPY"
   start_member
 }

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { etcdScriptText } from "../../../../lab/hosts/etcd/script.ts";
 import { fakePrograms } from "../../fakes.ts";
 
@@ -36,6 +36,7 @@ function memberAfter(damage: string, programs: Readonly<Record<string, string>> 
 }
 
 const LOSE = "rm -r state/data/member";
+const LINK_DATA = "mv state/data disk; ln -s ../disk state/data";
 const UNMOUNTED = { mountpoint: '[ "$2" = / ]' };
 const ETCD_USER = { stat: "echo 65000" };
 
@@ -57,6 +58,21 @@ describe("the condition of an etcd member's data", () => {
       "is behind a link that leads nowhere",
       "unmounted",
       "rm -r state/data; ln -s /no/disk state/data",
+    ],
+    [
+      "has its log behind a link",
+      "whole",
+      "mv state/data/member/wal .; ln -s ../../../wal state/data/member",
+    ],
+    [
+      "has a link for `member` that leads nowhere",
+      "unmounted",
+      `${LOSE}; ln -s /no/disk state/data/member`,
+    ],
+    [
+      "has a link for its log that leads nowhere",
+      "unmounted",
+      `${LOSE}/wal; ln -s /no/disk state/data/member/wal`,
     ],
     ["was deleted on a host without fstab", "gone", `${LOSE} fstab`],
     ["is missing while fstab cannot be read", "unreadable", LOSE, { awk: "exit 2" }],
@@ -96,6 +112,22 @@ describe("the condition of an etcd member's data", () => {
     const { run } = memberAfter("rm -r state/data/member/wal");
     const [advice] = /mv .*/.exec(run("check_data").stderr) ?? [];
     assert.equal(run(`${advice}; check_data; data_condition`).stdout, "gone\n");
+  });
+
+  it("keeps its link when the user follows the advice for an incomplete copy", () => {
+    const { run } = memberAfter(`${LINK_DATA}; rm -r disk/member/wal`);
+    const [advice] = /mv .*/.exec(run("check_data").stderr) ?? [];
+    assert.equal(run(`${advice}; data_condition; readlink state/data`).stdout, "gone\n../disk\n");
+  });
+
+  it("is given to etcd's user behind a link, without the other files of that disk", function () {
+    if (process.getuid?.() !== 0) this.skip();
+    const { folder, run } = memberAfter(`${LINK_DATA}; : >disk/other; chown 65000 state`);
+    assert.equal(run("give_data_to_etcd").status, 0);
+    const owners = ["member/wal/0.wal", "other"].map(
+      (path) => statSync(`${folder}/disk/${path}`).uid,
+    );
+    assert.deepEqual(owners, [65000, 0]);
   });
 
   it("keeps a destroy from passing while the data's disk is not mounted", () => {

@@ -1,12 +1,27 @@
 import assert from "node:assert/strict";
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  renameSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { etcdScriptText } from "../../../../lab/hosts/etcd/script.ts";
 import { scratchFolder } from "../../../support/workshop.ts";
 import { fakePrograms } from "../../fakes.ts";
 
 const MEMBER = new URL("../../../../components/etcd-cluster/member.sh", import.meta.url);
+const BACKUP = new URL("../../../../lab/operate/backup/backup.sh", import.meta.url);
 const RESTORE = new URL("../../../../lab/operate/backup/restore.sh", import.meta.url);
+
+const PARTIAL_COPY = '/bin/cp "$@"; find "$3" -name 0.wal -delete; exit 1';
+const JOIN_SURVIVOR = "find_cluster() { :; }; enter() { :; }; after_the_loss";
+const LOG = "member/wal/0.wal";
 
 /**
  * Creates a fake etcd member with data in a scratch folder. `programs` maps the name of each fake
@@ -17,14 +32,26 @@ function member(script: URL, programs: Readonly<Record<string, string>>) {
   const state = scratchFolder();
   for (const [name, text] of Object.entries({ systemctl: "exit 3", ...programs }))
     program(name, text);
-  mkdirSync(join(state, "data"));
-  writeFileSync(join(state, "data/wal"), "all writes");
-  const paths = `STATE=${state} DATA=${state}/data ASIDE=${state}/aside`;
+  for (const folder of ["wal", "snap"])
+    mkdirSync(join(state, "data/member", folder), { recursive: true });
+  writeFileSync(join(state, "data", LOG), "all writes");
+  const paths = `STATE=${state} DATA=${state}/data ASIDE=${state}/aside COPY=${state}/copy.tgz`;
   const variables = { NAME: "of-a-test", ALONE: "other lost", SOURCE: "package" };
   return {
     state,
     program,
-    run: (verb: string) => sh(etcdScriptText(script, `${paths}\n${verb}`, variables)).status,
+    run: (verb: string, more = {}) =>
+      sh(etcdScriptText(script, `${paths}\n${verb}`, { ...variables, ...more })).status,
+    logIn: (folder: string) => readFileSync(join(state, folder, LOG), "utf8"),
+    write: (text: string) => writeFileSync(join(state, "data", LOG), text),
+    copies: () => readdirSync(state).filter((name) => name.startsWith("data.")),
+    /** Moves a folder of the member to another disk, leaves a link, and returns the new path. */
+    link(folder: string): string {
+      const target = join(scratchFolder(), "moved");
+      renameSync(join(state, folder), target);
+      symlinkSync(target, join(state, folder));
+      return target;
+    },
   };
 }
 
@@ -38,23 +65,84 @@ describe("the data of an etcd member", () => {
     assert.deepEqual(readdirSync(state), ["aside"]);
   });
 
-  const copy = (state: string) => readFileSync(join(state, "data.before-lost/wal"), "utf8");
-
   it("is fully copied before a forced new cluster, even after an interrupted copy", () => {
-    const { state, program, run } = member(MEMBER, {
-      env: "exit 1",
-      cp: 'mkdir "$3"; echo all >"$3/wal"; exit 1',
-    });
-    assert.notEqual(run("go_on_alone"), 0);
+    const { program, run, logIn } = member(MEMBER, { env: "exit 1", cp: PARTIAL_COPY });
+    assert.notEqual(run("rm() { :; }; go_on_alone"), 0);
     program("cp", 'exec /bin/cp "$@"');
     run("go_on_alone");
-    assert.equal(copy(state), "all writes");
+    assert.equal(logIn("data.before-lost"), "all writes");
+  });
+
+  it("is served again, without a partial copy beside it, if the disk is too full for the copy", () => {
+    const { state, program, run, logIn, copies } = member(MEMBER, { cp: PARTIAL_COPY });
+    program(
+      "systemctl",
+      `case $1 in show) echo 0 ;; start | stop) echo $1 >>${state}/calls ;; esac`,
+    );
+    assert.equal(run("UNIT_FILE=$STATE/unit; : >$UNIT_FILE; go_on_alone"), 1);
+    assert.equal(readFileSync(join(state, "calls"), "utf8"), "stop\nstart\n");
+    assert.deepEqual([copies(), logIn("data")], [[], "all writes"]);
+  });
+
+  it("is served again without systemd if the copy fails", () => {
+    const { state, run } = member(MEMBER, { cp: PARTIAL_COPY });
+    assert.equal(run("SUPERVISOR=nohup; start_nohup() { : >$STATE/started; }; go_on_alone"), 1);
+    assert.ok(existsSync(join(state, "started")));
   });
 
   it("is copied and then wiped before the member joins a recovered cluster", () => {
-    const { state, run } = member(MEMBER, {});
-    assert.equal(run("find_cluster() { :; }; enter() { :; }; after_the_loss"), 0);
-    assert.deepEqual([existsSync(join(state, "data")), copy(state)], [false, "all writes"]);
+    const { state, run, logIn } = member(MEMBER, {});
+    assert.equal(run(JOIN_SURVIVOR), 0);
+    assert.equal(existsSync(join(state, "data/member")), false);
+    assert.equal(logIn("data.before-lost"), "all writes");
+  });
+
+  for (const folder of ["data", "data/member", "data/member/wal"]) {
+    it(`gets a real copy if ${folder} is a link`, () => {
+      const { run, link, write, logIn } = member(MEMBER, {});
+      link(folder);
+      assert.equal(run("stop_and_copy"), 0);
+      write("forced");
+      assert.equal(logIn("data.before-lost"), "all writes");
+    });
+  }
+
+  it("is wiped behind its link, while the link and the disk's other files stay", () => {
+    const { state, run, link } = member(MEMBER, {});
+    const disk = link("data");
+    writeFileSync(join(disk, "other"), "");
+    assert.equal(run("wipe"), 0);
+    assert.deepEqual([readlinkSync(join(state, "data")), readdirSync(disk)], [disk, ["other"]]);
+  });
+
+  for (const id of ["lost-projects/acm", "../..", "lost-$(a) *'\"\\", `lost-${"a".repeat(300)}`]) {
+    it(`is copied into the member's folder for the incident ${id.slice(0, 20)}`, () => {
+      const { run, logIn, copies } = member(MEMBER, {});
+      assert.equal(run("stop_and_copy; stop_and_copy", { ALONE: `a ${id}` }), 0);
+      assert.deepEqual(copies().map(logIn), ["all writes"]);
+      assert.match(copies().join(), /^data\.before-[\w.-]+$/);
+    });
+  }
+
+  it("keeps its first copy, named after the incident, when the recovery is tried again", () => {
+    const { run, write, logIn, copies } = member(MEMBER, {});
+    const incident = { ALONE: "a 2026-01-02T03-04-05Z" };
+    assert.equal(run("stop_and_copy", incident), 0);
+    write("forced");
+    assert.equal(run("stop_and_copy", incident), 0);
+    assert.deepEqual(copies(), ["data.before-2026-01-02T03-04-05Z"]);
+    assert.deepEqual(copies().map(logIn), ["all writes"]);
+  });
+
+  it("gets a copy for each incident, even if an earlier copy has the same name", () => {
+    const { state, run, write, logIn, copies } = member(MEMBER, {});
+    assert.equal(run(`cp -a ${state}/data ${state}/data.before-lost-a_b`), 0);
+    const incidents = ["a lost-a_b", "a lost-a/b", "a lost-a:b", "b lost-a_b"];
+    for (const ALONE of incidents) {
+      write(ALONE);
+      assert.equal(run("stop_and_copy", { ALONE }), 0);
+    }
+    assert.deepEqual(copies().map(logIn), ["all writes", ...incidents]);
   });
 
   it("is not put through an earlier quorum-loss recovery again during a repair", () => {
@@ -72,6 +160,49 @@ describe("the data of an etcd member", () => {
     const { state, run } = member(MEMBER, { systemctl: '[ "$1" != stop ] && echo activating' });
     for (const verb of ["wipe", "stop_and_copy"]) assert.notEqual(run(verb), 0);
     assert.deepEqual(readdirSync(state), ["data"]);
+  });
+});
+
+describe("the backup of an etcd member whose log and snapshots are behind links", () => {
+  it("replays copies, and so cannot write to the member's log", () => {
+    const { state, run, link, logIn } = member(BACKUP, {});
+    link("data/member/wal");
+    writeFileSync(join(link("data/member/snap"), "0.snap"), "");
+    assert.equal(run(`WORK=$STATE; copy_log; echo replayed >$WORK/raw/${LOG}`), 0);
+    assert.equal(logIn("data"), "all writes");
+    assert.deepEqual(readdirSync(join(state, "raw/member/snap")), ["0.snap"]);
+  });
+});
+
+describe("the restore of an etcd member", () => {
+  const PACK = `mkdir -p $STATE/new/data/member/wal; printf restored >$STATE/new/data/${LOG}
+    tar -C $STATE/new -czf $COPY data`;
+  const UNPACK = "temporary() { exit 0; }; first";
+
+  for (const kind of ["folder", "link", "mount point"]) {
+    it(`restores into the same ${kind}, and puts the old data back there`, () => {
+      const mountpoint = kind === "mount point" ? ":" : "exit 32";
+      const { state, run, link, logIn } = member(RESTORE, { pidof: "exit 1", mountpoint });
+      if (kind === "link") link("data");
+      const inode = () => lstatSync(join(state, "data")).ino;
+      const before = inode();
+
+      assert.equal(run(`${PACK}; halt; ${UNPACK}`), 0);
+      assert.deepEqual([logIn("data"), logIn("aside")], ["restored", "all writes"]);
+      if (kind !== "folder") assert.equal(inode(), before);
+
+      assert.equal(run("start_member() { :; }; put_back"), 0);
+      assert.deepEqual([logIn("data"), inode()], ["all writes", before]);
+      assert.equal(existsSync(join(state, "aside")), false);
+    });
+  }
+
+  it("leaves the data behind a link unchanged if the data cannot be copied aside", () => {
+    const { state, run, link, logIn } = member(RESTORE, { pidof: "exit 1", cp: PARTIAL_COPY });
+    link("data");
+    assert.equal(run("halt"), 1);
+    assert.equal(run("start_member() { :; }; put_back"), 0);
+    assert.deepEqual([readdirSync(state), logIn("data")], [["data"], "all writes"]);
   });
 });
 
