@@ -10,13 +10,18 @@
 . ./membership.sh
 
 # copy_data TO: copies the manager's swarm data to the folder TO while the engine is running. This
-# is safe because a manager without a quorum writes nothing but its election votes.
+# is safe because a manager without a quorum writes nothing but its election votes. Symlinks are
+# followed, because a copied link would lead to the data that is about to change.
 copy_data() {
   for _ in 1 2 3 4 5; do
     rm -rf "$1"
-    (umask 077 && cp -a "$SWARM_DATA" "$1")
+    if ! (umask 077 && cp -aL "$SWARM_DATA" "$1"); then
+      rm -rf "$1"
+      refuse "its data could not be copied to $1, and was left unchanged. Make room on that disk, or fix the error above, and try again"
+    fi
     if diff -rq "$SWARM_DATA" "$1" >/dev/null 2>&1; then return; fi
   done
+  rm -rf "$1"
   refuse "its data changes while it is copied to $1; stop the engine and copy $SWARM_DATA by hand"
 }
 
