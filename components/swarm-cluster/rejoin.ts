@@ -1,9 +1,10 @@
 import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { askHost } from "../host-access/ask.ts";
+import { scriptLoginOf } from "../host-access/hostSessions.ts";
 import { lastRunOf, resourceNameOf, type Variables } from "../host-access/lastRun.ts";
 import { HostScript } from "../host-script/HostScript.ts";
-import { labRecoverCommand, recoverCommand } from "../lib/pulumi/commandLines.ts";
+import { isLab, labRecoverCommand, recoverCommand } from "../lib/pulumi/commandLines.ts";
 import { waitsForOthers } from "../lib/pulumi/independent.ts";
 import { recordedState } from "../lib/pulumi/recorded.ts";
 import { refusal } from "../lib/pulumi/sdk.ts";
@@ -112,10 +113,30 @@ async function findWayBack({
 }: Rejoin): Promise<WayBack<AskedSurvivor>> {
   const records = await Promise.all(nodes.map((node) => recordOfNode(cluster, name, node)));
   const recordedManagers = records.filter(({ address, wasManager }) => address && wasManager);
-  return chooseWayBack(await askSurvivors(records, first), {
+  const survivors = await askSurvivors(records, first);
+  return chooseWayBack(await withoutAwaitedWorkers(survivors), {
     firstName: first.nodeName,
     managerNames: recordedManagers.map(({ node }) => node.nodeName),
-    recover: (hosts) =>
-      labRecoverCommand() || recoverCommand(...hosts.flatMap((host) => ["--lost", host])),
+    recover: howToForget,
   });
+}
+
+/** A preview cannot ask a worker whose login the update has yet to compute. The update asks it. */
+async function withoutAwaitedWorkers(
+  survivors: readonly AskedSurvivor[],
+): Promise<AskedSurvivor[]> {
+  const kept: AskedSurvivor[] = [];
+  for (const survivor of survivors) {
+    const { host, wasManager } = survivor;
+    const isAwaited = host.kind === "ssh" && (await scriptLoginOf(host)) === undefined;
+    if (wasManager || !isAwaited) kept.push(survivor);
+  }
+  return kept;
+}
+
+/** `lab recover` recreates practice nodes, but waits for the user's own hosts until they are `gone`. */
+function howToForget(hosts: readonly string[]): string {
+  if (isLab())
+    return `set gone: true for each lost machine in hosts, and run: ${labRecoverCommand()}`;
+  return `run: ${recoverCommand(...hosts.flatMap((host) => ["--lost", host]))}`;
 }

@@ -20,7 +20,7 @@ export type WayBack<S extends Survivor> =
 
 interface Advice {
   readonly firstName: string;
-  /** Returns the command that forgets hosts. */
+  /** Returns the instruction that makes the stack forget hosts, such as `run: COMMAND`. */
   readonly recover: (hosts: readonly string[]) => string;
   /** The managers that the state records, and so can forget. */
   readonly managerNames: readonly string[];
@@ -46,15 +46,27 @@ export function chooseWayBack<S extends Survivor>(
   if (doubts.length > 0) {
     const answering = survivors.filter(({ standing }) => !(standing instanceof Error));
     const others = managerNames.filter((name) => !answering.some((each) => each.nodeName === name));
-    const ifLost = others.length > 0 ? `. If they are lost for good, run: ${recover(others)}` : "";
+    const ifLost = others.length > 0 ? `. If they are lost for good, ${recover(others)}` : "";
     return refuse(...doubts, `Start the managers${ifLost}`);
   }
   const follower = survivors.find(({ strangeManagers = [] }) => strangeManagers.length > 0);
-  if (!follower) return { kind: "found" };
+  if (follower)
+    return refuse(
+      `  ${follower.nodeName} still has a manager at ${follower.strangeManagers?.join(", ")}`,
+      `To keep the swarm, list that manager in nodes until ${firstName} has joined. ` +
+        "To give the swarm up, run on that manager: docker swarm leave --force",
+    );
+  // A person may have promoted a worker, which then has the only copy of the swarm's data.
+  const silentWorkers = survivors.flatMap(({ nodeName, standing }) =>
+    standing instanceof Error ? { nodeName, cause: standing.message } : [],
+  );
+  if (silentWorkers.length === 0) return { kind: "found" };
+  const silentNames = silentWorkers.map(({ nodeName }) => nodeName);
   return refuse(
-    `  ${follower.nodeName} still has a manager at ${follower.strangeManagers?.join(", ")}`,
-    `To keep the swarm, list that manager in nodes until ${firstName} has joined. ` +
-      "To give the swarm up, run on that manager: docker swarm leave --force",
+    ...silentWorkers.map(
+      ({ nodeName, cause }) => `  the worker ${nodeName} cannot be asked: ${cause}`,
+    ),
+    `Start the workers and their Docker engines. If they are lost for good, ${recover(silentNames)}`,
   );
 }
 

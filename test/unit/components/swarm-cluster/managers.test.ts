@@ -50,7 +50,9 @@ describe("a first manager on a new machine", () => {
     ["a manager without a quorum", [manager(NO_QUORUM)], "refuse"],
     ["a locked manager", [manager(standing({ state: "locked" }))], "refuse"],
     ["managers that have left", [manager(standing({ state: "inactive" }))], "found"],
-    ["the workers of the only manager", [worker(standing({})), worker(SILENT)], "found"],
+    ["the workers of the only manager", [worker(standing({})), worker(standing({}))], "found"],
+    ["a silent and an answering worker", [worker(standing({})), worker(SILENT)], "refuse"],
+    ["a silent worker and a healthy manager", [worker(SILENT), manager(HEALTHY)], "node3"],
     ["a worker of an undeclared manager", [worker(standing({}), "10.0.0.9")], "refuse"],
   ] as const) {
     it(`decides on ${expected} beside ${what}`, () => {
@@ -63,6 +65,12 @@ describe("a first manager on a new machine", () => {
     assert.match(
       JSON.stringify(wayFor([manager(NO_QUORUM), manager(SILENT)])),
       /RECOVER node1,node3"/,
+    ));
+
+  it("advises to forget only the workers that do not answer", () =>
+    assert.match(
+      JSON.stringify(wayFor([worker(SILENT), worker(standing({})), worker(SILENT)])),
+      /RECOVER node2,node4"/,
     ));
 });
 
