@@ -2,14 +2,17 @@ import * as hcloud from "@pulumi/hcloud";
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster, type SshHost, SshKey } from "dockernet";
 
+const config = new pulumi.Config();
 const network = new hcloud.Network("lan", { ipRange: "10.0.0.0/16" });
 const networkId = network.id.apply(Number);
 const place = { type: "cloud", networkZone: "eu-central", ipRange: "10.0.8.0/24" };
 const subnet = new hcloud.NetworkSubnet("lan", { networkId, ...place });
-const userKey = new SshKey("user");
+const userKey = new SshKey("user", { file: `.keys/${pulumi.getStack()}` });
 const login = new hcloud.SshKey("user", { publicKey: userKey.publicKey });
 
 function member(memberName: string, address: string) {
+  // Each server has its own settings, so that an update can resize or move only one server.
+  const settings = config.getObject<{ serverType?: string; location?: string }>(memberName);
   // The program chooses the host key, so the first login can already verify the server.
   const hostKey = new SshKey(`${memberName}-host`);
   const sshKeys = { ed25519_private: hostKey.privateKey, ed25519_public: hostKey.publicKey };
@@ -17,8 +20,8 @@ function member(memberName: string, address: string) {
     memberName,
     {
       image: "debian-13",
-      serverType: "cx23",
-      location: "nbg1",
+      serverType: settings?.serverType ?? "cpx12",
+      location: settings?.location ?? "nbg1",
       sshKeys: [login.id],
       networks: [{ networkId, ip: address, aliasIps: [] }],
       userData: pulumi.interpolate`#cloud-config\n${pulumi.jsonStringify({ ssh_keys: sshKeys })}\n`,
@@ -29,8 +32,13 @@ function member(memberName: string, address: string) {
   const { privateKey } = userKey;
   const connection = { host: server.ipv4Address, hostKey: hostKey.publicKey, privateKey };
   const host: SshHost = { kind: "ssh", name: memberName, connection, resource: server };
-  return { memberName, address, host };
+  const knownHost = pulumi.interpolate`${server.ipv4Address} ${hostKey.publicKey}\n`;
+  return { memberName, address, host, server, knownHost };
 }
 
 const members = [member("node1", "10.0.8.11"), member("node2", "10.0.8.12")];
 export const { clientUrls } = new EtcdCluster("etcd", { members });
+export const addresses = Object.fromEntries(
+  members.map(({ memberName, server }) => [memberName, server.ipv4Address]),
+);
+export const knownHosts = pulumi.concat(...members.map(({ knownHost }) => knownHost));

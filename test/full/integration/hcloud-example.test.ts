@@ -5,7 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { run } from "../../../components/lib/util/run.ts";
 import { CAPABILITIES } from "../../../components/practice-node/PracticeNode.ts";
 import { runCommand, sshShell } from "../../../components/shell/hostShell.ts";
-import { sshOptions } from "../../../components/shell/sshOptions.ts";
+import { parseAssignments } from "../../../components/shell/scriptText.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { eventually } from "../../support/assertions.ts";
 import { writeFiles } from "../../support/compose/projects.ts";
@@ -48,7 +48,7 @@ describe("the example for Hetzner Cloud", function () {
   let folder: string;
   let seen: Registered[];
   let requests: Request[];
-  let clientUrls: unknown;
+  let outputs: Record<"clientUrls" | "addresses" | "knownHosts", unknown>;
 
   function outputsOf({ type, name }: Registered) {
     if (type === SERVER) return { ipv4Address: `203.0.113.${name.at(-1)}` };
@@ -64,15 +64,19 @@ describe("the example for Hetzner Cloud", function () {
       publicKeys[key] = await makeKey(keyFile(key));
     seen = await recordResources({ project: "etcd-on-hcloud", stack: "dev" }, outputsOf);
     requests = recordRequests();
+    const node2 = JSON.stringify({ serverType: "cpx22", location: "fsn1" });
+    pulumi.runtime.setAllConfig({ "etcd-on-hcloud:node2": node2 });
     cpSync(join(folder, "index.ts"), join(folder, "index.mts"));
-    clientUrls = await resolved((await import(join(folder, "index.mts"))).clientUrls);
+    const { clientUrls, addresses, knownHosts } = await import(join(folder, "index.mts"));
+    outputs = await resolved(pulumi.output({ clientUrls, addresses, knownHosts }));
+    pulumi.runtime.setAllConfig({});
   });
   after(() => run("sh", ["-c", `docker rm --force --volumes ${name} 2>&1 || :`]));
 
   it("passes the type checker", () => run("tsc", ["--noEmit", "--project", folder]));
 
   it("runs each member on a protected server, and reaches the member's host with its own key", () => {
-    assert.deepEqual(clientUrls, {
+    assert.deepEqual(outputs.clientUrls, {
       node1: "https://10.0.8.11:2379",
       node2: "https://10.0.8.12:2379",
     });
@@ -88,7 +92,25 @@ describe("the example for Hetzner Cloud", function () {
     }
   });
 
-  it("has secret user data, from which Debian's cloud-init installs the host key for root alone", async () => {
+  it("changes the type and the location of only the server that has settings", () => {
+    const placeOf = (node: string) => {
+      const { serverType, location } = inputsOf(seen, SERVER, node);
+      return [serverType, location];
+    };
+    assert.deepEqual(placeOf("node1"), ["cpx12", "nbg1"]);
+    assert.deepEqual(placeOf("node2"), ["cpx22", "fsn1"]);
+  });
+
+  it("exports the addresses, and writes the user's key to a file that git ignores", async () => {
+    assert.deepEqual(outputs.addresses, { node1: "203.0.113.1", node2: "203.0.113.2" });
+    const { stdin } = inputsOf(seen, "command:local:Command", "user-file");
+    const { FILE = "" } = parseAssignments(textOf(stdin));
+    assert.equal(FILE, ".keys/dev");
+    await run("git", ["init", "--quiet"], { cwd: folder });
+    assert.equal(await run("git", ["check-ignore", FILE], { cwd: folder }), FILE);
+  });
+
+  it("has secret user data, from which Debian's cloud-init installs the exported host key for root alone", async () => {
     const { userData } = inputsOf(seen, SERVER, "node1");
     assert.equal(typeof userData, "object");
     const seed = scratchFolder();
@@ -114,9 +136,22 @@ describe("the example for Hetzner Cloud", function () {
 
     const format = "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}";
     const address = await run("docker", ["inspect", "--format", format, name]);
-    const hostKey = publicKeys["node1-host"] ?? "";
-    const target = { address, user: "root", port: 22, hostKey, keyFile: keyFile("user") };
-    const shell = sshShell(target, ["-o", "ControlPath=none", ...sshOptions(target)]);
+    writeFiles(work, { known_hosts: String(outputs.knownHosts) });
+    // The container stands in for the server at the exported address.
+    const options = [
+      "HostKeyAlias=203.0.113.1",
+      `UserKnownHostsFile=${join(work, "known_hosts")}`,
+      "StrictHostKeyChecking=yes",
+      "BatchMode=yes",
+    ];
+    const flags = options.flatMap((each) => ["-o", each]);
+    const shell = sshShell({ address, user: "root", port: 22 }, [
+      "-F",
+      "none",
+      "-i",
+      keyFile("user"),
+      ...flags,
+    ]);
     await eventually(() => runCommand(shell, ["true"]), 120_000, 1_000);
 
     const keyLine = readFileSync(keyFile("node1-host"), "utf8").split("\n")[3] ?? "";
