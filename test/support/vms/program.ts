@@ -72,13 +72,16 @@ class CloudVm extends pulumi.dynamic.Resource {
   }
 }
 
-/** A bare host has no `ip`, so the script calls the ioctls SIOCSIFADDR and SIOCSIFNETMASK. */
+/**
+ * A bare host has no `ip`, so the script calls the ioctls SIOCSIFADDR and SIOCSIFNETMASK. The longer
+ * prefix makes the address the source of the packets to the other VMs.
+ */
 const addingLate = (
   address: string,
 ) => `systemd-run --on-active=30 --timer-property=AccuracySec=1 \\
   perl -e 'socket S, 2, 2, 0; while (($call, $value) = splice @ARGV, 0, 2) {
     ioctl S, hex $call, $r = pack "a16 S x2 C4 x16", "eth0:1", 2, split /[.]/, $value or die }' \\
-  8916 ${address} 891c 255.255.255.0`;
+  8916 ${address} 891c 255.255.255.128`;
 
 function declareVm(name: string) {
   const planned = plan.vms[name] as PlannedVm;
