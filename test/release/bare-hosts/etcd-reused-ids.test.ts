@@ -1,9 +1,15 @@
 import assert from "node:assert/strict";
-import { eventually, naming } from "../../support/assertions.ts";
+import { naming } from "../../support/assertions.ts";
 import { etcdctl } from "../../support/hosts/freshPair.ts";
 import { QUICK_UP } from "../../support/hosts/runningShop.ts";
 import { ETCD_VMS, vmProjectOfSuite } from "../../support/vms/project.ts";
-import { acceptLoss, replaceEtcdVm, STARTS, targetsOf } from "../../support/vms/stories.ts";
+import {
+  acceptLoss,
+  replaceEtcdVm,
+  replaceOnlyVm,
+  STARTS,
+  targetsOf,
+} from "../../support/vms/stories.ts";
 
 describe("an etcd pair of 1.4.0, on VMs whose ids are paths that come back", function () {
   this.timeout(900_000);
@@ -12,8 +18,6 @@ describe("an etcd pair of 1.4.0, on VMs whose ids are paths that come back", fun
   const onBoth = (script: (vm: string) => string) =>
     Promise.all(ETCD_VMS.map((vm) => project().on(vm, script(vm))));
   const values = () => onBoth((vm) => etcdctl(vm, "get --print-value-only kept"));
-  const booted = (vm: string) =>
-    eventually(() => project().on(vm, "systemctl is-active ssh"), 120_000, 500);
 
   async function recoversWithOneUp(): Promise<void> {
     await project().runs("pulumi up --yes");
@@ -42,10 +46,7 @@ describe("an etcd pair of 1.4.0, on VMs whose ids are paths that come back", fun
   });
 
   it("recovers after --target has replaced only a VM", async () => {
-    project().replace("e2", true, "reused");
-    // Pulumi also creates again the steps that it has deleted with the VM, and those steps fail.
-    await project().runs(`${QUICK_UP} ${targetsOf("e2")} || :`);
-    await booted("e2");
+    await replaceOnlyVm(project(), "e2");
     await recoversWithOneUp();
   });
 

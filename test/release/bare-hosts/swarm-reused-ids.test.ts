@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { eventually, naming } from "../../support/assertions.ts";
+import { naming } from "../../support/assertions.ts";
 import { writeFiles } from "../../support/compose/projects.ts";
 import { QUICK_UP } from "../../support/hosts/runningShop.ts";
 import { composeFileOf, SWARM_VMS, vmProjectOfSuite } from "../../support/vms/project.ts";
-import { acceptLoss, redisOn, STARTS, targetsOf } from "../../support/vms/stories.ts";
+import { acceptLoss, redisOn, replaceOnlyVm, STARTS } from "../../support/vms/stories.ts";
 
 describe("a swarm of 1.4.0, on VMs whose ids are paths that come back", function () {
   this.timeout(900_000);
@@ -43,8 +43,7 @@ describe("a swarm of 1.4.0, on VMs whose ids are paths that come back", function
   it("refuses the next loss under the same id, also after --target has replaced only the VM", async () => {
     project().replace("s2", true, "reused");
     naming("shop_second")({ message: await project().refusal("pulumi preview") });
-    await project().runs(`${QUICK_UP} ${targetsOf("s2")} || :`);
-    await eventually(() => project().on("s2", "systemctl is-active ssh"), 120_000, 500);
+    await replaceOnlyVm(project(), "s2");
     naming("shop_second")({ message: await project().refusal("pulumi preview") });
     const refused = await project().refusal(QUICK_UP);
     naming("shop_second")({ message: refused });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { naming } from "../assertions.ts";
+import { eventually, naming } from "../assertions.ts";
 import { etcdctl } from "../hosts/freshPair.ts";
 import { ETCD_VMS, type IdKind, SWARM_VMS, type VmProject } from "./project.ts";
 
@@ -32,6 +32,15 @@ export const STARTS = `systemctl show --property InvocationID docker 'dockernet-
 
 /** Returns the flags that select only the two resources of a VM with a cloud's id. */
 export const targetsOf = (vm: string) => `--target '**::vm-${vm}' --target '**::cloud-${vm}'`;
+
+/** Replaces a VM under its id with `--target`, and waits until the new VM has booted. */
+export async function replaceOnlyVm(project: VmProject, vm: string): Promise<void> {
+  project.replace(vm, true, "reused");
+  // Pulumi also creates again the steps that it has deleted with the VM, and those steps fail.
+  const printed = await project.runs(`${UP} --skip-preview ${targetsOf(vm)} || :`);
+  assert.match(printed, new RegExp(`cloud-${vm} created replacement.*\\nResources:`, "s"));
+  await eventually(() => project.on(vm, "systemctl is-active ssh"), 120_000, 500);
+}
 
 const UP = "pulumi up --yes";
 
