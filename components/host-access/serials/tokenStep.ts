@@ -8,7 +8,7 @@ import { commandConnection, REMOTE_INPUTS } from "../commandConnection.ts";
 import type { ResourceRecord } from "./record.ts";
 import { stepOptions } from "./serialStep.ts";
 
-const SCRIPT = readScriptWithoutComments(new URL("token.sh", import.meta.url));
+const SCRIPT = readScriptWithoutComments(new URL("leave.sh", import.meta.url));
 
 /** The step `NAME-token` of a VM. */
 export interface TokenStep {

@@ -91,7 +91,7 @@ function machine() {
     path,
     run,
     step: (verb: string, token: string, former = "") =>
-      run(script("token.sh"), { dockernet_token: token, dockernet_former_token: former }, verb),
+      run(script("leave.sh"), { dockernet_token: token, dockernet_former_token: former }, verb),
     ask: (token = "") => parseAnswer(run(script("look.sh"), { TOKEN: token }).stdout),
     makeTokensUnreadable: () => symlinkSync("dockernet-machine", path("var/lib/dockernet-machine")),
   };

@@ -133,7 +133,9 @@ describe("shell scripts, as assembled for a host", () => {
 
   it("define no function twice, and redefine no function of verbs.sh", () => {
     for (const each of scripts) {
-      const all = functionsOf(withVerbs(readScript(urlOf(each))));
+      const text = readScript(urlOf(each));
+      // The scripts that identify a VM run before any `HostScript`, and share token.sh with verbs.sh.
+      const all = functionsOf(each.includes("/serials/") ? text : withVerbs(text));
       assert.deepEqual(
         all.filter((name, index) => all.indexOf(name) < index),
         [],
