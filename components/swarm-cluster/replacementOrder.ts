@@ -35,9 +35,11 @@ async function checkOrder(cluster: pulumi.Resource, name: string, node: HostedNo
     `${name}-order-of-${nodeName}`,
     {
       triggers: gatedExceptInPreview(["replaced old first"], vm.id),
+      // A preview echoes `stdin` unless it replaces the step, and `environment` if it skips the step.
+      stdin: vm.id,
       environment: { VM: vm.id },
     },
-    { ...commandOptions(cluster), parent: cluster, protect: false },
+    { ...commandOptions(cluster), parent: cluster, protect: false, ignoreChanges: ["stdin"] },
   );
   if (!pulumi.runtime.isDryRun() || (await valueIfKnown(vm.id))) return;
   const state = await recordedState();
@@ -49,8 +51,7 @@ async function checkOrder(cluster: pulumi.Resource, name: string, node: HostedNo
     `the manager ${nodeName} has a public address, and the port guard of its VM would not admit a successor. ` +
     `The resource ${nameIn(vmUrn ?? "")} needs the option deleteBeforeReplace: true`;
   if (!isRecorded(stepUrn)) return pulumi.log.warn(problem, cluster);
-  const isStepKept = (await valueIfKnown(step.id)) !== undefined;
-  // A step that `--target` skips keeps its recorded outputs, and shows nothing about the order.
+  const isStepKept = (await valueIfKnown(step.stdin)) !== undefined;
   const isStepSkipped = (await valueIfKnown(step.environment))?.VM !== undefined;
   if (isStepKept && !isStepSkipped) throw refusal(problem);
 }

@@ -72,6 +72,8 @@ const isKnownById = (resource: pulumi.CustomResource): boolean =>
 
 async function idOf(resource: pulumi.CustomResource) {
   const failures = watchFailures();
+  // The state must be read before this update records the resource.
+  await recordedState();
   const id = (await valueIfKnown(resource.id)) || undefined;
   const isPlanned = pulumi.runtime.isDryRun() && !failures.hasAny;
   return { id, isSkipped: id === undefined && !isPlanned };
@@ -108,7 +110,9 @@ async function examine(step: TokenStep, issued: Issue): Promise<Identity> {
   // to the predecessor under the same serial.
   const sessionKey = isAdopted && !pulumi.runtime.isDryRun() ? issued.token : expected.serial;
   const boot = mayBeBooting ? await awaitBoot(host, sessionKey) : undefined;
-  const answer = await ask(step, sessionKey);
+  // Some providers tell a preview the id of a planned VM, whose predecessor would still answer.
+  const isPlanned = pulumi.runtime.isDryRun() && (record.issued ?? issued).token !== issued.token;
+  const answer = isPlanned ? undefined : await ask(step, sessionKey);
   const present = presentIssue({ issued, left, hadObjects, answer });
 
   // A login may lack root, or be limited to the Docker provider's command.
