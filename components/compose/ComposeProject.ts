@@ -76,7 +76,7 @@ export class ComposeProject extends pulumi.ComponentResource {
       const context = await withVms({ component: this, name, args, opts, history: recorded });
       const { history } = context;
       const connected = await planAndConnect(context, project);
-      await preflight(this, connected, history);
+      await preflight(context, connected);
       const images = await chooseImages(this, connected, history);
       return new ProjectResources(context, connected, images);
     });

@@ -9,7 +9,9 @@ import { commandOptions } from "../../lib/pulumi/commandProvider.ts";
 import { gated, gatedExceptInPreview } from "../../lib/pulumi/gated.ts";
 import { asImageId } from "../../lib/pulumi/imageIds.ts";
 import { labelList } from "../../lib/pulumi/labels.ts";
+import { ownIdentity } from "../../lib/pulumi/ownLabels.ts";
 import { unknown, valueIfKnown, watchFailures } from "../../lib/pulumi/sdk.ts";
+import { ownerOf } from "../../lib/util/identity.ts";
 import type { ConnectedPlan, Connection, ProjectContext } from "../connect/types.ts";
 import { volumeLendersOf } from "../model/services.ts";
 import type { Dependency } from "../model/types.ts";
@@ -107,8 +109,9 @@ export class ProjectResources {
   private declareRecord(dependsOn: pulumi.ResourceOptions["dependsOn"]): pulumi.Resource {
     const { swarm } = this.connected;
     const { vms } = this.context;
+    const owner = ownerOf(ownIdentity());
     const environment = {
-      RECORD: JSON.stringify({ ...recordOf(this.plan), swarm, vms }),
+      RECORD: JSON.stringify({ ...recordOf(this.plan), owner, swarm, vms }),
       KEPT: keptDataNotice(this.connected),
     };
     const inputs = { environment, delete: 'printf %s "$KEPT"' };

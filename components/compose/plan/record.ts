@@ -8,6 +8,8 @@ import type { ComposePlan, Holding, Site, StoreId, SwarmAccess } from "./types.t
 /** Readers ignore unknown keys, because a later release may add keys. */
 export interface ProjectRecord {
   readonly projectName: string;
+  /** The `PROJECT/STACK` of the update. Undefined in a record of 1.4.0 or older. */
+  readonly owner?: string;
   readonly services: Readonly<Record<string, RecordedService>>;
   /** Undefined in a record of 1.1.0. */
   readonly sites?: readonly RecordedSite[];
@@ -85,6 +87,7 @@ export function parseRecord(text: unknown): ProjectRecord {
 
 function isWellFormed({
   projectName,
+  owner = "",
   services,
   sites = [],
   pinnedPaths = {},
@@ -94,7 +97,7 @@ function isWellFormed({
     ...writablePaths,
   ]);
   const ofSites = sites.flatMap(({ holdings }) => holdings.map(({ value }) => value));
-  return [projectName, ...ofServices, ...ofSites, ...Object.values(pinnedPaths)].every(
+  return [projectName, owner, ...ofServices, ...ofSites, ...Object.values(pinnedPaths)].every(
     (text) => typeof text === "string",
   );
 }

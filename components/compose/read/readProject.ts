@@ -53,7 +53,8 @@ export interface ComposeSource {
   /**
    * The project's name, which is the prefix of the names of its containers, networks and volumes. A
    * renamed project would get new, empty volumes, so a change of name is refused unless this
-   * argument sets the new name.
+   * argument sets the new name. A project with data cannot change its name in the first update after
+   * `pulumi stack rename`.
    * @default - as in Compose: `COMPOSE_PROJECT_NAME`, the key `name`, or the name of the first
    * file's folder
    */

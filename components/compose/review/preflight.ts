@@ -7,11 +7,11 @@ import { reportUnknown } from "../../lib/pulumi/probing.ts";
 import { ownerOf } from "../../lib/util/identity.ts";
 import { causeOf } from "../../lib/util/userError.ts";
 import type { EngineShell } from "../../shell/providerShell.ts";
-import type { ConnectedPlan } from "../connect/types.ts";
-import type { History } from "../plan/history.ts";
+import type { ConnectedPlan, ProjectContext } from "../connect/types.ts";
 import type { PlannedSite } from "../plan/types.ts";
 import { ComposeError } from "../read/command.ts";
 import { throwIfComposeProblems } from "../read/readProject.ts";
+import { renamedStackProblems } from "./renamedStack.ts";
 import { onSite, reviewPlan } from "./review.ts";
 import { surveySite } from "./survey.ts";
 import type { Survey } from "./types.ts";
@@ -21,10 +21,14 @@ import type { Survey } from "./types.ts";
  * ComposeError if the update must not go ahead.
  */
 export async function preflight(
-  component: pulumi.Resource,
+  { component, name, history }: ProjectContext,
   { plan, connectionTo }: ConnectedPlan,
-  history: History,
 ): Promise<void> {
+  const owner = ownerOf(ownIdentity());
+  // A lab refuses every rename of its stack.
+  if (!isLab())
+    throwIfComposeProblems(renamedStackProblems(plan, history, { owner, resource: name }));
+
   const surveys = new Map<PlannedSite, Survey>();
   const shells: EngineShell[] = [];
   const survey = async (site: PlannedSite): Promise<void> => {
@@ -46,7 +50,7 @@ export async function preflight(
   await Promise.all(plan.sites.map(survey));
 
   const ownStack = {
-    name: ownerOf(ownIdentity()),
+    name: owner,
     recovery: recoveryAdvice(shells, plan.project.model.name),
   };
   const { problems, warnings, notes } = reviewPlan(plan, history, surveys, ownStack);

@@ -35,6 +35,9 @@ export const configSetCommand = (key: string, value: string): string =>
 export const configRemoveCommand = (key: string): string =>
   onOwnStack(`${pulumiProgram()} config rm`, [key]);
 
+export const stackRenameCommand = (newName: string): string =>
+  onOwnStack(`${pulumiProgram()} stack rename`, [newName]);
+
 export const recoverCommand = (...words: readonly string[]): string =>
   onOwnStack("npx dockernet recover", words);
 

@@ -3,6 +3,7 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { mock } from "node:test";
 import * as pulumi from "@pulumi/pulumi";
+import { renamedStackProblem } from "../../../components/data-volume/renamedStack.ts";
 import { nameIn } from "../../../components/lib/util/urn.ts";
 import { parseAssignments } from "../../../components/shell/scriptText.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
@@ -94,6 +95,27 @@ describe("a project from template-hosts", () => {
       "--secret shop:dbPassword",
       "publishAddress",
     ]);
+  });
+
+  it("names the volume after the setting appProjectName, as does a project of 1.2.0 with the printed edit", async () => {
+    const message = renamedStackProblem(
+      {
+        formerOwner: "shop/former",
+        owner: "shop/production",
+        former: [{ kind: "volume", value: "shop-former_data" }],
+        planned: [{ kind: "volume", value: "shop-production_data" }],
+      },
+      { resource: "app", argument: "projectName", formerValue: "shop-former" },
+    );
+    const [, key = "", value] = /--plaintext (\S+) (\S+)/.exec(`${message}`) ?? assert.fail();
+    const [edit] = /new pulumi.*/.exec(`${message}`) ?? assert.fail();
+    const { application: older = {} } = readStored(templateRecording("e43d33a3"));
+    const edited = String(older["index.ts"]).replace("projectName:", `$& ${edit}`);
+    for (const files of [TEMPLATE, { ...older, "index.ts": edited }]) {
+      const { seen } = await runProject({ files, answers: { [key]: value } });
+      const volumes = JSON.stringify(seen.map(({ inputs }) => inputs.volumes));
+      assert.deepEqual(volumes.match(/[\w-]+_data/g), ["shop-former_data"]);
+    }
   });
 
   it("of 1.2.0 declares every remote step and Docker object of its stored state, and adds only the guards", async () => {
