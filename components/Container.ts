@@ -178,7 +178,7 @@ async function declareSteps(
   // A Compose project guards the data of all its containers.
   if (!args.release) await warnIfVolumesEndWithVm(context);
   await pullImage(context);
-  const volumes = await keepVolumes(context, args.keptVolumeNotice);
+  const volumes = await keepVolumes(context, args);
   const wasDisconnected = await reconnect(context, args.restartOnReconnect);
   await warnIfPruned(context);
   const former = await formerRunOf(context, args);

@@ -100,7 +100,12 @@ export class HitCounter extends pulumi.ComponentResource {
     const hits = dataVolume(
       this,
       `${name}-hits`,
-      { volumeName: args.names.volume, containerName: args.names.redis, labels },
+      {
+        volumeName: args.names.volume,
+        containerName: args.names.redis,
+        labels,
+        source: { resource: name, argument: "names.volume" },
+      },
       opts,
     );
     this.redis = new Container(

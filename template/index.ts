@@ -11,7 +11,9 @@ const { networkName: network } = new BridgeNetwork("net", {
 });
 const redis = new ServiceImage("redis", { source: { reference: "redis:7.2-alpine" } }).imageId;
 const web = new ServiceImage("web", { source: packagedImage("web") }).imageId;
-const names = { redis: `${name}-redis`, web: `${name}-web`, volume: name };
+// A renamed stack keeps the name of its volume in this setting.
+const volume = config.get("hitsNamesVolume") ?? name;
+const names = { redis: `${name}-redis`, web: `${name}-web`, volume };
 const counter = new HitCounter("hits", {
   network,
   images: { redis, web },

@@ -8,6 +8,7 @@ import { unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { nonEmptyOrUndefined } from "../lib/util/lists.ts";
 import { quoteIfNeeded } from "../lib/util/quote.ts";
 import { existingAnonymousVolumes } from "./adoption.ts";
+import type { ContainerArgs } from "./args.ts";
 import type { ContainerContext } from "./context.ts";
 import {
   type AnonymousVolume,
@@ -17,6 +18,7 @@ import {
   type Mounts,
   normalizeContainerPath,
 } from "./mounts.ts";
+import { guardAgainstRename } from "./renamedStack.ts";
 import { declareContainerStep, recordedStep } from "./steps.ts";
 import { takeOverPhaseOf } from "./takeOver.ts";
 
@@ -71,10 +73,12 @@ export async function pullImage(context: ContainerContext): Promise<void> {
  */
 export async function keepVolumes(
   context: ContainerContext,
-  noticeOf?: (volume: AnonymousVolume) => string,
+  { keptVolumeNotice: noticeOf, release }: ContainerArgs,
 ): Promise<KeptVolumes> {
   const { inputs } = context;
   if (inputs.removeVolumes) return { all: [] };
+  // A Compose project guards the data of all its containers.
+  const ownership = release ? undefined : await guardAgainstRename(context);
   const last = (await recordedStep(context, "volumes"))?.environment?.VOLUMES;
   const [image, wanted] = await Promise.all([
     valueIfKnown(inputs.image),
@@ -115,8 +119,9 @@ export async function keepVolumes(
   );
   if (wanted) await warnOfUnmounted(context, all, wanted);
   const notice = noticeOf && allIfKnown.apply((volumes) => printCommand(volumes.map(noticeOf)));
+  const VOLUMES = pulumi.jsonStringify(allIfKnown);
   const record = declareContainerStep(context, "volumes", local.Command, {
-    environment: { VOLUMES: pulumi.jsonStringify(allIfKnown) },
+    environment: ownership?.apply((variables) => ({ VOLUMES, ...variables })) ?? { VOLUMES },
     delete: notice as pulumi.Output<string> | undefined,
   });
   return { all: allIfKnown, found, problem, record };
@@ -172,7 +177,7 @@ async function warnOfUnmounted(
   for (const source of unmounted) {
     const advice =
       "The volume stays on the engine: mount it again, " +
-      `or remove it with docker volume rm ${quoteIfNeeded(source)}`;
+      `or remove it with docker volume rm ${quoteIfNeeded(source)} (it may be the only copy of its data)`;
     await pulumi.log.warn(
       `the new container does not mount the volume ${source}. ${advice}`,
       component,

@@ -3,16 +3,27 @@ import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { engineOf } from "../engine-access/engine.ts";
 import { dockerProviderOf, providerHosts } from "../engine-access/engineShell.ts";
+import { lastRunOf } from "../host-access/lastRun.ts";
 import { previewableOnNewVm } from "../host-access/vm.ts";
 import { HostScript } from "../host-script/HostScript.ts";
 import { childOptions } from "../lib/pulumi/childOptions.ts";
 import { commandOptions, ensureCommandProvider } from "../lib/pulumi/commandProvider.ts";
-import { withoutDependencies } from "../lib/pulumi/gated.ts";
+import { gated, withoutDependencies } from "../lib/pulumi/gated.ts";
 import { labelList } from "../lib/pulumi/labels.ts";
 import { isOnOtherEngine } from "../lib/pulumi/otherEngine.ts";
 import { ownLabels } from "../lib/pulumi/ownLabels.ts";
-import { assignments, LOCAL_PREAMBLE, readScriptWithoutComments } from "../shell/scriptText.ts";
+import { recordedAs } from "../lib/pulumi/recorded.ts";
+import { refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { ownerInLabels } from "../lib/util/identity.ts";
+import {
+  assignments,
+  LOCAL_PREAMBLE,
+  parseAssignments,
+  readScriptWithoutComments,
+} from "../shell/scriptText.ts";
+import { type NameArgument, renamedStackProblem, type StorageChange } from "./renamedStack.ts";
 
+const VOLUME_TYPE = "docker:index/volume:Volume";
 const FREE = new URL("free.sh", import.meta.url);
 
 export interface DataVolumeArgs {
@@ -20,6 +31,8 @@ export interface DataVolumeArgs {
   /** The name of the container that mounts the volume. */
   readonly containerName: pulumi.Input<string>;
   readonly labels: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined;
+  /** The component's argument that has `volumeName`, for the advice after a rename of the stack. */
+  readonly source?: Pick<NameArgument, "resource" | "argument">;
 }
 
 /**
@@ -30,19 +43,29 @@ export interface DataVolumeArgs {
 export function dataVolume(
   parent: pulumi.ComponentResource,
   name: string,
-  { volumeName, containerName, labels: given = {} }: DataVolumeArgs,
+  { volumeName, containerName, labels: given = {}, source }: DataVolumeArgs,
   opts: pulumi.ComponentResourceOptions | undefined,
 ): docker.Volume {
   const labels = pulumi
     .all([ownLabels(), pulumi.output(given)])
     .apply(([own, more]) => ({ ...own, ...more }));
-  const OWNER = labels.apply((all) => `${all["dockernet.project"]}/${all["dockernet.stack"]}`);
-  const variables = { NAME: volumeName, CONTAINER: containerName, OWNER };
+  const OWNER = labels.apply(markIn);
+  const recorded = recordedVolume(parent, name);
+  const accepted = Promise.all([recorded, valueIfKnown(volumeName), valueIfKnown(OWNER)]).then(
+    ([former, wanted, owner]) => refuseRename(parent, former, { name: wanted, owner }, source),
+  );
+  const NAME = gated(volumeName, accepted);
+  const variables = { NAME, CONTAINER: containerName, OWNER };
+  // The provider never changes the labels of a volume, so they keep the stack's former name.
+  const CREATOR = pulumi.all([NAME, OWNER]).apply(async ([wanted, owner]) => {
+    const { name: existing, creator = "" } = await recorded;
+    return existing === wanted && creator !== owner ? creator : "";
+  });
   const options = childOptions(opts, { parent });
   const isElsewhere = isOnOtherEngine(parent);
   if (isElsewhere) ensureCommandProvider(parent, name);
   const dependsOn = isElsewhere
-    ? new local.Command(`${name}-free`, checkOnEngineOf(parent, variables), {
+    ? new local.Command(`${name}-free`, checkOnEngineOf(parent, { ...variables, CREATOR }), {
         ...options,
         ...commandOptions(parent),
       })
@@ -53,7 +76,7 @@ export function dataVolume(
   return new docker.Volume(
     name,
     // The step above already orders the volume after the source of its name.
-    { name: withoutDependencies(volumeName), labels: labels.apply(labelList) },
+    { name: withoutDependencies(NAME), labels: labels.apply(labelList) },
     // Ignore label changes, because new labels would replace the volume and lose its data.
     childOptions(opts, {
       parent,
@@ -63,6 +86,46 @@ export function dataVolume(
       ...onVm,
     }),
   );
+}
+
+const markIn = (labels: Readonly<Record<string, string>>): string =>
+  `${labels["dockernet.project"]}/${labels["dockernet.stack"]}`;
+
+/** A field is undefined if the state lacks the value, or if a preview does not know the value yet. */
+interface VolumeFacts {
+  readonly name?: string | undefined;
+  /** The owner mark in the volume's labels. */
+  readonly creator?: string | undefined;
+  /** The owner mark of the update. */
+  readonly owner?: string | undefined;
+}
+
+async function recordedVolume(parent: pulumi.Resource, name: string): Promise<VolumeFacts> {
+  const volume = await recordedAs<pulumi.Unwrap<docker.VolumeArgs>>(VOLUME_TYPE, name, parent);
+  const step = await lastRunOf(`${name}-free`, { kind: "local" }, parent);
+  const labels = Object.fromEntries(
+    (volume?.labels ?? []).map(({ label, value }) => [label, value]),
+  );
+  const { OWNER } = parseAssignments(step?.stdin ?? "");
+  return { name: volume?.name, creator: ownerInLabels(labels), owner: OWNER };
+}
+
+/** Pulumi replaces a volume whose name changes, and so deletes the data. */
+function refuseRename(
+  component: pulumi.Resource,
+  former: VolumeFacts,
+  planned: VolumeFacts,
+  source: DataVolumeArgs["source"],
+): void {
+  if (!former.name || !former.owner || !planned.name || !planned.owner) return;
+  const change: StorageChange = {
+    formerOwner: former.owner,
+    owner: planned.owner,
+    former: [{ kind: "volume", value: former.name }],
+    planned: [{ kind: "volume", value: planned.name }],
+  };
+  const problem = renamedStackProblem(change, source && { ...source, formerValue: former.name });
+  if (problem) throw refusal(problem, component);
 }
 
 /**

@@ -5,6 +5,7 @@
 # Variables:
 #   NAME       the name of the new volume
 #   OWNER      the owner mark of this environment, as project/stack
+#   CREATOR    the owner mark on the volume in the state, if the stack has had another name since
 #   CONTAINER  the name of the container that mounts the volume
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
@@ -29,7 +30,8 @@ check() {
     engine_says ps --all --filter "volume=$NAME" --format '{{.Names}}'
     if printf '%s\n' "$found" | grep -Fqx "${CONTAINER:?}"; then return; fi
   fi
-  must_own "$mark" "docker volume rm $NAME"
+  [ "$mark" != "${CREATOR-}" ] || return 0
+  must_own "$mark" "docker volume rm $NAME; the volume may be the only copy of its data"
 }
 
 up() { :; }
