@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { type LastRun, lastRunOf, resourceNameOf } from "../host-access/lastRun.ts";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { noteHarmless } from "../lib/pulumi/independent.ts";
@@ -6,6 +7,7 @@ import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
 import { refusal } from "../lib/pulumi/sdk.ts";
 import { urlVariable } from "../lib/pulumi/urlVariable.ts";
 import { ownerOf } from "../lib/util/identity.ts";
+import { parseAssignments } from "../shell/scriptText.ts";
 import { peersProblem, peerVariables } from "./peers.ts";
 import { type DockerArchive, engineSourceProblem, engineVariables } from "./source.ts";
 
@@ -90,13 +92,16 @@ export class DockerEngine extends pulumi.ComponentResource {
     if (problem) throw refusal(problem, this);
     noteHarmless(this, opts);
 
+    const owner = pulumi.output(args.owner).apply((given) => given || ownerOf(ownIdentity()));
+    const lastRun = lastRunOf(resourceNameOf(name, args.host), args.host, this);
     const script = new HostScript(
       name,
       {
         host: args.host,
         script: new URL("engine.sh", import.meta.url),
         variables: {
-          OWNER: pulumi.output(args.owner).apply((owner) => owner || ownerOf(ownIdentity())),
+          OWNER: owner,
+          FORMER_OWNER: owner.apply(async (known) => formerOwnerOf(known, await lastRun)),
           ...engineVariables(source),
           ...peerVariables(peers),
           ...urlVariable(this, "Docker", url),
@@ -116,4 +121,10 @@ export class DockerEngine extends pulumi.ComponentResource {
     this.version = pulumi.unsecret(script.stdout);
     this.registerOutputs({ version: this.version });
   }
+}
+
+/** The former owner stays among the variables, or the next update would run the script again. */
+function formerOwnerOf(owner: string, last: LastRun | undefined): string {
+  const { OWNER = owner, FORMER_OWNER = "" } = parseAssignments(last?.stdin ?? "");
+  return OWNER === owner ? FORMER_OWNER : OWNER;
 }

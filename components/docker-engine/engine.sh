@@ -8,7 +8,8 @@
 #                 variables
 #
 # Variables, in addition to the variables of source.sh and subnets.sh:
-#   OWNER  project/stack; the only variable that down needs
+#   OWNER         project/stack; the only variable that down needs
+#   FORMER_OWNER  OWNER before its last change, as by a rename of the stack; may be empty
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/look.sh
@@ -52,6 +53,7 @@ check() {
 }
 
 up() {
+  move_former_mark
   if is_ours && is_complete; then existed; elif is_ours || ! has_engine; then locked install_engine; fi
   if is_ours; then
     start_engine
@@ -60,6 +62,18 @@ up() {
   # Read the version from the dockerd binary, because an engine that is waiting for its cluster
   # store does not respond.
   dockerd --version 2>/dev/null | sed -n 's/^Docker version \([^, ]*\).*/\1/p' | grep . || echo unknown
+}
+
+# Keeps the engine with a stack that has been renamed. On a host that is new to the stack, the former
+# name can only be another stack's.
+move_former_mark() {
+  [ "${VERB-}" = update ] && [ -n "${FORMER_OWNER-}" ] && [ -e "$STATE/owner" ] || return 0
+  mark=$(cat "$STATE/owner")
+  [ "$mark" = "$FORMER_OWNER" ] || return 0
+  as_root
+  echo "$OWNER" >"$STATE/owner.new"
+  sync "$STATE/owner.new"
+  mv "$STATE/owner.new" "$STATE/owner"
 }
 
 install_engine() {
@@ -115,7 +129,12 @@ holds() {
 down() {
   [ -d "$STATE" ] || return 0
   as_root
-  has_our_mark || return 0
+  if ! has_our_mark; then
+    if [ -s "$STATE/owner" ]; then
+      echo "$SUBJECT: the stack $(cat "$STATE/owner") has installed it, and this stack is $OWNER, so it stays installed" >&2
+    fi
+    return
+  fi
   if is_ours; then
     users=$(engine_users)
     if [ -n "$users" ]; then leave_engine "it is in use ($users)"; else locked remove_engine; fi

@@ -7,6 +7,7 @@ import {
 } from "../../../../components/docker-engine/source.ts";
 import { sourceVariables } from "../../../../components/etcd-cluster/settings.ts";
 import { assignments, readScript } from "../../../../components/shell/scriptText.ts";
+import { naming } from "../../../support/assertions.ts";
 import { scratchFolder } from "../../../support/workshop.ts";
 import { fakePrograms } from "../../fakes.ts";
 
@@ -109,7 +110,10 @@ describe("a Docker engine that this stack has not installed", () => {
         systemctl: "exit 1",
       });
       if (owner) writeFileSync(join(state, "owner"), owner);
-      assert.deepEqual(run("check; up; down", true), { status: 0, stdout: "26.1.5\n", stderr: "" });
+      const { status, stdout, stderr } = run("check; up; down", true);
+      assert.deepEqual([status, stdout], [0, "26.1.5\n"]);
+      if (owner) naming(owner, "dockernet/mine")({ message: stderr });
+      else assert.equal(stderr, "");
       assert.deepEqual([aptCalls(), existsSync(state)], [[], true]);
     }
   });
@@ -123,6 +127,23 @@ describe("a Docker engine that this stack has not installed", () => {
       begin(source);
       const { status, stdout } = run(`${SPIES}; check; up; down`, true);
       assert.deepEqual([status, stdout, existsSync(state)], [0, "26.1.5\n", false]);
+    });
+  }
+});
+
+describe("the owner mark of a Docker engine, after a rename of the stack", () => {
+  const CASES = [
+    ["update", "dockernet/former", "dockernet/mine"],
+    ["update", "dockernet/other", "dockernet/other"],
+    ["up", "dockernet/former", "dockernet/former"],
+  ] as const;
+  for (const [verb, before, after] of CASES) {
+    it(`is ${after} after the verb ${verb}, if it was ${before}`, () => {
+      const { run, state, begin } = host({ dockerd: "" });
+      begin("archive");
+      writeFileSync(join(state, "owner"), before);
+      const { status } = run(`${SPIES}; VERB=${verb} FORMER_OWNER=dockernet/former; check; up`);
+      assert.deepEqual([status, readFileSync(join(state, "owner"), "utf8").trim()], [0, after]);
     });
   }
 });
