@@ -94,11 +94,13 @@ async function chooseClaim(
   admitted: pulumi.Output<string[]>,
 ): Promise<{ readonly name: string; readonly isSuccessor: boolean }> {
   const last = await lastRunOf(resourceNameOf(step, host), host, guard);
-  const { NAME, ADMITTED = "" } = parseAssignments(last?.stdin ?? "");
-  if (!last || NAME === undefined)
-    return { name: digest(await valueIfKnown(guard.urn)), isSuccessor: false };
+  const { NAME, OWNER, ADMITTED = "" } = parseAssignments(last?.stdin ?? "");
+  const firstName = digest(await valueIfKnown(guard.urn));
+  if (!last || NAME === undefined) return { name: firstName, isSuccessor: false };
   const lines = await valueIfKnown(admitted);
-  const next = lines ? nextClaimName({ NAME, ADMITTED }, lines) : NAME;
+  let next = lines ? nextClaimName({ NAME, ADMITTED }, lines) : NAME;
+  // A new stack may take the former name of a renamed stack, and would then write the same claim.
+  if (OWNER !== ownerOf(ownIdentity())) next = firstName;
   // Pulumi would delete the former claim through the recorded login, which must still work.
   const isSuccessor = next !== NAME && (await hasRecordedLogin(host, last));
   return { name: isSuccessor ? next : NAME, isSuccessor };

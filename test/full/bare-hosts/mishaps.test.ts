@@ -103,6 +103,20 @@ describe("a project from the template after a mishap", function () {
     await answers();
   });
 
+  it("refuses a renamed stack, and keeps its rows and engines with the printed setting", async () => {
+    const claims = () => hosts().on("h1", "ls /var/lib/dockernet-guard/*.claim");
+    const formerClaim = await claims();
+    const refused = await refusal("pulumi stack rename live; pulumi preview");
+    await refusal(QUICK_UP);
+    await hasItsRows();
+    await runs(`${suggested("pulumi config set", refused)}; ${QUICK_UP}`);
+    await answers();
+    await hasItsRows();
+    await runs("pulumi preview --expect-no-changes");
+    assert.equal(await hosts().on("h1", "cat /var/lib/dockernet-engine/owner"), "shop/live");
+    assert.ok(!(await claims()).includes(formerClaim));
+  });
+
   it("destroys a stack whose worker has just died", async () => {
     await hosts().cutPower("h2");
     await runs("npx dockernet recover --lost node2 --yes");
