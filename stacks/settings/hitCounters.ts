@@ -58,7 +58,7 @@ export function swarmCounterProblem(
   if (successor === undefined || !state.some(isOfSwarmCounter)) return undefined;
   const keep = successor === "counter" ? "remove counter.redisHost" : "set swarm.services: true";
   return (
-    `swarm.services: the lab ${successor} would replace the swarm's own hit counter, and the volume ${HITS_VOLUME} would be deleted. ` +
+    `swarm.services: the lab ${successor} would replace the swarm's own hit counter, and the volume ${HITS_VOLUME} would be deleted, which may be the only copy of the count. ` +
     `Set swarm.services: false to delete that counter, or ${keep} to keep it`
   );
 }

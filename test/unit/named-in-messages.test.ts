@@ -90,6 +90,15 @@ const hasFlags = (commands: readonly Command[], [, verb, rest = ""]: RegExpExecA
   return options !== undefined && flags.every((flag) => options.some(({ long }) => long === flag));
 };
 
+describe("a message that suggests deleting a volume", function () {
+  this.timeout(20_000);
+  it("says that the volume may be the only copy", () => {
+    const messages = messagesOf("{components,lab,stacks}");
+    const warns = (_: unknown, { text }: Message) => text.includes("only copy");
+    assert.deepEqual(unknownIn(messages, /docker volume (rm|prune)/g, warns), []);
+  });
+});
+
 describe("whatever a message names exists for its reader", function () {
   this.timeout(20_000);
   let ofPackage: Message[];

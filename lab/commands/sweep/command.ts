@@ -49,6 +49,8 @@ async function sweep(environment: string | undefined, { all, yes, json }: Option
     if (all) words.push("--all");
     if (environment) words.push(environment);
     words.push("--yes");
+    if (found.leftovers.some(({ kind }) => kind === "volume"))
+      console.log("\nCaution: a volume may be the only copy of its data");
     console.log(`\nNothing removed. To remove: ${words.join(" ")}`);
   }
   if (json) console.log(surveyJson(found, removals));

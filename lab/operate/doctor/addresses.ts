@@ -115,7 +115,7 @@ const FREE_NAME_COMMANDS: Readonly<Record<string, (name: string) => Shell>> = {
   container: (name) => sh`docker rename ${name} ${name}-old, or docker rm --force ${name}`,
   network: (name) => sh`docker network rm ${operands(name)}`,
   volume: (name) =>
-    sh`docker volume rm ${name} deletes it with its data; the environment basics has other names`,
+    sh`docker volume rm ${name} deletes it, and it may be the only copy of its data; the environment basics has other names`,
   interface: (name) => sh`ip link delete ${name}`,
   namespace: (name) => sh`ip netns delete ${name}`,
 };

@@ -76,7 +76,8 @@ export async function lostState(
 }
 
 const startOver = (environment: string): string =>
-  "if another checkout or backend has its state, work there; otherwise remove its objects with " +
+  "if another checkout or backend has its state, work there; otherwise remove its objects, " +
+  "whose volumes may be the only copy of their data, with " +
   `npx lab sweep ${environment} --yes, then npm start -- ${environment}`;
 
 /**
