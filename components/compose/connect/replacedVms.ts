@@ -9,7 +9,7 @@ import {
 import { type Holder, holderOf, vmHolderOf } from "../../host-access/vm.ts";
 import { isLab } from "../../lib/pulumi/commandLines.ts";
 import { recordedState } from "../../lib/pulumi/recorded.ts";
-import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
+import { valueIfKnown, watchFailures } from "../../lib/pulumi/sdk.ts";
 import { forTerminal } from "../../lib/util/controlCharacters.ts";
 import { manualPage } from "../../lib/util/manualPage.ts";
 import type { SshHost } from "../../machines/host.ts";
@@ -41,6 +41,7 @@ export function identifyVmsEarly({ hosts = {} }: ComposeProjectArgs): void {
 export async function withVms(context: ProjectContext): Promise<ProjectContext> {
   const vms = Object.entries(hostsOf(context)).filter(([, host]) => host.resource);
   if (vms.length === 0 || isLab()) return context;
+  await refuseAfterFailedVm(vms);
   const { component, history } = context;
   const holders: Record<string, RecordedVm> = {};
   const losses: Loss[] = [];
@@ -59,6 +60,19 @@ export async function withVms(context: ProjectContext): Promise<ProjectContext> 
   await warnOfStandingAcceptance(component, context.name, serials);
   const allLost = Object.values(holders).flatMap(({ lostContainers = [] }) => lostContainers);
   return { ...context, vms: holders, history: withoutLostData(history, allLost) };
+}
+
+/** With `--continue-on-error`, the program goes on after a VM's step has failed. */
+async function refuseAfterFailedVm(vms: readonly (readonly [string, SshHost])[]): Promise<void> {
+  if (pulumi.runtime.isDryRun()) return;
+  for (const [name, host] of vms) {
+    const known = await valueIfKnown([host.resource?.id, host.connection.host]);
+    if (known || !watchFailures().hasAny) continue;
+    const hostName = name || (host.name ?? "the host");
+    throw new ComposeError(
+      `the VM of ${hostName} is not ready, because a step has failed, so the project was left unchanged`,
+    );
+  }
 }
 
 function hostsOf({ component, args }: ProjectContext): Readonly<Record<string, SshHost>> {
