@@ -1,16 +1,15 @@
 import { setTimeout } from "node:timers/promises";
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { isAddress } from "../lib/cidr.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
-import { forTerminal } from "../lib/util/controlCharacters.ts";
 import type { Host, SshHost } from "../machines/host.ts";
 import { readScript } from "../shell/scriptText.ts";
 import { askHost } from "./ask.ts";
 import { BOOT_PAUSE_MS } from "./boot.ts";
-import { checkOnce } from "./refusals.ts";
+import { warnOnce } from "./refusals.ts";
 import { identifyVm } from "./serials/identify.ts";
 
-const LIST = `${readScript(new URL("../machines/addresses.sh", import.meta.url))}dockernet_list_addresses`;
+const LIST = readScript(new URL("../machines/addresses.sh", import.meta.url));
 
 /**
  * Waits, within the time for the boot, until a new VM has these addresses. A cloud may attach a
@@ -35,15 +34,12 @@ export async function awaitAddresses(
     `the new VM ${name} has not got the address ${missing} within ${vm.boot.limitSec} s.\n` +
     "Check that the cloud has attached the VM to that network. Then reboot the VM, so that its " +
     "system configures the new interface, and update again. If the address is only late, raise bootSec of the host";
-  await checkOnce(
-    warning,
-    async () => void (await pulumi.log.warn(forTerminal(warning), host.resource)),
-  );
+  await warnOnce(warning, host.resource);
 }
 
 /** Returns undefined also for a host that cannot be asked, which the script then reports. */
 async function firstMissing(host: SshHost, wanted: readonly string[]): Promise<string | undefined> {
-  const printed = await askHost(host, LIST);
+  const printed = await askHost(host, `${LIST}\ndockernet_list_addresses`);
   if (typeof printed !== "string") return undefined;
   const present = printed.split("\n");
   return wanted.find((address) => !present.includes(address));

@@ -35,6 +35,9 @@ export function checkOnce(
   return check;
 }
 
+export const warnOnce = (warning: string, resource?: pulumi.Resource): Promise<void> =>
+  checkOnce(warning, () => pulumi.log.warn(forTerminal(warning), resource).then(() => undefined));
+
 /**
  * Resolves once all checks that have begun have passed, so that a refusal of one host also keeps
  * the other hosts unchanged. A check begins only when its login is known, and so cannot deadlock.
@@ -85,7 +88,7 @@ async function warnOfUnknownAddress(host: SshHost, recorded: Machine): Promise<v
   if ((await valueIfKnown(host.connection.host)) !== undefined) return;
   const name = nameOfMachine(recorded, await recordedState());
   const warning = `the address of ${name} may change, and would then mean another machine. ${RESOURCE_ADVICE}`;
-  await checkOnce(warning, () => pulumi.log.warn(forTerminal(warning)).then(() => undefined));
+  await warnOnce(warning);
 }
 
 const isComparable = (host: Host): host is SshHost =>

@@ -3,6 +3,8 @@
 # name of the script's object, which starts every error message.
 # shellcheck source=components/shell/path.sh
 . ../shell/path.sh
+# shellcheck source=components/machines/addresses.sh
+. ../machines/addresses.sh
 
 # refuse MESSAGE [CODE]: prints an error and exits the script with CODE, which defaults to 1. Code 3
 # tells look.sh that a check's result is unknown.
@@ -37,7 +39,7 @@ has_address() {
   if command -v ip >/dev/null; then
     ip -o -4 address show | awk '{ sub("/.*", "", $4); print $4 }'
   else
-    awk '/32 host LOCAL/ { print address } { address = $2 }' /proc/net/fib_trie
+    dockernet_list_addresses
   fi | grep -Fqx "$1"
 }
 

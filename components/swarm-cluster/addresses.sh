@@ -4,11 +4,12 @@
 # follows if a setting keeps the engine out of a swarm.
 # shellcheck source=components/host-script/advertised.sh
 . ../host-script/advertised.sh
+# shellcheck source=components/machines/addresses.sh
+. ../machines/addresses.sh
 # shellcheck source=components/swarm-cluster/excluded.sh
 . ./excluded.sh
 
-# A new host may lack the ip command.
-awk '/32 host LOCAL/ { print address } { address = $2 }' /proc/net/fib_trie | sort -u | paste -sd ' ' -
+dockernet_list_addresses | sort -u | paste -sd ' ' -
 advertised=
 if command -v docker >/dev/null; then advertised=$(advertised_addresses 2>/dev/null) || advertised=unknown; fi
 echo "${advertised:-none}"
