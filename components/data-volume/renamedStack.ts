@@ -6,7 +6,7 @@ import { abridged } from "../lib/util/lists.ts";
 // `pulumi stack rename` such a name changes although nobody has asked for new, empty storage.
 
 export interface Storage {
-  readonly kind: "volume" | "folder";
+  readonly kind: "volume" | "folder" | "etcd cluster";
   readonly value: string;
 }
 

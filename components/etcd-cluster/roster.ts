@@ -18,6 +18,8 @@ import {
 } from "./rosterRules.ts";
 import type { Cluster } from "./validate.ts";
 
+export const RECORD = new URL("record.sh", import.meta.url);
+
 export interface Membership {
   readonly roster: pulumi.Output<Roster>;
   readonly rosterDigest: pulumi.Output<string>;
@@ -41,11 +43,14 @@ export function recordMembers(cluster: Cluster, token: pulumi.Output<string>): M
     // of the update. A preview cannot know that time, so its result is unknown.
     return continueFrom && pulumi.runtime.isDryRun() ? (unknown as string) : rosterText(next);
   });
-  const script = new URL("record.sh", import.meta.url);
   const expected =
     "exists (yes|no|lost)|(token|asked) [^ ]+|alone [^ ]+ [^ ]+|(member|former)( [^ ]+){5}";
   const variables = { TEXT: text };
-  const { stdout } = new HostScript(`${name}-roster`, { script, variables, expected }, options);
+  const { stdout } = new HostScript(
+    `${name}-roster`,
+    { script: RECORD, variables, expected },
+    options,
+  );
   return { roster: stdout.apply(readRoster), rosterDigest: stdout.apply(digestOfRoster) };
 }
 

@@ -1,10 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { LastRun } from "../host-access/lastRun.ts";
 import { HostScript } from "../host-script/HostScript.ts";
+import { gated } from "../lib/pulumi/gated.ts";
 import { recordedChild } from "../lib/pulumi/recorded.ts";
 import { possibleUrns, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { recordedOutput } from "../shell/frame.ts";
 import { firstReleaseEtcdToken } from "./compat/firstReleaseToken.ts";
+import { refuseRenamedPrefix } from "./renamedStack.ts";
 import { prefixOfToken } from "./settings.ts";
 import type { Cluster } from "./validate.ts";
 
@@ -12,7 +14,9 @@ import type { Cluster } from "./validate.ts";
  * Generates the cluster token once and keeps it in the Pulumi state, so that the token survives
  * the loss of any member.
  */
-export function createToken({ name, tokenPrefix, options }: Cluster): pulumi.Output<string> {
+export function createToken(cluster: Cluster): pulumi.Output<string> {
+  const { name, options } = cluster;
+  const tokenPrefix = gated(cluster.tokenPrefix, refuseRenamedPrefix(cluster));
   const formerToken = firstReleaseEtcdToken(name, tokenPrefix);
   const { stdout } = new HostScript(
     `${name}-creation`,

@@ -90,13 +90,16 @@ export function describeStep(
   };
 }
 
-function builtInVariables(name: string, { script, expected }: HostScriptArgs): Variables {
+/** Returns a script's variable STEP, which changes with the names of the project and the stack. */
+export function stepIdOf(name: string, script: URL): string {
   const fileName = script.pathname.replace(/.*\//, "");
-  return {
-    STEP: stepId(pulumi.getProject(), pulumi.getStack(), fileName, name),
-    ...(expected !== undefined && { EXPECTED: expected }),
-  };
+  return stepId(pulumi.getProject(), pulumi.getStack(), fileName, name);
 }
+
+const builtInVariables = (name: string, { script, expected }: HostScriptArgs): Variables => ({
+  STEP: stepIdOf(name, script),
+  ...(expected !== undefined && { EXPECTED: expected }),
+});
 
 /** Returns the remote host that a script runs on, or reaches from the workstation. */
 const subjectOf = ({ args, host }: Step): SshHost | undefined =>
