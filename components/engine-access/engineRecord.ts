@@ -28,24 +28,31 @@ interface EngineRecord {
 }
 
 export async function engineRecordOf(onVm: EngineOnVm, vm: Identity): Promise<EngineRecord> {
-  const recorded = await recordedEngine(onVm, vm);
-  const formerSerial = recorded && serialOfEngine(recorded);
+  const recorded: Partial<RecordedEngine> = (await recordedEngine(onVm, vm)) ?? {};
   const isSecret = await pulumi.isSecret(pulumi.output(onVm.plainTrigger));
-  const asRecorded = (value: string | undefined) =>
-    isSecret ? pulumi.secret(value as string) : pulumi.output(value as string);
-
-  let trigger = pulumi.output(vm.serial ?? (unknown as string));
-  if (formerSerial === undefined && vm.serial !== undefined)
-    trigger = asRecorded((await firstTrigger(onVm, recorded?.vmTrigger)) ?? vm.serial);
-  if (formerSerial !== undefined && !hasReplaced(vm, formerSerial) && recorded?.vmTrigger)
-    trigger = asRecorded(recorded.vmTrigger);
+  const guarded = <T>(value: T) => (isSecret ? pulumi.secret(value) : pulumi.output(value));
+  const kept = await keptTrigger(onVm, vm, recorded);
+  const trigger =
+    kept === undefined ? pulumi.output(vm.serial ?? (unknown as string)) : guarded(kept);
 
   // A recorded serial counts as proof that the machine has booted.
   const isReached = !vm.isSkipped && vm.boot?.hasAnswered !== false;
   const outputs = isReached
     ? { vmSerial: vm.serial, vmTrigger: trigger }
-    : { vmSerial: formerSerial, vmTrigger: asRecorded(recorded?.vmTrigger) };
+    : { vmSerial: serialOfEngine(recorded), vmTrigger: guarded(recorded.vmTrigger) };
   return { trigger, outputs };
+}
+
+/** Returns undefined for a new machine, whose serial then becomes the trigger. */
+async function keptTrigger(
+  onVm: EngineOnVm,
+  vm: Identity,
+  recorded: Partial<RecordedEngine>,
+): Promise<string | undefined> {
+  const formerSerial = serialOfEngine(recorded);
+  if (formerSerial !== undefined)
+    return hasReplaced(vm, formerSerial) ? undefined : recorded.vmTrigger;
+  return vm.serial === undefined ? undefined : firstTrigger(onVm, recorded.vmTrigger);
 }
 
 /** A renamed engine is found by its VM. */
