@@ -48,12 +48,18 @@ function creatorOf({ containers }: History, owner: string): string | undefined {
   return creators.find((creator) => creator !== owner) ?? creators[0];
 }
 
-/** A relative path is in the folder that dockernet manages, which is named after the project. */
+/**
+ * A relative path is in the folder that dockernet manages, which is named after the project. A
+ * container, which stands in for a record of 1.1.0, has the absolute path in that folder.
+ */
 const inProject =
   (projectName: string) =>
   ({ kind, value }: StoreId): StoreId => {
-    const isManaged = kind === "folder" && !posix.isAbsolute(value);
-    return { kind, value: isManaged ? `${value} of the project ${projectName}` : value };
+    if (kind === "volume") return { kind, value };
+    const [, inManagedFolder] = value.split(`/dockernet/compose/${projectName}/files`);
+    if (inManagedFolder === undefined && posix.isAbsolute(value)) return { kind, value };
+    const path = posix.join(".", inManagedFolder ?? value);
+    return { kind, value: `${path} of the project ${projectName}` };
   };
 
 /** Returns the volumes that only services with `scale: 0` mount, as a project would name them. */

@@ -96,6 +96,15 @@ describe("a Compose project in a renamed stack", function () {
     });
   }
 
+  it("is accepted if the state has the absolute path of a folder that stays", () => {
+    const program: Program = (stack) => ({
+      projectName: "shop",
+      service: FOLDER,
+      hostFolder: stack === "production" ? "/var/lib/dockernet/compose/shop/files" : undefined,
+    });
+    assert.equal(review(program, {}).message, "");
+  });
+
   const ACCEPTED: Record<string, Program> = {
     "no data": namedAfterStack({}),
     "only a read-only folder": namedAfterStack({ volumes: ["./data:/data:ro"] }),
