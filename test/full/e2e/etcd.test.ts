@@ -496,7 +496,7 @@ describe("an overlay network on Docker engines that use an etcd cluster as their
       assert.equal(after.values.networkId, before.values.networkId);
       assert.match(
         await on(1, "ls", "/var/lib/dockernet-etcd-docker-node1"),
-        /^data\.before-lost-[0-9a-f-]{12}$/m,
+        /^data\.before-lost-[0-9a-f]{10}$/m,
       );
       const { values } = await up({ ...settings, tokenPrefix: "another" });
       assert.notEqual(values.token, before.values.token);
