@@ -14,7 +14,7 @@ export interface RecordedRoster extends LastRoster {
    * claim that the cluster is new (`exists no`) cannot be trusted, and the roster is recomputed.
    */
   readonly isOfEarlierRelease: boolean;
-  /** False while no cluster with this roster can have served a client. */
+  /** False for a new cluster whose first quorum no update has recorded. */
   readonly mayHaveData: boolean;
 }
 

@@ -4,7 +4,7 @@ import { serialIn } from "./vmVariables.ts";
 
 // Reads from a Pulumi state what the steps of host-access/serials/ have recorded about a VM.
 
-/** Names one machine or disk, even if the cloud gives the same id to its successor. */
+/** The serial and the token that a stack has issued to one machine or disk. */
 export interface Issue {
   /** The cloud's id. */
   readonly id: string;

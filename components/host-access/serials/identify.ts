@@ -27,13 +27,13 @@ export interface Identity {
   readonly isNew: boolean;
   /** The token on the machine: empty without a token, and undefined if a preview cannot know. */
   readonly token: string | undefined;
-  /** True if Pulumi may have created the machine just now, so that it may still be booting. */
+  /** True if Pulumi may have created the machine just now, so that sshd may not listen yet. */
   readonly mayBeBooting?: boolean;
   /** Set if this update has waited for the machine to boot. */
   readonly boot?: Boot | undefined;
 }
 
-/** True if the resource is not the machine or disk that had `serial`. Not knowing means false. */
+/** True if the machine or disk that had `serial` is replaced. False if Pulumi skips the resource. */
 export const hasReplaced = (now: Identity, serial: string): boolean =>
   !now.isSkipped && now.serial !== serial;
 

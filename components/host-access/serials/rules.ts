@@ -50,6 +50,6 @@ export function presentIssue({ issued, left, hadObjects, answer }: Evidence): Is
   if (answer?.hasToken) return left;
   const hasPulumiReplacedVm = left.issuedToken !== issued.token;
   if (hasPulumiReplacedVm) return issued;
-  // After `refresh` or `--target`, only the machine can show that it is new. Silence shows nothing.
+  // After `refresh` or `--target`, only a missing token shows a new machine. Silence shows nothing.
   return answer?.hasToken === false ? successorOf(left, issued.id, "empty") : left;
 }

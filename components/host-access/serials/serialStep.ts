@@ -18,9 +18,9 @@ export async function declareSerialStep(
   record: ResourceRecord,
 ): Promise<Issue | undefined> {
   const offered = id === undefined ? undefined : nextIssue(id, record);
-  // A preview's random digits would differ from the update's.
-  const isRandom = !record.issued && pulumi.runtime.isDryRun();
-  const variables = offered && !isRandom ? variablesOf(offered) : unknown;
+  // The first issue is random, so a preview's issue would differ from the update's issue.
+  const isFirstPreview = !record.issued && pulumi.runtime.isDryRun();
+  const variables = offered && !isFirstPreview ? variablesOf(offered) : unknown;
   ensureCommandProvider(resource, record.name);
   const step = new local.Command(
     `${record.name}-serial`,
