@@ -1,11 +1,12 @@
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import type { Socket } from "node:net";
-import { createInterface } from "node:readline";
 import { stripControlCharacters } from "../lib/util/controlCharacters.ts";
 import { quote } from "../lib/util/quote.ts";
 import { openShell, type Question, SSH_FAILED } from "../shell/hostShell.ts";
 import { readScriptWithoutComments } from "../shell/scriptText.ts";
+import { ANSWER_LIMIT_MIB, Answer } from "./answer.ts";
 import type { SessionLogin } from "./login.ts";
+import { RecordReader, type SessionRecord } from "./records.ts";
 import { type LoginResponse, responseIn } from "./response.ts";
 
 // All questions travel through one shell on the host. With ssh's own sharing (ControlMaster), each
@@ -13,8 +14,6 @@ import { type LoginResponse, responseIn } from "./response.ts";
 // question at a time (MaxSessions).
 
 const SERVE = readScriptWithoutComments(new URL("serve.sh", import.meta.url));
-/** The prefix of the lines that serve.sh prints. */
-const MARK = "<dockernet:session>";
 /** Ends a login whose shell hangs. ssh gives up much earlier on a host that is off. */
 const LOGIN_MS = 30_000;
 const KEPT_CHARACTERS = 4000;
@@ -25,9 +24,7 @@ export class ConnectionLost extends Error {
 }
 
 interface Pending {
-  readonly question: Question;
-  readonly out: string[];
-  readonly err: string[];
+  readonly answer: Answer;
   readonly resolve: (output: Buffer) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -43,11 +40,11 @@ export class Connection {
   private readonly ssh: ChildProcessWithoutNullStreams;
   private readonly login: SessionLogin;
   private readonly pending = new Map<number, Pending>();
+  private readonly reader = new RecordReader();
   private readonly opening: Promise<LoginResponse>;
   private respond: (response: LoginResponse) => void = () => undefined;
   private lastNumber = 0;
   private errors = "";
-  private noise = "";
   private whyClosed: string | undefined;
 
   /** Logs in. Returns ssh's response instead of a connection if the login fails. */
@@ -79,7 +76,9 @@ export class Connection {
     ssh.stderr.on("data", (part) => {
       this.errors = `${this.errors}${part}`.slice(-KEPT_CHARACTERS);
     });
-    createInterface({ input: ssh.stdout }).on("line", (line) => this.onLine(line));
+    ssh.stdout.setEncoding("utf8").on("data", (part: string) => {
+      for (const record of this.reader.read(part)) this.onRecord(record);
+    });
     ssh.stdin.write(`${SERVE}\n`);
     ssh.unref();
     for (const stream of [ssh.stdin, ssh.stdout, ssh.stderr]) (stream as Socket).unref?.();
@@ -103,7 +102,7 @@ export class Connection {
     const command = sudo ? "sudo -n sh -s" : "sh -s";
     this.ssh.stdin.write(`printf '%s' ${quote(input)} | ask ${number} ${relay} ${command} &\n`);
     return new Promise<Buffer>((resolve, reject) => {
-      this.pending.set(number, { question, out: [], err: [], resolve, reject });
+      this.pending.set(number, { answer: new Answer(onLine), resolve, reject });
       signal?.addEventListener("abort", () => reject(signal.reason), { once: true });
     }).finally(() => this.pending.delete(number));
   }
@@ -118,30 +117,36 @@ export class Connection {
     for (const { reject } of this.pending.values()) reject(new ConnectionLost(reason));
   }
 
-  private onLine(line: string): void {
-    const [mark, number, kind, ...words] = line.split(" ");
-    if (mark !== MARK) {
-      this.noise = line.trim().slice(0, 100) || this.noise;
-      return;
-    }
-    const text = words.join(" ");
-    const pending = this.pending.get(Number(number));
+  private onRecord(record: SessionRecord): void {
+    const { number, kind, text } = record;
+    const pending = this.pending.get(number);
     if (kind === "ready") this.respond({ kind: "answers", reason: "the login works" });
     else if (kind === "stale") this.close("the user's groups have changed");
-    else if (kind === "out" || kind === "err") pending?.[kind].push(text);
-    else if (kind === "line") pending?.question.onLine?.(text);
     else if (kind === "end" && pending) this.finish(pending, text);
+    else if (pending) this.collect(pending, record);
   }
 
-  private finish({ out, err, resolve, reject }: Pending, exitCode: string): void {
-    const output = Buffer.from(out.join(""), "base64");
-    if (exitCode === "0") {
-      resolve(output);
-      return;
+  private collect({ answer, reject }: Pending, record: SessionRecord): void {
+    answer.add(record);
+    if (!answer.isTooLong) return;
+    const reason = `a command on ${this.login.name} printed more than the limit of ${ANSWER_LIMIT_MIB} MiB`;
+    reject(new Error(reason));
+    // Only the end of the connection stops the command.
+    this.close(reason);
+  }
+
+  private finish({ answer, resolve, reject }: Pending, exitCode: string): void {
+    const { name } = this.login;
+    const outputs = answer.outputs();
+    if (!outputs) {
+      reject(new Error(`a part of the output of a command on ${name} was lost`));
+    } else if (exitCode === "0") {
+      resolve(outputs.stdout);
+    } else {
+      const error = new Error(`a command failed on ${name}, with exit code ${exitCode}`);
+      const printed = { stdout: String(outputs.stdout), stderr: String(outputs.stderr) };
+      reject(Object.assign(error, { code: Number(exitCode), ...printed }));
     }
-    const stderr = String(Buffer.from(err.join(""), "base64"));
-    const error = new Error(`a command failed on ${this.login.name}, with exit code ${exitCode}`);
-    reject(Object.assign(error, { code: Number(exitCode), stdout: String(output), stderr }));
   }
 
   private onEnd(code: number | null): void {
@@ -156,7 +161,7 @@ export class Connection {
 
   /** Cloud images turn root away with a forced command that names the right user. */
   private endOfLoginShell(code: number): LoginResponse {
-    const said = this.noise || this.errors.trim().split("\n").at(-1)?.slice(0, 100);
+    const said = this.reader.noise || this.errors.trim().split("\n").at(-1)?.slice(0, 100);
     const reason =
       `the login shell of ${this.login.name} ended with exit code ${code} ` +
       `before it ran a command; it printed ${JSON.stringify(said)}`;

@@ -6,6 +6,7 @@
 # Kinds:
 #   out, err  a piece of the question's standard output or error, in base64
 #   line      a line of standard output, which is passed on at once
+#   total     the last record of `out`, `err` or `line`: that kind, and how many characters or lines were sent
 #   end       the question's exit code
 #   stale     the question has not run, because a new login would have other groups
 
@@ -16,15 +17,23 @@ say() { printf '%s %s\n' "$MARK" "$*" >&5; }
 
 # in_pieces NUMBER [KIND]: passes standard input on. awk may wait for the end of its input.
 in_pieces() {
-  base64 | awk -v prefix="$MARK $1 ${2:-out}" '
-    { piece = piece $0 }
-    length(piece) >= 380 { print prefix, piece; fflush(); piece = "" }
-    END { if (piece != "") print prefix, piece }' >&5
+  base64 | awk -v prefix="$MARK $1" -v kind="${2:-out}" '
+    { piece = piece $0; total += length($0) }
+    length(piece) >= 380 { print prefix, kind, piece; fflush(); piece = "" }
+    END {
+      if (piece != "") { print prefix, kind, piece; fflush() }
+      printf "%s total %s %d\n", prefix, kind, total
+    }' >&5
 }
 
 # by_line NUMBER: passes on each line of standard input as soon as the line is complete.
 by_line() {
-  while IFS= read -r line; do printf '%s %s line %.450s\n' "$MARK" "$1" "$line" >&5; done
+  total=0
+  while IFS= read -r line || [ -n "$line" ]; do
+    printf '%s %s line %.450s\n' "$MARK" "$1" "$line" >&5
+    total=$((total + 1))
+  done
+  say "$1" total line "$total"
 }
 
 with_errors_relayed() {
@@ -60,6 +69,4 @@ for program in awk base64; do
     exit 255
   }
 done
-# The login shell may have printed an incomplete line.
-printf '\n'
 say 0 ready

@@ -57,6 +57,27 @@ describe("a session", function () {
     assert.equal(logins().length, 1);
   });
 
+  it("answers in full although the login prints text without a newline before each line", async () => {
+    const noisy = `while IFS= read -r line; do printf 'noise%s\\n' "$line"; done`;
+    const session = open(`{ ${RUNS_HERE}; } | ${noisy}`);
+    assert.equal(await ask(session, "seq 500"), String(execFileSync("seq", ["500"])));
+    const lines: string[] = [];
+    await session.ask({ input: "printf 'one\\ntwo'", onLine: (line) => lines.push(line) });
+    assert.deepEqual(lines, ["one", "two"]);
+  });
+
+  it("fails a question if a part of the answer is lost", async () => {
+    const session = open(`{ ${RUNS_HERE}; } | sed -u '/ out MQoy/d; / err MQoy/d; / line 2$/d'`);
+    await assert.rejects(ask(session, "seq 500"), /lost/);
+    await assert.rejects(ask(session, "seq 500 >&2"), /lost/);
+    await assert.rejects(session.ask({ input: "seq 3", onLine: () => undefined }), /lost/);
+    assert.equal(await ask(session, "echo 7"), "7\n");
+  });
+
+  it("keeps set -e in force for a question", async () => {
+    await assert.rejects(ask(open(), "set -e; false; echo on"), { code: 1, stdout: "" });
+  });
+
   it("reports the exit code and both outputs of a script that fails", async () => {
     const script = `echo "it's"; echo '<dockernet:session> 1 end 0' >&2; return 7`;
     const failure = { code: 7, stdout: "it's\n", stderr: "<dockernet:session> 1 end 0\n" };
