@@ -5,6 +5,7 @@ import { quote } from "../lib/util/quote.ts";
 import { openShell, type Question, SSH_FAILED } from "../shell/hostShell.ts";
 import { readScriptWithoutComments } from "../shell/scriptText.ts";
 import { ANSWER_LIMIT_MIB, Answer } from "./answer.ts";
+import { type Heartbeat, startHeartbeat } from "./heartbeat.ts";
 import type { SessionLogin } from "./login.ts";
 import { RecordReader, type SessionRecord } from "./records.ts";
 import { type LoginResponse, responseIn } from "./response.ts";
@@ -46,6 +47,9 @@ export class Connection {
   private lastNumber = 0;
   private errors = "";
   private whyClosed: string | undefined;
+  private heartbeat: Heartbeat | undefined;
+  /** True if the connection was closed because the host no longer replied. */
+  hasFallenSilent = false;
 
   /** Logs in. Returns ssh's response instead of a connection if the login fails. */
   static async open(login: SessionLogin, signal: AbortSignal): Promise<Connection | LoginResponse> {
@@ -77,6 +81,7 @@ export class Connection {
       this.errors = `${this.errors}${part}`.slice(-KEPT_CHARACTERS);
     });
     ssh.stdout.setEncoding("utf8").on("data", (part: string) => {
+      this.heartbeat?.noteLife();
       for (const record of this.reader.read(part)) this.onRecord(record);
     });
     ssh.stdin.write(`${SERVE}\n`);
@@ -110,6 +115,7 @@ export class Connection {
   close(reason = "the session has ended"): void {
     if (!this.isOpen) return;
     this.whyClosed = reason;
+    this.heartbeat?.stop();
     running.delete(this.ssh);
     this.ssh.kill();
     for (const stream of this.ssh.stdio) stream?.destroy();
@@ -120,10 +126,19 @@ export class Connection {
   private onRecord(record: SessionRecord): void {
     const { number, kind, text } = record;
     const pending = this.pending.get(number);
-    if (kind === "ready") this.respond({ kind: "answers", reason: "the login works" });
+    if (kind === "ready") this.onReady();
     else if (kind === "stale") this.close("the user's groups have changed");
     else if (kind === "end" && pending) this.finish(pending, text);
     else if (pending) this.collect(pending, record);
+  }
+
+  private onReady(): void {
+    const ping = () => this.ssh.stdin.write("say 0 alive\n");
+    this.heartbeat ??= startHeartbeat(this.login.slowness, ping, (seconds) => {
+      this.hasFallenSilent = true;
+      this.close(`the connection to ${this.login.name} has been silent for ${seconds} s`);
+    });
+    this.respond({ kind: "answers", reason: "the login works" });
   }
 
   private collect({ answer, reject }: Pending, record: SessionRecord): void {

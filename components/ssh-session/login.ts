@@ -19,6 +19,8 @@ export interface SessionLogin {
   /** Returns the ssh command. The caller must remove the key files as soon as ssh has read them. */
   prepare(): Promise<{ readonly shell: HostShell; readonly removeKeys: () => void }>;
   adviceOn(response: LoginResponse): Finding | undefined;
+  /** The same login over a new connection, if this login may use a connection of the user. */
+  readonly unshared?: SessionLogin | undefined;
 }
 
 /** Throws if a field is malformed, so that ssh could mistake the field for an option. */
@@ -120,6 +122,7 @@ export function loginOfShell(
     slowness: shell.slowness ?? 1,
     prepare: async () => ({ shell: { ...shell, interpreter }, removeKeys: () => undefined }),
     adviceOn: () => undefined,
+    unshared: sharing === "fresh" ? undefined : loginOfShell(shell, "fresh"),
   };
 }
 

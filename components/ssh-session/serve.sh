@@ -8,6 +8,7 @@
 #   line      a line of standard output, which is passed on at once
 #   total     the last record of `out`, `err` or `line`: that kind, and how many characters or lines were sent
 #   end       the question's exit code
+#   alive     the reply to a heartbeat
 #   stale     the question has not run, because a new login would have other groups
 
 MARK='<dockernet:session>'

@@ -3,7 +3,7 @@ import { TimeoutError } from "../lib/util/run.ts";
 import { type Question, type SessionShell, SSH_FAILED } from "../shell/hostShell.ts";
 import { Connection, ConnectionLost } from "./connection.ts";
 import type { SessionLogin } from "./login.ts";
-import type { LoginResponse } from "./response.ts";
+import { isRejection, type LoginResponse } from "./response.ts";
 
 /** The limit of a question that has none of its own. */
 const LONGEST_MS = 600_000;
@@ -32,6 +32,8 @@ export class Session {
   private readonly ending = new AbortController();
   private attempt: Promise<Connection | LoginError> | undefined;
   private outcome: Connection | LoginError | undefined;
+  /** True if the user's shared connection may be dead, so that a login over it would hang. */
+  private distrustsSharing = false;
 
   constructor(login: SessionLogin) {
     this.login = login;
@@ -90,18 +92,35 @@ export class Session {
   }
 
   private connect(): Promise<Connection | LoginError> {
-    if (this.outcome instanceof Connection && !this.outcome.isOpen) this.reset();
+    if (this.outcome instanceof Connection && !this.outcome.isOpen) {
+      this.distrustsSharing ||= this.outcome.hasFallenSilent;
+      this.reset();
+    }
     this.attempt ??= this.logIn();
     return this.attempt;
   }
 
   private async logIn(): Promise<Connection | LoginError> {
-    const opened = await Connection.open(this.login, this.ending.signal).catch(
-      ({ message }: Error): LoginResponse => ({ kind: "unclear", reason: message }),
-    );
+    const opened = await this.open();
     this.outcome =
       opened instanceof Connection ? opened : new LoginError(opened, this.login.adviceOn(opened));
     return this.outcome;
+  }
+
+  private async open(): Promise<Connection | LoginResponse> {
+    const { unshared } = this.login;
+    if (unshared && this.distrustsSharing) {
+      const opened = await this.openWith(unshared);
+      // With a second factor, the shared connection is the only way in.
+      if (opened instanceof Connection || !isRejection(opened)) return opened;
+    }
+    return this.openWith(this.login);
+  }
+
+  private openWith(login: SessionLogin): Promise<Connection | LoginResponse> {
+    return Connection.open(login, this.ending.signal).catch(
+      ({ message }: Error): LoginResponse => ({ kind: "unclear", reason: message }),
+    );
   }
 
   private reset(): void {

@@ -4,10 +4,10 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TimeoutError } from "../../../../components/lib/util/run.ts";
 import { knockIn } from "../../../../components/machines/knock.ts";
-import { runScript } from "../../../../components/shell/hostShell.ts";
+import { runScript, sshShell } from "../../../../components/shell/hostShell.ts";
 import type { PinnedLogin } from "../../../../components/ssh-session/account.ts";
 import { ConnectionLost } from "../../../../components/ssh-session/connection.ts";
-import { pinnedLogin } from "../../../../components/ssh-session/login.ts";
+import { loginOfShell, pinnedLogin } from "../../../../components/ssh-session/login.ts";
 import { LoginError, Session } from "../../../../components/ssh-session/session.ts";
 import { eventually } from "../../../support/assertions.ts";
 import { fakeProgramsOnPath } from "../../fakes.ts";
@@ -117,6 +117,16 @@ describe("a session", function () {
     assert.deepEqual([await ask(session, input), logins().length], ["1\n", 2]);
     await assert.rejects(session.ask({ input: cut, changesHost: true }), ConnectionLost);
     assert.equal(logins().length, 2);
+  });
+
+  it("replaces a connection that has fallen silent, and avoids the user's shared connection", async () => {
+    const shared = "echo '<dockernet:session> 0 ready'; exec cat >/dev/null";
+    ssh(`case $* in *ControlPath=none*) ${RUNS_HERE} ;; *) exec 3>&1; ${shared} ;; esac`);
+    const shell = { ...sshShell(LOGIN, []), slowness: 0.1 };
+    const session = new Session(loginOfShell(shell, "use an open connection"));
+    opened.push(session);
+    // The question takes longer than the silence after which a connection counts as dead.
+    assert.deepEqual([await ask(session, "sleep 1.3; echo 1"), logins().length], ["1\n", 2]);
   });
 
   it("tries a denied login once, until it is told to forget the failure", async () => {
