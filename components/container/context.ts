@@ -2,11 +2,13 @@ import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { type Engine, engineOf } from "../engine-access/engine.ts";
 import { recordedUnderAlias } from "../lib/pulumi/plainAliases.ts";
-import { probeRunState } from "../lib/pulumi/probing.ts";
+import { probeRunState, reportUnknown } from "../lib/pulumi/probing.ts";
 import { type RecordedResource, recordedChild, recordedOfType } from "../lib/pulumi/recorded.ts";
 import { perRun, possibleUrns, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import type { InspectedContainer } from "../lib/util/inspected.ts";
+import type { CommandFailure } from "../lib/util/run.ts";
 import { nameIn } from "../lib/util/urn.ts";
+import { SSH_FAILED } from "../shell/hostShell.ts";
 import type { Life } from "./life.ts";
 
 export const CONTAINER_TYPE = "docker:index/container:Container";
@@ -98,7 +100,23 @@ export async function inspectRecordedContainer(
       ? last.all
       : recordedContainers().then((each) => engine.inspectAll(each.map(({ id }) => id)));
   surveys().set(engine, { changes, all });
-  return (await all).find(({ Id }) => Id === id);
+  try {
+    return (await all).find(({ Id }) => Id === id);
+  } catch (error) {
+    // The session decides when to log in again. An engine that hangs is not asked again.
+    const isOfSsh = (error as CommandFailure).code === SSH_FAILED;
+    if (isOfSsh && surveys().get(engine)?.all === all) surveys().delete(engine);
+    throw error;
+  }
+}
+
+/** Reports a failed drift check of a container. All checks that fail alike share one warning. */
+export async function reportUnchecked(
+  error: Error,
+  component: pulumi.Resource,
+): Promise<undefined> {
+  const reason = `cannot tell whether containers are still running and on their networks: ${error.message}`;
+  await reportUnknown(reason, component);
 }
 
 /**

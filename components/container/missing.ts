@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { probesOn, reportDrift } from "../lib/pulumi/probing.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { veto } from "../lib/pulumi/veto.ts";
-import { type ContainerContext, inspectRecordedContainer } from "./context.ts";
+import { type ContainerContext, inspectRecordedContainer, reportUnchecked } from "./context.ts";
 import { declareContainerStep } from "./steps.ts";
 
 // Handles a container that was removed outside Pulumi, for example by `docker system prune`. The
@@ -14,14 +14,14 @@ import { declareContainerStep } from "./steps.ts";
 
 /**
  * Returns true if the container in the Pulumi state no longer exists on the engine. Returns false
- * if the engine does not respond, because the check of the container's networks reports that error.
- * Returns false for a job, whose container is not needed once the job has run.
+ * with a warning if the engine does not respond. Returns false for a job, whose container is not
+ * needed once the job has run.
  */
-async function isGone({ engine, old, inputs }: ContainerContext): Promise<boolean> {
+async function isGone({ engine, old, inputs, component }: ContainerContext): Promise<boolean> {
   if (!engine || !old || inputs.attach || !probesOn()) return false;
   return inspectRecordedContainer(engine, old.id).then(
     (found) => found === undefined,
-    () => false,
+    (error) => reportUnchecked(error, component).then(() => false),
   );
 }
 

@@ -9,6 +9,7 @@ import {
   type ContainerContext,
   inspectRecordedContainer,
   type RecordedContainer,
+  reportUnchecked,
 } from "./context.ts";
 import { runRepairStep } from "./steps.ts";
 
@@ -43,10 +44,7 @@ async function repairableDrift(
     networksAdvanced: inputs.networksAdvanced,
   });
   const drift = await findDrift(engine, known, old).catch((error: Error) =>
-    reportUnknown(
-      `cannot tell whether containers are still on their networks: ${error.message}`,
-      component,
-    ),
+    reportUnchecked(error, component),
   );
   if (!drift) return undefined;
   const reason =

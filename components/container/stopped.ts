@@ -3,7 +3,7 @@ import { probesOn, reportUnknown } from "../lib/pulumi/probing.ts";
 import type { InspectedContainer } from "../lib/util/inspected.ts";
 import { causeOf } from "../lib/util/userError.ts";
 import type { ContainerArgs } from "./args.ts";
-import { type ContainerContext, inspectRecordedContainer } from "./context.ts";
+import { type ContainerContext, inspectRecordedContainer, reportUnchecked } from "./context.ts";
 import { judgeAtAGlance, type Life, resemblesServer, type Verdict } from "./life.ts";
 
 const BRIEF_RUN_MS = 10_000;
@@ -22,8 +22,9 @@ export async function formerRunOf(
   args: ContainerArgs,
 ): Promise<FormerRun | undefined> {
   if (!engine || !old || args.job || !probesOn()) return undefined;
-  // The check of the container's networks has already reported an engine that does not answer.
-  const found = await inspectRecordedContainer(engine, old.id).catch(() => undefined);
+  const found = await inspectRecordedContainer(engine, old.id).catch((error) =>
+    reportUnchecked(error, component),
+  );
   if (!found) return undefined;
   const verdict = judgeAtAGlance(life, found);
   if (verdict !== "completed" || !life.isRevived) return { found, verdict, isFinished: false };

@@ -11,7 +11,7 @@ import type {
 } from "../lib/util/inspected.ts";
 import { quote } from "../lib/util/quote.ts";
 import { type CommandFailure, TimeoutError } from "../lib/util/run.ts";
-import { runCommand, type ScriptShell } from "../shell/hostShell.ts";
+import { runCommand, type ScriptShell, SSH_FAILED } from "../shell/hostShell.ts";
 import type { EngineShell } from "../shell/providerShell.ts";
 import type { Session } from "../ssh-session/session.ts";
 import { sessionOfProvider } from "./engineSession.ts";
@@ -181,7 +181,11 @@ export class Engine extends EngineReader {
     const question = JSON.stringify(words);
     const answer = answers.get(question) ?? this.ask(words);
     answers.set(question, answer);
-    return answer;
+    return answer.catch((error: CommandFailure) => {
+      // The session decides when to log in again.
+      if (error.code === SSH_FAILED) answers.delete(question);
+      throw error;
+    });
   }
 
   private ask(words: readonly string[]): Promise<string> {

@@ -1,7 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { connection, perRun } from "../lib/pulumi/sdk.ts";
+import type { CommandFailure } from "../lib/util/run.ts";
 import type { Host, SshHost } from "../machines/host.ts";
-import { LOCAL_SHELL, type SessionShell } from "../shell/hostShell.ts";
+import { LOCAL_SHELL, type SessionShell, SSH_FAILED } from "../shell/hostShell.ts";
 import { askIn } from "./askIn.ts";
 import { sessionOf } from "./commandLogin.ts";
 import { scriptLoginOf } from "./hostSessions.ts";
@@ -19,7 +20,11 @@ export async function askHost(host: Host, script: string): Promise<string | Erro
   const question = JSON.stringify([shell.sudo, script]);
   const answer = answers.get(question) ?? askIn(shell, script);
   previewed().set(shell.session, answers.set(question, answer));
-  return answer;
+  const result = await answer;
+  // The session decides when to log in again.
+  if (result instanceof Error && (result.cause as CommandFailure).code === SSH_FAILED)
+    answers.delete(question);
+  return result;
 }
 
 /** Nothing changes during a preview, so a preview asks each question once. */

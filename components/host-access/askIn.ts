@@ -13,6 +13,6 @@ export function askIn(shell: ScriptShell, script: string): Promise<string | Erro
   const timeoutMs = Math.ceil(TIMEOUT_MS * (shell.slowness ?? 1));
   return runScript(shell, script, { timeoutMs }).then(
     textOf,
-    (error) => new Error(stripControlCharacters(errorTail(error, 1))),
+    (error) => new Error(stripControlCharacters(errorTail(error, 1)), { cause: error }),
   );
 }

@@ -8,6 +8,7 @@ import {
   withAnyHostKey,
 } from "../ssh-session/login.ts";
 import type { LoginResponse } from "../ssh-session/response.ts";
+import { RATE_LIMIT_MS } from "../ssh-session/retries.ts";
 import { Session } from "../ssh-session/session.ts";
 import type { Machine } from "./recorded.ts";
 import { loginOfConnection } from "./recordedLogin.ts";
@@ -17,9 +18,6 @@ export interface Response {
   readonly kind: "answers" | "silent" | "other key" | "unclear";
   readonly reason: string;
 }
-
-/** `ufw limit` forgets a connection after 30 s. */
-const RATE_LIMIT_MS = 31_000;
 
 export const isAway = ({ kind }: Response): boolean => kind === "silent" || kind === "other key";
 

@@ -1,9 +1,11 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Finding } from "../lib/util/finding.ts";
 import { TimeoutError } from "../lib/util/run.ts";
 import { type Question, type SessionShell, SSH_FAILED } from "../shell/hostShell.ts";
 import { Connection, ConnectionLost } from "./connection.ts";
 import type { SessionLogin } from "./login.ts";
 import { isRejection, type LoginResponse } from "./response.ts";
+import { isWorthRetrying, keepMs } from "./retries.ts";
 
 /** The limit of a question that has none of its own. */
 const LONGEST_MS = 600_000;
@@ -24,8 +26,8 @@ export class LoginError extends Error {
 
 /**
  * Carries all questions to one host. The session logs in with the first question, and again only
- * after the connection was lost. A failed login stays the answer to every question until
- * {@link forgetFailure}, because servers shut out a client that keeps trying.
+ * after the connection was lost. A failed login stays the answer to every question for as long as
+ * {@link keepMs} says, or until {@link forgetFailure}.
  */
 export class Session {
   readonly login: SessionLogin;
@@ -35,8 +37,15 @@ export class Session {
   /** True if the user's shared connection may be dead, so that a login over it would hang. */
   private distrustsSharing = false;
 
-  constructor(login: SessionLogin) {
+  private readonly retryPausesMs: readonly number[];
+  /** Only a login that works resets this count, so that a dead host costs the pauses once. */
+  private retryCount = 0;
+  /** As for `performance.now`. */
+  private failureExpiry = Infinity;
+
+  constructor(login: SessionLogin, retryPausesMs: readonly number[] = []) {
     this.login = login;
+    this.retryPausesMs = retryPausesMs;
   }
 
   shell(sudo = false): SessionShell {
@@ -96,15 +105,33 @@ export class Session {
       this.distrustsSharing ||= this.outcome.hasFallenSilent;
       this.reset();
     }
+    if (performance.now() >= this.failureExpiry) this.forgetFailure();
     this.attempt ??= this.logIn();
     return this.attempt;
   }
 
   private async logIn(): Promise<Connection | LoginError> {
+    const start = performance.now();
     const opened = await this.open();
-    this.outcome =
-      opened instanceof Connection ? opened : new LoginError(opened, this.login.adviceOn(opened));
+    if (opened instanceof Connection) {
+      this.retryCount = 0;
+      this.outcome = opened;
+      return opened;
+    }
+    const failed = { response: opened, durationMs: performance.now() - start };
+    if (isWorthRetrying(failed, this.login.slowness) && (await this.awaitRetry()))
+      return this.logIn();
+    this.failureExpiry = performance.now() + keepMs(failed);
+    this.outcome = new LoginError(opened, this.login.adviceOn(opened));
     return this.outcome;
+  }
+
+  /** Returns false if no retry is left, or if the session has ended. */
+  private async awaitRetry(): Promise<boolean> {
+    const pauseMs = this.retryPausesMs[this.retryCount];
+    if (pauseMs === undefined) return false;
+    this.retryCount += 1;
+    return sleep(pauseMs, true, { signal: this.ending.signal }).catch(() => false);
   }
 
   private async open(): Promise<Connection | LoginResponse> {

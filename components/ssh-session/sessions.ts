@@ -1,6 +1,8 @@
+import * as pulumi from "@pulumi/pulumi";
 import { connection, perRun } from "../lib/pulumi/sdk.ts";
 import type { SessionLogin } from "./login.ts";
 import { isRejection } from "./response.ts";
+import { RETRY_PAUSES_MS } from "./retries.ts";
 import { Session } from "./session.ts";
 
 const WATCH_MS = 500;
@@ -19,7 +21,8 @@ const sessions = perRun(() => {
 
 /** Returns the session that this run of the Pulumi program has for a login. */
 export function sessionFor(login: SessionLogin): Session {
-  const session = sessions().get(login.id) ?? new Session(login);
+  const pausesMs = RETRY_PAUSES_MS[pulumi.runtime.isDryRun() ? "preview" : "update"];
+  const session = sessions().get(login.id) ?? new Session(login, pausesMs);
   sessions().set(login.id, session);
   return session;
 }

@@ -55,6 +55,15 @@ describe("Engine, which queries the engine of a Docker provider", () => {
     assert.deepEqual([await questionsIn(true), await questionsIn(false)], [2, 5]);
   });
 
+  it("asks again in a preview after ssh has failed", async () => {
+    const engine = await engineWith("exit 255");
+    const mocks = { newResource: () => assert.fail(), call: () => assert.fail() };
+    await pulumi.runtime.setMocks(mocks, "p", "s", true);
+    await assert.rejects(engine.version());
+    program("docker", "echo 28");
+    assert.equal(await engine.version(), "28");
+  });
+
   it("scales its timeout by the host's `slowness`", async () => {
     await recordResources();
     program("ssh", "exec sleep 5");

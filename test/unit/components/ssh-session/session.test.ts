@@ -23,6 +23,7 @@ const LOGIN = {
 const RUNS_HERE = 'for command; do :; done; eval "$command"';
 const fails = (message: string) => `echo '${message}' >&2; exit 255`;
 const DENIED = fails("admin@node1: Permission denied (publickey).");
+const REFUSED = fails("ssh: connect to host node1 port 22: Connection refused");
 
 describe("a session", function () {
   this.timeout(30_000);
@@ -32,14 +33,23 @@ describe("a session", function () {
   const ssh = (script: string) => program("ssh", `echo $$ >>${file("logins")}\n${script}`);
   const logins = () => readFileSync(file("logins"), "utf8").trim().split("\n").map(Number);
   const opened: Session[] = [];
-  function open(script = RUNS_HERE, changes: Partial<PinnedLogin> = {}): Session {
+  function open(
+    script = RUNS_HERE,
+    changes: Partial<PinnedLogin> = {},
+    pausesMs: number[] = [],
+  ): Session {
     ssh(script);
-    const session = new Session(pinnedLogin({ ...LOGIN, ...changes }));
+    const session = new Session(pinnedLogin({ ...LOGIN, ...changes }), pausesMs);
     opened.push(session);
     return session;
   }
   const ask = async (session: Session, input: string) => String(await session.ask({ input }));
+  function letPass(seconds: number): void {
+    const now = performance.now.bind(performance);
+    performance.now = () => now() + 1000 * seconds;
+  }
   afterEach(() => {
+    Reflect.deleteProperty(performance, "now");
     for (const session of opened.splice(0)) session.close();
     for (const name of ["logins", "id", "note"]) rmSync(file(name), { force: true });
   });
@@ -139,6 +149,58 @@ describe("a session", function () {
     assert.equal(await session.failure(), undefined);
   });
 
+  it("answers all waiting questions if a refusal ends before the last retry", async () => {
+    const session = open(
+      `[ $(wc -l <${file("logins")}) -gt 2 ] || { ${REFUSED}; }; ${RUNS_HERE}`,
+      {},
+      [1, 1],
+    );
+    const answers = await Promise.all([ask(session, "echo 1"), ask(session, "echo 2")]);
+    assert.deepEqual([answers, logins().length], [["1\n", "2\n"], 3]);
+  });
+
+  it("pauses for a rate limit after the retries, and then logs in once more", async () => {
+    const session = open(REFUSED, {}, [1, 1]);
+    const loginsAfter = async (seconds: number) => {
+      letPass(seconds);
+      await assert.rejects(ask(session, ":"), LoginError);
+      return logins().length;
+    };
+    assert.deepEqual(
+      [await loginsAfter(0), await loginsAfter(20), await loginsAfter(12)],
+      [3, 3, 4],
+    );
+    ssh(RUNS_HERE);
+    letPass(32);
+    assert.equal(await ask(session, "echo 1"), "1\n");
+  });
+
+  it("does not wait for a dead host again with the next questions", async () => {
+    const session = open(
+      fails("ssh: connect to host node1 port 22: Connection timed out"),
+      {},
+      [1],
+    );
+    const failure = session.failure();
+    letPass(30);
+    await failure;
+    ssh(RUNS_HERE);
+    letPass(60);
+    await assert.rejects(ask(session, ":"), LoginError);
+    letPass(60);
+    assert.deepEqual([await ask(session, "echo 1"), logins().length], ["1\n", 2]);
+  });
+
+  it("never repeats a login with a rejected or unreadable key by itself", async () => {
+    for (const script of [DENIED, fails('Load key "key": invalid format')]) {
+      const session = open(script, { privateKey: "key" }, [1]);
+      await assert.rejects(ask(session, ":"), LoginError);
+      letPass(3600);
+      await assert.rejects(ask(session, ":"), LoginError);
+    }
+    assert.equal(logins().length, 2);
+  });
+
   it("tells the causes of a rejected login apart", async () => {
     const adviceOn = async (script: string, changes?: Partial<PinnedLogin>) =>
       (await open(script, changes).failure())?.advice;
@@ -171,9 +233,8 @@ describe("a session", function () {
   });
 
   it("calls a machine silent only if its refusal outlasts a rate limit", async () => {
-    const refused = fails("ssh: connect to host node1 port 22: Connection refused");
-    const once = `[ -e ${file("note")} ] || { : >${file("note")}; ${refused}; }; ${RUNS_HERE}`;
+    const once = `[ -e ${file("note")} ] || { : >${file("note")}; ${REFUSED}; }; ${RUNS_HERE}`;
     assert.equal((await knockIn(open(once), 1)).kind, "answers");
-    assert.equal((await knockIn(open(refused), 1)).kind, "silent");
+    assert.equal((await knockIn(open(REFUSED), 1)).kind, "silent");
   });
 });
