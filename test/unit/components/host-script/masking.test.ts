@@ -1,8 +1,14 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
+import type { LastRun, Variables } from "../../../../components/host-access/lastRun.ts";
 import { assessDrift } from "../../../../components/host-script/drift.ts";
-import { maskProbeSecrets, secretsOf } from "../../../../components/host-script/masking.ts";
+import {
+  maskProbeSecrets,
+  secretsOf,
+  withSecretNames,
+} from "../../../../components/host-script/masking.ts";
 import { withVerbs } from "../../../../components/host-script/verbs.ts";
+import { unknown, valueIfKnown } from "../../../../components/lib/pulumi/sdk.ts";
 import { assignments } from "../../../../components/shell/scriptText.ts";
 
 describe("masking secrets in a drift probe's message", () => {
@@ -48,13 +54,42 @@ describe("masking secrets in a drift probe's message", () => {
     });
   });
 
-  it("treats a variable's previous value as secret if the program has changed or removed it", async () => {
+  async function runWith(variables: Variables, secretOutput = false, last?: LastRun) {
+    const all = await valueIfKnown(withSecretNames(variables, secretOutput, Promise.resolve(last)));
+    return { urn: "", stdin: `${assignments(all ?? assert.fail())}\n`, stdout: "printed" };
+  }
+
+  it("shows public values that have changed, are unknown or are gone, beside a secret", async () => {
+    const KEY = pulumi.secret("hunter2");
+    const last = await runWith({ EXISTS: "no", PORT: "2380", GONE: "peers", KEY });
+    const now = { EXISTS: "yes", PORT: pulumi.output(unknown as string), KEY };
+    const values = await secretsOf(last, now, false);
+    assert.equal(maskProbeSecrets("no peers 2380 hunter2", values), "no peers 2380 [secret]");
+  });
+
+  it("masks old and new secrets, whatever has become of their variables", async () => {
+    const { secret } = pulumi;
+    const before = { A: secret("old-a"), B: secret("old-b"), C: secret("old-c"), D: "old-d" };
+    const last = await runWith({ ...before, E: secret("old-e") }, true);
+    const now = { A: secret("new-a"), B: "public", D: secret("new-d"), F: secret("new-f") };
+    const values = await secretsOf(last, { ...now, E: pulumi.output(unknown as string) }, false);
+    for (const text of "old-a old-b old-c old-d old-e new-a new-d new-f printed".split(" "))
+      assert.equal(maskProbeSecrets(text, values), "[secret]", text);
+  });
+
+  it("lists a secret until its value changes, so that a preview without the secrecy shows no change", async () => {
+    const last = await runWith({ A: pulumi.secret("same") });
+    assert.deepEqual(await runWith({ A: "same" }, false, last), last);
+    assert.deepEqual(await runWith({ A: "other" }, false, last), await runWith({ A: "other" }));
+  });
+
+  it("treats a changed or removed value as secret if the last run has listed no secrets", async () => {
     const last = {
       urn: "",
       stdin: `${assignments({ A: "old", B: "gone", C: "same" })}\nup() { :; }\nD='text'\n`,
     };
     assert.deepEqual(await secretsOf(last, { A: pulumi.secret("new"), C: "same" }, false), {
-      secrets: ["old", "gone"],
+      secrets: ["old", "gone", "new"],
       publicValues: ["same"],
     });
   });
