@@ -89,6 +89,6 @@ release_endpoints() {
       ;;
     esac
     timeout 60 docker network disconnect --force "$network" "$name" >/dev/null 2>&1 || :
-    [ -z "$hidden" ] || timeout 20 docker rename "$name.released" "$name"
+    [ -z "$hidden" ] || timeout 20 docker rename "$name.released" "$name" || exit
   done
 }

@@ -105,17 +105,17 @@ await_unused() {
 }
 
 # restart: restarts the Docker engine. Containers keep running if live-restore can be turned on;
-# otherwise the containers are started again afterwards.
+# otherwise the containers are started again afterwards. Callers test the result, so `set -e` is off.
 running=
 restart() {
-  await_unused
-  put_config_back
-  systemctl daemon-reload
+  await_unused || return
+  put_config_back || return
+  systemctl daemon-reload || return
   running=${running:-$(timeout 20 docker ps --quiet --no-trunc 2>/dev/null || true)}
   # Turn live-restore on even if no container runs, because an engine with a cluster store cannot
   # reload the setting later. As a side effect, containers also survive the engine's next shutdown
   # (see started.sh).
-  lend_live_restore
+  lend_live_restore || return
   # Reset systemd's start counter, because restarts count towards the unit's start limit. The
   # restart needs a timeout, because it blocks while etcd has no quorum.
   systemctl reset-failed docker.service docker.socket 2>/dev/null || true
@@ -123,8 +123,10 @@ restart() {
     put_config_back
     return 1
   fi
-  return_live_restore
+  config_code=0
+  return_live_restore || config_code=$?
   for container in $running; do
     timeout 60 docker start "$container" >/dev/null 2>&1 || echo "container $container did not come back" >&2
   done
+  return "$config_code"
 }

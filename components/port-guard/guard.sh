@@ -110,7 +110,8 @@ close_ports() {
 # of another claim's stack misses the unit, and that stack's up checks the host again.
 leave_open() {
   rm -f "$CLAIM"
-  if [ -n "$(all_claims)" ]; then remove_unit; else remove_guard; fi
+  other_claims=$(all_claims)
+  if [ -n "$other_claims" ]; then remove_unit; else remove_guard; fi
   first_line "$1"
 }
 
@@ -145,7 +146,8 @@ down() {
   [ -d "$STATE" ] || return 0
   lock_claims
   rm -f "$CLAIM"
-  if [ -n "$(all_claims)" ]; then
+  other_claims=$(all_claims)
+  if [ -n "$other_claims" ]; then
     # Only an up brings flushed rules back, after its checks.
     if has_rules iptables; then apply_claims; fi
     return

@@ -22,7 +22,7 @@ firewall_programs() {
 }
 
 all_claims() {
-  for claim in "$STATE"/*.claim; do [ ! -e "$claim" ] || cat "$claim"; done
+  for claim in "$STATE"/*.claim; do [ ! -e "$claim" ] || cat "$claim" || return; done
 }
 
 # admitting_rules PROGRAM CLAIMS: prints the rules that let the cluster's packets leave the chain.

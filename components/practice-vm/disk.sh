@@ -30,16 +30,18 @@ make() {
   work=$(mktemp -d "$1.XXXXXX")
   container=$(docker create "${IMAGE:?}" true)
   mkdir "$work/root"
-  docker export "$container" | tar -x -p --numeric-owner -C "$work/root"
+  # A pipe loses the exit code of its left side, and tar accepts an export that ends between files.
+  { docker export "$container" || : >"$work/failed"; } | tar -x -p --numeric-owner -C "$work/root"
   docker rm "$container" >/dev/null
-  mv "$work/root/boot/vmlinuz" "$work/root/boot/initrd" "$work/" || {
+  if [ -e "$work/failed" ] || ! mv "$work/root/boot/vmlinuz" "$work/root/boot/initrd" "$work/"; then
     rm -rf "$work"
     refuse "the image $IMAGE could not be exported, or it has no kernel"
-  }
+  fi
   truncate -s "$(($(du -sm "$work/root" | cut -f 1) * 5 / 4 + SPARE_MIB))M" "$work/disk.raw"
   mke2fs -q -t ext4 -d "$work/root" "$work/disk.raw"
   rm -rf "$work/root"
   mv -T "$work" "$1" 2>/dev/null || rm -rf "$work"
+  [ -f "$1/disk.raw" ] || refuse "it could not be moved to $1; remove that folder, and try again"
 }
 
 up() {

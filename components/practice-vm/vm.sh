@@ -85,8 +85,9 @@ make_settings() {
   printf '%s %s' "$OWNER" "$NAME" | md5sum | cut -c 1-32 >settings/etc/machine-id # that of the image is the same for all
   printf '127.0.0.1 localhost\n%s %s\n%s' "${ADDRESS:?}" "$NODE_NAME" "${NEIGHBOURS-}" >settings/etc/hosts
   grep -v '^nameserver 127\.' /etc/resolv.conf >settings/etc/resolv.conf || :
-  prefix=$(inspect '{{(index .IPAM.Config 0).Subnet}}' | cut -d / -f 2)
-  printf 'ADDRESS=%s/%s\nGATEWAY=%s\n' "$ADDRESS" "$prefix" "$(inspect '{{(index .IPAM.Config 0).Gateway}}')" >settings/etc/dockernet-lan
+  subnet=$(inspect '{{(index .IPAM.Config 0).Subnet}}')
+  gateway=$(inspect '{{(index .IPAM.Config 0).Gateway}}')
+  printf 'ADDRESS=%s/%s\nGATEWAY=%s\n' "$ADDRESS" "${subnet#*/}" "$gateway" >settings/etc/dockernet-lan
   printf '%s\n' "${AUTHORIZED_KEY:?}" >settings/etc/ssh/authorized_keys
   printf '%s' "${HOST_KEY:?}" >settings/etc/ssh/ssh_host_ed25519_key
   chmod 755 settings/etc settings/etc/ssh
@@ -97,7 +98,10 @@ make_settings() {
 
 # make_lan: writes the file `lan`, from which the supervisor creates the VM's tap interface. The
 # host must have no address on this interface, because an address would be a route into the network.
-make_lan() { printf '%s %s %s %s\n' "${TAP:?}" "$NETWORK" "$(bridge_of "$NETWORK")" "$OWNER" >lan; }
+make_lan() {
+  bridge=$(bridge_of "$NETWORK")
+  printf '%s %s %s %s\n' "${TAP:?}" "$NETWORK" "$bridge" "$OWNER" >lan
+}
 
 # arguments ACCELERATOR: prints QEMU's arguments, one per line. The VM's MAC address is derived from
 # its IPv4 address in the same way as Docker does for containers.

@@ -43,11 +43,12 @@ unframed() {
 }
 
 # run_framed COMMAND...: runs a command with begin and end markers around both stdout and stderr,
-# then exits with the command's exit code.
+# then exits with the command's exit code. The shell ignores `set -e` on the left of `||`, even in a
+# subshell, so neither the command nor run_framed may be called there.
 run_framed() {
   mark "$FRAME_BEGIN"
-  code=0
-  "$@" || code=$?
+  ("$@")
+  code=$?
   mark "$FRAME_END"
   exit "$code"
 }

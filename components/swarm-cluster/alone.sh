@@ -8,6 +8,8 @@
 #   ADDRESS, DATA_ADDRESS  as in node.sh
 # shellcheck source=components/swarm-cluster/membership.sh
 . ./membership.sh
+# shellcheck source=components/container/repair.sh
+. ../container/repair.sh
 
 # copy_data TO: copies the manager's swarm data to the folder TO while the engine is running. This
 # is safe because a manager without a quorum writes nothing but its election votes. Symlinks are
@@ -49,10 +51,20 @@ force_new_cluster() {
 # after `docker swarm init --force-new-cluster` learn about all service tasks, but only about the
 # standalone containers that were started after that command.
 restart_attached() {
-  for network in $(engine network ls --quiet --filter scope=swarm); do engine ps --quiet --filter "network=$network"; done |
-    sort -u | while read -r id; do
-    task=$(engine container inspect --format '{{index .Config.Labels "com.docker.swarm.task.id"}}' "$id")
-    [ -n "$task" ] || docker restart "$id" </dev/null >/dev/null
+  progress="it is now the only manager (its old data is in $copy)"
+  attached=$(list_attached) ||
+    refuse "$progress, but cannot list its containers. On that host, restart the containers on the swarm's networks"
+  failed=
+  for container in $(echo "$attached" | sort -u); do
+    attach restart "$container" || failed="$failed $container"
+  done
+  [ -z "$failed" ] || refuse "$progress, but containers did not restart. On that host, run: docker restart$failed"
+}
+
+list_attached() {
+  networks=$(engine network ls --quiet --filter scope=swarm) || return
+  for network in $networks; do
+    engine ps --filter "network=$network" --filter is-task=false --format '{{.Names}}' || return
   done
 }
 
@@ -76,6 +88,9 @@ step_aside() {
   copy_without_quorum
   leave
   # Until an engine restarts, its containers stay attached to the former overlays.
-  if systemctl --quiet is-active docker.service 2>/dev/null; then systemctl restart docker.service; fi
+  if systemctl --quiet is-active docker.service 2>/dev/null; then
+    systemctl restart docker.service ||
+      refuse "it has left the swarm (its old data is in $copy), but the engine did not restart. On that host, run: systemctl restart docker.service"
+  fi
   echo "copy $copy"
 }

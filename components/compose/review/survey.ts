@@ -2,7 +2,6 @@ import { posix } from "node:path";
 import { surveyContainers } from "../../container/context.ts";
 import { isCdiName } from "../../container/devices.ts";
 import type { Engine } from "../../engine-access/engine.ts";
-import { quote } from "../../lib/util/quote.ts";
 import { errorTail } from "../../lib/util/run.ts";
 import { LOCAL_SHELL, runScript, type ScriptShell, textOf } from "../../shell/hostShell.ts";
 import { assignments, readScript } from "../../shell/scriptText.ts";
@@ -66,10 +65,8 @@ export async function surveyFiles(
     PATHS: paths.join("\n"),
   };
   const script = `${assignments(variables)}\n${readScript(SCRIPT)}`;
-  // `runScript` calls its script in a way that turns `set -e` off, so use a shell of its own.
-  const inOwnShell = `printf '%s' ${quote(script)} | sh -s`;
   const timeoutMs = Math.ceil(TIMEOUT_MS * (shell.slowness ?? 1));
-  const printed = await runScript(shell, inOwnShell, { timeoutMs }).catch((error) => {
+  const printed = await runScript(shell, script, { timeoutMs }).catch((error) => {
     throw new Error(errorTail(error, 1), { cause: error });
   });
   const lines = textOf(printed).split("\n");

@@ -37,21 +37,25 @@ settle() { api "$1/v2/keys/?quorum=true" >/dev/null; }
 # save URL: saves a snapshot of the v3 keys of the member at URL to $WORK/snapshot.
 save() { ctl "$1" snapshot save "$WORK/snapshot" >"$WORK/log" 2>&1 || refuse "etcdctl snapshot save failed: $(tail -n 2 "$WORK/log")"; }
 
+# copy: returns 1 if etcd has changed its files meanwhile, and exits after any other failure.
 copy() {
   before=$(raft_files)
   settle "$OWN_MEMBER" || refuse "it has no quorum"
   save "$OWN_MEMBER"
   settle "$OWN_MEMBER" || refuse "it has no quorum"
-  copy_log
-  [ "$before" = "$(raft_files)" ]
+  copy_code=0
+  copy_log || copy_code=$?
+  [ "$before" = "$(raft_files)" ] || return 1
+  [ "$copy_code" -eq 0 ] || refuse "its log could not be copied to $WORK. Make room on that disk, or fix the error above"
 }
 
 # Follows symlinks, because a copied link would let the scratch member write to the live log.
 copy_log() {
-  rm -rf "$WORK/raw"
-  mkdir -p "$WORK/raw/member/snap"
-  cp -RL --sparse=always "$STATE/data/member/wal" "$WORK/raw/member/"
-  find -H "$STATE/data/member/snap" -name '*.snap' -exec cp {} "$WORK/raw/member/snap/" \;
+  rm -rf "$WORK/raw" || return
+  mkdir -p "$WORK/raw/member/snap" || return
+  cp -RL --sparse=always "$STATE/data/member/wal" "$WORK/raw/member/" || return
+  # find passes the exit code of cp on only with `+`.
+  find -H "$STATE/data/member/snap" -name '*.snap' -exec cp -t "$WORK/raw/member/snap/" {} +
 }
 
 # compress: compresses standard input like gzip -1. gzip wastes seconds on 100 MB of incompressible

@@ -34,9 +34,9 @@ idle() {
 release() {
   idle
   of_this_engine
-  release_endpoints ""
+  release_endpoints "" || return
   if mark_if_unrestored; then
-    systemctl restart docker.service
+    systemctl restart docker.service || return
     idle
   fi
   stale

@@ -65,6 +65,15 @@ describe("the data of an etcd member", () => {
     assert.deepEqual(readdirSync(state), ["aside"]);
   });
 
+  for (const file of ["wal", ".snap"]) {
+    it(`gives no backup if the copy of ${file} fails`, () => {
+      const { state, run } = member(BACKUP, { cp: `case "$*" in *${file}*) exit 1 ;; esac` });
+      writeFileSync(join(state, "data/member/snap/0.snap"), "");
+      const stubs = "WORK=$STATE/work; settle() { :; }; save() { :; }";
+      assert.equal(run(`${stubs}; copy || exit 9`), 1);
+    });
+  }
+
   it("is fully copied before a forced new cluster, even after an interrupted copy", () => {
     const { program, run, logIn } = member(MEMBER, { env: "exit 1", cp: PARTIAL_COPY });
     assert.notEqual(run("rm() { :; }; go_on_alone"), 0);
