@@ -66,7 +66,9 @@ export const debianBase: Step = {
       missing: `the image ${image} (built from Debian packages: no image registry answers)`,
       install: async () => {
         if (await hasImage(image)) return image;
-        await run("sh", [SCRIPT, image]).catch((error) => {
+        // The script pipes mmdebstrap into `docker import`, which accepts even an empty archive.
+        await run("bash", ["-o", "pipefail", SCRIPT, image]).catch(async (error) => {
+          await runOrUndefined("docker", ["image", "rm", image]);
           throw new SetupError(`could not build the Debian base image:\n${errorTail(error)}`);
         });
         return image;

@@ -109,6 +109,21 @@ describe("the set-up", () => {
     assert.equal(existsSync(built), true);
   });
 
+  it("fails, and keeps no base image, if mmdebstrap fails", async () => {
+    const image = join(folder, "image");
+    program("mmdebstrap", "exit 1");
+    program(
+      "docker",
+      `case $* in
+      import*) touch ${image} ;;
+      "image rm"*) rm ${image} ;;
+      *) echo []; echo "Error: No such image: $4" >&2; exit 1 ;;
+      esac`,
+    );
+    await assert.rejects(run([[debianBase]]), SetupError);
+    assert.equal(existsSync(image), false);
+  });
+
   it("stops at the first failing step, and reports that step's error", async () => {
     const installed: string[] = [];
     const broken: Step = {
