@@ -50,8 +50,16 @@ export const seesAllProcesses = (): boolean =>
   readOrDefault("", () => readlinkSync("/proc/self/ns/pid")) === MACHINES_NAMESPACE &&
   readOrDefault("", () => readFileSync("/proc/1/stat", "utf8")) !== "";
 
+let bootTime: number | undefined;
+
+/** The kernel's value moves with the clock, but the start time of a process must stay the same. */
+function readBootTime(): number {
+  bootTime ??= Number(/^btime (\d+)$/m.exec(readFileSync("/proc/stat", "utf8"))?.[1]) * 1000;
+  return bootTime;
+}
+
 export function processes(): Process[] {
-  const boot = Number(/^btime (\d+)$/m.exec(readFileSync("/proc/stat", "utf8"))?.[1]) * 1000;
+  const boot = readBootTime();
   return readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name))
     .flatMap((pid) => readProcess(pid, boot) ?? []);

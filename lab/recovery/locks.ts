@@ -52,8 +52,12 @@ export function judgeLock(lock: Lock, backend: string, view: ProcessView): LockV
     return unproven("the backend does not say who runs the update");
   if (owner && owner.host !== view.hostName) return unproven("that is another machine");
   if (!view.processes) return unproven("this system does not list its processes");
-  const run = view.processes.find((each) => isPulumiCli(each) && mayHold(each, lock, backend));
+  const runs = view.processes.filter((each) => mayHold(each, lock, backend));
+  const run = runs.find(({ started }) => !owner || started <= lock.since.getTime() + SLACK_MS);
   if (run) return { kind: "held", run };
+  // Start times move with the clock, so a run that seems newer than the lock may have taken it.
+  if (runs.length > 0)
+    return unproven("a run with that id seems newer than the lock, but the clock may have changed");
 
   // The machines and containers of a CI service often come from one image, with one host name.
   const sharing = view.sharingOf(lock.file);
@@ -66,11 +70,11 @@ export function judgeLock(lock: Lock, backend: string, view: ProcessView): LockV
     : unproven("another container with this host name may use the backend");
 }
 
-/** A process that has started after the lock has only reused the id. */
-function mayHold(run: Process, { owner, since }: Lock, backend: string): boolean {
-  if (!owner) return usesBackend(run, backend);
+function mayHold(run: Process, { owner }: Lock, backend: string): boolean {
+  if (!owner) return isPulumiCli(run) && usesBackend(run, backend);
   const hasId = run.pid === owner.pid || run.pidInContainer === owner.pid;
-  return hasId && run.started <= since.getTime() + SLACK_MS;
+  // Packages rename the CLI, as Nix does to `.pulumi-wrapped`.
+  return hasId && run.program.includes("pulumi");
 }
 
 const usesBackend = ({ environment }: Process, backendUrl: string): boolean =>

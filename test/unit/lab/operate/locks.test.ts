@@ -98,10 +98,10 @@ describe("lab doctor on a locked stack", () => {
       /that process exited.* npx lab recover mine$/,
     ],
     [
-      "reports the lock's process as exited if a newer process has reused its pid",
+      "suggests waiting if a run that seems newer than the lock has its pid",
       lock,
       [{ ...run, started: since.getTime() + 9_000 }],
-      /that process exited/,
+      /wait for it.* npx lab recover mine$/,
     ],
     [
       "suggests waiting if another machine holds the lock",

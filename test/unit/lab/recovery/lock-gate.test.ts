@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
+import fs from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
-import type { Process } from "../../../../lab/hosts/processes.ts";
+import { mock } from "node:test";
+import { type Process, processes } from "../../../../lab/hosts/processes.ts";
 import { passGateOf } from "../../../../lab/operate/state/locks.ts";
 import { passLockGate } from "../../../../lab/recovery/lockGate.ts";
 import { judgeLock, type Lock, type ProcessView } from "../../../../lab/recovery/locks.ts";
@@ -50,7 +53,9 @@ describe("a stack's lock", () => {
     ],
     ["its process runs, with a bucket", lock, "s3://states", view(pulumi()), "held"],
     ["its process has exited", lock, FOLDER, view(), "stale"],
-    ["a newer process has its id", lock, FOLDER, view(pulumi({ started: 200_000 })), "stale"],
+    ["the clock has stepped by 5 s", lock, FOLDER, view(pulumi({ started: 104_900 })), "unproven"],
+    ["a run that seems newer has its id", lock, FOLDER, view(pulumi({ started: 9e9 })), "unproven"],
+    ["its program is renamed", lock, FOLDER, view(pulumi({ program: ".pulumi-wrapped" })), "held"],
     ["another program has its id", lock, FOLDER, view(pulumi({ program: "vim" })), "stale"],
     ["another machine has taken it", lock, FOLDER, { ...view(), hostName: "laptop" }, "unproven"],
     ["a container looks at a volume", lock, FOLDER, container(0, "machine"), "unproven"],
@@ -76,6 +81,24 @@ describe("a stack's lock", () => {
   ] as const) {
     it(`is ${kind} if ${what}`, () => assert.equal(judgeLock(each, backend, seen).kind, kind));
   }
+});
+
+describe("the start of a process", () => {
+  afterEach(() => {
+    mock.restoreAll();
+    syncBuiltinESMExports();
+  });
+
+  it("stays the same when the clock steps, so that the process does not seem to have exited", () => {
+    const ownStart = () => processes().find(({ pid }) => pid === process.pid)?.started;
+    const before = ownStart() ?? assert.fail();
+    const { readFileSync } = fs;
+    mock.method(fs, "readFileSync", (file: string, encoding: "utf8") =>
+      file === "/proc/stat" ? "btime 5\n" : readFileSync(file, encoding),
+    );
+    syncBuiltinESMExports();
+    assert.equal(ownStart(), before);
+  });
 });
 
 describe("the gate before a removal", () => {
