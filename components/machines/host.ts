@@ -98,8 +98,8 @@ export interface JumpHost {
   /** TCP port of the jump host's SSH server. */
   readonly port: pulumi.Input<number>;
   /**
-   * The jump host's ed25519 host key, as printed by `ssh-keyscan -t ed25519` but without the
-   * leading host name: `ssh-ed25519 AAAA…`.
+   * The jump host's ed25519 host key, as in `/etc/ssh/ssh_host_ed25519_key.pub` on that machine:
+   * `ssh-ed25519 AAAA…`.
    */
   readonly hostKey: pulumi.Input<string>;
   /**
@@ -121,8 +121,8 @@ export interface JumpHost {
  */
 export type PinnedConnection = Omit<types.input.remote.ConnectionArgs, "proxy"> & {
   /**
-   * The host's ed25519 host key, as printed by `ssh-keyscan -t ed25519` but without the leading
-   * host name: `ssh-ed25519 AAAA…`.
+   * The host's ed25519 host key, as in `/etc/ssh/ssh_host_ed25519_key.pub` on that machine:
+   * `ssh-ed25519 AAAA…`.
    */
   readonly hostKey: pulumi.Input<string>;
 };

@@ -36,7 +36,9 @@ export async function lostHosts(
     const alive = verdicts.find(({ kind }) => kind === "alive");
     if (alive)
       throw new LabError(
-        `${host} is not lost: ${alive.reason}. Give the stack the new host key, and run pulumi up`,
+        `${host} does not seem lost: ${alive.reason}. An impostor may know these ids too, so ` +
+          "read /etc/ssh/ssh_host_ed25519_key.pub on the machine's console, set hostKey to that key, " +
+          "and run pulumi up",
       );
     const verdict = verdicts.reduce((weakest, each) => (each.kind === "lost" ? weakest : each));
     return { host, machines, verdict };

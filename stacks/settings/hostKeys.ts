@@ -1,5 +1,4 @@
 import { spawnSync } from "node:child_process";
-import { quoteIfNeeded } from "../../components/lib/util/quote.ts";
 import { pathOf, SSH_TOOL_TIMEOUT_MS, type SshConfig } from "./sshConfig.ts";
 import { fileProblem, isRegularFile } from "./userFile.ts";
 
@@ -54,7 +53,7 @@ export function knownHostKey(
     .map(({ complaint }) => (complaint ? ` (${JSON.stringify(complaint)})` : ""))
     .join("");
   throw new Error(
-    `${setting}: expected one ed25519 host key of ${name} in known_hosts, got ${keys.length}${complaints}; set ${setting} to what ssh-keyscan -t ed25519 -p ${port} ${quoteIfNeeded(address)} shows, after verifying it on that host: cat /etc/ssh/ssh_host_ed25519_key.pub`,
+    `${setting}: expected one ed25519 host key of ${name} in known_hosts, got ${keys.length}${complaints}; read /etc/ssh/ssh_host_ed25519_key.pub on that machine, and set ${setting} to that key`,
   );
 }
 

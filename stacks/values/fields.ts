@@ -151,7 +151,7 @@ const hostName = expected("a name of 1 to 63 letters, digits and hyphens");
  * other key type can be pinned.
  */
 export const expectedHostKey = (whose: string): string =>
-  `expected the ${whose}'s ed25519 host key, as ssh-keyscan -t ed25519 shows it`;
+  `expected the ${whose}'s ed25519 host key, as in /etc/ssh/ssh_host_ed25519_key.pub on that machine`;
 const hostKey = (whose: string) =>
   z
     .string({ error: expectedHostKey(whose) })

@@ -355,32 +355,24 @@ export const fingerprint = (key: string): string =>
 
 async function wrongHostKey(access: HostAccess, label: string): Promise<Finding> {
   const { address, hostKey } = access;
-  const shown = await (access.jump ? hostKeyFromSsh(access) : hostKeyFromKeyscan(access));
+  const shown = await (access.jump ? fingerprintFromSsh(access) : fingerprintFromKeyscan(access));
   if (shown === undefined) {
     const fix = "create a host key on the host: ssh-keygen -A, then systemctl restart ssh";
     const why = "no other kind of host key can be pinned";
     return problem("host-key", `${label}${address} has no ed25519 host key`, { why, fix });
   }
   const what =
-    `${label}${address} shows the host key ${shown.fingerprint}, ` +
+    `${label}${address} shows the host key ${shown}, ` +
     `and the settings have ${fingerprint(hostKey)}`;
   const why = "the host was replaced or reinstalled, or the connection is intercepted";
+  // The key that the server shows may be an interceptor's, so the fix does not offer that key.
   const fix =
-    `compare it on the host (ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub), ` +
-    `then set ${label === "" ? "" : "jump."}hostKey: ${shown.key}`;
+    "read /etc/ssh/ssh_host_ed25519_key.pub on that machine's console, " +
+    `and set ${label === "" ? "" : "jump."}hostKey to that key`;
   return problem("host-key", what, { why, fix });
 }
 
-/**
- * The host key that an SSH server presents. `key` is the value to put in the setting `hostKey`, or
- * a description of where to find that value.
- */
-interface PresentedHostKey {
-  readonly fingerprint: string;
-  readonly key: string;
-}
-
-async function hostKeyFromKeyscan(access: HostAccess): Promise<PresentedHostKey | undefined> {
+async function fingerprintFromKeyscan(access: HostAccess): Promise<string | undefined> {
   const { address, port } = access;
   const sec = Math.ceil(bannerSec(access));
   const scan = ["-T", String(sec), "-t", "ed25519", "-p", String(port), address];
@@ -389,14 +381,11 @@ async function hostKeyFromKeyscan(access: HostAccess): Promise<PresentedHostKey 
     .split("\n")
     .map((line) => /ssh-ed25519 \S+/.exec(line)?.[0])
     .find(Boolean);
-  return key === undefined ? undefined : { fingerprint: fingerprint(key), key };
+  return key === undefined ? undefined : fingerprint(key);
 }
 
-/**
- * Reads the host key of a host behind a jump host, which ssh-keyscan(1) cannot reach. `ssh -v`
- * prints only the fingerprint, so the user is told where to find the key itself.
- */
-async function hostKeyFromSsh(access: HostAccess): Promise<PresentedHostKey | undefined> {
+/** For a host behind a jump host, which ssh-keyscan(1) cannot reach. */
+async function fingerprintFromSsh(access: HostAccess): Promise<string | undefined> {
   const said = await askOverSsh(access, "true", { timeoutMs: LOOK_MS * (access.slowness ?? 1) }, [
     "-v",
     ...ownOptions(access),
@@ -404,8 +393,5 @@ async function hostKeyFromSsh(access: HostAccess): Promise<PresentedHostKey | un
     () => "",
     (error) => String(error.stderr ?? ""),
   );
-  const found = /Server host key: ssh-ed25519 (SHA256:\S+)/.exec(said)?.[1];
-  return found === undefined
-    ? undefined
-    : { fingerprint: found, key: "the first two words of /etc/ssh/ssh_host_ed25519_key.pub there" };
+  return /Server host key: ssh-ed25519 (SHA256:\S+)/.exec(said)?.[1];
 }

@@ -414,6 +414,7 @@ describe("lab doctor on a user's hosts", function () {
     const said = await refused({ hostKey: server.otherKey.trim() });
     assert.ok(said.startsWith(`problem host-key: ${address} `), said);
     assert.deepEqual(said.match(/SHA256:[\w+/]+/g), [theirs, ours]);
+    assert.doesNotMatch(said, /ssh-ed25519 /);
     assert.ok(
       (await atIndex(0, "ssh-keygen", "-lf", "/etc/ssh/ssh_host_ed25519_key.pub")).includes(
         theirs ?? "?",

@@ -340,13 +340,13 @@ describe("ownHost, which resolves the SSH login of a user's host", () => {
       );
     });
 
-    it("refuses a jump host without exactly one known host key, and suggests ssh-keyscan", () => {
+    it("refuses a jump host without exactly one known host key, and names the key's file", () => {
       const refusal = (got: number) =>
         naming(
           "jump.hostKey:",
           "[bastion]:2222",
           `got ${got}`,
-          "ssh-keyscan -t ed25519 -p 2222 bastion",
+          "/etc/ssh/ssh_host_ed25519_key.pub",
         );
       const named = "[bastion]:2222";
       for (const [lines, got] of [
@@ -362,7 +362,7 @@ describe("ownHost, which resolves the SSH login of a user's host", () => {
       rmSync(known);
       assert.throws(() => behind("bastion:2222"), refusal(0));
       assert.throws(() => ownHost({ ...SETTINGS, keyFile: key, jump: { address: "bastion" } }), {
-        message: /^jump\.hostKey: .*ssh-keyscan -t ed25519/,
+        message: /^jump\.hostKey: .*ssh_host_ed25519_key\.pub/,
       });
     });
 
