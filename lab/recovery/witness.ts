@@ -1,7 +1,16 @@
 import { PORTS } from "../../components/lib/util/ports.ts";
-import { etcdMemberOf, swarmNodeIdOf } from "../../components/machines/clusters.ts";
+import {
+  etcdMemberOf,
+  membersListedBy,
+  swarmNodeIdOf,
+} from "../../components/machines/clusters.ts";
 import type { AskMachine } from "../../components/machines/knock.ts";
-import { type Endpoint, reachIn, reachScript } from "../../components/machines/reach.ts";
+import {
+  type Endpoint,
+  type Reach,
+  reachIn,
+  reachScript,
+} from "../../components/machines/reach.ts";
 import {
   DOCKER_PROVIDER,
   endpointOf,
@@ -54,7 +63,7 @@ async function askMachineItself(machine: Machine, { state, ask }: Inquiry): Prom
       reason: `${otherKey}, but may be the same machine: ${isSame.message}`,
     };
   return isSame
-    ? { kind: "alive", reason: `${otherKey}, but still has this stack's objects` }
+    ? { kind: "alive", reason: `${otherKey}, but knows ids of this stack's objects` }
     : { kind: "lost", reason: `${otherKey}, and nothing of this stack` };
 }
 
@@ -75,37 +84,72 @@ async function askSurvivors(
   const testimonies = await Promise.all(
     (endpoints.length > 0 ? survivors : []).map(async (survivor) => {
       const printed = await ask(survivor, reachScript(endpoints));
-      const results = endpoints.map((each) =>
-        typeof printed === "string" ? reachIn(printed, each) : "unclear",
-      );
-      return { name: nameOfMachine(survivor, state), results };
+      const reachOf = (each: Endpoint): Reach =>
+        typeof printed === "string" ? reachIn(printed, each) : "unclear";
+      return { survivor, reachOf };
     }),
   );
-  for (const { name, results } of testimonies) {
-    const answering = endpoints[results.findIndex((each) => each === "open" || each === "refused")];
+  for (const { survivor, reachOf } of testimonies) {
+    const answering = endpoints.find((each) => ["open", "refused"].includes(reachOf(each)));
     if (answering)
       return {
         kind: "unwitnessed",
-        reason: `${name} still gets an answer from ${answering.address}`,
+        reason: `${nameOfMachine(survivor, state)} still gets an answer from ${answering.address}`,
       };
   }
-  const witness = testimonies.find(({ results }) => results.every((each) => each === "silent"));
-  return witness
-    ? { kind: "lost", reason: `${witness.name} cannot reach that machine either` }
-    : { kind: "unwitnessed", reason: "no other host of the stack could look for that machine" };
+  const witness = testimonies.find(({ survivor, reachOf }) => {
+    const proven = provenEndpoints(survivor, machine, state);
+    return proven.length > 0 && proven.every((each) => reachOf(each) === "silent");
+  });
+  if (!witness)
+    return {
+      kind: "unwitnessed",
+      reason: "no host that shares a swarm or etcd with that machine could confirm the loss",
+    };
+  const name = nameOfMachine(witness.survivor, state);
+  return { kind: "lost", reason: `${name} cannot reach that machine either` };
 }
 
-/** A firewall may admit only the workstation to SSH, but must admit a cluster's members. */
 function endpointsOf(machine: Machine, state: readonly StateResource[]): Endpoint[] {
-  const ofClusters = resourcesOn(machine, state).flatMap((each) => {
-    const { ADDRESS: address, PEER_PORT } = variablesOf(each);
-    if (!address) return [];
-    if (etcdMemberOf(each)) return [{ address, port: Number(PEER_PORT) }];
-    return swarmNodeIdOf(each)
-      ? [PORTS.gossip, PORTS.managers].map((port) => ({ address, port }))
-      : [];
-  });
   const { address, port } = machine;
+  const ofClusters = resourcesOn(machine, state).flatMap(clusterEndpointsOf);
   // A forwarded port of the workstation means something else on any other host.
   return [{ address, port }, ...ofClusters].filter((each) => !LOOPBACK.test(each.address));
+}
+
+function clusterEndpointsOf(script: StateResource): Endpoint[] {
+  const { ADDRESS: address, PEER_PORT } = variablesOf(script);
+  if (!address) return [];
+  if (etcdMemberOf(script)) return [{ address, port: Number(PEER_PORT) }];
+  return swarmNodeIdOf(script)
+    ? [PORTS.gossip, PORTS.managers].map((port) => ({ address, port }))
+    : [];
+}
+
+/**
+ * Returns the endpoints of `machine` in the clusters that `survivor` has joined too. Silence on any
+ * other path proves nothing, because a firewall may always have dropped these packets.
+ */
+function provenEndpoints(
+  survivor: Machine,
+  machine: Machine,
+  state: readonly StateResource[],
+): Endpoint[] {
+  const clusters = resourcesOn(survivor, state).flatMap((each) => joinedCluster(each, state) ?? []);
+  return resourcesOn(machine, state)
+    .filter((script) => clusters.some((cluster) => cluster === joinedCluster(script, state)))
+    .flatMap(clusterEndpointsOf);
+}
+
+/** Returns the swarm's URN, or etcd's token, if the script's host is known to have joined. */
+function joinedCluster(script: StateResource, state: readonly StateResource[]): string | undefined {
+  if (swarmNodeIdOf(script)) return script.parent;
+  const member = etcdMemberOf(script);
+  if (!member) return undefined;
+  // The script of a founding member succeeds before the member has reached any peer.
+  const hasHadQuorum = state.some(
+    (each) =>
+      membersListedBy(each).includes(member.name) && variablesOf(each).TOKEN === member.token,
+  );
+  return hasHadQuorum ? member.token : undefined;
 }

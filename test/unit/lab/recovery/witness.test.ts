@@ -12,6 +12,7 @@ import {
   privateAddress,
   recordedSwarm,
   sshAddress,
+  swarmScript,
 } from "../../../support/vms/recordedSwarm.ts";
 import { fakePrograms } from "../../fakes.ts";
 
@@ -41,6 +42,7 @@ describe("the missing host node1", () => {
     ["only its SSH port is closed", "silent", { 2: gets("silent", "open") }, "unwitnessed"],
     ["its engine and sshd are stopped", "silent", { 2: gets("refused") }, "unwitnessed"],
     ["the survivor has no route", "silent", { 2: gets("unclear") }, "unwitnessed"],
+    ["only its swarm address has a route", "silent", { 2: gets("unclear", "silent") }, "lost"],
     ["an empty machine has its address", "other key", { 1: "" }, "lost"],
     ["a machine with another key denies the login", "other key", {}, "unwitnessed"],
     [
@@ -57,10 +59,46 @@ describe("the missing host node1", () => {
   it("has no witness if it is the only host", async () =>
     assert.equal(await verdictIn(recordedSwarm(["manager"]), "silent", {}), "unwitnessed"));
 
-  it("is refused if the only manager has rotated its host key", () =>
+  /** Returns a script of a component other than the swarm. */
+  const scriptOf = (component: string, number: number, variables = {}): StateResource => ({
+    ...swarmScript("", number, { STEP: "step", ...variables }),
+    urn: `urn:pulumi:production::shop::dockernet:index:${component}$command:remote:Command::step@node${number}`,
+    parent: component,
+  });
+  const member = (number: number, TOKEN = "ours") =>
+    scriptOf("EtcdMember", number, {
+      NAME: `node${number}`,
+      TOKEN,
+      ADDRESS: privateAddress(number),
+      PEER_PORT: "2380",
+    });
+  const quorumOf = (...numbers: number[]) => {
+    const lines = numbers.map((each) => `node${each} url https://${privateAddress(each)}:2380`);
+    return scriptOf("EtcdCluster", 1, { TOKEN: "ours", PEERS: lines.join("\n") });
+  };
+  const inOtherSwarm = recordedSwarm(["manager", "worker"])
+    .slice(1, 2)
+    .map((node) => ({ ...node, parent: "other" }));
+
+  for (const [what, state, verdict] of [
+    ["shares no cluster", [scriptOf("Plain", 1), scriptOf("Plain", 2)], "unwitnessed"],
+    ["is outside its swarm", [...recordedSwarm(["manager"]), scriptOf("Plain", 2)], "unwitnessed"],
+    ["is in another swarm", [...recordedSwarm(["manager"]), ...inOtherSwarm], "unwitnessed"],
+    ["has had a quorum with node1", [member(1), member(2), quorumOf(1, 2)], "lost"],
+    ["has never had a quorum", [member(1), member(2)], "unwitnessed"],
+    ["has not joined its etcd yet", [member(1), member(2), quorumOf(1)], "unwitnessed"],
+    ["is in another etcd", [member(1), member(2, "theirs"), quorumOf(1, 2)], "unwitnessed"],
+  ] as const) {
+    it(`is ${verdict} if only a host that ${what} gets no answer`, async () => {
+      const silence = `${gets("silent")}\n${privateAddress(1)}:2380 silent`;
+      assert.equal(await verdictIn([...state], "silent", { 2: silence }), verdict);
+    });
+  }
+
+  it("is refused, with the file of the key, if an unpinned server knows its node's id", () =>
     assert.rejects(
       verdictIn(recordedSwarm(["manager", "worker"]), "other key", { 1: nodeId(1) }),
-      /node1 is not lost/,
+      /node1 .*\/etc\/ssh\/ssh_host_ed25519_key\.pub/s,
     ));
 
   it("takes a host's silence only from a timeout or a missing neighbour", () => {
