@@ -3,6 +3,7 @@ import { COMPOSE_PROJECT } from "../../components/lib/util/dockerNames.ts";
 import type { Finding } from "../../components/lib/util/finding.ts";
 import { CREATOR_LABEL } from "../../components/lib/util/identity.ts";
 import type { InspectedContainer } from "../../components/lib/util/inspected.ts";
+import { type Shell, sh } from "../../components/lib/util/shell.ts";
 import { LabError } from "../hosts/errors.ts";
 import {
   type EngineAccess,
@@ -36,22 +37,23 @@ const projectOf = ({ Config }: InspectedContainer): string =>
 
 /**
  * Returns the names of the Compose projects whose containers may be removed. A container's mark
- * names no backend, so a stack of the same name in another backend may own another project.
+ * names no backend, so a stack of the same name in another backend may own any project
+ * that the state lacks. `command` is the user's command, which the refusal completes.
  */
 export function ownProjects(
   owner: string,
   state: readonly StateResource[],
   engines: readonly EngineObjects[],
+  command: Shell,
 ): string[] {
   const containers = engines.flatMap((objects) => unrecordedContainers(owner, state, objects));
   const found = [...new Set(containers.map(projectOf))].sort();
   const recorded = state.flatMap((each) => labelsOf(each)[COMPOSE_PROJECT] ?? []);
-  const isClear =
-    recorded.length === 0 ? found.length <= 1 : found.every((name) => recorded.includes(name));
-  if (isClear) return found;
+  if (found.every((name) => recorded.includes(name))) return found;
+  const commands = found.map((name) => `  ${sh`${command} --project-name ${name}`}`);
   throw new LabError(
-    `stacks named ${owner}, perhaps in several backends, have containers of the Compose projects ${found.join(", ")}. ` +
-      "Name each project of this stack with --project-name",
+    `a stack named ${owner}, perhaps in another backend, has containers of the Compose projects ${found.join(", ")}. ` +
+      `Run the command only for a project of this stack:\n${commands.join("\n")}`,
   );
 }
 
@@ -123,7 +125,9 @@ export async function unrecordedSteps(
   const owner = `${project}/${name}`;
   const searched = new Map<EngineAccess, EngineObjects>();
   for (const engine of await enginesAt(hosts)) searched.set(engine, await objectsOn(engine));
-  const projects = projectName ?? ownProjects(owner, state, [...searched.values()]);
+  const hostOptions = hosts.flatMap((host) => ["--host", host]);
+  const command = sh`npx dockernet recover --stack ${stack} --unrecorded ${hostOptions}`;
+  const projects = projectName ?? ownProjects(owner, state, [...searched.values()], command);
   return [...searched].flatMap(([engine, objects]) =>
     removalSteps(engine, unrecordedObjects(owner, projects, state, objects)),
   );

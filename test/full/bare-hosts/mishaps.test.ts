@@ -58,6 +58,8 @@ describe("a project from the template after a mishap", function () {
     assert.doesNotMatch(refused, /projectName|shop-production_data/);
     const plan = await refusal(`${suggested("npx dockernet", refused)} --dry-run`);
     assert.match(plan, /shop-production-web-1.*shop-production-db-1/s);
+    const unnamed = await refusal("npx dockernet recover --unrecorded --host node1 --yes");
+    assert.match(await refusal(`${suggested("npx dockernet", unnamed)} --dry-run`), /-web-1/);
     await runs(rest.join("\n"));
     await hasItsRows();
     await runs("pulumi preview --expect-no-changes");

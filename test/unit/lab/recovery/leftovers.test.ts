@@ -4,6 +4,7 @@ import type {
   InspectedContainer,
   InspectedNetwork,
 } from "../../../../components/lib/util/inspected.ts";
+import { sh } from "../../../../components/lib/util/shell.ts";
 import type { EngineObjects } from "../../../../lab/recovery/engines.ts";
 import { progressOf } from "../../../../lab/recovery/pending.ts";
 import { CONTAINER, type StateResource } from "../../../../lab/recovery/state.ts";
@@ -85,14 +86,16 @@ describe("what a lost state has left", () => {
     assert.deepEqual([ids(found.containers), ids(found.networks)], [["web"], ["shop_front"]]);
   });
 
-  it("is only the named project, if namesakes of the stack have several", () => {
+  it("is only the named project, unless the state has that project", () => {
     const theirs = container("theirs", { ...OWN, "com.docker.compose.project": "shop-b" });
     const objects = { containers: [container("web", OWN), theirs], networks: [] };
     const projectsIn = (state: StateResource[], ...engines: EngineObjects[]) =>
-      ownProjects("shop/production", state, engines);
+      ownProjects("shop/production", state, engines, sh`recover`);
     const only = (...containers: InspectedContainer[]) => ({ containers, networks: [] });
-    assert.deepEqual(projectsIn([], only(container("web", OWN))), ["shop"]);
-    assert.throws(() => projectsIn([], objects), /shop, shop-b.*--project-name/);
+    assert.deepEqual(projectsIn([], only()), []);
+    assert.deepEqual(projectsIn([recorded("db")], only(container("web", OWN))), ["shop"]);
+    assert.throws(() => projectsIn([], only(theirs)), /recover --project-name shop-b$/m);
+    assert.throws(() => projectsIn([], objects), /--project-name shop\n.*--project-name shop-b$/m);
     assert.throws(() => projectsIn([], only(theirs), only(container("web", OWN))), /shop-b/);
     assert.throws(() => projectsIn([recorded("web")], objects), /shop-b/);
     const found = unrecordedObjects("shop/production", ["shop"], [], objects);
