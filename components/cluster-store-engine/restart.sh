@@ -3,6 +3,8 @@
 # The setting is added to daemon.json for the restart, and the file is then restored byte for byte.
 # The including script must include shown.sh, and define a function `info` that prints a field of
 # `docker info`.
+# shellcheck source=components/host-script/engineRestart.sh
+. ../host-script/engineRestart.sh
 
 CONFIG=/etc/docker/daemon.json
 
@@ -80,30 +82,6 @@ put_config_back() {
   fi
 }
 
-# Waits until systemd has no pending job for docker.service. Docker's post-start script (started.sh)
-# may have queued another restart, and live-restore must stay in daemon.json for that restart too.
-await_idle() {
-  for _ in $(seq 180); do
-    if [ -z "$(systemctl show -p Job --value docker.service)" ]; then return; fi
-    sleep 0.5
-  done
-  return 1
-}
-
-# await_unused takes an exclusive lock on /run, so that a restart of Docker interrupts no image
-# load. The function waits until no other dockernet script uses the engine (engineInUse.sh), and
-# blocks those scripts until this script exits.
-unused=
-await_unused() {
-  if [ "$unused" = yes ] || ! command -v flock >/dev/null; then return; fi
-  unused=yes
-  exec 9</run
-  flock --nonblock 9 || {
-    echo "waiting for images that this host's engine is loading" >&2
-    flock 9
-  }
-}
-
 # restart: restarts the Docker engine. Containers keep running if live-restore can be turned on;
 # otherwise the containers are started again afterwards. Callers test the result, so `set -e` is off.
 running=
@@ -116,17 +94,12 @@ restart() {
   # reload the setting later. As a side effect, containers also survive the engine's next shutdown
   # (see started.sh).
   lend_live_restore || return
-  # Reset systemd's start counter, because restarts count towards the unit's start limit. The
-  # restart needs a timeout, because it blocks while etcd has no quorum.
-  systemctl reset-failed docker.service docker.socket 2>/dev/null || true
-  if ! { timeout 90 systemctl restart docker.service && await_idle; }; then
+  if ! restart_service; then
     put_config_back
     return 1
   fi
   config_code=0
   return_live_restore || config_code=$?
-  for container in $running; do
-    timeout 60 docker start "$container" >/dev/null 2>&1 || echo "container $container did not come back" >&2
-  done
+  start_again "$running"
   return "$config_code"
 }

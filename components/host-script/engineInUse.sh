@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Prevents a restart of this host's Docker engine while a script is using the engine. Scripts take a
-# shared lock, and a restart takes the same lock exclusively (see restart.sh of the cluster store).
+# shared lock, and a restart takes the same lock exclusively (see engineRestart.sh).
 # The lock is taken on the folder /run, which every user can open.
 
 # Shell code that takes the shared lock that blocks a restart of the Docker engine. The lock is held
