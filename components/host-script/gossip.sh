@@ -8,6 +8,8 @@
 # shellcheck source=components/host-script/journal.sh
 . ./journal.sh
 
+is_gossiping() { ss -H -lntp 'sport = :7946' | grep -q '"dockerd"'; }
+
 # Succeeds if the other engines may still know this host's name under a different address: Docker's
 # log reports a name conflict, or the log cannot be read. After a name conflict, the engine stops
 # gossiping until its next start.

@@ -10,6 +10,8 @@
 . ../host-script/gossip.sh
 # shellcheck source=components/host-script/advertised.sh
 . ../host-script/advertised.sh
+# shellcheck source=components/cluster-store-engine/shown.sh
+. ../cluster-store-engine/shown.sh
 
 # shellcheck disable=SC2034 # used by the including script
 survey_swarm() {
@@ -18,7 +20,8 @@ survey_swarm() {
     doubt_unless_claimed "the engine does not answer; start the engine"
   elif [ -z "$advertised" ]; then
     is_running=
-    if is_gossiping; then doubt="the engine is in a cluster that is no swarm"; fi
+    # Without a cluster store, the gossip is left from a former swarm (swarm-cluster/stuckGossip.sh).
+    if is_gossiping && may_have_store; then doubt="the engine is in a cluster that is no swarm"; fi
   elif engine_says info --format '{{.DockerRootDir}}' && [ ! -d "${found?}/dockernet-swarm" ]; then
     doubt="the engine is in a swarm that dockernet did not make"
   elif [ "$advertised" != "${ADDRESSES:?}" ]; then
@@ -27,6 +30,11 @@ survey_swarm() {
     members=
     doubt_unless_claimed "the engine cannot list the swarm's nodes; docker info says why"
   fi
+}
+
+may_have_store() {
+  store=$(shown_store) || return 0
+  [ -n "$store" ]
 }
 
 # Only a manager knows all nodes. A worker knows the managers, and the nodes of its networks.
@@ -57,8 +65,6 @@ survey_store() {
     doubt_unless_claimed "the engine has not joined the other engines; start the engine and etcd"
   fi
 }
-
-is_gossiping() { ss -H -lntp 'sport = :7946' | grep -q '"dockerd"'; }
 
 # A cluster that has worked behind the guard must not lose the guard to a stopped engine.
 # shellcheck disable=SC2034 # used by the including script

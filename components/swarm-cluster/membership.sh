@@ -10,6 +10,8 @@
 . ./excluded.sh
 # shellcheck source=components/swarm-cluster/manager.sh
 . ./manager.sh
+# shellcheck source=components/swarm-cluster/stuckGossip.sh
+. ./stuckGossip.sh
 
 SUBJECT="Swarm mode of this host's Docker engine"
 MANAGER_PORT=2377

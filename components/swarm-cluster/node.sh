@@ -131,6 +131,7 @@ up() {
       refuse "it manages a different swarm than $JOIN does; if nothing there is needed: docker swarm leave --force"
     leave
   fi
+  restart_if_gossip_is_stuck
   if [ "$state" != inactive ]; then :; elif [ -n "${JOIN-}" ]; then join; else create; fi
   add_reattach_unit
   if [ -n "${JOIN-}" ]; then

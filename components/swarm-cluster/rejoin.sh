@@ -28,6 +28,7 @@ rejoin() {
   note_networks
   echo "${OWNER-}" >"$STATE/owner"
   place_gwbridge
+  restart_if_gossip_is_stuck
   if (join); then return; fi
   # After a timeout the engine goes on trying, and the next run would take the engine for a member.
   is_out || leave

@@ -19,7 +19,7 @@ describe("host scripts that query a Docker engine", () => {
   const log = join(folder, "log");
   before(() => {
     program("id", "echo 0");
-    program("sleep", "");
+    for (const name of ["sleep", "ss", "journalctl"]) program(name, "");
     program("systemctl", "exit 1");
     program("ip", "echo '1: eth0 inet 10.0.0.11/24 brd 10.0.0.255'");
   });

@@ -91,6 +91,24 @@ describe("the port guard's script", () => {
     });
   });
 
+  for (const [what, answer, doubts] of [
+    ["has left a swarm", `echo '"ServerVersion":"20"'`, false],
+    [
+      "has a cluster store",
+      `echo '"ServerVersion":"20","ClusterStore":"a","ClusterAdvertise":"b"'`,
+      true,
+    ],
+    ["does not say whether it has a cluster store", "exit 1", true],
+  ] as const) {
+    it(`${doubts ? "doubts" : "accepts"} an engine that gossips outside a swarm and ${what}`, () => {
+      const { sh, program } = fakePrograms();
+      program("ss", `echo 'users:(("dockerd",pid=1,fd=3))'`);
+      program("docker", `case $1 in info) echo inactive ;; system) ${answer} ;; esac`);
+      const { stdout } = sh(`${GUARD}\nsurvey_swarm; printf %s "$doubt"`);
+      assert.equal(stdout !== "", doubts);
+    });
+  }
+
   it("reports no drift if iptables cannot list the rules", () => {
     const { folder, sh, program } = fakePrograms();
     program("iptables", "exit 4");
