@@ -6,8 +6,8 @@
 
 # shellcheck source=components/etcd-cluster/etcdctl.sh
 . ../etcd-cluster/etcdctl.sh
-# shellcheck source=components/cluster-store-engine/shown.sh
-. ./shown.sh
+# shellcheck source=components/host-script/shown.sh
+. ../host-script/shown.sh
 
 of_this_engine() {
   STORE='' ADDRESS=''

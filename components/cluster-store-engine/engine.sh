@@ -23,8 +23,8 @@
 . ../host-script/look.sh
 # shellcheck source=components/host-script/owned.sh
 . ../host-script/owned.sh
-# shellcheck source=components/cluster-store-engine/shown.sh
-. ./shown.sh
+# shellcheck source=components/host-script/shown.sh
+. ../host-script/shown.sh
 # shellcheck source=components/cluster-store-engine/daemon.sh
 . ./daemon.sh
 # shellcheck source=components/cluster-store-engine/unrestored.sh

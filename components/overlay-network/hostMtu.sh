@@ -5,8 +5,8 @@
 # Variable:
 #   JOINED  unused here; its value makes Pulumi delay this script until the engine advertises an
 #           address to the cluster store
-# shellcheck source=components/cluster-store-engine/shown.sh
-. ../cluster-store-engine/shown.sh
+# shellcheck source=components/host-script/shown.sh
+. ../host-script/shown.sh
 # shellcheck source=components/overlay-network/mtu.sh
 . ./mtu.sh
 

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Determines the MTU between the hosts of an overlay network. Docker assumes 1500 and gives
 # containers 50 bytes less, to leave room for VXLAN. The including script must also include the
-# cluster store's shown.sh.
+# file host-script/shown.sh.
 #
 # Variables of mtu_options:
 #   MTU         the MTU that the user configured; may be empty

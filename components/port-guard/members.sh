@@ -10,8 +10,8 @@
 . ../host-script/gossip.sh
 # shellcheck source=components/host-script/advertised.sh
 . ../host-script/advertised.sh
-# shellcheck source=components/cluster-store-engine/shown.sh
-. ../cluster-store-engine/shown.sh
+# shellcheck source=components/host-script/shown.sh
+. ../host-script/shown.sh
 
 # shellcheck disable=SC2034 # used by the including script
 survey_swarm() {

@@ -2,8 +2,8 @@
 # Functions with which this host's engine enters and leaves a swarm. node.sh describes the variables.
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
-# shellcheck source=components/cluster-store-engine/shown.sh
-. ../cluster-store-engine/shown.sh
+# shellcheck source=components/host-script/shown.sh
+. ../host-script/shown.sh
 # shellcheck source=components/cluster-store-engine/gwbridge.sh
 . ../cluster-store-engine/gwbridge.sh
 # shellcheck source=components/swarm-cluster/excluded.sh

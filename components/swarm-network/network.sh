@@ -15,8 +15,8 @@
 . ../host-script/prelude.sh
 # shellcheck source=components/overlay-network/named.sh
 . ../overlay-network/named.sh
-# shellcheck source=components/cluster-store-engine/shown.sh
-. ../cluster-store-engine/shown.sh
+# shellcheck source=components/host-script/shown.sh
+. ../host-script/shown.sh
 # shellcheck source=components/overlay-network/mtu.sh
 . ../overlay-network/mtu.sh
 # shellcheck source=components/swarm-network/encryption.sh

@@ -87,7 +87,7 @@ export interface ClusterStore {
 }
 
 const SHOWN_STORE: FactScript = {
-  script: new URL("../../components/cluster-store-engine/shown.sh", import.meta.url),
+  script: new URL("../../components/host-script/shown.sh", import.meta.url),
   call: "shown_store",
 };
 

@@ -9,8 +9,8 @@
 . ../../components/host-script/prelude.sh
 # shellcheck source=components/host-script/kernelModule.sh
 . ../../components/host-script/kernelModule.sh
-# shellcheck source=components/cluster-store-engine/shown.sh
-. ../../components/cluster-store-engine/shown.sh
+# shellcheck source=components/host-script/shown.sh
+. ../../components/host-script/shown.sh
 
 # Template for `docker version`. The first component in the output is the engine itself, and that
 # component's name shows whether the engine is Docker or another product.

@@ -209,10 +209,7 @@ check_unknown() { echo "no lists" >&2; exit 3; }
         "docker",
         `if [ "$1" = version ]; then echo ${version}; else [ "$*" = "system dial-stdio" ] && grep -q "GET /info" && printf '%s' '${answer}'; fi`,
       );
-      const { status, stdout } = run(
-        urlOf("components/cluster-store-engine/shown.sh"),
-        "shown_store",
-      );
+      const { status, stdout } = run(urlOf("components/host-script/shown.sh"), "shown_store");
       return status === 0 ? stdout : undefined;
     };
     const store = '"ClusterStore":"etcd://a:1","ClusterAdvertise":"b:2",';
