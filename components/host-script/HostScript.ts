@@ -1,6 +1,7 @@
 import type { local, remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { withAfter } from "../compat/firstRelease.ts";
+import { refuseAbandonedCreations } from "../lib/pulumi/abandoned.ts";
 import { gatedExceptInPreview } from "../lib/pulumi/gated.ts";
 import { prepareSdk } from "../lib/pulumi/sdk.ts";
 import {
@@ -32,6 +33,9 @@ export type { Host, HostScriptArgs, JumpHost, PinnedConnection, SshHost };
  * runs again. If the probe fails or the host does not respond, Pulumi prints a warning and changes
  * nothing. Probing a remote host needs OpenSSH 8.5 or newer on the workstation. The setting
  * `dockernet:probes: false` turns all probes off.
+ *
+ * A script goes on if its run is interrupted, so `check` and `up` should accept the object that an
+ * earlier `up` has made (docs/guides/when-something-is-lost.md).
  *
  * If the script has to run, and the host rejects its login, the preview fails
  * (docs/guides/ssh-logins.md).
@@ -69,9 +73,10 @@ export class HostScript {
   constructor(name: string, args: HostScriptArgs, opts?: pulumi.CustomResourceOptions) {
     // A program may have scripts and no component.
     prepareSdk();
+    refuseAbandonedCreations();
     const options = withAfter(opts, args.after);
     checkTimeLimits(args, options?.parent);
-    const step = describeStep(name, args, options?.parent);
+    const step = describeStep(name, args, options ?? {});
     logInEarly(step, options ?? {});
     const assessed = assessStepDrift(step);
     this.repairs = assessed.then(({ repairs }) => (isGone(step.host) ? 0 : repairs));

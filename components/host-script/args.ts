@@ -63,7 +63,7 @@ export interface HostScriptArgs {
   /**
    * True if the script's output is secret. Secret output is encrypted in the Pulumi state, hidden
    * while the script runs, and masked in drift messages. The error of a failed script still shows
-   * the output.
+   * the output, and a remote host keeps the output in `/run`, readable only by the script's user.
    * @default false
    */
   readonly secretOutput?: boolean;

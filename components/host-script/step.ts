@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import { type LastRun, lastRunOf, resourceNameOf, type Variables } from "../host-access/lastRun.ts";
 import {
@@ -15,18 +14,12 @@ import { assignments, LOCAL_PREAMBLE, readScript } from "../shell/scriptText.ts"
 import { forgetFailedLogins } from "../ssh-session/sessions.ts";
 import type { HostScriptArgs } from "./args.ts";
 import { assessDrift, type DriftAssessment, hasProbe, isDrift, reportAssessment } from "./drift.ts";
-import { secretsOf } from "./masking.ts";
+import { secretsOf, withSecretNames } from "./masking.ts";
+import { receiptVariables, shortHash } from "./receipt.ts";
 import { withVerbs } from "./verbs.ts";
 
 /** The default host of a script: the workstation that runs Pulumi. */
 const LOCAL: Host = { kind: "local" };
-
-/**
- * Returns a short hash that identifies a script in file names on the host. The resource name cannot
- * be used, because it may contain a slash or be too long.
- */
-const stepId = (...parts: readonly string[]) =>
-  createHash("sha256").update(JSON.stringify(parts)).digest("hex").slice(0, 16);
 
 /** Everything that is known about a `HostScript` before its command resource is declared. */
 export interface Step {
@@ -57,23 +50,31 @@ export interface Step {
 export function describeStep(
   name: string,
   args: HostScriptArgs,
-  parent: pulumi.Resource | undefined,
+  { parent, retainOnDelete }: pulumi.CustomResourceOptions,
 ): Step {
   const { host = LOCAL } = args;
   const resourceName = resourceNameOf(name, host);
   const text = readScript(args.script);
   const holder = holderOf(host, args.isOutsideEngine);
-  const variables = {
+  const lastRun = lastRunOf(resourceName, host, parent);
+  const given: Variables = {
     ...args.variables,
     ...vmVariables(host, holder),
     ...builtInVariables(name, args),
   };
+  const variables = withSecretNames(given, args.secretOutput === true, lastRun);
   const preamble = host.kind === "local" ? LOCAL_PREAMBLE : "";
+  const code = `${preamble}${withVerbs(text)}`;
+  const keepsReceipt = !retainOnDelete && hasObjectOnHost(args, text);
   // The variables go into the script text and not into the command line, because every error
   // message repeats the command line.
-  const stdin = pulumi.interpolate`${pulumi.all(variables).apply(assignments)}\n${preamble}${withVerbs(text)}`;
+  const stdin = pulumi.all(variables).apply((values) => {
+    const identity = (args.identity ?? []).map((each) => values[each]);
+    const object = [values.STEP, resourceName, identity];
+    const receipt = keepsReceipt && receiptVariables(object, [assignments(values), code]);
+    return `${assignments({ ...values, ...receipt })}\n${code}`;
+  });
   const isIdle = args.once === true || isGone(args.reaches ?? host);
-  const lastRun = lastRunOf(resourceName, host, parent);
   return {
     args,
     host,
@@ -90,10 +91,20 @@ export function describeStep(
   };
 }
 
-/** Returns a script's variable STEP, which changes with the names of the project and the stack. */
+/** A script on the workstation that has no probe only computes a value, as far as we can tell. */
+const hasObjectOnHost = (
+  { host = LOCAL, once, reaches, secretOutput }: HostScriptArgs,
+  text: string,
+): boolean => !once && !reaches && (host.kind === "ssh" || (hasProbe(text) && !secretOutput));
+
+/**
+ * Returns a script's variable STEP, which identifies the script in file names on the host. The
+ * resource's name may contain a slash or be too long. STEP changes with the names of the project and
+ * the stack.
+ */
 export function stepIdOf(name: string, script: URL): string {
   const fileName = script.pathname.replace(/.*\//, "");
-  return stepId(pulumi.getProject(), pulumi.getStack(), fileName, name);
+  return shortHash(pulumi.getProject(), pulumi.getStack(), fileName, name);
 }
 
 const builtInVariables = (name: string, { script, expected }: HostScriptArgs): Variables => ({

@@ -14,7 +14,8 @@
 # object that this stack created earlier, down, or holds. The output of up is printed between two
 # marker lines that separate it from any text of the login shell (see frame.sh). If the verb up
 # fails, down undoes its work. A failed update is not undone, because the object existed before the
-# update.
+# update. Neither is an up whose output nobody receives: the receipt (receipt.sh) keeps that output,
+# and the verb receipt prints it.
 #
 # Variables:
 #   STEP      the id of the HostScript resource; runs with the same id never overlap on a host
@@ -32,6 +33,8 @@
 . ../shell/frame.sh
 # shellcheck source=components/shell/path.sh
 . ../shell/path.sh
+# shellcheck source=components/host-script/receipt.sh
+. ./receipt.sh
 set -eu
 umask 022 # files for other users are readable whatever the login's umask; scripts with secrets set their own
 LC_ALL=C
@@ -87,9 +90,15 @@ existed() { : >"$kept/existed"; }
 # found drift or because the component knows that the object is lost.
 repairing() { [ -n "$dockernet_repairs" ]; }
 
+# Runs when a verb exits. The down of a failed up runs in the shell of that up, because the values
+# that the script has read from the host at its top are outdated by then.
 undo() {
   code=$?
-  if [ "$code" -ne 0 ] && [ -n "${undone:-}" ] && [ ! -e "$kept/existed" ]; then down; fi
+  if [ "$code" -eq 0 ] && [ "$VERB" != down ] && ! expected; then code=1; fi
+  if [ "$code" -ne 0 ] && [ -n "${undone:-}" ] && [ ! -e "$kept/existed" ]; then
+    (down) >&2
+    dockernet_remove_receipt
+  fi
   exit "$code"
 }
 
@@ -99,35 +108,59 @@ verb() {
   trap late TERM # sent by timeout
   trap undo EXIT
   if [ "$1" = down ]; then
+    dockernet_note_begun down
     down
     return
   fi
-  check >&2                             # only the output of up is a result
+  check >&2 # only the output of up is a result
+  if dockernet_has_finished; then existed; fi
   if [ "$1" = up ]; then undone=yes; fi # if it fails
+  dockernet_note_begun "${dockernet_run-}"
   up
+  expected # also if up has set an EXIT trap of its own
 }
 
 expected() {
   if [ -z "${EXPECTED:-}" ]; then return; fi
-  wrong=$(grep -Evx "$EXPECTED" "$kept/out" || [ -s "$kept/out" ] || echo nothing)
+  # grep exits with 1 if every line matches, and with 2 after an error.
+  wrong=$(grep -Evx -e "$EXPECTED" "$kept/out") || [ "$?" -eq 1 ] || return 1
+  [ -s "$kept/out" ] || wrong=nothing
   [ -z "$wrong" ] || {
     echo "the script printed what was not expected: $(echo "$wrong" | head -n 1 | cut -c 1-80)" >&2
+    : >"$kept/out" # the rest may be secret
     return 1
   }
 }
 
-# run VERB: runs the verb, and prints its output once the verb has finished. If the SSH connection
-# has dropped, printing fails, and so the up counts as failed.
-run() {
+# Waits for the end of any earlier run, and then makes this run's private folder, `kept`.
+dockernet_begin() {
   for folder in /run /run/lock "${TMPDIR:-/tmp}"; do
     if [ -w "$folder" ]; then break; fi
   done
   trap tidy EXIT
   trap late TERM
-  # shellcheck disable=SC2034 # used by the script
-  VERB=$1
   alone
   kept=$(mktemp -d "$folder/dockernet-${STEP-}.XXXXXX")
+}
+
+# Prints "none", or "finished" and what this script's last run would have printed. That output is in
+# hexadecimal, because the caller (receipt.ts) has markers of its own around the answer.
+dockernet_print_receipt() {
+  dockernet_begin
+  if ! dockernet_has_finished; then
+    echo none
+    return
+  fi
+  sed 1d "$dockernet_receipt.result" >"$kept/out"
+  framed "$kept/out" >"$kept/framed"
+  echo finished
+  od -An -v -tx1 "$kept/framed"
+}
+
+# run VERB: runs the verb, and prints its output once the verb has finished.
+run() {
+  VERB=$1
+  dockernet_begin
   trap : TERM PIPE
   # The script's up or down runs with the lock's file descriptor closed and its output redirected to
   # files. Otherwise the background processes that it starts would inherit the lock and the output
@@ -148,13 +181,17 @@ run() {
   if [ "$code" -ne 0 ] && [ ! -s "$kept/err" ]; then
     echo "${STEP:-the script}: a command failed without a message, exit code $code" >"$kept/err"
   fi
+  # The receipt comes first, because printing fails or blocks if the connection has dropped.
+  case $code-$1 in
+  0-down) dockernet_remove_receipt ;;
+  0-*) dockernet_note_result "$kept/out" ;;
+  esac
   bounded "$kept/err" >&2 || :
-  if [ "$code" -ne 0 ]; then
-    bounded "$kept/out" || :
-  elif [ "$1" != down ] && ! { expected && framed "$kept/out"; }; then
-    code=1
-    if [ "$1" = up ] && [ ! -e "$kept/existed" ]; then down >&2; fi
-  fi
+  case $code-$1 in
+  0-down) ;;
+  0-*) framed "$kept/out" ;;
+  *) bounded "$kept/out" || : ;;
+  esac
   return "$code"
 }
 
@@ -165,7 +202,7 @@ dockernet_check_machine() {
   # An object on the engine's storage has moved to the successor.
   if [ "$1" = down ] && [ -n "${dockernet_storage-}" ]; then return; fi
   case $1-$(dockernet_find_token "$dockernet_token") in
-  *-present) return ;;
+  *-present | receipt-absent) return ;;
   down-absent) exit 0 ;; # the object has ended with its VM
   *-absent) echo "this is another machine than the recorded VM, and was left unchanged; run pulumi up again, without --target" >&2 ;;
   *) echo "cannot read $dockernet_tokens, which shows whether this is the recorded VM; dmesg may show the cause" >&2 ;;
@@ -179,8 +216,10 @@ dockernet_check_machine "${1-}"
 # output (frame.sh), and any text of the login shell.
 PULUMI_COMMAND_STDOUT=$(unframed "${PULUMI_COMMAND_STDOUT:-}")
 dockernet_repairs=${2-}
+dockernet_locate_receipt
 case "${1:-}" in
 up | update | down) run "$1" ;; # the last line, since a command in a verb may read the rest of standard input
+receipt) dockernet_print_receipt ;;
 holds)
   # The functions that report drift are defined only during a drift probe (the verb holds), so that
   # they cannot shadow a script's own function in other verbs. The prefix of the printed line must
@@ -191,12 +230,12 @@ holds)
   }
   drifted() { dockernet_answer drifted "$1"; }
   lost() { dockernet_answer lost "$1"; }
-  # shellcheck disable=SC2034 # used by the script
   VERB=holds
   holds
+  if dockernet_is_overtaken; then drifted "a run that Pulumi has not recorded may have changed it"; fi
   ;;
 *)
-  echo "usage: sh -s -- up|update|down|holds" >&2
+  echo "usage: sh -s -- up|update|down|holds|receipt" >&2
   exit 2
   ;;
 esac

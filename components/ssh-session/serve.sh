@@ -18,10 +18,12 @@ say() { printf '%s %s\n' "$MARK" "$*" >&5; }
 
 # in_pieces NUMBER [KIND]: passes standard input on. awk may wait for the end of its input.
 in_pieces() {
-  base64 | awk -v prefix="$MARK $1" -v kind="${2:-out}" '
+  { base64 || echo !; } | awk -v prefix="$MARK $1" -v kind="${2:-out}" '
+    /!/ { has_failed = 1; exit }
     { piece = piece $0; total += length($0) }
     length(piece) >= 380 { print prefix, kind, piece; fflush(); piece = "" }
     END {
+      if (has_failed) exit # without its total, the answer counts as damaged
       if (piece != "") { print prefix, kind, piece; fflush() }
       printf "%s total %s %d\n", prefix, kind, total
     }' >&5

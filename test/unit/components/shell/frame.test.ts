@@ -84,7 +84,7 @@ describe("the output of a host script, framed by markers", () => {
   });
   it("is printed without markers if the script fails, and no temporary file remains", () => {
     const { stdout, stderr, status } = runVerb("echo half; echo why >&2; return 3");
-    assert.deepEqual([stdout, stderr, status], ["half\ndown\n", "why\n", 3]);
+    assert.deepEqual([stdout, stderr, status], ["half\n", "why\ndown\n", 3]);
     for (const folder of ["/run", "/run/lock", tmpdir()])
       assert.deepEqual(
         readdirSync(folder).filter((name) => name.startsWith("dockernet-frame-test")),

@@ -1,0 +1,59 @@
+# shellcheck shell=sh
+# A script's receipt tells which run has last worked on the script's object. Pulumi records a run
+# only if Pulumi is still there when the run ends, so after an interruption only the host knows.
+# verbs.sh includes this file. A receipt is two files in memory, which down or a boot removes:
+#   NAME.begun   dockernet_run of the last run that may have changed the object
+#   NAME.result  dockernet_run of the last up or update that has succeeded, and then its output
+#
+# Variables, both empty for a script that keeps no receipt:
+#   dockernet_object  a hash of the script's name and identity
+#   dockernet_run     a hash of the script's text and variables
+
+# Sets dockernet_receipt to the receipt's path without the suffix, or to nothing.
+dockernet_locate_receipt() {
+  dockernet_receipt=
+  [ -n "${dockernet_object-}" ] || return 0
+  # A relative path means another object in each clone of a project.
+  dockernet_place=$(pwd -P 2>/dev/null | cksum)
+  for dockernet_folder in /run "${XDG_RUNTIME_DIR:-/run}"; do
+    # shellcheck disable=SC3067 # dash, bash and BusyBox have -O
+    if [ -O "$dockernet_folder" ] && [ -w "$dockernet_folder" ]; then
+      dockernet_receipt=$dockernet_folder/dockernet-$dockernet_object-${dockernet_place%% *}
+      return
+    fi
+  done
+}
+
+# dockernet_write_receipt SUFFIX: replaces a file of the receipt with standard input. A full /run
+# must not keep a step from running, so after a failure the file is merely missing.
+dockernet_write_receipt() (
+  [ -n "$dockernet_receipt" ] || return 0
+  umask 077
+  file=$dockernet_receipt.$1
+  if cat >"$file.new" && mv "$file.new" "$file"; then return; fi
+  rm -f "$file.new" "$file"
+)
+
+# dockernet_note_begun RUN
+dockernet_note_begun() { echo "$1" | dockernet_write_receipt begun; }
+
+# dockernet_note_result FILE
+dockernet_note_result() { { echo "${dockernet_run-}" && cat "$1"; } | dockernet_write_receipt result; }
+
+dockernet_remove_receipt() {
+  [ -z "$dockernet_receipt" ] || rm -f "$dockernet_receipt.begun" "$dockernet_receipt.result"
+}
+
+# Succeeds if this script, with these variables, has made the object that is on the host.
+dockernet_has_finished() {
+  [ -n "$dockernet_receipt" ] && [ -e "$dockernet_receipt.result" ] || return 1
+  dockernet_finished_run=$(head -n 1 "$dockernet_receipt.result") || exit 1
+  [ "$dockernet_finished_run" = "$dockernet_run" ]
+}
+
+# Succeeds if a down, or a run with other text or variables, has begun since this script's last run.
+dockernet_is_overtaken() {
+  [ -n "$dockernet_receipt" ] && [ -e "$dockernet_receipt.begun" ] || return 1
+  dockernet_begun_run=$(cat "$dockernet_receipt.begun") || exit 1
+  [ "$dockernet_begun_run" != "$dockernet_run" ]
+}

@@ -1,0 +1,82 @@
+import { setTimeout } from "node:timers/promises";
+import * as pulumi from "@pulumi/pulumi";
+import { forTerminal } from "../util/controlCharacters.ts";
+import { run } from "../util/run.ts";
+import { nameIn, typeIn } from "../util/urn.ts";
+import { labRecoverCommand, recoverCommand } from "./commandLines.ts";
+import { connection, perRun, refusal } from "./sdk.ts";
+
+// Pulumi only warns of a creation that an interrupted run has left pending. If the program no
+// longer declares the resource, the update succeeds, and the object stays on its host for ever.
+
+interface PendingOperation {
+  readonly type: string;
+  readonly resource: { readonly urn: string; readonly inputs?: { readonly create?: unknown } };
+}
+
+const EXPORT_MS = 60_000;
+const EXPORT_ATTEMPTS = 3;
+
+export const keyOf = (type: string, name: string): string => `${type}::${name}`;
+
+/** Fails the run at its end, if the program has not declared a resource whose creation is pending. */
+export const refuseAbandonedCreations = perRun((): void => {
+  // An inline program or a provider outlives the run, and may not share the CLI's backend.
+  if (!connection() || !process.env.PULUMI_NODEJS_MONITOR) return;
+  const declared = new Set<string>();
+  pulumi.runtime.registerStackTransformation(({ type, name }) => {
+    declared.add(keyOf(type, name));
+    return undefined;
+  });
+  void readPendingOperations().then((operations) => {
+    if (operations.length === 0) return;
+    process.once("beforeExit", () => {
+      const names = abandonedCreations(operations, declared);
+      if (names.length > 0 && !pulumi.log.hasErrors()) throw refusal(messageFor(names));
+    });
+  });
+});
+
+/** Returns the names of dockernet's pending creations whose {@link keyOf} is not in `declared`. */
+export function abandonedCreations(
+  operations: readonly PendingOperation[],
+  declared: ReadonlySet<string>,
+): string[] {
+  const isOurs = ({ urn, inputs }: PendingOperation["resource"]): boolean =>
+    /::(.+\$)?dockernet:.*::/.test(urn) || / sh -s -- up\b/.test(String(inputs?.create));
+  const urns = operations
+    .filter(({ type, resource }) => type === "creating" && isOurs(resource))
+    .map(({ resource }) => resource.urn)
+    .filter((urn) => !declared.has(keyOf(typeIn(urn), nameIn(urn))));
+  return [...new Set(urns.map(nameIn))];
+}
+
+const messageFor = (names: readonly string[]): string =>
+  forTerminal(
+    `an interrupted run may have created ${names.join(", ")}, which the program no longer declares. ` +
+      `So that nothing stays behind, first run: ${labRecoverCommand() || recoverCommand()}`,
+  );
+
+/**
+ * No call of the SDK returns pending operations. If the CLI cannot be asked either, Pulumi's own
+ * warning has to do.
+ */
+async function readPendingOperations(): Promise<readonly PendingOperation[]> {
+  const stack = `${pulumi.getOrganization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
+  const args = ["stack", "export", "--stack", stack, "--non-interactive"];
+  const options = { input: "", timeoutMs: EXPORT_MS, env: { PULUMI_SKIP_UPDATE_CHECK: "true" } };
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return JSON.parse(await run("pulumi", args, options)).deployment?.pending_operations ?? [];
+    } catch (error) {
+      // With a file backend, a read fails if this run is writing the state at that moment.
+      const isRace = String(error).includes("failed to load checkpoint");
+      if (isRace && attempt < EXPORT_ATTEMPTS) {
+        await setTimeout(100);
+        continue;
+      }
+      await pulumi.log.debug(`cannot read the pending operations: ${error}`);
+      return [];
+    }
+  }
+}
