@@ -65,6 +65,16 @@ client_urls() { printf '%s\n' "${PEERS:?}" | cut -d ' ' -f 2 | paste -sd , -; }
 # URLs and the learner flag.
 rows() { ctl "$1" 3 member list | grep -E '^[0-9a-f]+, (un)?started, ' || :; }
 
+# sure_rows URLS: prints like rows, but fails unless the cluster lists its members within 3 attempts.
+sure_rows() {
+  for _ in 1 2 3; do
+    if rows "$1" | grep .; then return; fi
+    sleep 0.5
+  done
+  echo "etcd: the cluster did not list its members at $1" >&2
+  return 1
+}
+
 # entry URLS PEER_URL: prints the member list's row for the member that has PEER_URL.
 entry() { rows "$1" | grep -F ", $2, " || :; }
 id_of() { printf '%s\n' "${1%%,*}"; }
@@ -111,5 +121,7 @@ remove_member() {
   if [ -n "${leader:-}" ] && [ -n "${heir:-}" ]; then ctl "$leader" 5 move-leader "$heir" >/dev/null || :; fi
   leader='' heir=''
   # shellcheck disable=SC2034 # for the caller's message
-  said=$(ctl "$1" 5 member remove "$id") || ! rows "$1" | grep -q "^$id, "
+  if said=$(ctl "$1" 5 member remove "$id"); then return; fi
+  remaining=$(rows "$1")
+  [ -n "$remaining" ] && ! printf '%s\n' "$remaining" | grep -q "^$id, "
 }

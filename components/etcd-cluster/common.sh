@@ -68,8 +68,9 @@ last_command() {
 # Recreates a missing $STATE/bootstrap by extracting the --initial-cluster flags from the member's
 # last command line.
 keep_bootstrap() {
-  [ -e "$STATE/bootstrap" ] ||
-    last_command | sed -n 's/.* \(--initial-cluster-token .* --initial-cluster-state [a-z]*\) .*/\1/p' >"$STATE/bootstrap"
+  [ ! -e "$STATE/bootstrap" ] || return 0
+  started_with=$(last_command)
+  echo "$started_with" | sed -n 's/.* \(--initial-cluster-token .* --initial-cluster-state [a-z]*\) .*/\1/p' >"$STATE/bootstrap"
 }
 
 # Prints a shell command that copies the certificates to a folder that etcd's non-root user can

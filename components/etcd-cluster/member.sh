@@ -246,10 +246,14 @@ down() {
   : "${NAME:?}"
   as_root
   refuse_data unmounted unreadable
+  # An unreadable token must not count as another cluster's.
+  for home in "$STATE" "$PRIVATE"; do
+    [ ! -e "$home/token" ] || cat "$home/token" >/dev/null
+  done
   if [ -n "${TOKEN-}" ] && ! (check_claim); then return; fi
   refuse_data read-only
   own_urls
-  leave
+  if [ "${VERB-}" = up ]; then leave_or_stay; else leave; fi
   stop_systemd
   stop_nohup
   rm -rf "$STATE" "$PRIVATE" "$LOG" "$CERTIFICATES"

@@ -18,6 +18,8 @@ own_urls() {
 ANSWER_SEC=30
 CATCH_UP_SEC=120
 HEALTH_SEC=60
+# How long a failed new member tries to leave, in seconds. An undo has 30 s after a timeout.
+LEAVE_SEC=10
 # How long the drift probe waits for the member to have a leader, in seconds. An election takes up
 # to 2 s.
 ELECTION_SEC=3
@@ -126,7 +128,8 @@ wanted() { case ,$MEMBERS, in *",${1:-=}="* | *"=$2,"*) ;; *) return 1 ;; esac }
 # Removes the entries that would keep the cluster from accepting a new member: this member's own old
 # entry, whose data is lost, and unresponsive members that are no longer configured.
 forget() {
-  rows "$CLUSTER" | while read -r row; do
+  members=$(sure_rows "$CLUSTER")
+  echo "$members" | while read -r row; do
     name=$(column "$row" 3) peer=$(column "$row" 4) client=$(column "$row" 5)
     if [ "$peer" = "$PEER" ] && [ "${name:-$NAME}" = "$NAME" ]; then
       [ "$(column "$row" 2)" = started ] || continue
@@ -145,7 +148,8 @@ learner() { [ "$(minor "$(version_of "$(program_folder)/etcd")")" = 3 ] || echo 
 # placeholder names, because a member that has not started has no name, and etcd compares only the
 # URLs.
 member_list() {
-  rows "$CLUSTER" | awk -F ', ' -v name="$NAME" -v own="$PEER" '{
+  members=$(sure_rows "$CLUSTER") || return
+  echo "$members" | awk -F ', ' -v name="$NAME" -v own="$PEER" '{
     count = split($4, urls, ",")
     for (each = 1; each <= count; each++) printf "%s%s=%s", (out++ ? "," : ""), (urls[each] == own ? name : "m" NR), urls[each]
   }'
@@ -162,7 +166,8 @@ join() {
     }
     until row=$(entry "$CLUSTER" "$PEER") && [ -n "$row" ]; do sleep 0.1; done
   fi
-  remember "$(member_list)" existing
+  initial_cluster=$(member_list)
+  remember "$initial_cluster" existing
   start
   catch_up
 }
@@ -303,8 +308,33 @@ restart() {
 }
 
 # Removes this member from the cluster, so that the member no longer counts towards the quorum. Does
-# nothing if the cluster has no quorum or no other voting member.
+# nothing if the cluster has no quorum or no other voting member. The removal may fail, because in a
+# destroy all members leave at once. If the cluster goes on, quorum.sh has removed the member before.
 leave() {
   if [ -z "${CLIENT_PORT:-}" ] || ! has_data || [ -z "$(healthy "$OWN" 1)" ] || [ "$(voters "$OWN")" -le 1 ]; then return 0; fi
   remove_member "$(rows "$OWN" | awk -F ', ' '$5 { print $5 }' | paste -sd , -)" "$(own_row "$OWN")" || :
+}
+
+# Takes the member of a failed first up out of its cluster. The cluster goes on, unlike in a destroy,
+# and may need this member's vote. So the script exits, and the member stays, unless the cluster has
+# removed the member or has never had a quorum.
+leave_or_stay() {
+  has_data || return 0
+  stays="so that its cluster keeps the quorum, it stays on this host; run up again"
+  if ! find_cluster 2; then
+    if grep -q -e '--initial-cluster-state existing' "$STATE/bootstrap"; then
+      refuse "it cannot leave while its cluster does not answer; $stays"
+    fi
+    return
+  fi
+  members=$(rows "$CLUSTER")
+  [ -n "$members" ] || refuse "its cluster does not list the members; $stays"
+  row=$(printf '%s\n' "$members" | grep -F ", $PEER, ") || return 0
+  [ "$row" != "$members" ] || return 0
+  # etcd refuses a removal while a member has been connected for less than 5 s.
+  end=$(($(date +%s) + LEAVE_SEC))
+  until remove_member "$CLUSTER" "$row"; do
+    [ "$(date +%s)" -lt "$end" ] || refuse "it could not leave its cluster ($(reason "$said")); $stays"
+    sleep 1
+  done
 }

@@ -137,13 +137,14 @@ stop_systemd() {
 # Succeeds if the member is already running with the wanted unit file. If only comments differ, such
 # as the owner mark, the file is updated without a restart.
 unchanged_systemd() {
-  unit >"$UNIT_FILE.new"
+  # The caller's `if` switches `set -e` off.
+  unit >"$UNIT_FILE.new" || exit
   # The units of earlier releases give other advice, which is no reason for a restart.
-  [ ! -e "$UNIT_FILE" ] || sed -i "s/echo The etcd data is gone[^;]*;/echo $NO_DATA_ADVICE;/" "$UNIT_FILE"
+  [ ! -e "$UNIT_FILE" ] || sed -i "s/echo The etcd data is gone[^;]*;/echo $NO_DATA_ADVICE;/" "$UNIT_FILE" || exit
   same_settings "$UNIT_FILE.new" "$UNIT_FILE" && running || return
-  mv "$UNIT_FILE.new" "$UNIT_FILE"
-  systemctl daemon-reload
-  systemctl --quiet enable "$UNIT"
+  mv "$UNIT_FILE.new" "$UNIT_FILE" || exit
+  systemctl daemon-reload || exit
+  systemctl --quiet enable "$UNIT" || exit
 }
 
 holds_systemd() {

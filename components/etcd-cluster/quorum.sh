@@ -68,7 +68,11 @@ await_all() {
 }
 
 # Prints the member list's rows for members whose peer URL is no longer configured.
-unwanted() { rows "$(client_urls)" | awk -F ', ' -v peers="$(echo "$PEERS" | cut -d ' ' -f 3 | paste -sd ' ' -)" 'index(" " peers " ", " " $4 " ") == 0'; }
+unwanted() {
+  members=$(sure_rows "$(client_urls)") || return
+  peer_urls=$(echo "$PEERS" | cut -d ' ' -f 3 | paste -sd ' ' -)
+  echo "$members" | awk -F ', ' -v peers="$peer_urls" 'index(" " peers " ", " " $4 " ") == 0'
+}
 
 # remove_when_safe ROW: removes a member, with retries. etcd refuses a removal while any member has
 # been connected to the others for less than 5 seconds.
@@ -139,8 +143,13 @@ up() {
   fi
   # After a member's address has changed, etcd still lists the member under the old address. Update
   # the addresses first, or that member would be removed as no longer configured.
-  if [ -n "$(unwanted)" ]; then echo "$PEERS" | while read -r _ url peer; do place_member "$url" "$peer" || exit; done; fi
-  unwanted | while read -r row; do
+  leavers=$(unwanted)
+  if [ -n "$leavers" ]; then
+    echo "$PEERS" | while read -r _ url peer; do place_member "$url" "$peer" || exit; done
+    leavers=$(unwanted)
+  fi
+  echo "$leavers" | while read -r row; do
+    [ -n "$row" ] || continue
     remove_when_safe "$row"
     await_all
   done
