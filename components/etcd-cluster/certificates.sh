@@ -17,6 +17,8 @@
 # Variables:
 #   MEMBERS                one "NAME ADDRESS" line per member
 #   ROTATION               a label; changing the label renews all certificates. May be empty
+#   KEEPS_CA               "yes" if a new ROTATION must not change the CA, because a member does not
+#                          trust the next CA yet (rotation.ts); may be empty
 #   DAYS                   how long certificates are valid
 #   TOKEN                  the cluster's token
 #   DISCARDED              serial numbers of certificates to replace; may be empty
@@ -96,7 +98,11 @@ issue() {
   } 2>&1) || refuse "openssl failed: $(printf '%s\n' "$said" | grep -i error | tail -n 1)"
 }
 
-pair() { echo "$(in_base64 new.pem) $(in_base64 new.key)"; }
+pair() {
+  new_certificate=$(in_base64 new.pem) || exit
+  new_key=$(in_base64 new.key) || exit
+  echo "$new_certificate $new_key"
+}
 
 authority() {
   issue authority "etcd CA $(random_hex 4)" "$CA_DAYS" "-selfsign -keyfile new.key"
@@ -134,6 +140,7 @@ authorities() {
   [ -n "$next" ] || next=$(authority)
   if [ -n "$ca" ]; then
     case $(recorded settings) in "-$ROTATION "*) return ;; esac
+    [ -z "${KEEPS_CA-}" ] || return 0
     former=${ca%% *} ca=$next next=$(authority)
   else
     last='' ca=$(authority)

@@ -9,6 +9,7 @@ import { type KeyPair, readCertificates, serialsNotValidYet } from "./certificat
 import { CLOCK_FIX, describeClockOffset, nowSec, rejectsNewCertificates } from "./clocks.ts";
 import type { HostClock } from "./hostClocks.ts";
 import { readHostClocks } from "./hostClocks.ts";
+import { mustKeepCa } from "./rotation.ts";
 import type { Cluster } from "./validate.ts";
 
 /** A certificate, its private key, and the CAs that the certificate's holder trusts, in PEM. */
@@ -49,7 +50,11 @@ export function issueCertificates(
     name,
     {
       script: new URL("certificates.sh", import.meta.url),
-      variables: { ...settings, DISCARDED: checkClocks(name, settings, readClocks, component) },
+      variables: {
+        ...settings,
+        DISCARDED: checkClocks(name, settings, readClocks, component),
+        KEEPS_CA: mustKeepCa(cluster, name),
+      },
       identity: ["TOKEN"],
       determinedBy: ["MEMBERS", "ROTATION", "DAYS", "DISCARDED"],
       expected: "(settings|former|ca|next|client|member)( [A-Za-z0-9+/=._-]+)+",

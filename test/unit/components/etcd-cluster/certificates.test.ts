@@ -9,6 +9,7 @@ import {
   serialsNotValidYet,
 } from "../../../../components/etcd-cluster/certificateText.ts";
 import { BACKDATED_SEC, nowSec } from "../../../../components/etcd-cluster/clocks.ts";
+import { membersWithout } from "../../../../components/etcd-cluster/rotation.ts";
 import { withVerbs } from "../../../../components/host-script/verbs.ts";
 import { readFacts } from "../../../../components/shell/facts.ts";
 import { unframed } from "../../../../components/shell/frame.ts";
@@ -88,6 +89,15 @@ describe("the certificates of an etcd cluster", () => {
     assert.equal(new Set([...(subjects(made.ca) ?? []), ...(subjects(rotated.ca) ?? [])]).size, 3);
     const again = printed({ ROTATION: "2028" }, printed({ ROTATION: "2027" }, first));
     assert.equal(trusts(readCertificates(again).ca, made.client.certificate), false);
+  });
+
+  it("keep their CA if a rotation is taken back before it has reached every member", () => {
+    const interrupted = printed({ ROTATION: "2027" }, first);
+    const { ca } = readCertificates(interrupted);
+    const member = (NAME: string, CA: string) => ({ NAME, CA, PEER_PORT: "2380" });
+    const runs = [member("node1", ca), member("node2", made.ca), { NAME: "engine", CA: made.ca }];
+    assert.deepEqual(membersWithout(ca, runs), ["node2"]);
+    assert.equal(readCertificates(printed({ KEEPS_CA: "yes" }, interrupted)).ca, ca);
   });
 
   it("are reissued by the same CA when the validity period changes", () => {
