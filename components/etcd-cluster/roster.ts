@@ -1,8 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { serialOf, vmHolderOf } from "../host-access/vm.ts";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
+import { upCommand } from "../lib/pulumi/commandLines.ts";
 import { gated } from "../lib/pulumi/gated.ts";
-import { unknown } from "../lib/pulumi/sdk.ts";
+import { refusal, unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { vmOf } from "../machines/host.ts";
 import { guardLastCopy } from "./lastCopy.ts";
 import { digestOfRoster, type RecordedRoster, recordedRoster } from "./recordedRoster.ts";
@@ -31,18 +32,16 @@ export interface Membership {
  * unrecorded decision.
  */
 export function recordMembers(cluster: Cluster, token: pulumi.Output<string>): Membership {
-  const { component, name, continueFrom, options } = cluster;
+  const { name, continueFrom, options } = cluster;
   const settings = pulumi.output({ members: membersWithHosts(cluster), token, continueFrom });
-  const text = gated(settings, guardLastCopy(cluster, settings, token)).apply(async (declared) => {
-    const last = await recordedRoster(declared.token, cluster.members);
-    if (last && isCurrent(last, declared)) return rosterText(last);
-    const next = nextRoster(last, declared, new Date());
-    const warning = recoveryWarning(last, next);
-    if (warning) await pulumi.log.warn(`etcd cluster ${name}: ${warning}`, component);
-    // A request to recover the cluster from one member (`continueFrom`) is recorded with the time
-    // of the update. A preview cannot know that time, so its result is unknown.
-    return continueFrom && pulumi.runtime.isDryRun() ? (unknown as string) : rosterText(next);
-  });
+  const decision = gated(settings, guardLastCopy(cluster, settings, token)).apply((declared) =>
+    decide(cluster, declared),
+  );
+  // A request to recover the cluster from one member (`continueFrom`) is recorded with the time of
+  // the update. A preview cannot know that time, so its result is unknown.
+  const text = decision.apply(({ next, isNew }) =>
+    isNew && continueFrom && pulumi.runtime.isDryRun() ? (unknown as string) : rosterText(next),
+  );
   const expected =
     "exists (yes|no|lost)|(token|asked) [^ ]+|alone [^ ]+ [^ ]+|(member|former)( [^ ]+){5}";
   const variables = { TEXT: text };
@@ -51,7 +50,38 @@ export function recordMembers(cluster: Cluster, token: pulumi.Output<string>): M
     { script: RECORD, variables, expected },
     options,
   );
-  return { roster: stdout.apply(readRoster), rosterDigest: stdout.apply(digestOfRoster) };
+  const recorded = gated(stdout, announceRecovery(cluster, decision, stdout));
+  return { roster: recorded.apply(readRoster), rosterDigest: recorded.apply(digestOfRoster) };
+}
+
+interface Decision {
+  readonly next: Roster;
+  readonly isNew: boolean;
+  /** Set if the cluster must be recovered from one member. */
+  readonly warning?: string | undefined;
+}
+
+async function decide({ members }: Cluster, declared: RosterSettings): Promise<Decision> {
+  const last = await recordedRoster(declared.token, members);
+  if (last && isCurrent(last, declared)) return { next: last, isNew: false };
+  const next = nextRoster(last, declared, new Date());
+  return { next, isNew: true, warning: recoveryWarning(last, next) };
+}
+
+/** Throws if `--target` has left the roster out, because the members would wait for a lost quorum. */
+async function announceRecovery(
+  { component, name }: Cluster,
+  decision: pulumi.Output<Decision>,
+  stdout: pulumi.Output<string>,
+): Promise<void> {
+  const [decided, recorded] = await Promise.all([valueIfKnown(decision), valueIfKnown(stdout)]);
+  if (!decided?.warning) return;
+  if (recorded !== undefined && recorded !== rosterText(decided.next)) {
+    const fact =
+      "a replaced VM has cost the cluster its quorum, and --target leaves out the recovery";
+    throw refusal(`etcd cluster ${name}: ${fact}. Run: ${upCommand()}`, component);
+  }
+  await pulumi.log.warn(`etcd cluster ${name}: ${decided.warning}`, component);
 }
 
 function membersWithHosts({ members, identities }: Cluster): pulumi.Output<RosterMember[]> {
