@@ -8,6 +8,7 @@ import {
   objectsOn,
   removalSteps,
 } from "./engines.ts";
+import { describeRecording, type PendingScripts } from "./pendingScripts.ts";
 import {
   CONTAINER,
   inPlain,
@@ -68,7 +69,7 @@ export function progressOf(
   return { created: { containers, networks }, doubtful, deletedIds };
 }
 
-/** Asks the engines what a killed run has left. A pending script needs nothing: `up` reruns it. */
+/** Asks the engines what a killed run has left. pendingScripts.ts does the same for scripts. */
 export async function surveyPending(
   operations: readonly PendingOperation[],
   state: readonly StateResource[],
@@ -111,6 +112,7 @@ export async function withoutDeleted(
 
 export function pendingSteps(
   operations: readonly PendingOperation[],
+  scripts: PendingScripts,
   repair: Finding["repair"],
 ): Finding[] {
   const names = operations.map(({ type, resource }) => `${type} ${nameIn(resource.urn)}`);
@@ -128,7 +130,9 @@ export function pendingSteps(
   return stepFor(operations, {
     id: "pending",
     what: `a run was interrupted while ${names.join(", ")}`,
-    fix: "removes these pending operations from the state",
+    fix: [...describeRecording(scripts), "removes these pending operations from the state"].join(
+      "; ",
+    ),
     repair,
   });
 }

@@ -8,6 +8,7 @@ import { outdatedPlan, type PassedGate, passLockGate } from "./lockGate.ts";
 import { dataAdvice, etcdAdvice, lossSteps, refuseProtected } from "./losses.ts";
 import { lostHosts } from "./lostHosts.ts";
 import { pendingSteps, surveyPending, withoutDeleted } from "./pending.ts";
+import { scriptRemovalSteps, sortPendingScripts, withPendingScripts } from "./pendingScripts.ts";
 import { projectFolder } from "./project.ts";
 import { backendInUse, cancelRun, exportState, fullNameOf, importState, locksOf } from "./stack.ts";
 import { inPlain, type StateResource } from "./state.ts";
@@ -80,6 +81,11 @@ async function planRepairs(
     request.lost ?? [],
   );
   const pending = await surveyPending(operations, kept.map(inPlain));
+  const scripts = sortPendingScripts(
+    operations,
+    kept,
+    lost.flatMap(({ machines }) => machines),
+  );
   const unrecorded = request.unrecorded
     ? await unrecordedSteps(stack, request, resources.map(inPlain), operations)
     : [];
@@ -88,17 +94,19 @@ async function planRepairs(
     if (!isDeepStrictEqual(await exportState(stack), exported)) throw outdatedPlan();
   };
   const rewrite = async (): Promise<void> => {
+    const settled = await withPendingScripts(scripts, await withoutDeleted(operations, kept));
     await refuseChangedState();
-    await importState(stack, exported, await withoutDeleted(operations, kept));
+    await importState(stack, exported, settled);
   };
   // The pending operations are the proof for the removals, so the state changes last.
   const steps = [
     ...(gate.stale.length + operations.length > 0 ? orphanStepsIn(folder) : []),
     ...pending.steps,
+    ...scriptRemovalSteps(scripts),
     ...unrecorded,
     ...swarms.steps,
     ...gate.stale.map((lock) => staleLockStep(lock, () => cancelRun(stack))),
-    ...pendingSteps(operations, forgotten.length === 0 ? rewrite : undefined),
+    ...pendingSteps(operations, scripts, forgotten.length === 0 ? rewrite : undefined),
     ...lossSteps(lost, forgotten, rewrite),
   ];
   return {

@@ -9,6 +9,9 @@ export interface StateResource {
   readonly id?: string;
   /** True for a replaced resource that Pulumi has yet to delete. */
   readonly delete?: boolean;
+  /** True for a resource that Pulumi has deleted, and has yet to create again. */
+  readonly pendingReplacement?: boolean;
+  readonly additionalSecretOutputs?: readonly string[];
   readonly protect?: boolean;
   readonly parent?: string | undefined;
   /** `URN::ID` */
@@ -62,20 +65,27 @@ export function without(
 
   const kept: StateResource[] = [];
   for (const resource of resources.filter((each) => !removed.includes(each))) {
-    const { parent, dependencies, propertyDependencies, deletedWith, replaceWith } = resource;
-    const byProperty = Object.entries(propertyDependencies ?? {}).map(([key, urns]) => [
-      key,
-      urns?.filter(holds) ?? null,
-    ]);
-    kept.push({
-      ...resource,
-      parent: nearestKept(parent),
-      dependencies: dependencies?.filter(holds),
-      propertyDependencies: propertyDependencies && Object.fromEntries(byProperty),
-      deletedWith: holds(deletedWith) ? deletedWith : undefined,
-      replaceWith: replaceWith?.filter(holds),
-    });
+    kept.push({ ...keepingEdges(resource, holds), parent: nearestKept(resource.parent) });
     earlier.add(resource.urn);
   }
   return kept;
+}
+
+/** Returns a resource with only the edges to those URNs for which `holds` is true. */
+export function keepingEdges(
+  resource: StateResource,
+  holds: (urn: string | undefined) => boolean,
+): StateResource {
+  const { dependencies, propertyDependencies, deletedWith, replaceWith } = resource;
+  const byProperty = Object.entries(propertyDependencies ?? {}).map(([key, urns]) => [
+    key,
+    urns?.filter(holds) ?? null,
+  ]);
+  return {
+    ...resource,
+    dependencies: dependencies?.filter(holds),
+    propertyDependencies: propertyDependencies && Object.fromEntries(byProperty),
+    deletedWith: holds(deletedWith) ? deletedWith : undefined,
+    replaceWith: replaceWith?.filter(holds),
+  };
 }

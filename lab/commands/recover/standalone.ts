@@ -22,7 +22,7 @@ export const standaloneRecover = (): Command =>
     .description(
       "Prepares a stack of this Pulumi project for the next pulumi up. Without a flag, removes what " +
         "a killed run has left: its lock, its pending operations, and the containers that it was " +
-        "creating. Shows the plan, asks, and first saves a copy of the state. Never removes a volume. " +
+        "creating. Records the scripts that have finished on their hosts. Shows the plan, asks, and first saves a copy of the state. Never removes a volume. " +
         "Exit codes: 0 done, 1 the plan was not carried out, 2 refused or failed.",
     )
     .option("-s, --stack <name>", "stack to recover; by default the selected stack")

@@ -1,5 +1,7 @@
 import { DIGESTS_LABEL } from "../../../components/lib/util/digest.ts";
 import type { Finding } from "../../../components/lib/util/finding.ts";
+import { sortPendingScripts, withPendingScripts } from "../../recovery/pendingScripts.ts";
+import { exportState, importState } from "../../recovery/stack.ts";
 import { step } from "../../recovery/step.ts";
 import { restore } from "../state/copies.ts";
 import type { LostState } from "../state/lost.ts";
@@ -74,13 +76,30 @@ export const refreshStep = (environment: string, what: string): Finding =>
     id: "state-behind",
     what,
     fix:
+      "records the scripts that have finished meanwhile; " +
       "npx pulumi refresh --clear-pending-creates reads the actual state, then " +
       "containers and networks of this environment that the state does not know " +
       "are removed; volumes are kept",
     repair: async () => {
+      await recordFinishedScripts(environment);
       // Ignore the exit code: the refresh fails if a host is missing, and the next `pulumi up`
       // recreates that host.
       await pulumi(environment, ["refresh", "--clear-pending-creates"]);
       await removeUnknown(environment);
     },
   });
+
+/**
+ * A host that does not answer is no obstacle: the `pulumi up` at the end of the plan starts or
+ * recreates that host, and a script then finds its own object.
+ */
+async function recordFinishedScripts(environment: string): Promise<void> {
+  const exported = await exportState(environment);
+  const resources = exported.deployment?.resources ?? [];
+  const scripts = sortPendingScripts(exported.deployment?.pending_operations ?? [], resources, []);
+  if (scripts.toRecord.length + scripts.toRerun.length === 0) return;
+  const recorded = await withPendingScripts(scripts, resources, (name, reason) =>
+    console.log(`${name} stays unrecorded, and npx lab sweep finds what it has left: ${reason}`),
+  );
+  await importState(environment, exported, recorded);
+}
