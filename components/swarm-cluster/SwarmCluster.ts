@@ -18,8 +18,9 @@ import { checkAddresses, hasPlainAddresses } from "./checkAddresses.ts";
 import { checkJoin } from "./checkJoin.ts";
 import { declaredNodes } from "./declaredNodes.ts";
 import { refuseGuardedHandover } from "./handover.ts";
+import { leaversVariable } from "./leavers.ts";
 import { declareRejoin } from "./rejoin.ts";
-import { refuseRemovedNodes } from "./removedNodes.ts";
+import { findRemovedNodes } from "./removedNodes.ts";
 import { refuseManagersReplacedNewFirst } from "./replacementOrder.ts";
 import {
   dataPortProblem,
@@ -149,7 +150,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
     const declaredMembers = pulumi
       .all([nodes.filter(isAlive).flatMap(addressesOf), args.peers ?? []])
       .apply(([ofNodes, peers]) => [...ofNodes, ...peers]);
-    const accepted = valueIfKnown(validPlaces).then(async () => {
+    const removedIds = valueIfKnown(validPlaces).then(async () => {
       if (isGuarded) await refuseManagersReplacedNewFirst(this, name, nodes);
       await refuseDeadSwarmLeavers(
         name,
@@ -157,8 +158,9 @@ export class SwarmCluster extends pulumi.ComponentResource {
       );
       await refuseGuardedHandover(name, nodes, isGuarded ? declaredMembers : undefined);
       await checkAddresses(this, name, nodes, opts);
-      await refuseRemovedNodes(this, name, nodes);
+      return findRemovedNodes(this, name, nodes);
     });
+    const accepted = removedIds.then(() => undefined);
     const places = gated(validPlaces, accepted);
     const addresses = places.apply((known) =>
       known.flatMap(({ address, dataAddress }) => [address, dataAddress ?? []].flat()),
@@ -235,7 +237,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
           identity: Object.keys(shape),
           livesOn: [],
           spansHosts: member === first,
-          determinedBy: ["JOIN", "CLUSTER", "ADDRESS", "DATA_ADDRESS"],
+          determinedBy: ["JOIN", "CLUSTER", "ADDRESS", "DATA_ADDRESS", "REMOVED"],
           expected,
           secretOutput: member === first,
           ...(member === first && { hasExisted: hasSurvivingManager(this, name, otherManagers) }),
@@ -257,7 +259,8 @@ export class SwarmCluster extends pulumi.ComponentResource {
     const joinVariables = (member: SwarmNode) => {
       const join = { node: member, manager: first, clusterId: cluster, dataPort: port };
       const token = gated(printed("token"), checkJoin(this, name, join));
-      return { JOIN: first.address, CLUSTER: cluster, TOKEN: pulumi.secret(token) };
+      const REMOVED = removedIds.then((ids) => ids.get(member.nodeName) ?? "");
+      return { JOIN: first.address, CLUSTER: cluster, TOKEN: pulumi.secret(token), REMOVED };
     };
     const ids = nodes.map((member) =>
       member === first
@@ -280,6 +283,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
                 .flatMap((each, index) => (isAlive(each) ? nodeLine(all[index] ?? "", each) : []))
                 .join("\n"),
             ),
+          LEAVERS: leaversVariable(this, name, nodes, first),
           WITHIN: String(readyTimeoutSec),
         },
         expected: "[0-9]+ managers, [0-9]+ nodes",

@@ -25,6 +25,7 @@
 #   JOIN          the address of the first manager
 #   CLUSTER       the id of the swarm to join
 #   TOKEN         the join token
+#   REMOVED       the id of this engine's node, if the managers have removed that node; may be empty
 # shellcheck source=components/swarm-cluster/membership.sh
 . ./membership.sh
 # shellcheck source=components/host-script/look.sh
@@ -119,11 +120,21 @@ await_token() {
   no_majority
 }
 
+# Until an engine restarts, its containers stay attached to the overlays as the former node's.
+leave_if_removed() {
+  [ -n "${REMOVED-}" ] && [ "$state" != inactive ] || return 0
+  own_node=$(info '{{.Swarm.NodeID}}')
+  [ "$own_node" = "$REMOVED" ] || return 0
+  leave
+  restart_with_containers "the managers have removed this node"
+}
+
 up() {
   [ "$state" = inactive ] || existed
   mkdir -p "$STATE"
   note_networks
   echo "${OWNER-}" >"$STATE/owner"
+  leave_if_removed
   await_swarm
   [ "$state" != inactive ] || place_gwbridge
   if [ "$state" != inactive ] && ! is_member; then

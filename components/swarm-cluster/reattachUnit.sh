@@ -33,7 +33,7 @@ EOT
 }
 
 remove_reattach_unit() {
-  systemctl cat "$REATTACH_UNIT" >/dev/null 2>&1 || return 0
+  [ -e "/etc/systemd/system/$REATTACH_UNIT" ] || return 0
   systemctl --quiet disable --now "$REATTACH_UNIT"
   rm -f "$REATTACH_SCRIPT" "/etc/systemd/system/$REATTACH_UNIT"
   systemctl daemon-reload

@@ -1,54 +1,90 @@
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { askHost } from "../host-access/ask.ts";
-import { lastRunOf, resourceNameOf } from "../host-access/lastRun.ts";
+import { type LastRun, lastRunOf, resourceNameOf } from "../host-access/lastRun.ts";
 import { upCommand } from "../lib/pulumi/commandLines.ts";
+import { probesOn } from "../lib/pulumi/probing.ts";
 import { refusal } from "../lib/pulumi/sdk.ts";
-import { nodesListedBy } from "../machines/clusters.ts";
+import { nodesListedBy, swarmNodeIdOf } from "../machines/clusters.ts";
 import { type Host, isGone } from "../machines/host.ts";
+import { parseAssignments } from "../shell/scriptText.ts";
 import { leaveStep } from "./addresses.ts";
 import type { HostedNode } from "./settings.ts";
 
-const OWN_NODE = `docker info --format '{{.Swarm.NodeID}} {{range .Swarm.RemoteManagers}}{{.NodeID}} {{end}}' </dev/null`;
+// The engine of a node that the managers have removed would wait for the managers for ever.
+
+const OWN_NODE = `docker info --format '{{.Swarm.ControlAvailable}} {{.Swarm.NodeID}} {{range .Swarm.RemoteManagers}}{{.NodeID}} {{end}}' </dev/null`;
 const ALL_NODES = "docker node ls --quiet </dev/null";
 
+interface RemovedNode {
+  readonly id: string;
+  readonly isManager: boolean;
+}
+
 /**
- * Throws if a host returns whose node the managers have removed. Its engine would wait for the
- * managers for ever. If a host cannot be asked, node.sh reports that host.
+ * Returns the variable REMOVED of node.sh, by the node's name. That script lets a worker of this
+ * stack join again. Throws for any other removed node, whose engine may have the only copy of a
+ * swarm, or be somebody else's. If a host cannot be asked, node.sh reports that host.
  */
-export async function refuseRemovedNodes(
+export async function findRemovedNodes(
   cluster: pulumi.Resource,
   name: string,
   nodes: readonly HostedNode[],
-): Promise<void> {
-  const manager = nodes.find(({ role }) => role === "manager");
-  if (!manager || isGone(manager.host)) return;
+): Promise<ReadonlyMap<string, string>> {
   const lastRun = (step: string, host: Host) =>
     lastRunOf(resourceNameOf(`${name}-${step}`, host), host, cluster);
-  const roles = await lastRun("roles", manager.host);
-  if (!roles) return;
-  const listed = nodesListedBy({ urn: roles.urn, outputs: roles }).map(({ nodeName }) => nodeName);
+  const manager = nodes.find(({ role }) => role === "manager");
+  const roles = manager && (await lastRun("roles", manager.host));
+  const removalOf = manager && roles && removalFinder(manager, roles);
 
-  const removed: HostedNode[] = [];
-  for (const node of nodes.filter(({ host }) => !isGone(host))) {
-    const hasStayed = listed.includes(node.nodeName) && (await lastRun(node.nodeName, node.host));
-    if (!hasStayed && (await isRemoved(node, manager))) removed.push(node);
+  const variables = new Map<string, string>();
+  const refused: HostedNode[] = [];
+  for (const node of nodes.filter((each) => each !== manager)) {
+    const last = await lastRun(node.nodeName, node.host);
+    // Another value would make the next update run node.sh again.
+    variables.set(node.nodeName, parseAssignments(last?.stdin ?? "").REMOVED ?? "");
+    const removed = await removalOf?.(node, last);
+    if (!removed) continue;
+    if (!last || removed.isManager) {
+      refused.push(node);
+      continue;
+    }
+    variables.set(node.nodeName, removed.id);
+    const plan = "so its engine restarts with its containers, and joins again";
+    await pulumi.log.warn(`the swarm has removed the node of ${node.nodeName}, ${plan}`, cluster);
   }
-  if (removed.length === 0) return;
+  if (refused.length > 0) throw refusal(messageFor(refused));
+  return variables;
+}
+
+function messageFor(removed: readonly HostedNode[]): string {
   const names = removed.map(({ nodeName }) => nodeName).join(", ");
   const lines = [
     `the swarm has removed the node of ${names}, whose engine must leave before it can join again. That keeps all data:`,
     ...removed.map(leaveStep),
     `  ${upCommand()}`,
   ];
-  throw refusal(lines.join("\n"));
+  return lines.join("\n");
 }
 
-async function isRemoved(node: HostedNode, manager: HostedNode): Promise<boolean> {
-  const own = await askHost(node.host, OWN_NODE);
-  if (typeof own !== "string" || own === "") return false;
-  const all = await askHost(manager.host, ALL_NODES);
-  if (typeof all !== "string") return false;
-  const [id = "", ...managerIds] = own.split(" ");
-  const ids = all.split("\n");
-  return !ids.includes(id) && managerIds.some((each) => ids.includes(each));
+/** The state cannot rule a removal out, because the run that has removed a node may be unrecorded. */
+function removalFinder(manager: HostedNode, roles: LastRun) {
+  const listed = nodesListedBy({ urn: roles.urn, outputs: roles }).map(({ nodeName }) => nodeName);
+  let listing: ReturnType<typeof askHost> | undefined;
+
+  return async (node: HostedNode, last: LastRun | undefined): Promise<RemovedNode | undefined> => {
+    if (isGone(manager.host) || isGone(node.host)) return undefined;
+    if (!probesOn() && last && listed.includes(node.nodeName)) return undefined;
+    listing ??= askHost(manager.host, ALL_NODES);
+    const all = await listing;
+    if (typeof all !== "string") return undefined;
+    const ids = all.split("\n");
+    const recordedId = last && swarmNodeIdOf({ urn: last.urn, outputs: last });
+    if (recordedId && ids.includes(recordedId)) return undefined;
+
+    const own = await askHost(node.host, OWN_NODE);
+    if (typeof own !== "string") return undefined;
+    const [manages, id = "", ...managerIds] = own.split(" ");
+    const isRemoved = !ids.includes(id) && managerIds.some((each) => ids.includes(each));
+    return isRemoved ? { id, isManager: manages !== "false" } : undefined;
+  };
 }

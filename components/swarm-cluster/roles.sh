@@ -5,6 +5,7 @@
 #
 # Variables:
 #   NODES    one line per node: id, name, role, availability, and labels as KEY=VALUE
+#   LEAVERS  the ids of nodes that the stack has joined and no longer declares; may be empty
 #   CLUSTER  the id of the swarm
 #   WITHIN   how many seconds to wait for a node to become ready, and for the tasks of a removed
 #            node to move
@@ -75,14 +76,15 @@ EOT
 }
 
 # find_others: sets `others` to the ids of the nodes that were declared once, and are not in NODES.
-# A node without the name label is a person's, unless the node is an earlier entry of a listed host.
+# A node without the name label is a person's, unless the node is among the LEAVERS, or is an earlier
+# entry of a listed host.
 find_others() {
   engine_says node ls --quiet
   # shellcheck disable=SC2086 # one word a node
   engine_says node inspect --format "{{.ID}} {{.Status.State}} {{.Description.Hostname}}@{{.Status.Addr}} {{range \$key, \$_ := .Spec.Labels}}{{if eq \$key \"$NAME_LABEL\"}}named{{end}}{{end}}" $found
-  others=$(echo "$found" | awk -v listed="$(echo "$NODES" | cut -d ' ' -f 1 | paste -sd ' ' -)" '
+  others=$(echo "$found" | awk -v listed="$(echo "$NODES" | cut -d ' ' -f 1 | paste -sd ' ' -)" -v leavers="${LEAVERS-}" '
     index(listed, $1) { is_listed[$3] = 1; next }
-    $4 == "named" { print $1; next }
+    $4 == "named" || index(leavers, $1) { print $1; next }
     $2 != "ready" { host_of[$1] = $3 }
     END { for (id in host_of) if (host_of[id] in is_listed) print id }')
 }

@@ -4,10 +4,8 @@
 # the engine keeps port 7946 until the engine restarts (clusterLeave in libnetwork's networkdb). Such
 # an engine joins the next swarm without an error, but its containers never reach other hosts.
 # The including script must include prelude.sh, and set `state` to the engine's swarm state.
-# shellcheck source=components/host-script/engineObjects.sh
-. ../host-script/engineObjects.sh
-# shellcheck source=components/host-script/engineRestart.sh
-. ../host-script/engineRestart.sh
+# shellcheck source=components/swarm-cluster/restart.sh
+. ./restart.sh
 # shellcheck source=components/host-script/gossip.sh
 . ../host-script/gossip.sh
 # shellcheck source=components/swarm-cluster/await.sh
@@ -26,16 +24,7 @@ has_stuck_gossip() {
   ! await "$GOSSIP_END_SEC" has_ended_gossip
 }
 
-# The containers stop for the restart, because live-restore excludes Swarm mode.
 restart_if_gossip_is_stuck() {
   has_stuck_gossip || return 0
-  problem_of_port="the engine has kept port 7946 from a former swarm (a bug before Docker 28.3)"
-  systemctl --quiet is-active docker.service 2>/dev/null || refuse "$problem_of_port; restart the engine, then try again"
-  echo "restarting Docker and its containers, because $problem_of_port" >&2
-  await_unused
-  engine_says ps --format '{{.ID}} {{.Label "com.docker.swarm.task.id"}}'
-  # The swarm replaces the containers of its tasks by itself.
-  standalone_containers=$(echo "${found?}" | awk 'NF == 1 { print $1 }')
-  restart_service || refuse "the engine did not restart; journalctl -u docker.service says why"
-  start_again "$standalone_containers"
+  restart_with_containers "the engine has kept port 7946 from a former swarm (a bug before Docker 28.3)"
 }

@@ -86,12 +86,10 @@ describe("a project from the template after a mishap", function () {
     await runs(`sed ${quote(gone)} ../index.ts >index.ts; ${QUICK_UP}`);
   });
 
-  it("takes a host back that was gone, with the command that the preview prints", async () => {
+  it("takes a host back that was gone, with one up", async () => {
     await hosts().start("h2");
     await eventually(() => hosts().on("h2", "docker ps"), 120_000, 1_000);
-    const refused = await refusal("cp ../index.ts .; pulumi preview");
-    await hosts().on("h2", suggested("docker swarm leave", refused));
-    await runs(QUICK_UP);
+    await runs(`cp ../index.ts .; ${QUICK_UP}`);
     await answers();
     await hasItsRows();
   });

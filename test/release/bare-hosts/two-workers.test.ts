@@ -1,9 +1,6 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { eventually } from "../../support/assertions.ts";
-import { writeFiles } from "../../support/compose/projects.ts";
 import { QUICK_UP } from "../../support/hosts/runningShop.ts";
 import { vmProjectOfSuite } from "../../support/vms/project.ts";
 
@@ -17,10 +14,7 @@ describe("a swarm with one manager, and a Compose project on two workers", funct
   const onWorkers = (script: string) =>
     Promise.all(["s2", "s3"].map((worker) => project().on(worker, script)));
   before(async () => {
-    const program = readFileSync(join(project().folder, "index.ts"), "utf8")
-      .replace('["s1", "s2"]', '["s1", "s2", "s3"]')
-      .replace('{ db1: "s1", db2: "s2" }', '{ db1: "s3", db2: "s2" }');
-    writeFiles(project().folder, { "index.ts": program });
+    project().edit({ shop: { placement: { db1: "s3", db2: "s2" } } });
     await project().runs(QUICK_UP);
     await project().on("s2", "docker exec shop-db2-1 redis-cli set rows 1");
     await onWorkers(`docker run --detach --name bystander --entrypoint sleep \\

@@ -56,6 +56,7 @@ function up(file: string, host: Host, variables = {}) {
     "docker",
     `case "$*" in
       *DockerRootDir*) echo ${folder} ;; *LiveRestore*) echo false ;;
+      *Swarm.NodeID*) echo own ;;
       *LocalNodeState*) if [ -z '${swarm ?? ""}' ] || grep -q leave ${changes}; then echo inactive; else echo active; fi ;;
       "swarm leave"* | "swarm init"*) echo $2 >>${changes} ;;
       "ps --format"*) printf '%s\\n' 'standalone ' 'replica task1' ;;
@@ -100,5 +101,16 @@ describe("an engine that enters a swarm", () => {
   it("is stuck as the first manager: restarts before it creates or rejoins the swarm", () => {
     assert.deepEqual(up("node.sh", stuck, { JOIN: "" }), [0, ...RESTART, "init"]);
     assert.deepEqual(up("rejoin.sh", stuck), [0, ...RESTART, "join"]);
+  });
+});
+
+describe("a worker whose node the managers have removed", () => {
+  it("leaves, restarts its engine with its containers, and joins again", () => {
+    const changes = up("node.sh", { swarm: "new" }, { REMOVED: "own" });
+    assert.deepEqual(changes, [0, "leave", "restart", "start standalone", "join"]);
+  });
+
+  it("stays as it is once it has joined as another node", () => {
+    assert.deepEqual(up("node.sh", { swarm: "new" }, { REMOVED: "former" }), [0]);
   });
 });
