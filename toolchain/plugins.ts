@@ -68,6 +68,16 @@ export function pulumiHome(): { home: string; built: boolean } | undefined {
   return home && hasAllPlugins(home) ? { home, built: true } : undefined;
 }
 
+/** Returns the path of each installed provider, by the name of the provider's program. */
+export function providerPrograms(): Record<string, string> {
+  const home = pulumiHome()?.home ?? userHome();
+  const programs = PLUGINS.map((plugin) => {
+    const name = `pulumi-resource-${plugin.name}`;
+    return [name, join(folderOf(home, plugin), name)];
+  });
+  return Object.fromEntries(programs);
+}
+
 /** The set-up step that installs Pulumi's docker and command providers. */
 export const plugins: Step = {
   name: "providers",

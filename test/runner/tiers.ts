@@ -21,6 +21,7 @@ export const STAGE_FILE_PATTERNS: Readonly<Record<string, readonly string[]>> = 
   released: ["test/*/released/*.test.ts"],
   fresh: ["test/*/fresh/*.test.ts"],
   faults: ["test/*/faults/*.test.ts"],
+  interruptions: ["test/*/interruptions/*.test.ts"],
   vms: ["test/*/vms/*.test.ts"],
 };
 

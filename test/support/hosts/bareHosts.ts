@@ -35,12 +35,28 @@ export async function bareImage(release: Release): Promise<string> {
   cpSync(join(PROJECT, "test/support/images/bare"), context, { recursive: true });
   for (const file of ["entrypoint.sh", "sshd.conf"])
     cpSync(join(PROJECT, "images/node", file), join(context, file));
-  const args = [`BASE=${debianImage(imagesFrom())}`, `RELEASE=${release}`].flatMap((each) => [
+  const args = { BASE: debianImage(imagesFrom()), RELEASE: release };
+  return build(`dockernet-test/bare:${release}`, context, args);
+}
+
+const PACKAGES = {
+  bookworm: "etcd-client etcd-server",
+  trixie: "docker-cli docker.io iptables nftables",
+};
+
+/** Returns a bare image that already has etcd, or on Debian 13 Docker. */
+export async function preparedImage(release: keyof typeof PACKAGES): Promise<string> {
+  const args = { BASE: await bareImage(release), PACKAGES: PACKAGES[release] };
+  const context = join(PROJECT, "test/support/images/prepared");
+  return build(`dockernet-test/prepared:${release}`, context, args);
+}
+
+async function build(tag: string, context: string, args: Record<string, string>): Promise<string> {
+  const flags = Object.entries(args).flatMap(([name, value]) => [
     "--build-arg",
-    each,
+    `${name}=${value}`,
   ]);
-  const tag = `dockernet-test/bare:${release}`;
-  await run("docker", ["build", "--quiet", "--tag", tag, ...args, context], {
+  await run("docker", ["build", "--quiet", "--tag", tag, ...flags, context], {
     env: { BUILDX_BUILDER: "default" },
   });
   return tag;

@@ -1,4 +1,4 @@
-import { symlinkSync } from "node:fs";
+import { chmodSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { buildPackage, type Tarball } from "../../../toolchain/package/build.ts";
@@ -28,5 +28,11 @@ export async function installPackage(scratch: string, sources?: string): Promise
   const tarball = await buildPackage(unpacked, sources);
   for (const name of BESIDE)
     symlinkSync(join(PROJECT, "node_modules", name), join(program, "node_modules", name));
+  const { bin = {} } = JSON.parse(readFileSync(join(unpacked, "package.json"), "utf8"));
+  mkdirSync(join(program, "node_modules", ".bin"));
+  for (const [name, path] of Object.entries<string>(bin)) {
+    chmodSync(join(unpacked, path), 0o755);
+    symlinkSync(join(unpacked, path), join(program, "node_modules", ".bin", name));
+  }
   return { tarball, unpacked, program };
 }

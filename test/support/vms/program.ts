@@ -18,8 +18,14 @@ export interface Plan {
   readonly images: Record<"tiny" | "redis" | "web", string>;
   /** The id of an image on this machine. */
   readonly localImage: string;
-  /** `e1` and `e2` form an etcd cluster, and `s1` and `s2` a swarm. */
   readonly vms: Record<string, PlannedVm>;
+  /** The VMs that form an etcd cluster. */
+  readonly members: readonly string[];
+  readonly rotation?: string;
+  /** The VMs that form a swarm. The first is the manager. */
+  readonly nodes: readonly string[];
+  /** Replaces arguments of the Compose project on the swarm. */
+  readonly shop?: Pick<dockernet.ComposeProjectArgs, "placement" | "expect" | "publishAddress">;
   /** Together, these parts have every other component that can use a host. */
   readonly parts?: readonly ("overlay" | "floating address" | "on swarm")[];
   readonly lacksResource?: boolean;
@@ -148,6 +154,7 @@ function declareEtcd(vms: Vm[]) {
     members,
     tokenPrefix: fed("etcd-cluster"),
     continueFrom: plan.continueFrom,
+    rotation: plan.rotation,
   });
   if (plan.parts?.includes("overlay")) declareOverlay(vms, etcd);
   if (plan.parts?.includes("floating address")) declareAtFloatingAddress(vms[0] as Vm, etcd);
@@ -223,6 +230,7 @@ function declareSwarm(vms: Vm[]) {
         { from: "db1", reaches: "db2:6379" },
         { from: "db2", reaches: "db1:6379" },
       ],
+      ...plan.shop,
     },
     { dependsOn: swarm },
   );
@@ -289,5 +297,7 @@ function declareOnSwarm([first, second]: [Vm, Vm], swarm: dockernet.SwarmCluster
   new dockernet.VethPair("cable", { host, ends });
 }
 
-if (plan.vms.e1) declareEtcd(["e1", "e2"].map(declareVm));
-if (plan.vms.s1) declareSwarm(["s1", "s2"].map(declareVm));
+const allVms = Object.keys(plan.vms).map(declareVm);
+const vmsNamed = (names: readonly string[]) => allVms.filter(({ name }) => names.includes(name));
+if (plan.members.length > 0) declareEtcd(vmsNamed(plan.members));
+if (plan.nodes.length > 0) declareSwarm(vmsNamed(plan.nodes));

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { copyFileSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { copyFileSync, globSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { hostAddress } from "../../../components/lib/cidr.ts";
 import { run } from "../../../components/lib/util/run.ts";
 import { CAPABILITIES } from "../../../components/practice-node/PracticeNode.ts";
 import type { StateResource } from "../../../lab/recovery/state.ts";
 import { composeProgram, writeFiles } from "../compose/projects.ts";
-import { bareImage } from "../hosts/bareHosts.ts";
+import { bareImage, preparedImage } from "../hosts/bareHosts.ts";
 import { PUBLIC_SUBNET } from "../hosts/publicSide.ts";
 import { bringImages } from "../images/bring.ts";
 import { serveImages } from "../online/hostRegistry.ts";
@@ -67,6 +67,8 @@ type Options = Pick<Plan, "parts" | "lacksResource" | "hasIdentity" | "bootSec">
   /** True to put a resource whose id is a path between each VM and its host. */
   readonly hasCloudIds?: boolean;
   readonly hasPublicAddresses?: boolean;
+  /** True for VMs that boot at once, and already have their packages. */
+  readonly isPrepared?: boolean;
   /** The VM whose interface has {@link SMALL_MTU}. */
   readonly smallMtuOn?: string;
   /** A released commit, whose package is installed instead of this checkout's. */
@@ -85,16 +87,19 @@ export function vmProjectOfSuite(names: readonly string[], options?: Options): (
 
 /** Creates a project in which the packed package runs program.ts, with the named VMs. */
 export async function makeVmProject(names: readonly string[], options: Options = {}) {
-  const { release, smallMtuOn, hasCloudIds, hasPublicAddresses, ...settings } = options;
+  const { release, smallMtuOn, hasCloudIds, hasPublicAddresses, isPrepared, ...settings } = options;
   const { name: lan, subnet: privateSubnet, work } = workshop("dockernet-vms");
   const subnet = hasPublicAddresses ? PUBLIC_SUBNET : privateSubnet;
   const folder = join(work, "shop");
   const backend = scratchFolder();
+  const stateFile = join(backend, `.pulumi/stacks/package/${STACK}.json`);
   const vms: Plan["vms"] = {};
   let lastNumber = 10;
   for (const name of names) {
     // Only Debian 12 has an engine with a cluster store.
-    const tag = await bareImage(name.startsWith("e") ? "bookworm" : "trixie");
+    const tag = await (isPrepared ? preparedImage : bareImage)(
+      name.startsWith("e") ? "bookworm" : "trixie",
+    );
     const image = await run("docker", ["image", "inspect", "--format", "{{.Id}}", tag]);
     lastNumber += 1;
     const cloudId = hasCloudIds ? pathOf(name) : undefined;
@@ -108,10 +113,14 @@ export async function makeVmProject(names: readonly string[], options: Options =
     lan,
     block: subnet.replace(/\.0\/24$/, ""),
     capabilities: CAPABILITIES,
-    userData: [registry.connect, lowerMtu(smallMtuOn), `sleep ${BOOT_SEC}`].join("\n"),
+    userData: [registry.connect, lowerMtu(smallMtuOn), `sleep ${isPrepared ? 0 : BOOT_SEC}`].join(
+      "\n",
+    ),
     images: { tiny, redis, web },
     localImage,
     vms,
+    members: names.filter((name) => name.startsWith("e")),
+    nodes: names.filter((name) => name.startsWith("s")),
     ...settings,
   };
 
@@ -161,10 +170,14 @@ export async function makeVmProject(names: readonly string[], options: Options =
     edit({ vms: { ...plan.vms, [name]: { ...vmNamed(name), ...changes } } });
   return {
     folder,
+    env,
+    lan,
+    plan: () => plan,
     edit,
     editVm,
     vmNamed,
     install,
+    tries,
     runs,
     /** Asserts that commands fail, and returns their output. */
     async refusal(commands: string): Promise<string> {
@@ -176,6 +189,7 @@ export async function makeVmProject(names: readonly string[], options: Options =
     on: (name: string, script: string) =>
       run("docker", ["exec", container(name), "sh", "-euc", script]),
     containerOf: container,
+    addressOf: (name: string) => `${plan.block}.${vmNamed(name).number}`,
     cutPower: (name: string) => run("docker", ["kill", container(name)]),
     /** Edits the program, so that the next update replaces a VM. */
     replace(name: string, isOldFirst: boolean, id: IdKind = "unique"): void {
@@ -204,6 +218,8 @@ export async function makeVmProject(names: readonly string[], options: Options =
     },
     resources: async (): Promise<StateResource[]> =>
       JSON.parse(await runs("pulumi stack export")).deployment.resources ?? [],
+    isLocked: () => globSync(join(backend, ".pulumi/locks/**/*.json")).length > 0,
+    hasPendingOperations: () => readFileSync(stateFile, "utf8").includes('"pending_operations"'),
     isUnchanged: () => conclusivePreview(() => runs("pulumi preview --expect-no-changes")),
     /** Destroys the stack, and asserts that nothing is left but the LAN, which the test has made. */
     async leavesNothing(): Promise<void> {

@@ -33,6 +33,8 @@ const PLAN: Plan = {
   vms: Object.fromEntries(
     VMS.map((name, index) => [name, { image: "bare", number: 11 + index, isOldFirst: true }]),
   ),
+  members: ETCD_VMS,
+  nodes: SWARM_VMS,
   parts: ALL_PARTS,
 };
 
