@@ -1,7 +1,7 @@
 import type { local, remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { withAfter } from "../compat/firstRelease.ts";
-import { refuseAbandonedCreations } from "../lib/pulumi/abandoned.ts";
+import { watchDeclarations } from "../lib/pulumi/abandoned.ts";
 import { gatedExceptInPreview } from "../lib/pulumi/gated.ts";
 import { prepareSdk } from "../lib/pulumi/sdk.ts";
 import {
@@ -73,8 +73,8 @@ export class HostScript {
   constructor(name: string, args: HostScriptArgs, opts?: pulumi.CustomResourceOptions) {
     // A program may have scripts and no component.
     prepareSdk();
-    refuseAbandonedCreations();
-    const options = withAfter(opts, args.after);
+    const watched = pulumi.mergeOptions(opts, { transformations: [watchDeclarations()] });
+    const options = withAfter(watched, args.after);
     checkTimeLimits(args, options?.parent);
     const step = describeStep(name, args, options ?? {});
     logInEarly(step, options ?? {});

@@ -4,6 +4,7 @@ import { Container, type ContainerArgs } from "../../components/Container.ts";
 import type { ComposeProjectArgs } from "../../components/compose/args.ts";
 import { LAB_CONTAINER_DEFAULTS } from "../../components/container/labDefaults.ts";
 import type { NetworkPlace } from "../../components/container/parts.ts";
+import { watchDeclarations } from "../../components/lib/pulumi/abandoned.ts";
 import { isEngineNetwork } from "../../components/lib/util/dockerNames.ts";
 import { objectName, ownerLabels } from "../../components/lib/util/identity.ts";
 import type { RemoteEngine } from "../../components/RemoteEngine.ts";
@@ -160,7 +161,10 @@ export class Lab extends pulumi.ComponentResource {
       type,
       name,
       {},
-      { dependsOn: dependencies.reservation, transformations: [formerlyOutside] },
+      {
+        dependsOn: dependencies.reservation,
+        transformations: [formerlyOutside, watchDeclarations()],
+      },
     );
     this.dependencies = dependencies;
     this.site = site;

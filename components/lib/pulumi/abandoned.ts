@@ -2,7 +2,7 @@ import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { forTerminal } from "../util/controlCharacters.ts";
 import { run } from "../util/run.ts";
-import { nameIn, typeIn } from "../util/urn.ts";
+import { nameIn, typeIn, typesIn } from "../util/urn.ts";
 import { labRecoverCommand, recoverCommand } from "./commandLines.ts";
 import { connection, perRun, refusal } from "./sdk.ts";
 
@@ -19,23 +19,30 @@ const EXPORT_ATTEMPTS = 3;
 
 export const keyOf = (type: string, name: string): string => `${type}::${name}`;
 
-/** Fails the run at its end, if the program has not declared a resource whose creation is pending. */
-export const refuseAbandonedCreations = perRun((): void => {
-  // An inline program or a provider outlives the run, and may not share the CLI's backend.
-  if (!connection() || !process.env.PULUMI_NODEJS_MONITOR) return;
+/**
+ * Fails the run at its end, if the program has not declared a resource whose creation is pending.
+ * Each of dockernet's resources must have or inherit the returned transformation, which notes the
+ * declaration. A stack transformation would miss the children of a component that exists already.
+ */
+export const watchDeclarations = perRun((): pulumi.ResourceTransformation => {
   const declared = new Set<string>();
-  pulumi.runtime.registerStackTransformation(({ type, name }) => {
+  // An inline program or a provider outlives the run, and may not share the CLI's backend.
+  if (connection() && process.env.PULUMI_NODEJS_MONITOR) void refuseAbandonedCreations(declared);
+  return ({ type, name }) => {
     declared.add(keyOf(type, name));
     return undefined;
-  });
-  void readPendingOperations().then((operations) => {
-    if (operations.length === 0) return;
-    process.once("beforeExit", () => {
-      const names = abandonedCreations(operations, declared);
-      if (names.length > 0 && !pulumi.log.hasErrors()) throw refusal(messageFor(names));
-    });
-  });
+  };
 });
+
+async function refuseAbandonedCreations(declared: ReadonlySet<string>): Promise<void> {
+  // The operations may include those of this run, whose resources are all declared.
+  const operations = await readPendingOperations();
+  if (operations.length === 0) return;
+  process.once("beforeExit", () => {
+    const names = abandonedCreations(operations, declared);
+    if (names.length > 0 && !pulumi.log.hasErrors()) throw refusal(messageFor(names));
+  });
+}
 
 /** Returns the names of dockernet's pending creations whose {@link keyOf} is not in `declared`. */
 export function abandonedCreations(
@@ -43,7 +50,8 @@ export function abandonedCreations(
   declared: ReadonlySet<string>,
 ): string[] {
   const isOurs = ({ urn, inputs }: PendingOperation["resource"]): boolean =>
-    /::(.+\$)?dockernet:.*::/.test(urn) || / sh -s -- up\b/.test(String(inputs?.create));
+    typesIn(urn).some((type) => type.startsWith("dockernet:")) ||
+    / sh -s -- up\b/.test(String(inputs?.create));
   const urns = operations
     .filter(({ type, resource }) => type === "creating" && isOurs(resource))
     .map(({ resource }) => resource.urn)

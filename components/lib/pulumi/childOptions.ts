@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { refuseAbandonedCreations } from "./abandoned.ts";
+import { watchDeclarations } from "./abandoned.ts";
 import { withoutPlainAliases } from "./plainAliases.ts";
 import { portableTrigger } from "./portableTrigger.ts";
 import { prepareSdk } from "./sdk.ts";
@@ -25,12 +25,11 @@ export const componentOptions = (
   plainType?: string,
 ): pulumi.ComponentResourceOptions => {
   prepareSdk();
-  refuseAbandonedCreations();
   const options = plainType === undefined ? given : withoutPlainAliases(given, plainType);
   const own = Object.entries(options).filter(([key]) => !FOR_CHILDREN.some((each) => each === key));
   const aliases = formerTypes.map((type) => ({ type }));
   return pulumi.mergeOptions(Object.fromEntries(own), {
-    transformations: [portableTrigger],
+    transformations: [portableTrigger, watchDeclarations()],
     ...(aliases.length > 0 && { aliases }),
   });
 };

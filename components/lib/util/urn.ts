@@ -1,8 +1,11 @@
 /** Returns the resource name in a URN. The name may itself contain `::`. */
 export const nameIn = (urn: string): string => urn.split("::").slice(3).join("::");
 
+/** Returns the types of a resource's parents, followed by the resource's own type. */
+export const typesIn = (urn: string): string[] => urn.split("::")[2]?.split("$") ?? [];
+
 /** Returns the resource type in a URN, without the types of the resource's parents. */
-export const typeIn = (urn: string): string => urn.split("::")[2]?.split("$").at(-1) ?? "";
+export const typeIn = (urn: string): string => typesIn(urn).at(-1) ?? "";
 
 /** Builds the URN of a child resource from its parent's URN. */
 export const childUrn = (parent: string, type: string, name: string): string =>

@@ -103,6 +103,7 @@ describe("a pending creation of a script", () => {
       ...creating(script()),
       ...creating(container("dockernet:index:Container$docker:index/container:Container")),
       ...creating(container("docker:index/container:Container")),
+      ...creating({ urn: "urn:pulumi:s::dockernet::pulumi:providers:command::default", type: "" }),
       { type: "deleting", resource: PARENT },
     ];
     assert.deepEqual(abandonedCreations(operations, new Set()), ["step", "dockern"]);
