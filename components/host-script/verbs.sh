@@ -232,7 +232,7 @@ holds)
   lost() { dockernet_answer lost "$1"; }
   VERB=holds
   holds
-  if dockernet_is_overtaken; then drifted "a run that Pulumi has not recorded may have changed it"; fi
+  if dockernet_is_overtaken; then drifted "a run that Pulumi has not recorded may have changed the object"; fi
   ;;
 *)
   echo "usage: sh -s -- up|update|down|holds|receipt" >&2

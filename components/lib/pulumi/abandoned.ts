@@ -4,6 +4,7 @@ import { forTerminal } from "../util/controlCharacters.ts";
 import { run } from "../util/run.ts";
 import { nameIn, typeIn, typesIn } from "../util/urn.ts";
 import { labRecoverCommand, recoverCommand } from "./commandLines.ts";
+import { hasMetWrite } from "./recorded.ts";
 import { connection, perRun, refusal } from "./sdk.ts";
 
 // Pulumi only warns of a creation that an interrupted run has left pending. If the program no
@@ -77,9 +78,7 @@ async function readPendingOperations(): Promise<readonly PendingOperation[]> {
     try {
       return JSON.parse(await run("pulumi", args, options)).deployment?.pending_operations ?? [];
     } catch (error) {
-      // With a file backend, a read fails if this run is writing the state at that moment.
-      const isRace = String(error).includes("failed to load checkpoint");
-      if (isRace && attempt < EXPORT_ATTEMPTS) {
+      if (hasMetWrite(error) && attempt < EXPORT_ATTEMPTS) {
         await setTimeout(100);
         continue;
       }

@@ -19,6 +19,10 @@ export type RecordedResource<Outputs> = Partial<Outputs> & { readonly urn: strin
 
 const READ_ATTEMPTS = 20;
 
+/** With a file backend, a read of the state fails if this run is writing the state at that moment. */
+export const hasMetWrite = (error: unknown): boolean =>
+  String(error).includes("failed to load checkpoint");
+
 /**
  * Returns the stack's Pulumi state as of the start of this run. Throws if the state cannot be read,
  * because an existing resource would otherwise be treated as new and lose its data.
@@ -29,8 +33,7 @@ export const recordedState = perRun(async (): Promise<readonly StoredResource[]>
   for (let attempt = 1; ; attempt += 1) {
     const state = await readState().catch((error: Error) => error);
     if (!(state instanceof Error)) return state;
-    // With a file backend, a read fails if this run is writing the state at that moment, so retry.
-    if (attempt === READ_ATTEMPTS || !state.message.includes("failed to load checkpoint")) {
+    if (attempt === READ_ATTEMPTS || !hasMetWrite(state)) {
       throw refusal(`cannot read the stack's state: ${state.message}`);
     }
     await setTimeout(10 * attempt);

@@ -99,7 +99,9 @@ async function recordFinishedScripts(environment: string): Promise<void> {
   const scripts = sortPendingScripts(exported.deployment?.pending_operations ?? [], resources, []);
   if (scripts.toRecord.length + scripts.toRerun.length === 0) return;
   const recorded = await withPendingScripts(scripts, resources, (name, reason) =>
-    console.log(`${name} stays unrecorded, and npx lab sweep finds what it has left: ${reason}`),
+    console.log(
+      `${name} stays unrecorded, and npx lab sweep finds what that script has left: ${reason}`,
+    ),
   );
   await importState(environment, exported, recorded);
 }
