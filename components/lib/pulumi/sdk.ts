@@ -233,7 +233,6 @@ const sdkRequire = createRequire(createRequire(import.meta.url).resolve("@pulumi
 /** Every exported component calls this function before an asynchronous check can throw. */
 export function prepareSdk(): void {
   void disableDebuggerOfNode20();
-  dropPromiseTraces();
   quietenShutdown();
 }
 
@@ -295,30 +294,6 @@ const withUrnOrNone = (resource: object): object => ({
         .catch(() => ""),
   },
 });
-
-let hasDroppedTraces = false;
-
-/**
- * Stops the SDK from formatting a stack trace for each property and each log message, which takes a
- * quarter of a program's CPU time. The SDK prints those traces only with PULUMI_DEBUG_PROMISE_LEAKS.
- * Errors keep their traces. An SDK that has changed is left alone, because only time is at stake.
- */
-function dropPromiseTraces(): void {
-  if (hasDroppedTraces || process.env.PULUMI_DEBUG_PROMISE_LEAKS) return;
-  hasDroppedTraces = true;
-  const debuggable = sdkRequire("./runtime/debuggable.js");
-  const track: unknown = debuggable.debuggablePromise;
-  if (typeof track !== "function") return;
-  Reflect.set(debuggable, "debuggablePromise", (...args: unknown[]) => {
-    const { stackTraceLimit } = Error;
-    Error.stackTraceLimit = 0;
-    try {
-      return track(...args);
-    } finally {
-      Error.stackTraceLimit = stackTraceLimit;
-    }
-  });
-}
 
 /**
  * Switches off the debugger that the SDK enables in every program, if the program runs on Node.js

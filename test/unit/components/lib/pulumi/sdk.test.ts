@@ -7,6 +7,7 @@ import { runInThisContext } from "node:vm";
 import * as pulumi from "@pulumi/pulumi";
 import * as sdk from "../../../../../components/lib/pulumi/sdk.ts";
 import { PROJECT } from "../../../../../toolchain/environment.ts";
+import { dropPromiseTraces } from "../../../../../toolchain/promiseTraces.js";
 import { recordResources } from "../../../mocks.ts";
 
 describe("the Pulumi SDK's internals", function () {
@@ -64,13 +65,20 @@ describe("the Pulumi SDK's internals", function () {
     assert.deepEqual(seen, ["22.12.0"]);
   });
 
-  it("let dockernet drop the traces of the SDK's promises, and keep the traces of errors", async () => {
+  it("keep the traces of their promises, which only the labs drop", async () => {
     const debuggable = createRequire(import.meta.url)("@pulumi/pulumi/runtime/debuggable.js");
+    const original = debuggable.debuggablePromise;
     sdk.prepareSdk();
-    const promise = Promise.resolve(7);
-    assert.equal(await debuggable.debuggablePromise(promise, "context"), 7);
-    assert.equal(Reflect.get(promise, "_debugStackTrace"), "Error");
-    assert.match(String(new Error().stack), /sdk\.test\.ts/);
+    assert.equal(debuggable.debuggablePromise, original);
+    try {
+      dropPromiseTraces();
+      const promise = Promise.resolve(7);
+      assert.equal(await debuggable.debuggablePromise(promise, "context"), 7);
+      assert.equal(Reflect.get(promise, "_debugStackTrace"), "Error");
+      assert.match(String(new Error().stack), /sdk\.test\.ts/);
+    } finally {
+      debuggable.debuggablePromise = original;
+    }
   });
 
   it("let dockernet deliver messages after a failed update, with one line for all its echoes", async () => {
