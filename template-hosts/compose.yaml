@@ -20,7 +20,8 @@ services:
       args: {BASE: "${DEBIAN_IMAGE:-debian:bookworm-slim}"}
     deploy: {replicas: 2}
     environment: {PGHOST: db, PGUSER: postgres, PGPASSWORD: "${DB_PASSWORD}"}
-    healthcheck: {test: [CMD, curl, -fsS, "127.0.0.1:8000/healthz"], interval: 5s, retries: 12}
+    # A release waits one interval for each replica's first check.
+    healthcheck: {test: [CMD, curl, -fsS, "127.0.0.1:8000/healthz"], interval: 1s, retries: 60}
     depends_on: {db: {condition: service_healthy}}
     networks: [front, back]
     restart: always
