@@ -1,10 +1,12 @@
+import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { replacedWithVm } from "./engine-access/vmTrigger.ts";
 import { childOptions, componentOptions } from "./lib/pulumi/childOptions.ts";
 import { asImageId } from "./lib/pulumi/imageIds.ts";
 import type { BuiltImage } from "./service-image/builtImage.ts";
-import { declareBuiltImage } from "./service-image/declareBuiltImage.ts";
+import { declareBuiltImage, tagOrRefuse } from "./service-image/declareBuiltImage.ts";
 import { declarePulledImage, type PullAction } from "./service-image/pull.ts";
+import { recordedImageOf } from "./service-image/recordedImage.ts";
 
 /** An image from a registry. */
 export interface RegistryImage {
@@ -45,6 +47,11 @@ export class ServiceImage extends pulumi.ComponentResource {
    * Known once the image is on the engine.
    */
   readonly imageId: pulumi.Output<string>;
+  /**
+   * Resolves to true if the Pulumi state has the image, and this update neither pulls nor builds.
+   * @internal
+   */
+  readonly isKept: () => Promise<boolean>;
 
   constructor(name: string, args: ServiceImageArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:ServiceImage", name, {}, componentOptions(opts));
@@ -53,12 +60,20 @@ export class ServiceImage extends pulumi.ComponentResource {
     // the image, and the other build inputs differ between providers and checkout folders.
     const own = { parent: this, ignoreChanges: ["build"] };
     const options = replacedWithVm(this, childOptions(opts, own));
-    const { source } = args;
-    const image =
-      "reference" in source
-        ? declarePulledImage(this, name, source.reference, options, args.pullAction)
-        : declareBuiltImage(this, name, source, options, args.showsFailedBuild);
+    const { source, pullAction } = args;
+    let image: docker.RemoteImage;
+    let imageName: pulumi.Input<string>;
+    if ("reference" in source) {
+      imageName = source.reference;
+      image = declarePulledImage(this, name, imageName, options, pullAction);
+    } else {
+      const tag = tagOrRefuse(source, this);
+      imageName = `${source.repository}:${tag}`;
+      image = declareBuiltImage(this, name, { source, tag }, options, args.showsFailedBuild);
+    }
 
+    this.isKept = async () =>
+      (pullAction ?? "keep") === "keep" && (await recordedImageOf(this))?.name === imageName;
     this.imageId = asImageId(image.imageId);
     this.registerOutputs({ imageId: this.imageId });
   }

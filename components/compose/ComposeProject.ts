@@ -10,7 +10,7 @@ import { planAndConnect } from "./connect/connect.ts";
 import { identifyVmsEarly, withVms } from "./connect/replacedVms.ts";
 import { ProjectResources } from "./declare/declare.ts";
 import { type ComposeContainer, containerOutputs } from "./declare/outputs.ts";
-import { historyOf } from "./plan/history.ts";
+import { digestsIn, historyOf, type SettingsDigests } from "./plan/history.ts";
 import { checkExpectations, refuseWrongExpectations } from "./prove/expect/check.ts";
 import { ComposeError, findCompose, HOW_TO_GET_COMPOSE } from "./read/command.ts";
 import { type Project, readProject } from "./read/readProject.ts";
@@ -76,9 +76,9 @@ export class ComposeProject extends pulumi.ComponentResource {
       const context = await withVms({ component: this, name, args, opts, history: recorded });
       const { history } = context;
       const connected = await planAndConnect(context, project);
-      await preflight(context, connected);
+      const surveys = await preflight(context, connected);
       const images = await chooseImages(this, connected, history);
-      return new ProjectResources(context, connected, images);
+      return new ProjectResources(context, connected, surveys, images);
     });
     const outputs = declared.then(({ connected, containers }) =>
       containerOutputs(connected, containers),
@@ -93,21 +93,29 @@ export class ComposeProject extends pulumi.ComponentResource {
     this.containers = pulumi.output(outputs.then(({ containers }) => containers));
     // Register the outputs only after all children are declared. An inline Pulumi program ends as
     // soon as no registration is pending, and Pulumi would then delete the resources that were not
-    // declared yet. Only `projectName` is registered, because the state already records the other
-    // outputs with each container.
+    // declared yet. The state already records `services` and `containers` with each container.
     this.registerOutputs(
-      Promise.all([Promise.allSettled([outputs]), released]).then(() => ({
-        projectName: this.projectName,
-      })),
+      Promise.all([released, Promise.allSettled([outputs])]).then(async ([newDigests]) => {
+        const digests = newDigests ?? (await recordedDigestsOf(this));
+        // A short password could be guessed from a digest.
+        return { projectName: this.projectName, digests: digests && pulumi.secret(digests) };
+      }),
     );
   }
 }
 
-async function conclude(resources: ProjectResources): Promise<void> {
-  const { release, context, networks, paths } = resources;
+/** Returns the digests of the containers' settings, unless the update has failed or is a preview. */
+async function conclude(resources: ProjectResources): Promise<SettingsDigests | undefined> {
+  const { release, context, networks, paths, forecast } = resources;
   const outcomes = await release.conclude(context.component, networks);
-  if (outcomes) await checkExpectations(resources, paths, outcomes);
+  if (!outcomes) return undefined;
+  await checkExpectations(resources, paths, outcomes);
+  if (pulumi.runtime.isDryRun()) return undefined;
+  return forecast.digestsAfter(outcomes, await resources.startsProven);
 }
+
+const recordedDigestsOf = async (project: pulumi.Resource): Promise<SettingsDigests | undefined> =>
+  digestsIn(await possibleUrns(project), await recordedState());
 
 function readOrRefuse(
   component: pulumi.Resource,

@@ -72,7 +72,8 @@ export interface ComposeProjectArgs extends ComposeSource, ComposeHostPaths {
   readonly expect?: readonly ComposeExpectation[];
   /**
    * The name or id of an image with BusyBox that each engine has, for the temporary containers that
-   * probe connections and overlays. Docker Desktop needs this argument.
+   * probe connections and overlays, and try a host before a replacement. Docker Desktop needs this
+   * argument.
    * @default - the containers borrow the programs of the engine's host
    */
   readonly probeImage?: pulumi.Input<string>;

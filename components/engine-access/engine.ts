@@ -8,6 +8,7 @@ import type {
   ImageIdentity,
   InspectedContainer,
   InspectedVolume,
+  ListedNetwork,
 } from "../lib/util/inspected.ts";
 import { quote } from "../lib/util/quote.ts";
 import { type CommandFailure, TimeoutError } from "../lib/util/run.ts";
@@ -105,9 +106,7 @@ export class Engine extends EngineReader {
     return found;
   }
 
-  async networks(): Promise<
-    readonly { readonly Name: string; readonly ID: string; readonly Scope: string }[]
-  > {
+  async networks(): Promise<readonly ListedNetwork[]> {
     const printed = await this.read([
       "docker",
       "network",
@@ -128,6 +127,18 @@ export class Engine extends EngineReader {
   /** Inspects the named volumes, skipping any volume that does not exist on the engine. */
   volumes(names: readonly string[]): Promise<readonly InspectedVolume[]> {
     return this.existing("volume", names);
+  }
+
+  /** Returns `active`, `pause` or `drain`. The engine must be a manager of the node's swarm. */
+  availabilityOf(nodeId: string): Promise<string> {
+    return this.read([
+      "docker",
+      "node",
+      "inspect",
+      "--format={{.Spec.Availability}}",
+      "--",
+      nodeId,
+    ]);
   }
 
   logDriver(): Promise<string> {

@@ -106,9 +106,12 @@ export function outcomeIn(printed: string, label: string, endpoint: Endpoint): O
   throw new ProbeFailure(`the probe could not run: ${reason}`);
 }
 
-/** Returns the last line of a probe's output that is neither a result nor docker's pointer to its help. */
+/** Returns the last line of a probe's output that is neither a result nor a closing line of docker. */
 export const lastErrorIn = (printed: string): string =>
   printed
     .split("\n")
     .map(stripControlCharacters)
-    .findLast((line) => !/^(<dockernet:|(See|Run) 'docker |$)/.test(line)) ?? "it printed nothing";
+    .findLast(
+      (line) =>
+        !/^(<dockernet:|(See|Run) 'docker |(Error: )?failed to start containers|$)/.test(line),
+    ) ?? "it printed nothing";

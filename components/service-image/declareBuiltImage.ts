@@ -14,12 +14,11 @@ import { declareTrialBuild } from "./trialBuild.ts";
 export function declareBuiltImage(
   component: pulumi.Resource,
   name: string,
-  source: BuiltImage,
+  { source, tag }: { readonly source: BuiltImage; readonly tag: string },
   options: pulumi.CustomResourceOptions,
   showsFailedBuild = false,
 ): docker.RemoteImage {
   const { repository, target, buildArgs, base, release } = source;
-  const tag = tagOrRefuse(source, component);
   const imageName = `${repository}:${tag}`;
   // The Docker provider's buildx ignores the provider's `host` and builds on the local engine.
   // With `useLegacyBuilder`, the remote engine's own BuildKit builds the image.

@@ -1,10 +1,10 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { engineOf } from "../engine-access/engine.ts";
-import { recordedChild } from "../lib/pulumi/recorded.ts";
-import { connection, possibleUrns } from "../lib/pulumi/sdk.ts";
+import { connection } from "../lib/pulumi/sdk.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";
 import { clientStep } from "./clientStep.ts";
+import { recordedImageOf } from "./recordedImage.ts";
 import { REGISTRY_CLIENT } from "./registry.ts";
 
 // The Docker provider knows no `docker login`, never pulls a tag that the engine has, and drops the
@@ -64,10 +64,7 @@ async function triggersAfter(
   action: PullAction,
   component: pulumi.Resource,
 ): Promise<Record<string, string> | undefined> {
-  const last = await recordedChild<pulumi.Unwrap<docker.RemoteImageArgs>>(
-    await possibleUrns(component),
-    "docker:index/remoteImage:RemoteImage",
-  );
+  const last = await recordedImageOf(component);
   const earlier = Number(last?.triggers?.updates ?? 0);
   const updates = action === "update" || action === "follow tag" ? earlier + 1 : earlier;
   return updates === 0 ? undefined : { updates: `${updates}` };

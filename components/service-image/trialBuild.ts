@@ -2,12 +2,12 @@ import { fileURLToPath } from "node:url";
 import * as pulumi from "@pulumi/pulumi";
 import { engineOf } from "../engine-access/engine.ts";
 import { isOnOtherEngine } from "../lib/pulumi/otherEngine.ts";
-import { recordedChild } from "../lib/pulumi/recorded.ts";
-import { asRefusal, connection, possibleUrns } from "../lib/pulumi/sdk.ts";
+import { asRefusal, connection } from "../lib/pulumi/sdk.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";
 import { run } from "../lib/util/run.ts";
 import type { BuiltImage } from "./builtImage.ts";
 import { clientStep } from "./clientStep.ts";
+import { recordedImageOf } from "./recordedImage.ts";
 import { dockerfilePathOf, stageContext } from "./stagedContext.ts";
 
 // The Docker provider discards a build's output, and Pulumi ends the program as soon as the build
@@ -28,8 +28,7 @@ export async function declareTrialBuild(
   dependsOn: pulumi.ResourceOptions["dependsOn"],
 ): Promise<void> {
   if (!connection()) return;
-  const urns = await possibleUrns(component);
-  const image = await recordedChild<{ name: string }>(urns, "docker:index/remoteImage:RemoteImage");
+  const image = await recordedImageOf(component);
   const step = await clientStep(component, name, { suffix: "trial", client: CLIENT }, dependsOn);
   if (image?.name === imageName || !canBeTried(source)) return step.skip();
   if (pulumi.runtime.isDryRun()) return void step.run();

@@ -143,7 +143,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
     super("dockernet:index:SwarmCluster", name, {}, componentOptions(opts));
     const { nodes, readyTimeoutSec = 60 } = args;
     checked(this, readyTimeoutSec, (seconds) => wholeNumberProblem("readyTimeoutSec", seconds));
-    for (const { host } of nodes) declaredNodes().add(host);
+    for (const node of nodes) declaredNodes().add(node);
     const validPlaces = checked(this, nodes.map(placeOf), swarmProblem);
     if (hasPlainAddresses(nodes)) noteHarmless(this, opts);
     const isGuarded = args.guardPorts !== false;

@@ -1,24 +1,25 @@
 import { perRun } from "../lib/pulumi/sdk.ts";
 import type { Host } from "../machines/host.ts";
+import type { SwarmNode } from "./SwarmCluster.ts";
 
-/** A set of SSH hosts. Programs copy a host to rename the host, but keep its `connection`. */
-class HostSet {
-  private readonly connections = new WeakSet<object>();
+/** Nodes by their SSH host. Programs copy a host to rename the host, but keep its `connection`. */
+class NodesByHost {
+  private readonly nodes = new WeakMap<object, SwarmNode>();
 
-  add(host: Host | undefined): void {
-    if (host?.kind === "ssh") this.connections.add(host.connection);
+  add(node: SwarmNode): void {
+    if (node.host?.kind === "ssh") this.nodes.set(node.host.connection, node);
   }
 
-  has(host: Host | undefined): boolean {
-    return host?.kind === "ssh" && this.connections.has(host.connection);
+  get(host: Host | undefined): SwarmNode | undefined {
+    return host?.kind === "ssh" ? this.nodes.get(host.connection) : undefined;
   }
 }
 
 /**
- * The hosts that the program's `SwarmCluster`s have as nodes. `ComposeProject` reads this set to
- * tell a host that the update will join to a swarm from a host that nothing will prepare.
+ * The nodes of the program's `SwarmCluster`s. `ComposeProject` reads them to tell what the update
+ * will make of a host: whether the host joins a swarm, and whether its node is drained.
  *
- * The set belongs to the run and not to a cluster, because a project may depend on its cluster
+ * The nodes belong to the run and not to a cluster, because a project may depend on its cluster
  * through other resources, and Pulumi does not show such a chain to a program.
  */
-export const declaredNodes = perRun(() => new HostSet());
+export const declaredNodes = perRun(() => new NodesByHost());

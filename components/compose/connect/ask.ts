@@ -32,13 +32,22 @@ export const sessionOnHost = async (
 
 const engines = perRun(() => new Map<Session, Engine>());
 
-export async function membershipOf(component: pulumi.Resource, host: SshHost): Promise<Answer> {
+/** Returns undefined if the host is gone, or does not exist yet. */
+export async function engineOnHost(
+  component: pulumi.Resource,
+  host: SshHost,
+): Promise<Engine | undefined> {
   const login = await loginOnHost(component, host);
   const session = sessionOf(login);
   if (!login || !session) return undefined;
   const engine = engines().get(session) ?? new Engine(engineShellFor(login), {}, session);
   engines().set(session, engine);
-  return engine.swarm().catch((error) => new Error(causeOf(error)));
+  return engine;
+}
+
+export async function membershipOf(component: pulumi.Resource, host: SshHost): Promise<Answer> {
+  const engine = await engineOnHost(component, host);
+  return engine?.swarm().catch((error) => new Error(causeOf(error)));
 }
 
 const engineShellFor = (login: PinnedLogin): EngineShell => ({

@@ -56,7 +56,7 @@ export async function reportHostProblems(
   const usedHosts = Object.values(history.record?.services ?? {}).map(({ host }) => host);
   const refused: string[] = [];
   for (const { kind, host = "", message } of problems) {
-    const isNode = declaredNodes().has(args.hosts?.[host]);
+    const isNode = declaredNodes().get(args.hosts?.[host]) !== undefined;
     const isNew = !usedHosts.includes(host);
     const severity = severityInPreview(kind, { maySwarmChange, isNode, isNew });
     if (severity === "refused") refused.push(message);

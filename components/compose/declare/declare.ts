@@ -13,21 +13,24 @@ import { ownIdentity } from "../../lib/pulumi/ownLabels.ts";
 import { unknown, valueIfKnown, watchFailures } from "../../lib/pulumi/sdk.ts";
 import { ownerOf } from "../../lib/util/identity.ts";
 import type { ConnectedPlan, Connection, ProjectContext } from "../connect/types.ts";
-import { volumeLendersOf } from "../model/services.ts";
+import { restartingDependenciesOf, volumeLendersOf } from "../model/services.ts";
 import type { Dependency } from "../model/types.ts";
 import { recordOf } from "../plan/record.ts";
 import { hostSuffix } from "../plan/resourceNames.ts";
-import type { ComposePlan, PlannedNetwork, PlannedService } from "../plan/types.ts";
+import type { ComposePlan, PlannedNetwork, PlannedService, PlannedSite } from "../plan/types.ts";
 import { proveOverlay } from "../prove/overlay/prove.ts";
 import { PathTests } from "../prove/pathTests.ts";
+import { proveStarts } from "../prove/start/prove.ts";
 import { fillMarks } from "../read/variables/inputs.ts";
+import { Forecast } from "../release/forecast.ts";
 import { type DeclaredNetwork, type DeclaredNetworks, Release } from "../release/release.ts";
 import { takesTurns } from "../release/turns.ts";
 import type { ChosenImage } from "../review/images/choose.ts";
+import type { Survey } from "../review/types.ts";
 import { containerArgs, type ServiceResources } from "./containerArgs.ts";
 import { declareCopies, type HostFileCopies } from "./copies/copies.ts";
 import { entrypointOf, refuseUnsharedVolumes } from "./imageSettings.ts";
-import { projectImages } from "./images.ts";
+import { type ProjectImages, projectImages } from "./images.ts";
 import { anonymousVolumeNotice, keptDataNotice } from "./keptData.ts";
 import { networkArgs } from "./networkArgs.ts";
 import { declareOverlay, declareReattachUnits } from "./overlays.ts";
@@ -55,12 +58,15 @@ export class ProjectResources {
   readonly connected: ConnectedPlan;
   readonly context: ProjectContext;
   readonly paths: PathTests;
+  readonly forecast: Forecast;
+  /** Resolves to false if Pulumi has skipped the trial of a host. */
+  readonly startsProven: Promise<boolean>;
 
   private readonly component: pulumi.Resource;
   private readonly name: string;
   private readonly plan: ComposePlan;
-  private readonly imageOf: ReturnType<typeof projectImages>;
-  /** Resolves to the record once all images are on their engines. */
+  private readonly imageOf: ProjectImages["idOf"];
+  /** Resolves to the record once the images are on their engines, and the trials have passed. */
   private readonly groundwork: Promise<pulumi.Input<pulumi.Resource>>;
   /** Keyed by the name of the host. */
   private readonly copies: ReadonlyMap<string | undefined, HostFileCopies>;
@@ -69,7 +75,8 @@ export class ProjectResources {
   constructor(
     context: ProjectContext,
     connected: ConnectedPlan,
-    images: ReadonlyMap<string, ChosenImage>,
+    surveys: ReadonlyMap<PlannedSite, Survey>,
+    chosenImages: ReadonlyMap<string, ChosenImage>,
   ) {
     const { component, name, opts } = context;
     this.context = context;
@@ -80,8 +87,12 @@ export class ProjectResources {
     this.paths = new PathTests(this);
     this.release = new Release(connected, this.containers, this.paths);
     const record = this.declareRecord(opts?.dependsOn);
-    this.imageOf = projectImages(component, name, connected, images, record);
-    this.groundwork = afterImages(record, this.plan.services.map(this.imageOf));
+    const images = projectImages(component, name, connected, chosenImages, record);
+    this.imageOf = images.idOf;
+    const withImages = afterImages(record, this.plan.services.map(this.imageOf));
+    this.forecast = new Forecast({ context, connected, surveys, images });
+    this.startsProven = proveStarts({ context, connected, forecast: this.forecast, record });
+    this.groundwork = Promise.all([withImages, this.startsProven]).then(() => withImages);
     this.networks = new Map(
       this.plan.networks.map((each) => [each.key, this.declareNetwork(each)]),
     );
@@ -93,7 +104,7 @@ export class ProjectResources {
   /**
    * Returns the Pulumi options for a resource of the Compose project. Every resource depends on the
    * resource that records the project's name, so the name is in the Pulumi state before any volume
-   * exists. As in Compose, the images come first, so a failed pull or build replaces nothing.
+   * exists. The images and the trials come first, so their failure replaces nothing.
    */
   private optionsOn(connection?: Connection): pulumi.ComponentResourceOptions {
     return pulumi.mergeOptions(connection?.options, {
@@ -241,9 +252,9 @@ export class ProjectResources {
   }
 
   private restartingDependenciesOf({ declared }: PlannedService): PlannedService[] {
-    return Object.entries(declared.depends_on ?? {})
-      .filter(([, { restart }]) => restart)
-      .flatMap(([other]) => this.plan.services.filter(({ name }) => name === other));
+    return restartingDependenciesOf(declared).flatMap((other) =>
+      this.plan.services.filter(({ name }) => name === other),
+    );
   }
 
   private startedIdsOf(services: readonly PlannedService[]): pulumi.Output<string>[] {

@@ -11,25 +11,32 @@ import type { PlannedService } from "../plan/types.ts";
 import { hasMark } from "../read/variables/marks.ts";
 import type { ChosenImage } from "../review/images/choose.ts";
 
-/**
- * Returns a function that gives the id of a service's image on an engine. The function declares
- * each image once, at the image's first use.
- */
+export interface ProjectImages {
+  /** Returns the id of a service's image on the service's engine. */
+  idOf(service: PlannedService): pulumi.Output<string>;
+  /** Resolves to true if the update neither pulls nor builds the service's image. */
+  isKept(service: PlannedService): Promise<boolean>;
+}
+
+type DeclaredImage = Pick<ServiceImage, "imageId" | "isKept">;
+
+/** Declares each image once, at the image's first use. */
 export function projectImages(
   component: pulumi.Resource,
   name: string,
   connected: ConnectedPlan,
   images: ReadonlyMap<string, ChosenImage>,
   dependsOn: pulumi.Resource,
-) {
-  const ids = new Map<string, pulumi.Output<string>>();
-  const once = (resource: string, declare: (resource: string) => pulumi.Output<string>) => {
-    const id = ids.get(resource) ?? declare(resource);
-    ids.set(resource, id);
-    return id;
+): ProjectImages {
+  const declared = new Map<string, DeclaredImage>();
+  const once = (resource: string, declare: (resource: string) => DeclaredImage): DeclaredImage => {
+    const image = declared.get(resource) ?? declare(resource);
+    declared.set(resource, image);
+    return image;
   };
-  return (service: PlannedService): pulumi.Output<string> => {
-    if (hasMark(service.declared.image)) return asImageId(pulumi.output(unknown as string));
+  const imageOf = (service: PlannedService): DeclaredImage => {
+    if (hasMark(service.declared.image))
+      return { imageId: asImageId(pulumi.output(unknown as string)), isKept: async () => false };
     const connection = connected.connectionTo(service.site.host);
     const image = images.get(service.name);
     if (!image) throw new Error(`no image has been chosen for ${service.name}`);
@@ -38,13 +45,20 @@ export function projectImages(
     const { copiesImages, ssh } = connection;
     if (!copiesImages || !ssh) {
       const options = pulumi.mergeOptions(connection.options, own);
-      return once(resourceOnSite, (resource) => new ServiceImage(resource, image, options).imageId);
+      return once(resourceOnSite, (resource) => new ServiceImage(resource, image, options));
     }
     const local = once(
       `${name}-${image.name}`,
-      (resource) => new ServiceImage(resource, image, own).imageId,
+      (resource) => new ServiceImage(resource, image, own),
     );
-    return once(resourceOnSite, (resource) => copyImage(resource, local, ssh, own));
+    return once(resourceOnSite, (resource) => ({
+      imageId: copyImage(resource, local.imageId, ssh, own),
+      isKept: local.isKept,
+    }));
+  };
+  return {
+    idOf: (service) => imageOf(service).imageId,
+    isKept: (service) => imageOf(service).isKept(),
   };
 }
 

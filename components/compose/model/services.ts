@@ -72,6 +72,10 @@ export function isOptional(model: ComposeModel, name: string): boolean {
   return uses.length > 0 && uses.every(({ required }) => required === false);
 }
 
+/** Returns the services that have `restart: true` in `depends_on`. */
+export const restartingDependenciesOf = ({ depends_on = {} }: Service): string[] =>
+  Object.keys(depends_on).filter((name) => depends_on[name]?.restart);
+
 /** Returns the services in `volumes_from`. */
 export const volumeLendersOf = ({
   volumes_from = [],

@@ -24,11 +24,25 @@ export interface History {
   readonly containers: ReadonlyMap<string, RecordedContainer>;
   /** The ids of the project's images, keyed like `containers`. */
   readonly images: ReadonlyMap<string, string>;
+  /** Undefined until an update has finished. */
+  readonly digests?: SettingsDigests | undefined;
   /** All containers and bridge networks of the stack, keyed by their id on the engine. */
   readonly objects: ReadonlyMap<string, RecordedObject>;
 }
 
+/** What the containers and networks were made from (release/settingsDigests.ts). */
+export interface SettingsDigests {
+  /** Keyed by the container's id. */
+  readonly containers: Readonly<Record<string, string>>;
+  /** Keyed by the network's name. */
+  readonly networks: Readonly<Record<string, string>>;
+}
+
 interface RecordedContainer {
+  /** Undefined, like `name` and `image`, if the state has only the container's steps. */
+  readonly id?: string | undefined;
+  readonly name?: string | undefined;
+  readonly image?: string | undefined;
   /** True if the container has been ready, so the engine must have created its mounts. */
   readonly hasBeenReady: boolean;
   /** The id of the container that was ready last. */
@@ -101,10 +115,15 @@ export function historyOf(urns: readonly string[], state: readonly Stored[]): Hi
     // A refresh drops a container that was removed by hand from the state, but keeps its steps.
     const child = (type: string, suffix = "") =>
       byUrn.get(childUrn(urn, type, nameIn(urn) + suffix));
-    const { volumes: binds, mounts, labels } = child(CONTAINER_TYPE)?.outputs ?? {};
+    const container = child(CONTAINER_TYPE)?.outputs ?? {};
+    const { volumes: binds, mounts, labels } = container;
+    const { id, name, image } = container as Partial<Record<string, string>>;
     const ready = child(COMMAND_TYPE, "-ready");
     const [readyId] = (ready?.outputs?.triggers ?? []) as string[];
     containers.set(resource, {
+      id,
+      name,
+      image,
       hasBeenReady: ready !== undefined,
       readyId,
       anonymousVolumes: JSON.parse(variableOf(child(COMMAND_TYPE, "-volumes"), "VOLUMES") ?? "[]"),
@@ -114,7 +133,17 @@ export function historyOf(urns: readonly string[], state: readonly Stored[]): Hi
     });
   }
   const keptData = variableOf(urns.map(recordStepOf).find(Boolean), "KEPT");
-  return { record, keptData, containers, images, objects };
+  return { record, keptData, containers, images, objects, digests: digestsIn(urns, state) };
+}
+
+/** Reads the component's output `digests`. */
+export function digestsIn(
+  urns: readonly string[],
+  state: readonly Stored[],
+): SettingsDigests | undefined {
+  const stored = state.find(({ urn }) => urns.includes(urn))?.outputs?.digests;
+  const { containers, networks } = (stored ?? {}) as Partial<SettingsDigests>;
+  return containers && networks && { containers, networks };
 }
 
 const variableOf = (step: Stored | undefined, name: string): string | undefined =>

@@ -1,6 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Engine } from "../../engine-access/engine.ts";
-import { isLab } from "../../lib/pulumi/commandLines.ts";
 import { runCountOf } from "../../lib/pulumi/onDemand.ts";
 import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { digest } from "../../lib/util/digest.ts";
@@ -13,13 +12,6 @@ import type { ProjectContext } from "../connect/types.ts";
 
 // A probe of a Compose project may need several engines at once. So its step runs on the
 // workstation, and sends a script to each engine.
-
-/** The lab `app` has no setting for the probes' image, and its checks bring an image. */
-export const probeImageAdvice = (): string =>
-  isLab()
-    ? "list the connection in the setting expect of dockernet:app, and npm start tests the connection"
-    : "if the host's programs cannot run in a container, as with Docker Desktop, " +
-      'run docker pull busybox on each engine, and set probeImage: "busybox"';
 
 const MOUNTS = ["/usr", "/bin", "/lib"].map(
   (folder) => `--mount=type=bind,source=${folder},target=${folder},readonly`,
@@ -48,6 +40,8 @@ export function shellCodeOf({ shell }: Engine): string {
   );
   return `(${exports.join("")}exec ${stdinShellCommand(shell).map(quote).join(" ")}) 2>&1`;
 }
+
+export const shellLine = (words: readonly string[]): string => words.map(quote).join(" ");
 
 /** Quoting a script that has quoted scripts inside would bloat the Pulumi state. */
 export const hereDocument = (lines: readonly string[]): string =>

@@ -17,13 +17,13 @@ import { surveySite } from "./survey.ts";
 import type { Survey } from "./types.ts";
 
 /**
- * Reviews a Compose project's plan, and logs what the user should know about the update. Throws a
- * ComposeError if the update must not go ahead.
+ * Reviews a Compose project's plan, and logs what the user should know about the update. Returns
+ * what the engines have. Throws a ComposeError if the update must not go ahead.
  */
 export async function preflight(
   { component, name, history }: ProjectContext,
   { plan, connectionTo }: ConnectedPlan,
-): Promise<void> {
+): Promise<ReadonlyMap<PlannedSite, Survey>> {
   const owner = ownerOf(ownIdentity());
   // A lab refuses every rename of its stack.
   if (!isLab())
@@ -57,6 +57,7 @@ export async function preflight(
   for (const note of notes) await pulumi.log.info(note, component);
   for (const warning of warnings) await pulumi.log.warn(warning, component);
   throwIfComposeProblems(problems.map(({ message }) => message));
+  return surveys;
 }
 
 function recoveryAdvice(shells: readonly EngineShell[], project: string): string[] {

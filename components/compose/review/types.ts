@@ -2,6 +2,7 @@ import type {
   InspectedContainer,
   InspectedNetwork,
   InspectedVolume,
+  ListedNetwork,
 } from "../../lib/util/inspected.ts";
 import type { History } from "../plan/history.ts";
 import type { ComposePlan, PlannedSite } from "../plan/types.ts";
@@ -12,7 +13,7 @@ export interface Survey {
   /** The networks of the scope `local`. */
   readonly networks: readonly InspectedNetwork[];
   /** The networks that span hosts. */
-  readonly overlays: readonly { readonly Name: string; readonly Scope: string }[];
+  readonly overlays: readonly ListedNetwork[];
   /** The volumes that the plan mounts, as far as they exist. */
   readonly volumes: readonly InspectedVolume[];
   /** Such as `linux/amd64`. Read only if a service asks for a platform. */

@@ -106,10 +106,19 @@ export const joinedContainerIds = ({ HostConfig }: InspectedContainer): string[]
 /** The part `Swarm` of `docker info`. */
 export interface SwarmMembership {
   readonly LocalNodeState: string;
+  readonly NodeID?: string;
   readonly NodeAddr?: string;
   /** True on a manager. */
   readonly ControlAvailable?: boolean;
   readonly RemoteManagers?: readonly { readonly NodeID: string }[] | null;
   /** Only a manager with a quorum knows the swarm's id. */
   readonly Cluster?: { readonly ID: string };
+}
+
+/** A line of `docker network ls`. */
+export interface ListedNetwork {
+  readonly ID: string;
+  readonly Name: string;
+  readonly Driver: string;
+  readonly Scope: string;
 }

@@ -19,6 +19,7 @@ import { childUrn } from "../../../components/lib/util/urn.ts";
 
 export const MANAGED = "/var/lib/dockernet/compose/shop/files";
 export const ANONYMOUS = "ab".repeat(32);
+export const IMAGE = "sha256:first";
 export const OWN_STACK = { name: "own/stack", recovery: ["RECOVER"] };
 const COMMAND = "command:local:Command";
 const urnOf = (component: string) =>
@@ -40,7 +41,7 @@ export interface Setting extends ComposeHostPaths, Partial<World> {
   readonly component?: string;
 }
 
-const historyIn = ({ component = "shop", state = [] }: Setting) =>
+export const historyIn = ({ component = "shop", state = [] }: Setting) =>
   historyOf([urnOf(component)], state);
 
 export function planOf(project: Project, setting: Setting = {}): ComposePlan {
@@ -103,7 +104,12 @@ export function deployed(project: Project, setting: Setting = {}, labels = {}) {
         containerPath: Destination,
       }));
       const parent = store(urnOf(component), "dockernet:index:Container", resource);
-      store(parent, "docker:index/container:Container", resource, { id: found.Id, volumes });
+      store(parent, "docker:index/container:Container", resource, {
+        id: found.Id,
+        name,
+        image: IMAGE,
+        volumes,
+      });
       store(parent, COMMAND, `${resource}-ready`);
       store(parent, COMMAND, `${resource}-volumes`, { environment: { VOLUMES } });
       return found;

@@ -59,9 +59,7 @@ export function declareCopies(
     pathOf: (projectPath) => printed.apply(({ folder }) => posix.join("/", folder, projectPath)),
     versionFor(service) {
       if (!copies.mounts.some((mount) => mount.service === service)) return undefined;
-      const lines = filesOf(copies, service).map(
-        ({ sha256, mode, path }) => `${sha256} ${mode} ${path}`,
-      );
+      const lines = copiedFileLines(copies, service);
       const version = printed.apply(({ id }) => digest([id, ...lines]));
       // If the service mounts a secret or config, make the digest of the mounted files a Pulumi
       // secret, because a short secret could be guessed from its hash.
@@ -70,6 +68,10 @@ export function declareCopies(
     },
   };
 }
+
+/** Returns a line for each copied file that a service mounts. The line changes with the file. */
+export const copiedFileLines = (copies: PlannedCopies, service: string): string[] =>
+  filesOf(copies, service).map(({ sha256, mode, path }) => `${sha256} ${mode} ${path}`);
 
 function filesOf({ mounts, files }: PlannedCopies, service: string): CopiedFile[] {
   const own = mounts.filter((mount) => mount.service === service);

@@ -9,11 +9,11 @@ import { type LastProbe, lastProbeOf } from "../../../reachability/probeStep.ts"
 import { type End, EndProblem, questionBetween, readEnd } from "../../../reachability/question.ts";
 import type { ExplainCommand } from "../../../reachability/violations.ts";
 import type { Outcomes } from "../../release/outcomes.ts";
+import { fixFor } from "../obstacles.ts";
 import {
   announceProbeStep,
   hasProbed,
   keepProbeStep,
-  probeImageAdvice,
   probeImageOf,
   runProbeStep,
   temporaryName,
@@ -164,7 +164,7 @@ function failureOf(trial: Trial, printed: string, explain: ExplainCommand): stri
     if (failed.length > 1) lines.push(`Failed pairs: ${failed.length} of ${trial.pairs.length}`);
     return lines.join("\n");
   } catch (error) {
-    if (error instanceof ProbeFailure) return `${error.message}\nFix: ${probeImageAdvice()}`;
+    if (error instanceof ProbeFailure) return `${error.message}\nFix: ${fixFor(error.message)}`;
     throw error;
   }
 }

@@ -9,12 +9,12 @@ import { lastProbeOf } from "../../../reachability/probeStep.ts";
 import { sshHostNamed } from "../../connect/names.ts";
 import type { PlannedNetwork } from "../../plan/types.ts";
 import { isEncrypted } from "../../read/networkValues.ts";
+import { fixFor } from "../obstacles.ts";
 import type { PathTests } from "../pathTests.ts";
 import {
   announceProbeStep,
   hasProbed,
   keepProbeStep,
-  probeImageAdvice,
   probeImageOf,
   runProbeStep,
   temporaryName,
@@ -89,7 +89,8 @@ export function doubtAbout(
 ): string | undefined {
   if (results.some(({ fate }) => fate === undefined)) {
     const reason = `the overlay ${overlay} is unproven, because its probe could not run`;
-    return `${reason}: ${lastErrorIn(printed)}\nFix: ${probeImageAdvice()}`;
+    const error = lastErrorIn(printed);
+    return `${reason}: ${error}\nFix: ${fixFor(error)}`;
   }
   const untested = results.filter(({ fate }) => fate === "large untested");
   if (untested.length === 0) return undefined;

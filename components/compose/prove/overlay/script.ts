@@ -1,9 +1,8 @@
 import type { Engine } from "../../../engine-access/engine.ts";
-import { quote } from "../../../lib/util/quote.ts";
 import { connectCommand, inNetworkOf, type ProbeImage } from "../../../reachability/connect.ts";
 import { assignments, readScriptWithoutComments } from "../../../shell/scriptText.ts";
 import type { HostPair } from "../pathTests.ts";
-import { hereDocument, preambleFor, shellCodeOf, temporaryName } from "../scripts.ts";
+import { hereDocument, preambleFor, shellCodeOf, shellLine, temporaryName } from "../scripts.ts";
 
 const STATION = readScriptWithoutComments(new URL("station.sh", import.meta.url));
 const STATIONS = readScriptWithoutComments(new URL("stations.sh", import.meta.url));
@@ -11,8 +10,6 @@ const STATIONS = readScriptWithoutComments(new URL("stations.sh", import.meta.ur
 /** The station of a killed update ends by itself, and so does not keep the overlay from being removed. */
 const LIFE_SEC_PER_HOST = 90;
 const DISCARD_PORT = 9;
-
-const shellLine = (words: readonly string[]): string => words.map(quote).join(" ");
 
 /** Returns the script that sends packets through an overlay between each pair of the engines. */
 export function overlayScript(
@@ -30,7 +27,7 @@ export function overlayScript(
     const connect = ["exec", name, ...connectCommand("station", [])];
     const script = [
       ...preambleFor(engine, image),
-      assignments({ STATION: name, NETWORK: networkId }),
+      assignments({ CONTAINER: name, ENGINE_SEC: "30", NETWORK: networkId }),
       STATION,
       `run_station() { engine ${shellLine(run)}; }`,
       `connect() { engine ${shellLine(connect)} "$1" ${DISCARD_PORT}; }`,

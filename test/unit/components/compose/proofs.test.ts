@@ -103,7 +103,7 @@ describe("the proofs across hosts", () => {
     it(`reports an overlay as ${expected} if ${what}`, () => {
       const { program, sh } = fakePrograms();
       program("docker", `shift; case $2 in cat) echo 1450 ;; *) ${ping} ;; esac`);
-      const { stdout } = sh(`STATION=s SLOWNESS=1
+      const { stdout } = sh(`CONTAINER=s ENGINE_SEC=30 SLOWNESS=1
         ${readScript(new URL("../../../../components/compose/prove/overlay/station.sh", import.meta.url))}
         connect() { echo refused; }
         try 0-1 192.0.2.2`);

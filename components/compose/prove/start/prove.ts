@@ -1,0 +1,153 @@
+import { local } from "@pulumi/command";
+import * as pulumi from "@pulumi/pulumi";
+import { isLab } from "../../../lib/pulumi/commandLines.ts";
+import { commandOptions } from "../../../lib/pulumi/commandProvider.ts";
+import { recordedChild } from "../../../lib/pulumi/recorded.ts";
+import { connection, possibleUrns, refusal, valueIfKnown } from "../../../lib/pulumi/sdk.ts";
+import { abridged } from "../../../lib/util/lists.ts";
+import { lastProbeOf } from "../../../reachability/probeStep.ts";
+import { hostSuffix } from "../../plan/resourceNames.ts";
+import type { PlannedSite } from "../../plan/types.ts";
+import { refuseDrain } from "../../release/drain.ts";
+import type { Forecast, Renewal } from "../../release/forecast.ts";
+import { onSite } from "../../review/review.ts";
+import { fixFor, obstacleIn } from "../obstacles.ts";
+import {
+  announceProbeStep,
+  keepProbeStep,
+  probeImageOf,
+  runProbeStep,
+  temporaryName,
+} from "../scripts.ts";
+import { engineOn, type Surroundings } from "../surroundings.ts";
+import { cleanUpScript, type StartTrial, startErrorIn, startScript } from "./script.ts";
+
+// A replacement deletes the old container first. So before an update replaces a running container,
+// a trial proves that the container's host can start a container at all.
+
+export interface StartProof extends Surroundings {
+  readonly forecast: Forecast;
+  /** The project's first resource, which a destroy deletes after the trials' steps. */
+  readonly record: pulumi.Resource;
+}
+
+interface TrialResult {
+  readonly failure?: string;
+  /** True if Pulumi has left the trial out, because of `--target` or in a refresh. */
+  readonly isSkipped?: boolean;
+}
+
+/**
+ * Throws if a host cannot start the successors of its running containers. Resolves to false if
+ * Pulumi has skipped a trial.
+ */
+export async function proveStarts(proof: StartProof): Promise<boolean> {
+  if (!connection()) return true;
+  const results = await Promise.all(proof.connected.plan.sites.map((site) => tryOn(proof, site)));
+  const failures = results.flatMap(({ failure }) => failure ?? []);
+  if (failures.length > 0) throw refusal(failures.join("\n"), proof.context.component);
+  return !results.some(({ isSkipped }) => isSkipped);
+}
+
+const areRunning = (renewals: readonly Renewal[]): Renewal[] =>
+  renewals.filter(({ isRunning }) => isRunning);
+
+async function tryOn(proof: StartProof, site: PlannedSite): Promise<TrialResult> {
+  const { context, forecast } = proof;
+  const { component } = context;
+  const infix = `-start-trial${hostSuffix(site.host)}`;
+  const step = `${context.name}${infix}`;
+  const last = await lastProbeOf(component, infix);
+  await refuseDrain(proof, forecast, site);
+
+  const candidates = areRunning(await forecast.possibleRenewalsOn(site));
+  const trial = await trialFor(proof, site, candidates);
+  await declareCleanUp(proof, site, `${infix}-cleanup`, trial);
+  if (!trial) {
+    keepProbeStep(component, step, last);
+    return {};
+  }
+  if (pulumi.runtime.isDryRun()) {
+    announceProbeStep(component, step);
+    return {};
+  }
+  const script = { engines: [trial.engine], subject: "start", lines: startScript(trial), last };
+  const printed = await runProbeStep(component, step, script);
+  if (printed === undefined) return { isSkipped: true };
+  const error = startErrorIn(printed);
+  if (error === undefined) return {};
+
+  const replaced = areRunning(await forecast.renewalsOn(site));
+  if (replaced.length === 0) return {};
+  const { isFatal, message } = verdictOn(error, replaced);
+  const report = onSite(site, message);
+  if (isFatal) return { failure: report };
+  await pulumi.log.warn(report, component);
+  return {};
+}
+
+async function trialFor(
+  proof: StartProof,
+  site: PlannedSite,
+  candidates: readonly Renewal[],
+): Promise<StartTrial | undefined> {
+  const engine = await engineOn(proof, site.host);
+  if (!engine || candidates.length === 0) return undefined;
+  const services = candidates.map(({ service }) => service);
+  const containerName = temporaryName([
+    proof.connected.plan.project.model.name,
+    site.host,
+    "start",
+  ]);
+  return {
+    engine,
+    containerName,
+    image: await probeImageOf(proof.context, containerName),
+    networks: proof.forecast.stayingNetworksOf(site, services),
+    usesDefaultLogs: services.some(({ declared }) => !declared.logging?.driver),
+  };
+}
+
+/** Judges a failed trial. An error that the successors may not have is only a warning. */
+export function verdictOn(
+  error: string,
+  replaced: readonly Pick<Renewal, "name">[],
+): { readonly isFatal: boolean; readonly message: string } {
+  const names = abridged(replaced.map(({ name }) => name));
+  const obstacle = obstacleIn(error);
+  if (obstacle !== "probe image" && obstacle !== "no address") {
+    const fact = `the engine cannot start a container, so the update stops before it replaces ${names}`;
+    return { isFatal: true, message: `${fact}\nCause: ${error}\nFix: ${fixFor(error)}` };
+  }
+  const doubt = `replacing ${names} without proof that the engine can start a container: ${error}`;
+  // A lab has no setting for the trial's image.
+  const hasFix = obstacle === "no address" || !isLab();
+  return { isFatal: false, message: hasFix ? `${doubt}\nFix: ${fixFor(error)}` : doubt };
+}
+
+/**
+ * Declares the step whose deletion removes what a killed trial has left. The step precedes the
+ * first trial, because Pulumi does not record a trial that is killed.
+ */
+async function declareCleanUp(
+  { context, connected, record }: StartProof,
+  site: PlannedSite,
+  suffix: string,
+  trial: StartTrial | undefined,
+): Promise<void> {
+  const { component, name } = context;
+  const last = await recordedChild(await possibleUrns(component), "command:local:Command", suffix);
+  if (!trial && !last) return;
+  const { options, ssh } = connected.connectionTo(site.host);
+  const dependsOn = [record, options.provider ?? []].flat();
+  // Each workstation has another login, so only a trial changes the step. A host that is gone has
+  // nothing to remove.
+  const ignoreChanges = trial || ssh?.gone ? [] : ["delete", "stdin"];
+  const inputs = trial && { delete: "sh -s", stdin: asSecretAsEngine(trial) };
+  const stepOptions = { ...commandOptions(component), parent: component, dependsOn, ignoreChanges };
+  const step = new local.Command(`${name}${suffix}`, inputs ?? {}, stepOptions);
+  if (trial) await valueIfKnown(step.urn);
+}
+
+const asSecretAsEngine = (trial: StartTrial): pulumi.Input<string> =>
+  trial.engine.shell.isSecret ? pulumi.secret(cleanUpScript(trial)) : cleanUpScript(trial);
