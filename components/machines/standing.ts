@@ -14,6 +14,10 @@ export interface Standing {
 
 export const STANDING = readScript(new URL("standing.sh", import.meta.url));
 
+/** For the state `locked`, in which a manager's data is intact. */
+export const lockedManagerAdvice = (name: string): string =>
+  `the manager ${name} has restarted with autolock, and is locked. On ${name}, run: docker swarm unlock`;
+
 /** Parses the output of standing.sh. A newer `docker info` succeeds without an engine. */
 export function parseStanding(printed: string): Standing | Error {
   const facts = readFacts(printed);

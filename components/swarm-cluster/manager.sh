@@ -2,6 +2,8 @@
 # Functions with which scripts call the Docker API of a swarm node.
 # shellcheck source=components/swarm-cluster/await.sh
 . ./await.sh
+# shellcheck source=components/swarm-cluster/locked.sh
+. ./locked.sh
 
 # get PATH: prints the Docker API's one-line response for PATH, and fails if the object does not
 # exist. This uses curl because the docker command starts many times slower, and takes CPU time from
@@ -17,9 +19,15 @@ in_swarm() {
   for _ in 1 2; do
     if get nodes >/dev/null; then return; fi
     info=$(get info) || refuse "the Docker engine does not answer, so nothing was changed; start it, then try again"
-    case $info in *'"LocalNodeState":"inactive"'*) return 1 ;; esac
+    case $info in
+    *'"LocalNodeState":"inactive"'*) return 1 ;;
+    *'"LocalNodeState":"locked"'*) refuse_locked ;;
+    esac
   done
-  refuse "the managers of its swarm do not answer, so nothing was changed: docker info on this host says why; if nothing of the swarm is needed, docker swarm leave --force"
+  last_resort=
+  # Leaving the swarm lets a removal succeed, but helps no other verb.
+  [ "${VERB-}" != down ] || last_resort=". If nothing of the swarm is needed: docker swarm leave --force"
+  refuse "the managers of its swarm do not answer, so nothing was changed; docker info on this host says why. Without a quorum, $REVIVE_MANAGERS$last_resort"
 }
 
 require_manager() { in_swarm || refuse "this host is not in a swarm"; }

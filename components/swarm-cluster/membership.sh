@@ -65,7 +65,7 @@ is_own() {
 # stuck: exits with advice for an engine whose swarm state is `locked` or `error`. Such an engine is
 # left unchanged, because it is still a swarm member and may hold the last copy of the swarm's data.
 stuck() {
-  if [ "$state" = locked ]; then refuse "its swarm is locked; unlock it first (docker swarm unlock)"; fi
+  if [ "$state" = locked ]; then refuse_locked; fi
   said=$(info '{{.Swarm.Error}}' | sed 's/[: ]*$//')
   case $said in
   # An engine cannot renew a swarm certificate that has already expired, so the suggested fix sets

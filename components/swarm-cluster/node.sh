@@ -83,7 +83,7 @@ create() {
 is_elsewhere() { [ -n "${JOIN-}" ] && [ -e "$STATE/cluster" ] && [ "$(cat "$STATE/cluster")" != "${CLUSTER:?}" ]; }
 
 no_majority() {
-  refuse "it finds no majority of the managers of its swarm; start them, or if they lost their data, let one go on alone (docker swarm init --force-new-cluster)"
+  refuse "it finds no majority of the managers of its swarm; $REVIVE_MANAGERS. If they lost their data, let one go on alone (docker swarm init --force-new-cluster)"
 }
 
 # await_swarm: waits for a restarted engine to find its swarm's managers and become active. The
@@ -170,6 +170,7 @@ EOT
   active-*) ;;
   inactive-joins) lost "it has left its swarm" ;;
   inactive-) refuse "the first manager has left its swarm: put another manager first, or for a new swarm run pulumi up --replace with this resource" ;;
+  locked-*) refuse_locked ;;
   *) refuse "its state in the swarm is $state; docker info says why" ;;
   esac
   if [ -n "${JOIN-}" ]; then
@@ -188,6 +189,8 @@ down() {
   as_root
   if [ -z "$ENGINE_DATA" ] || ! state=$(node_state); then refuse "it does not answer, so it cannot leave its swarm; start it first"; fi
   if [ ! -d "$STATE" ] || ! is_own; then return; fi
+  # A locked manager cannot list the services and networks that others still need.
+  if [ "$state" = locked ]; then refuse_locked; fi
   if [ "$state" != inactive ]; then
     users=$(other_users)
     if [ -n "$users" ]; then

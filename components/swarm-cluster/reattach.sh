@@ -8,6 +8,8 @@
 # The engine's errors if the managers did not take its request, and if the network was not ready in time after they did.
 NOT_TAKEN="Could not attach to network"
 NOT_READY="attaching to network failed"
+# The engine's error if its swarm node does not run, as on a locked manager.
+NO_NODE="invalid cluster node"
 ATTEMPTS=20
 PAUSE_SEC=5
 
@@ -15,6 +17,11 @@ PAUSE_SEC=5
 failure_of() {
   docker container inspect --format '{{.State.Status}} {{.HostConfig.RestartPolicy.Name}} {{.State.Error}}' "$1" |
     sed -En 's/^exited (always|unless-stopped|on-failure) //p'
+}
+
+# A person may unlock a manager hours later, and the other managers of the quorum later still.
+await_unlock() {
+  while docker info --format '{{.Swarm.LocalNodeState}}' | grep -Eqx 'locked|pending'; do sleep "$PAUSE_SEC"; done
 }
 
 reattach() {
@@ -26,6 +33,10 @@ reattach() {
     # The managers may be away for any time, so these two failures are not counted.
     *"$NOT_TAKEN"*deadline*) ;;
     *"$NOT_READY"*) stale=yes ;;
+    *"$NO_NODE"*)
+      await_unlock
+      attempts=$((attempts + 1))
+      ;;
     *) attempts=$((attempts + 1)) ;;
     esac
     # The engine keeps a request that has timed out until the container has run and stopped. Until then it does not ask the managers
@@ -39,7 +50,7 @@ reattach() {
 stopped=$(docker ps --all --quiet --filter status=exited "$@") || exit
 for container in $stopped; do
   case $(failure_of "$container") in
-  *"$NOT_TAKEN"* | *"$NOT_READY"*) reattach "$container" & ;;
+  *"$NOT_TAKEN"* | *"$NOT_READY"* | *"$NO_NODE"*) reattach "$container" & ;;
   esac
 done
 wait

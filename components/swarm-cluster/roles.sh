@@ -15,6 +15,8 @@
 . ../host-script/engineObjects.sh
 # shellcheck source=components/swarm-cluster/await.sh
 . ./await.sh
+# shellcheck source=components/swarm-cluster/locked.sh
+. ./locked.sh
 
 SUBJECT="swarm ${CLUSTER:?}"
 NAME_LABEL=dockernet.host
@@ -22,8 +24,15 @@ NAME_LABEL=dockernet.host
 engine() { timeout 60 docker "$@" </dev/null; }
 node() { engine node inspect --format "$2" "$1" 2>/dev/null; }
 
+# refuse_as_manager MESSAGE: exits after this host has failed to answer as a manager.
+refuse_as_manager() {
+  state=$(engine info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null) || state=
+  if [ "$state" = locked ]; then refuse_locked; fi
+  refuse "$1"
+}
+
 check() {
-  said=$(engine node ls --quiet 2>&1) || refuse "this host is not a manager, or has no quorum: $(echo "$said" | tail -n 1 | cut -c 1-200)"
+  said=$(engine node ls --quiet 2>&1) || refuse_as_manager "this host is not a manager, or has no quorum: $(echo "$said" | tail -n 1 | cut -c 1-200)"
 }
 
 is_ready() { [ "$(node "$1" '{{.Status.State}}')" = ready ]; }
@@ -137,7 +146,7 @@ up() {
 holds() {
   # shellcheck disable=SC2016,SC2046 # a template of Go; one word a node
   asked node inspect --format '{{.ID}} {{.Status.State}} {{.Spec.Role}} {{.Spec.Availability}} {{range $key, $value := .Spec.Labels}}{{$key}}={{$value}} {{end}}' \
-    $(echo "${NODES:?}" | cut -d ' ' -f 1) || refuse "this manager does not describe all nodes: $(echo "$found" | tail -n 1)"
+    $(echo "${NODES:?}" | cut -d ' ' -f 1) || refuse_as_manager "this manager does not describe all nodes: $(echo "$found" | tail -n 1)"
   wrong=
   while read -r id name role availability labels; do
     line=$(echo "$found" | grep "^$id ")

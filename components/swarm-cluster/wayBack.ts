@@ -1,4 +1,4 @@
-import type { Standing } from "../machines/standing.ts";
+import { lockedManagerAdvice, type Standing } from "../machines/standing.ts";
 
 // Decides whether a first manager on a new machine joins the former swarm, or founds a new swarm.
 // The workers follow the first manager, so a second swarm would empty a healthy swarm.
@@ -77,6 +77,7 @@ function doubtAbout({ nodeName, wasManager, standing }: Survivor): string | unde
       : undefined;
   // A manager with a quorum in another swarm has left the recorded swarm.
   if (standing.state === "inactive" || standing.clusterId !== undefined) return undefined;
+  if (standing.state === "locked") return `  ${lockedManagerAdvice(nodeName)}`;
   if (standing.isManager) return `  the manager ${nodeName} has no quorum`;
   if (!wasManager || standing.state === "active") return undefined;
   return `  the manager ${nodeName} has the state ${standing.state}; docker info says why`;

@@ -2,7 +2,7 @@ import { failureTolerance } from "../../components/etcd-cluster/settings.ts";
 import { type Finding, warning } from "../../components/lib/util/finding.ts";
 import { sh } from "../../components/lib/util/shell.ts";
 import type { AskMachine } from "../../components/machines/knock.ts";
-import type { Standing } from "../../components/machines/standing.ts";
+import { lockedManagerAdvice, type Standing } from "../../components/machines/standing.ts";
 import { LabError } from "../hosts/errors.ts";
 import {
   type RecordedNode,
@@ -67,6 +67,12 @@ function planSwarmLoss(
     const listed = lost.filter(({ id }) => withQuorum.stateOf?.(id) !== undefined);
     return { steps: listed.map((node) => deadNodeStep(node, withQuorum.node)), advice: [] };
   }
+
+  // A locked manager tells nothing about the swarm, and may bring the quorum back.
+  const locked = reports.find(
+    ({ standing }) => !(standing instanceof Error) && standing.state === "locked",
+  );
+  if (locked) throw new LabError(lockedManagerAdvice(locked.node.nodeName));
 
   const lostIds = lost.map(({ id }) => id);
   const bereaved = managers.filter(({ standing }) =>

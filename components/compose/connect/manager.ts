@@ -1,4 +1,5 @@
 import type { SwarmMembership } from "../../lib/util/inspected.ts";
+import { lockedManagerAdvice } from "../../machines/standing.ts";
 import type { SwarmAccess } from "../plan/types.ts";
 
 /** What an engine says about its swarm; undefined if the host cannot be asked yet. */
@@ -29,10 +30,18 @@ export function chooseManager(
   const manager = found ?? candidates[0] ?? "";
   const ofManager = membershipIn(answers.get(manager));
 
+  // A locked manager that runs no service matters only if the other managers lack a quorum.
+  const isMissedManager = (name: string): boolean =>
+    !ofManager?.Cluster?.ID && membershipIn(answers.get(name))?.LocalNodeState === "locked";
   const problems = names
-    .filter((name) => name === manager || members.includes(name))
+    .filter((name) => name === manager || members.includes(name) || isMissedManager(name))
     .flatMap((name): HostProblem[] => {
-      const problem = memberProblem(answers.get(name), manager, found ? ofManager : undefined);
+      const problem = memberProblem(
+        name,
+        answers.get(name),
+        manager,
+        found ? ofManager : undefined,
+      );
       return problem
         ? [{ ...problem, host: name, message: `hosts.${name}: ${problem.message}` }]
         : [];
@@ -54,6 +63,7 @@ function mayBeManager(answer: Answer): boolean {
 }
 
 function memberProblem(
+  name: string,
   answer: Answer,
   manager: string,
   ofManager: SwarmMembership | undefined,
@@ -71,6 +81,7 @@ function memberProblem(
       "Make the host a node of a SwarmCluster in dependsOn, or place the services on one host";
     return { kind: "no swarm", message };
   }
+  if (LocalNodeState === "locked") return { kind: "unwell", message: lockedManagerAdvice(name) };
   const unwell = (what: string) =>
     ({ kind: "unwell", message: `${what}; docker info says why` }) as const;
   if (LocalNodeState !== "active")

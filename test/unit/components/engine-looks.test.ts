@@ -146,6 +146,37 @@ describe("host scripts that query a Docker engine", () => {
       assert.deepEqual(changes("inactive"), { ok: true, changed: ["swarm init"] });
     });
 
+    it("advise only the unlock on a locked manager, and change nothing", () => {
+      const docker = `case "$*" in
+        *DockerRootDir*) echo ${data} ;; *LocalNodeState*) echo locked ;; node*) exit 1 ;; esac`;
+      const curl = `case "$*" in */info) echo '{"LocalNodeState":"locked"}' ;; *) exit 22 ;; esac`;
+      const variables = {
+        ...node,
+        NAME: "demo",
+        LABELS,
+        CLUSTER: "c1",
+        ENCRYPTED: "false",
+        NODES: "n1 a manager active",
+      };
+      mkdirSync(join(data, "dockernet-swarm"), { recursive: true });
+      writeFileSync(join(data, "dockernet-swarm/owner"), MINE);
+      for (const [file, ...verbs] of [
+        ["swarm-cluster/node.sh", "holds", "update", "down"],
+        ["swarm-cluster/roles.sh", "holds", "update"],
+        ["swarm-network/network.sh", "holds", "update", "down"],
+      ] as const) {
+        for (const verb of verbs) {
+          const { status, stderr, changed } = run(file, verb, variables, { docker, curl });
+          const advice = stderr.match(/docker swarm \w+/g);
+          assert.deepEqual(
+            [status, advice, changed],
+            [1, ["docker swarm unlock"], []],
+            `${file} ${verb}`,
+          );
+        }
+      }
+    });
+
     it("retry `swarm leave` and remove leftover tasks after a timeout, but not after other errors", () => {
       const leaves = (error: string) => {
         rmSync(data, { recursive: true, force: true });
@@ -199,6 +230,22 @@ describe("host scripts that query a Docker engine", () => {
       ]) {
         assert.deepEqual(commands(`exited ${state}`), [], state);
       }
+    });
+
+    it("start a container after an unlock and an election, however long both take", () => {
+      const script = readScript(
+        pathToFileURL(join(PROJECT, "components/swarm-cluster/reattach.sh")),
+      );
+      writeFileSync(log, "");
+      program(
+        "docker",
+        `case $1-$(grep -c info ${log}) in
+        ps-*) echo c ;; container-*) echo exited always invalid cluster node while attaching to network ;;
+        info-? | info-[12]?) echo locked ;; info-[345]?) echo pending ;; info-*) echo active ;; esac
+        echo $1 >>${log}`,
+      );
+      sh(script);
+      assert.match(readFileSync(log, "utf8"), /container\n(info\n){61}start\n$/);
     });
 
     it("do not leave a swarm that is not yet in the Pulumi state when the first up fails", () => {

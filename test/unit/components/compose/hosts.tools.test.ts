@@ -175,6 +175,20 @@ describe("ComposeProject with hosts and variables", function () {
         );
       });
     }
+
+    it("and advises to unlock a manager without services only if the quorum is missing", () => {
+      const toUnlock = (a: Answer) =>
+        chooseManager(
+          new Map(Object.entries({ a, b: { LocalNodeState: "locked" } })),
+          ["a"],
+          undefined,
+        )
+          .problems.filter(({ message }) => message.endsWith("docker swarm unlock"))
+          .map(({ host }) => host);
+      assert.deepEqual(toUnlock(worker), ["b"]);
+      assert.deepEqual(toUnlock({ ...manager, Cluster: undefined }), ["b"]);
+      assert.deepEqual(toUnlock(manager), []);
+    });
   });
 });
 

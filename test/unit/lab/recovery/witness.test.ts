@@ -124,6 +124,7 @@ describe("the plan for a swarm that has lost nodes", () => {
   interface Manager {
     readonly states?: Record<number, string>;
     readonly knows?: readonly number[];
+    readonly isLocked?: true;
   }
 
   async function planIn(roles: string[], lost: number[], managers: Record<number, Manager>) {
@@ -132,6 +133,7 @@ describe("the plan for a swarm that has lost nodes", () => {
     const ask: AskMachine = async (machine, script) => {
       const manager = managers[numberOf(machine)];
       if (!manager) return OFF;
+      if (manager.isLocked) return "state locked\nnode ";
       const { states, knows = all } = manager;
       if (script !== STANDING)
         return Object.entries(states ?? {})
@@ -208,6 +210,16 @@ describe("the plan for a swarm that has lost nodes", () => {
       planIn(THREE, [1], { 2: {}, 3: { states: { 1: "Ready" } } }),
       /node1 is not lost/,
     ));
+
+  it("forgets no host while a locked manager may bring the quorum back", async () => {
+    const locked = { isLocked: true } as const;
+    const unlock = /node2.*docker swarm unlock$/;
+    await assert.rejects(planIn(THREE, [1, 3], { 2: locked }), unlock);
+    await assert.rejects(planIn(THREE, [1], { 2: locked, 3: {} }), unlock);
+    await assert.rejects(planIn(FIVE, [1, 3, 4], { 2: locked, 5: {} }), unlock);
+    const withQuorum = { 2: locked, 3: { states: { 1: "Down" } } };
+    assert.deepEqual(await planIn(FIVE, [1], withQuorum), ["dead-node"]);
+  });
 
   it("forgets no majority while the surviving manager cannot be asked", () =>
     assert.rejects(planIn(THREE, [1, 3], {}), /--lost node2$/));
