@@ -64,6 +64,7 @@ export async function swarmNodes(session: HostSession): Promise<SwarmNode[]> {
 const Self = z.object({
   LocalNodeState: z.string(),
   NodeID: z.string().default(""),
+  NodeAddr: z.string().default(""),
   Error: z.string().default(""),
   ControlAvailable: z.boolean().default(false),
   RemoteManagers: z.array(z.object({ Addr: z.string() })).nullish(),
@@ -85,6 +86,8 @@ export interface SwarmSelf {
   readonly state: string;
   /** The engine's node ID in the swarm, or empty if the engine is not in a swarm. */
   readonly nodeId: string;
+  /** The address that the engine advertises. A locked engine knows this address, but not its ID. */
+  readonly address: string;
   /**
    * The error that stops the engine from participating in the swarm, or empty if there is no error.
    */
@@ -113,6 +116,7 @@ export async function swarmSelf(session: HostSession): Promise<SwarmSelf | undef
   return {
     state: self.LocalNodeState,
     nodeId: self.NodeID,
+    address: self.NodeAddr,
     problem: self.Error,
     isManager: self.ControlAvailable,
     managers,

@@ -6,12 +6,13 @@ import { type SwarmNode, type SwarmSelf, swarmSelf } from "./swarm.ts";
  *
  * - `member`: the engine is in a swarm
  * - `left`: the engine is in no swarm, because it left or lost its swarm data
+ * - `locked`: the engine is a manager with autolock that has restarted, and waits for its key
  * - `error`: the engine has the data of a swarm node but cannot participate
  * - `unlisted`: the engine still reports a node ID, but the managers have removed that node
  * - `silent`: the engine does not respond
  */
 export type Membership =
-  | { readonly kind: "left" | "silent" }
+  | { readonly kind: "left" | "silent" | "locked" }
   | { readonly kind: "member" | "error" | "unlisted"; readonly self: SwarmSelf };
 
 /**
@@ -26,6 +27,7 @@ export async function swarmMembership(
   const self = await swarmSelf(session);
   if (!self) return { kind: "silent" };
   if (self.state === "inactive") return { kind: "left" };
+  if (self.state === "locked") return { kind: "locked" };
   if (self.state === "error") return { kind: "error", self };
   const isUnlisted =
     self.nodeId !== "" && listed !== undefined && !listed.some(({ id }) => id === self.nodeId);

@@ -14,6 +14,7 @@ import { reachObject } from "../../network/diagnosis/questions.ts";
 import { type Diagnosis, mergeDiagnoses, notProbed } from "../../network/diagnosis/reach.ts";
 import { reachAsClient } from "../../network/diagnosis/throughProxy.ts";
 import { stoppedFault } from "../../network/faults/containerState.ts";
+import { hasUnlistedOverlay, swarmAttachmentFaults } from "../../network/faults/swarmAttachment.ts";
 import type { Inventory } from "../../network/inventory.ts";
 import { pathEndpointOf } from "../../network/trace/ends.ts";
 import { findNamed, type NamedEndpoint } from "../../network/trace/named.ts";
@@ -113,15 +114,20 @@ async function diagnose(
   wanted: RequestedTarget,
 ): Promise<Diagnosis> {
   const { container, host } = from;
-  const stale = container ? await staleNamespaceFaults(host, container) : [];
+  const stale = container ? await staleNamespaceFaults(inventory, host, container) : [];
   if (stale.length > 0) return mergeDiagnoses({ faults: stale });
   const configured = async () =>
     container || from.id === hostId(host.on)
       ? configuredFaults(inventory, from, wanted.name, wanted)
       : [];
   if (container && !container.running) {
-    const faults = await configured();
     const stopped = stoppedFault(container);
+    const ofSwarm = await swarmAttachmentFaults(inventory.hosts, host, container);
+    if (ofSwarm.length > 0)
+      return mergeDiagnoses({ rows: [["not probed", stopped.what]], faults: ofSwarm });
+    // Without the sender's networks, the settings would seem to isolate the sender.
+    if (await hasUnlistedOverlay(host, container)) return mergeDiagnoses({ faults: [stopped] });
+    const faults = await configured();
     if (faults.length > 0) return mergeDiagnoses({ rows: [["not probed", stopped.what]], faults });
     return mergeDiagnoses({
       rows: [["settings", "no cause found; the target may not have been ready yet"]],

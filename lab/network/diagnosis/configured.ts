@@ -1,10 +1,9 @@
 import { isIP } from "node:net";
 import type { Finding } from "../../../components/lib/util/finding.ts";
-import { withHostInFixes } from "../../../components/lib/util/finding.ts";
 import type { Container } from "../../hosts/containers.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { hasAddress } from "../../hosts/observe.ts";
-import { stoppedFault } from "../faults/containerState.ts";
+import { stoppedFaults } from "../faults/containerState.ts";
 import type { Inventory } from "../inventory.ts";
 import { containersAt, hostOfContainer } from "../trace/containers.ts";
 import { nearestAddress, type PathEndpoint } from "../trace/ends.ts";
@@ -72,7 +71,7 @@ export async function configuredFaults(
   const linked = owner?.details.links.get(target);
   const meant = await likeliestContainerNamed(graph, from, linked ?? target);
   if (meant && !meant.running)
-    return withHostInFixes((await hostOfContainer(graph, host, meant)).on, [stoppedFault(meant)]);
+    return stoppedFaults(inventory, await hostOfContainer(graph, host, meant), meant);
   if (meant) {
     return firstFindingsOf(
       () =>

@@ -6,7 +6,7 @@ import { LabError } from "../../hosts/errors.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { hasAddress } from "../../hosts/observe.ts";
 import { lookUpRoute } from "../../hosts/routeLookup.ts";
-import { stoppedFault } from "../faults/containerState.ts";
+import { stoppedFaults } from "../faults/containerState.ts";
 import { findNamed } from "../trace/named.ts";
 import { type NamespaceGraph, nicNamed } from "../trace/namespaceGraph.ts";
 import { isLoopback } from "../trace/path.ts";
@@ -77,7 +77,8 @@ async function arriveAt(
       "from another machine, the target must be host, one of the host's " +
         `addresses, or a container; got ${name}`,
     );
-  if (container && !container.running) return mergeDiagnoses({ faults: [stoppedFault(container)] });
+  if (container && !container.running)
+    return mergeDiagnoses({ faults: await stoppedFaults(graph.inventory, root.host, container) });
   const published = container && !isIPv4(name) ? publishedPorts(container, service.protocol) : [];
   const port =
     published.find(({ inside }) => inside === (service.port ?? inside))?.port ?? service.port;

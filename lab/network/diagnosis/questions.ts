@@ -4,7 +4,7 @@ import { nodeId } from "../../../components/lib/util/nodeId.ts";
 import { sh } from "../../../components/lib/util/shell.ts";
 import { nameInTopology, SERVICE_LABEL } from "../../hosts/containers.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
-import { stoppedFault } from "../faults/containerState.ts";
+import { stoppedFaults } from "../faults/containerState.ts";
 import { containersAt } from "../trace/containers.ts";
 import {
   destinationBetween,
@@ -84,7 +84,8 @@ export async function reachName(
     from.container || name === "localhost"
       ? undefined
       : await ignoreProbeError(likeliestContainerNamed(graph, from, name));
-  if (meant && !meant.running) return mergeDiagnoses({ faults: [stoppedFault(meant)] });
+  if (meant && !meant.running)
+    return mergeDiagnoses({ faults: await stoppedFaults(graph.inventory, from.netns.host, meant) });
   if (meant)
     return reachObject(
       graph,

@@ -1,8 +1,21 @@
-import { type Finding, problem } from "../../../components/lib/util/finding.ts";
+import { type Finding, problem, withHostInFixes } from "../../../components/lib/util/finding.ts";
 import { sh } from "../../../components/lib/util/shell.ts";
 import type { Container } from "../../hosts/containers.ts";
+import type { ObservedHost } from "../../hosts/session.ts";
+import { startAdvice, swarmAttachmentFaults } from "./swarmAttachment.ts";
 
-export function stoppedFault({ name, details }: Container): Finding {
+/** Reports a container on `host` that is not running. Any of `hosts` may be its swarm's manager. */
+export async function stoppedFaults(
+  { hosts }: { readonly hosts: readonly ObservedHost[] },
+  host: ObservedHost,
+  container: Container,
+): Promise<Finding[]> {
+  const ofSwarm = await swarmAttachmentFaults(hosts, host, container);
+  return ofSwarm.length > 0 ? ofSwarm : withHostInFixes(host.on, [stoppedFault(container)]);
+}
+
+export function stoppedFault(container: Container): Finding {
+  const { name, details } = container;
   if (details.isRestarting) {
     const what = `the container ${name} restarts in a loop: it ends with exit code ${details.exitCode}`;
     return problem("container-stopped", what, sh`docker logs --tail 20 ${name}`);
@@ -14,7 +27,7 @@ export function stoppedFault({ name, details }: Container): Finding {
   return problem(
     "container-stopped",
     `the container ${name} is not running: it ${why}`,
-    sh`docker start ${name}`,
+    startAdvice(container),
   );
 }
 

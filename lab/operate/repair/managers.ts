@@ -33,11 +33,19 @@ const ROLE_MS = 60_000;
 export function swarmLossSteps(environment: string, swarm: FoundSwarm | undefined): Finding[] {
   if (!swarm) return [];
   const { managers, states, hasQuorum, off, demoted, gone } = swarm;
-  const first = managers.find((name) => !gone.includes(name));
-  if (first === undefined) return withoutManagers(environment, swarm);
   const all = [...states.keys()];
   const inState = (names: readonly string[], ...wanted: NodeState[]) =>
     names.filter((name) => wanted.includes(states.get(name) ?? "silent"));
+  // A locked manager has the swarm's data, so nothing counts as lost until the manager is unlocked.
+  const locked = inState(all, "locked");
+  if (locked.length > 0)
+    return stepOn(locked, {
+      id: "swarm-locked",
+      what: `managers that have restarted with autolock, and are locked: ${locked.join(", ")}`,
+      fix: `docker swarm unlock on each, then npx lab recover ${environment}`,
+    });
+  const first = managers.find((name) => !gone.includes(name));
+  if (first === undefined) return withoutManagers(environment, swarm);
   const lost = inState(managers, "left", "removed");
   const [survivor = "", ...others] = inState(managers, "there");
   const needsNewCluster =
@@ -139,10 +147,11 @@ const heldBy = (environment: string, holders: readonly string[]): Finding[] =>
       `docker swarm leave --force on each, then npx lab recover ${environment}`,
   });
 
-/**
- * True for the finding that forbids recreating the swarm. That finding allows all other repairs.
- */
-export const forbidsSwarmRecreation = ({ id }: Finding): boolean => id === "swarm-held";
+/** True for the finding that allows every repair except recreating the swarm. */
+export const isSwarmHeld = ({ id }: Finding): boolean => id === "swarm-held";
+
+export const forbidsSwarmRecreation = (finding: Finding): boolean =>
+  isSwarmHeld(finding) || finding.id === "swarm-locked";
 
 async function forceNewCluster(
   environment: string,

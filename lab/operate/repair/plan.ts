@@ -41,7 +41,7 @@ import { forwardingSteps } from "./forwarding.ts";
 import { hasUnfinishedContainer, moveStep, refreshStep, restoreStateStep } from "./interrupted.ts";
 import { unrecordedSteps } from "./leftovers.ts";
 import { machineSteps } from "./machines.ts";
-import { forbidsSwarmRecreation, swarmLossSteps } from "./managers.ts";
+import { isSwarmHeld, swarmLossSteps } from "./managers.ts";
 import { damagedMemberSteps, memberSessions } from "./members.ts";
 import { restartSteps } from "./restarts.ts";
 import { quorumLossNeedingUser, survivorSteps } from "./survivor.ts";
@@ -244,7 +244,7 @@ async function planFromChecks(
   const needsUpdate = hasFailed || hasUnfinishedContainer(state.resources);
 
   const findings = hasFailed ? await damageSteps(environment, outputs) : [];
-  const damage = findings.filter((each) => !forbidsSwarmRecreation(each));
+  const damage = findings.filter((each) => !isSwarmHeld(each));
   const unrecorded = needsUpdate ? await stepsForUnrecorded(environment, state, outputs) : [];
   const drift = hasFailed ? await driftSteps(environment, outputs, failed) : [];
   const repairs = [
@@ -262,7 +262,7 @@ async function planFromChecks(
   const steps =
     isHealthy || first.length > 0
       ? []
-      : [...repairs, ...updateSteps(environment, summary, findings.find(forbidsSwarmRecreation))];
+      : [...repairs, ...updateSteps(environment, summary, findings.find(isSwarmHeld))];
   return {
     steps,
     first,

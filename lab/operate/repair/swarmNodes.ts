@@ -26,10 +26,11 @@ import { goneHosts } from "../state/logins.ts";
  * - `left`: the engine is not in any swarm.
  * - `apart`: the engine manages a different swarm.
  * - `excluded`: the engine has swarm data, but cannot take part or is not listed by the managers.
+ * - `locked`: the engine is a manager with autolock that has restarted, and waits for its key.
  * - `silent`: the host does not respond, but may come back.
  * - `removed`: the host was removed together with its data.
  */
-export type NodeState = "there" | "left" | "apart" | "excluded" | "silent" | "removed";
+export type NodeState = "there" | "left" | "apart" | "excluded" | "locked" | "silent" | "removed";
 
 /** The observed condition of an environment's swarm and of each node in the swarm. */
 export interface FoundSwarm {
@@ -130,7 +131,7 @@ export function losesQuorum(
   const listed = nodes.filter(({ role }) => role === "manager");
   const lost = listed.filter(({ id, name }) => {
     const { state = "silent", nodeId } = found.get(name) ?? {};
-    return state !== "silent" && nodeId !== id;
+    return state !== "silent" && state !== "locked" && nodeId !== id;
   });
   return lost.length > failureTolerance(listed.length);
 }
@@ -173,7 +174,7 @@ async function inspectNode(
 ): Promise<FoundNode> {
   const { session } = environmentHost(context, name);
   const membership = await swarmMembership(session, nodes);
-  if (membership.kind === "left") return { state: "left" };
+  if (membership.kind === "left" || membership.kind === "locked") return { state: membership.kind };
   if (!("self" in membership))
     return { state: (await isRemoved(context, name)) ? "removed" : "silent" };
   const { state, nodeId, isManager, managers } = membership.self;

@@ -8,7 +8,7 @@ import { operands, sh } from "../../../components/lib/util/shell.ts";
 import { type Container, hasCompleted } from "../../hosts/containers.ts";
 import { observe } from "../../hosts/observe.ts";
 import { cableFaults } from "../../network/faults/cable.ts";
-import { pausedFaults, stoppedFault } from "../../network/faults/containerState.ts";
+import { pausedFaults, stoppedFaults } from "../../network/faults/containerState.ts";
 import { type EnvironmentContext, type EnvironmentHost, upWithRefreshCommand } from "./context.ts";
 import {
   type ExpectedContainer,
@@ -47,7 +47,11 @@ async function faultsOf(
   }
   const ownership = expected ? ownerFaults(context, container) : [];
   if (expected?.isOneOff && hasCompleted(container)) return withHostInFixes(host.on, ownership);
-  if (!container.running) return withHostInFixes(host.on, [...ownership, stoppedFault(container)]);
+  if (!container.running)
+    return withHostInFixes(host.on, [
+      ...ownership,
+      ...(await stoppedFaults(context, host, container)),
+    ]);
 
   const faults = [...ownership, ...pausedFaults(container)];
   if (expected) {

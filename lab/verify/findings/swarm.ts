@@ -13,6 +13,7 @@ import {
   swarmTasks,
 } from "../../hosts/swarm.ts";
 import { swarmMembership } from "../../hosts/swarmMembership.ts";
+import { lockedFault } from "../../network/faults/swarmAttachment.ts";
 import { type EnvironmentContext, type EnvironmentHost, environmentHost } from "./context.ts";
 
 /** Returns the `lab recover` command, which reverts manual changes to a swarm. */
@@ -33,11 +34,21 @@ const queryManagers = (
   context: EnvironmentContext,
   ask: () => Promise<Finding[]>,
 ): Promise<Finding[]> =>
-  ask().catch((error) => {
-    if (error instanceof ProbeError)
-      return [problem("swarm-managers", error.message, recoverCommand(context))];
-    throw error;
+  ask().catch(async (error) => {
+    if (!(error instanceof ProbeError)) throw error;
+    const locked = await lockedManagerFaults(context);
+    if (locked.length > 0) return locked;
+    return [problem("swarm-managers", error.message, recoverCommand(context))];
   });
+
+async function lockedManagerFaults(context: EnvironmentContext): Promise<Finding[]> {
+  const perManager = allManagers(context).map(async (name) => {
+    const host = environmentHost(context, name);
+    const { kind } = await swarmMembership(host.session);
+    return kind === "locked" ? [lockedFault(host)] : [];
+  });
+  return (await Promise.all(perManager)).flat();
+}
 
 const allManagers = ({ outputs: { checks } }: EnvironmentContext): string[] => [
   ...new Set(checks.flatMap((check) => (check.kind === "swarmNodes" ? managersOf(check) : []))),
@@ -76,7 +87,9 @@ export async function swarmNodeFaults(
 
 /** Asks a swarm node's Docker engine why the node does not respond to the swarm's managers. */
 async function silentFault(context: EnvironmentContext, name: string): Promise<Finding> {
-  const membership = await swarmMembership(environmentHost(context, name).session);
+  const host = environmentHost(context, name);
+  const membership = await swarmMembership(host.session);
+  if (membership.kind === "locked") return lockedFault(host);
   if (membership.kind === "left") {
     const what = `${name} is not in a swarm: its engine has left, or lost the data of the swarm`;
     return problem("swarm-left", what, recoverCommand(context));

@@ -15,7 +15,7 @@ import {
 import { changeMount, type EtcFile } from "../../../hosts/etc/read.ts";
 import { isVpn } from "../../../hosts/interfaces.ts";
 import { EMBEDDED_DNS, type Resolver } from "../../../hosts/resolver.ts";
-import { stoppedFault } from "../../faults/containerState.ts";
+import { stoppedFaults } from "../../faults/containerState.ts";
 import { containersAround, hostOfContainer } from "../../trace/containers.ts";
 import { nearestAddress, type PathEndpoint, sharedNetworks } from "../../trace/ends.ts";
 import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
@@ -134,8 +134,8 @@ export async function unresolvedContainerFaults(
   meant: Container,
 ): Promise<Finding[]> {
   const host = await hostOfContainer(graph, from.netns.host, meant);
-  if (!meant.running) return withHostInFixes(host.on, [stoppedFault(meant)]);
-  const stale = await staleNamespaceFaults(host, meant);
+  if (!meant.running) return stoppedFaults(graph.inventory, host, meant);
+  const stale = await staleNamespaceFaults(graph.inventory, host, meant);
   if (stale.length > 0) return stale;
   const to = await graph.ofContainer(host, meant);
   const [owner] = to.containers;

@@ -19,7 +19,7 @@ import {
 import type { Netns } from "../../../hosts/netns.ts";
 import { ignoreProbeError } from "../../../hosts/probeError.ts";
 import type { ObservedHost } from "../../../hosts/session.ts";
-import { stoppedFault } from "../../faults/containerState.ts";
+import { stoppedFaults } from "../../faults/containerState.ts";
 import { nearestAddress } from "../../trace/ends.ts";
 import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 import { type Flow, isLoopback, type Path } from "../../trace/path.ts";
@@ -82,11 +82,11 @@ export async function socketCauses(
         .filter((each) => each.port === port)
         .slice(0, 1)
         .map((socket) => boundElsewhere(at, socket, destination)),
-    () => (owner ? staleNamespaceFaultsOfJoiners(at.host, owner) : []),
+    () => (owner ? staleNamespaceFaultsOfJoiners(graph.inventory, at.host, owner) : []),
     () => otherProtocol(graph, from, arrival),
     () =>
       owner && at === from && isLoopback(destination) ? localhost(graph, from, owner, flow) : [],
-    () => (at.kind === "host" ? unpublished(at, flow) : []),
+    () => (at.kind === "host" ? unpublished(graph, at, flow) : []),
     // Do not report a missing listener for a container that has exited: the container may listen on
     // the port while it runs.
     async () =>
@@ -274,11 +274,15 @@ async function publishedOtherwise(
   return [];
 }
 
-async function unpublished({ host }: Netns, flow: Flow): Promise<Finding[]> {
+async function unpublished(
+  { inventory }: NamespaceGraph,
+  { host }: Netns,
+  flow: Flow,
+): Promise<Finding[]> {
   const { port = 0, protocol } = flow;
   const all = [...((await ignoreProbeError(host.session.containers()))?.values() ?? [])];
   const asking = all.find(({ details }) => details.hostPorts.includes(`${port}/${protocol}`));
-  if (asking && !asking.running) return [stoppedFault(asking)];
+  if (asking && !asking.running) return stoppedFaults(inventory, host, asking);
   // Docker silently ignores `--publish` for a container that is on no bridge network with outside
   // access.
   if (asking?.published.length === 0) {

@@ -31,6 +31,9 @@ describe("lab recover on a swarm that has lost nodes", () => {
     ["left left removed", false, "swarm-lost a"],
     ["left left left", false, "swarm-lost a"],
     ["left left silent", false, "swarm-held c"],
+    ["there there locked", true, "swarm-locked c"],
+    ["there locked locked", false, "swarm-locked b, c"],
+    ["locked left removed", false, "swarm-locked a"],
   ];
   const steps = (
     words: string,

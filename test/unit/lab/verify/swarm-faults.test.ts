@@ -68,6 +68,7 @@ describe("the diagnosis of a swarm", () => {
       await faults(down, { LocalNodeState: "error", Error: "walpb: crc mismatch" }),
       ["swarm-error"],
     );
+    assert.deepEqual(await faults(down, { LocalNodeState: "locked" }), ["swarm-locked"]);
     assert.deepEqual(await faults(down, { LocalNodeState: "active" }), ["swarm-silent"]);
   });
 
