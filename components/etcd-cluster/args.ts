@@ -121,7 +121,7 @@ export interface EtcdClusterArgs extends EtcdSettings {
   readonly rotation?: pulumi.Input<string>;
   /**
    * How long certificates are valid, in days, from 1 to 3650. Changing the value renews all
-   * certificates.
+   * certificates. In the last 30 days, a preview and `up` warn that `rotation` must change.
    * @default 365
    */
   readonly certificateDays?: pulumi.Input<number>;

@@ -1,12 +1,14 @@
 import * as pulumi from "@pulumi/pulumi";
 import { lastRunOf, type Variables, variablesUnchanged } from "../host-access/lastRun.ts";
 import { HostScript } from "../host-script/HostScript.ts";
+import { isLab, upCommand } from "../lib/pulumi/commandLines.ts";
 import { reportDrift } from "../lib/pulumi/probing.ts";
 import { refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
-import { unframed } from "../shell/frame.ts";
+import { recordedOutput, unframed } from "../shell/frame.ts";
 import { parseAssignments } from "../shell/scriptText.ts";
 import { type KeyPair, readCertificates, serialsNotValidYet } from "./certificateText.ts";
 import { CLOCK_FIX, describeClockOffset, nowSec, rejectsNewCertificates } from "./clocks.ts";
+import { judgeExpiry, ROTATE_IN_LAB, ROTATE_IN_PROGRAM } from "./expiry.ts";
 import type { HostClock } from "./hostClocks.ts";
 import { readHostClocks } from "./hostClocks.ts";
 import { mustKeepCa } from "./rotation.ts";
@@ -44,6 +46,7 @@ export function issueCertificates(
     ROTATION: validity.rotation,
     DAYS: validity.days.apply(String),
   };
+  const warned = warnOfExpiry(cluster, name, settings);
   // Each clock costs an SSH login, so the clocks are read only when they matter.
   const readClocks = () => readHostClocks(cluster.members, component);
   const { stdout } = new HostScript(
@@ -52,7 +55,7 @@ export function issueCertificates(
       script: new URL("certificates.sh", import.meta.url),
       variables: {
         ...settings,
-        DISCARDED: checkClocks(name, settings, readClocks, component),
+        DISCARDED: warned.then(() => checkClocks(name, settings, readClocks, component)),
         KEEPS_CA: mustKeepCa(cluster, name),
       },
       identity: ["TOKEN"],
@@ -75,6 +78,30 @@ export function issueCertificates(
     memberOf: (memberName) =>
       issued(pulumi.all([all, memberName]).apply(([{ members: own }, each]) => own[each])),
   };
+}
+
+/** The variables of certificates.sh whose change renews every certificate. */
+const RENEWING = ["TOKEN", "ROTATION", "DAYS"];
+
+/**
+ * Warns if this update keeps certificates that expire soon. The certificates come from the Pulumi
+ * state, because the script's output is unknown in a preview that changes the members.
+ */
+async function warnOfExpiry(
+  { name, component }: Cluster,
+  stepName: string,
+  settings: Variables,
+): Promise<void> {
+  const last = await lastRunOf(stepName, { kind: "local" }, component);
+  if (!last) return;
+  const keepsCertificates = await variablesUnchanged(last, RENEWING, settings);
+  if (!keepsCertificates) return;
+  // A member's certificate is issued with the client's certificate or later, so never expires first.
+  const { client } = readCertificates(recordedOutput(last.stdout ?? ""));
+  const fix = `${isLab() ? ROTATE_IN_LAB : ROTATE_IN_PROGRAM}, then ${upCommand()}`;
+  const expiry = judgeExpiry(client.certificate, new Date(), fix);
+  if (!expiry || expiry.level === "ok") return;
+  await pulumi.log.warn(`etcd cluster ${name}: ${expiry.what}.\nFix: ${fix}`, component);
 }
 
 /**

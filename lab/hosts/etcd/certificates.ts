@@ -1,13 +1,10 @@
 import { certificatesIn } from "../../../components/etcd-cluster/certificateText.ts";
 import { CLOCK_FIX } from "../../../components/etcd-cluster/clocks.ts";
+import { dayOf, judgeExpiry, ROTATE_IN_LAB } from "../../../components/etcd-cluster/expiry.ts";
 import { type Finding, problem } from "../../../components/lib/util/finding.ts";
 import type { FactScript, Facts } from "../../../components/shell/facts.ts";
 import { factsOn } from "../facts.ts";
 import type { HostSession } from "../session.ts";
-
-/** A certificate that expires within this many days causes a warning to renew it. */
-const SOON_DAYS = 30;
-const DAY_MS = 86_400_000;
 
 /**
  * A TLS certificate found on a host, and the CA bundle installed with the certificate, both in PEM
@@ -24,8 +21,7 @@ export interface HostCertificate {
   readonly hostTime?: Date;
 }
 
-const RENEW =
-  "set {certificates: {rotation: WORD}} to a new word in dockernet:etcd or dockernet:overlay, then npx pulumi up";
+const RENEW = `${ROTATE_IN_LAB}, then npx pulumi up`;
 const CORRECT_CLOCKS = `${CLOCK_FIX}; then npx pulumi up replaces certificates that are not valid yet`;
 
 /** The script that prints a host's etcd certificates, one `certificate` line each. */
@@ -54,7 +50,6 @@ export const certificatesOf = ({ all }: Facts): HostCertificate[] =>
   });
 
 const text = (base64: string): string => Buffer.from(base64, "base64").toString("utf8");
-const day = (date: Date): string => date.toISOString().slice(0, 10);
 
 /**
  * Returns a finding for each invalid certificate of a host. If all certificates are valid, returns
@@ -66,25 +61,11 @@ export function judgeCertificates(
   address?: string,
   now = found[0]?.hostTime ?? new Date(),
 ): Finding[] {
-  if (found.length === 0) return [];
-  const id = "certificates";
   const problems = found.flatMap((each) => certificateProblem(each, address, now) ?? []);
   if (problems.length > 0) return problems;
-  const first = Math.min(
-    ...found.map(({ certificate }) => Number(certificatesIn(certificate)?.[0]?.validToDate)),
-  );
-  const days = Math.floor((first - Number(now)) / DAY_MS);
-  const what = `its certificates for etcd are valid until ${day(new Date(first))}, ${days} days`;
-  if (days >= SOON_DAYS) return [{ id, level: "ok", what }];
-  return [
-    {
-      id,
-      level: "warning",
-      what,
-      why: "after that date, etcd and the engines reject each other's connections",
-      fix: RENEW,
-    },
-  ];
+  const pem = found.map(({ certificate }) => certificate).join("\n");
+  const expiry = judgeExpiry(pem, now, RENEW);
+  return expiry ? [expiry] : [];
 }
 
 function certificateProblem(
@@ -97,7 +78,7 @@ function certificateProblem(
     problem("certificates", `${name} ${reason}`, fix);
   const [leaf] = certificatesIn(certificate) ?? [];
   if (!leaf) return invalid("is damaged");
-  if (leaf.validToDate < now) return invalid(`expired on ${day(leaf.validToDate)}`);
+  if (leaf.validToDate < now) return invalid(`expired on ${dayOf(leaf.validToDate)}`);
   const issuer = certificatesIn(ca)?.find(
     (each) => leaf.checkIssued(each) && leaf.verify(each.publicKey),
   );

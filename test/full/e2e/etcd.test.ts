@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { createHash } from "node:crypto";
+import { createHash, X509Certificate } from "node:crypto";
 import { mkdirSync, readFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
 import { join } from "node:path";
+import { setTimeout } from "node:timers/promises";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { BridgeNetwork } from "../../../components/BridgeNetwork.ts";
 import { ClusterStoreEngine } from "../../../components/cluster-store-engine/ClusterStoreEngine.ts";
@@ -11,6 +12,7 @@ import { EtcdCluster } from "../../../components/etcd-cluster/EtcdCluster.ts";
 import type { EtcdSettings } from "../../../components/etcd-cluster/EtcdMember.ts";
 import { HostScript } from "../../../components/host-script/HostScript.ts";
 import { hostAddress } from "../../../components/lib/cidr.ts";
+import { markProgramAsLab } from "../../../components/lib/pulumi/commandLines.ts";
 import { run } from "../../../components/lib/util/run.ts";
 import { OverlayNetwork } from "../../../components/overlay-network/OverlayNetwork.ts";
 import { PracticeNode } from "../../../components/practice-node/PracticeNode.ts";
@@ -18,6 +20,7 @@ import { ServiceImage } from "../../../components/ServiceImage.ts";
 import { SshKey } from "../../../components/ssh-key/SshKey.ts";
 import { imageSource } from "../../../stacks/environment/images.ts";
 import { messageOf } from "../../support/assertions.ts";
+import { withShiftedDate } from "../../support/hosts/wrongClock.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
@@ -38,6 +41,10 @@ const TRACES = `ls -d /etc/systemd/system/*etcd* /etc/systemd/system/docker.serv
 /** The iptables rule that drops traffic between etcd members in both directions. */
 const PEERS = ["--protocol", "tcp", "--match", "multiport", "--ports", "2380", "--jump", "DROP"];
 
+const DAY_SEC = 86_400;
+/** Certificates that expire during a test must outlast the update that installs them. */
+const EXPIRES_SEC = 90;
+
 interface Options extends EtcdSettings {
   /**
    * The last layer that the test program declares. The layers, in order, are the practice nodes,
@@ -51,6 +58,7 @@ interface Options extends EtcdSettings {
   /** True if the etcd cluster uses TLS. The default is false, as in the tutorial. */
   readonly tls?: boolean;
   readonly rotation?: string;
+  readonly certificateDays?: number;
   /** Credentials that the engines receive instead of those that the etcd cluster issued. */
   readonly forged?: Partial<Credentials>;
 }
@@ -484,6 +492,56 @@ describe("an overlay network on Docker engines that use an etcd cluster as their
         { program: program({ until: "network", tls: true, rotation: "2" }) },
       );
     });
+
+    /** Renews the certificates by a clock that is behind, so that they expire in `leftSec`. */
+    const upWithOldCertificates = (options: Options, leftSec: number) =>
+      withShiftedDate(stack, leftSec - 365 * DAY_SEC, () => up(options));
+    const RENEWAL_ADVICE = /Fix: .*\brotation\b/;
+    const rotated = (rotation: string): Options => ({ until: "network", tls: true, rotation });
+    const previewed = async (options: Options) =>
+      (await stack.preview({ program: program(options) })).stdout;
+
+    it("warns in a preview and in up of certificates that expire in ten days, unless the update renews them", async () => {
+      assert.doesNotMatch(await previewed(rotated("2")), RENEWAL_ADVICE);
+      await upWithOldCertificates(rotated("old"), 10.5 * DAY_SEC);
+      assert.match(await previewed(rotated("old")), RENEWAL_ADVICE);
+      const { stdout } = await up(rotated("old"));
+      assert.match(stdout, RENEWAL_ADVICE);
+      assert.match(stdout, /\b10 days/);
+      const asLab: PulumiFn = () => {
+        markProgramAsLab();
+        return program(rotated("old"))();
+      };
+      assert.match((await stack.preview({ program: asLab })).stdout, /rotation.*dockernet:etcd/);
+      for (const renewing of [rotated("new"), { ...rotated("old"), certificateDays: 400 }])
+        assert.doesNotMatch(await previewed(renewing), RENEWAL_ADVICE);
+    });
+
+    for (const [state, command] of [
+      ["still run", "true"],
+      [
+        "have restarted, and have no quorum",
+        "systemctl restart --no-block dockernet-etcd-$(hostname)",
+      ],
+    ] as const) {
+      it(`renews expired certificates and keeps the data, if the members ${state}`, async () => {
+        const { values } = await upWithOldCertificates(rotated("expired"), EXPIRES_SEC);
+        const { validTo } = new X509Certificate(values.clientCertificate);
+        await setTimeout(Date.parse(validTo) + 2_000 - Date.now());
+        assert.match(await curl(...ca, ...own), /expired/);
+        await both("sh", "-c", command);
+        assert.match(await previewed(rotated("expired")), RENEWAL_ADVICE);
+
+        const renewed = await up(rotated("2"));
+        assert.doesNotMatch(renewed.stdout, RENEWAL_ADVICE);
+        assert.equal(await curl(...ca, ...own), "yes");
+        assert.deepEqual(
+          await both("docker", "network", "inspect", "--format", "{{.Id}}", "demo"),
+          Array(2).fill(values.networkId),
+        );
+        await unchanged({ stack }, { program: program(rotated("2")) });
+      });
+    }
 
     it("continues with the surviving member's data when a node and its disk are lost, and starts an empty cluster only for a new tokenPrefix", async () => {
       const settings = { until: "network", tls: true } as const;
