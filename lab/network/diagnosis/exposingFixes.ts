@@ -159,6 +159,18 @@ export function bypassTunnelAdvice(
   );
 }
 
+/**
+ * Returns a rule that keeps a subnet out of a routing table. Unlike a route in that table, the rule
+ * overwrites nothing, and wins however specific the table's routes are. Without a priority, the
+ * kernel puts the rule before the existing rules.
+ */
+export const bypassTableAdvice = (netns: Netns, subnet: string, table: string): Advice =>
+  exposing(
+    `with the fix, all packets to ${subnet} bypass the routing table ${table}, ` +
+      "unless a VPN that reconnects puts its rules first",
+    temporaryAdvice(netns, "network", sh`ip rule add to ${subnet} lookup main`),
+  );
+
 export const sourceNatAdvice = ({ netns, device }: Nic, source: string, address: string): Advice =>
   exposing(
     `with the fix, other machines see the container's packets as coming from ${address}`,

@@ -5,11 +5,11 @@ import { ProbeError } from "../../hosts/probeError.ts";
 import { firewallTraversalsOf, obstaclesIn } from "../trace/firewall.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import { describePathEnding, interfacePhrase, type Path } from "../trace/path.ts";
-import { proxiedFlow, trace, traceReply } from "../trace/trace.ts";
+import { proxiedFlow, trace, traceOutsideReply, traceReply } from "../trace/trace.ts";
 import { missingEngineRuleFaults } from "./causes/engineRules.ts";
 import { downLinks } from "./causes/links.ts";
 import { networkIsolationFaults } from "./causes/networks.ts";
-import { deadEnd, forwardingOff, wrongRoutes } from "./causes/routes.ts";
+import { deadEnd, divertedFromContainer, forwardingOff, wrongRoutes } from "./causes/routes.ts";
 import { describeFirewallDrop } from "./causes/rules.ts";
 import { socketCauses } from "./causes/sockets.ts";
 import { bypassTunnelAdvice } from "./exposingFixes.ts";
@@ -46,6 +46,8 @@ export async function diagnoseWithoutProbes(
         : [],
     () => downLinks(request.hops),
     () => forwardingOff(request),
+    () => divertedFromContainer(graph, request),
+    async () => divertedFromContainer(graph, reply ?? (await traceOutsideReply(graph, request))),
     () => (obstacle ? missingEngineRuleFaults(graph, request, obstacle) : []),
     () => (to && request.flow.port !== undefined ? socketCauses(graph, from, request) : []),
     () => (obstacle ? [describeFirewallDrop(graph, obstacle).finding] : []),

@@ -7,6 +7,7 @@ import { driverOf } from "../drivers/drivers.ts";
 import { cableFaults } from "../faults/cable.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import { describePathEnding, flowInWords, type Path } from "../trace/path.ts";
+import { traceOutsideReply } from "../trace/trace.ts";
 import { lostBetweenHosts } from "./causes/betweenHosts.ts";
 import { missingEngineRuleFaults, missingNatFaults } from "./causes/engineRules.ts";
 import {
@@ -18,7 +19,13 @@ import {
 } from "./causes/links.ts";
 import { sharedMacs } from "./causes/macs.ts";
 import { networkIsolationFaults } from "./causes/networks.ts";
-import { deadEnd, forwardingOff, otherNatSource, wrongRoutes } from "./causes/routes.ts";
+import {
+  deadEnd,
+  divertedFromContainer,
+  forwardingOff,
+  otherNatSource,
+  wrongRoutes,
+} from "./causes/routes.ts";
 import { dropsIn, rewritingRules } from "./causes/rules.ts";
 import { usedUpSourcePorts } from "./causes/sourcePorts.ts";
 import { lanBehindTunnel } from "./causes/tunnels.ts";
@@ -72,6 +79,7 @@ export function causesOfFailedProbe(
     ...drops.map((drop) => () => missingEngineRuleFaults(graph, request, drop.obstacle)),
     () => (needsNat && drops.length === 0 ? missingNatFaults(graph, request, loss) : []),
     ...paths.map((path) => () => wrongRoutes(graph, path)),
+    async () => divertedFromContainer(graph, await traceOutsideReply(graph, request)),
     () => drops.map(({ finding }) => finding),
     () => (broken ? rewritingRules(request) : []),
     () =>

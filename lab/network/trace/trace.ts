@@ -37,6 +37,24 @@ export function traceReply(graph: NamespaceGraph, request: Path): Promise<Path> 
   );
 }
 
+/**
+ * Traces the reply that another machine would send to a request, from the interface by which the
+ * request has left. Returns undefined unless the request leaves, outside of a tunnel.
+ */
+export async function traceOutsideReply(
+  graph: NamespaceGraph,
+  request: Path,
+): Promise<Path | undefined> {
+  const exit = request.hops.findLast(({ route }) => route);
+  const { protocol, source, destination } = request.flow;
+  if (request.ending !== "leaves" || !exit || exit.isTunnelled || source === undefined)
+    return undefined;
+  const { netns, device } = exit;
+  const flow = { protocol, source: destination, destination: source };
+  const arrival: Hop = { netns, device, direction: "in", flow, nextHop: source, entries: [] };
+  return follow(graph, netns, flow, request, 0, [arrival]);
+}
+
 async function follow(
   graph: NamespaceGraph,
   from: Netns,

@@ -11,6 +11,7 @@ import { type Fixture, fixtureIn } from "../../support/explain/fixture.ts";
 import { itExplainsAndFixes } from "../../support/explain/mending.ts";
 import { DOWNLOAD, ON_REAL_HOSTS, WIDE_UPLINK } from "../../support/explain/realHosts.ts";
 import { ON_A_SERVER, SERVER, UNDER_FIREWALLD, UNDER_UFW } from "../../support/explain/servers.ts";
+import { IN_A_VPN_TABLE } from "../../support/explain/vpnTables.ts";
 import { bringImages } from "../../support/images/bring.ts";
 import { buildTestImage } from "../../support/images/build.ts";
 import { scratchFolder } from "../../support/workshop.ts";
@@ -47,6 +48,7 @@ describe("the dockernet command, bundled into one file for copying to a server",
 
   itMendsForAClient(ON_REAL_HOSTS);
   itMendsForAClient(WITH_CHECKED_ADVICE);
+  itMendsForAClient(IN_A_VPN_TABLE);
 
   it("advises no route that bypasses a container's VPN if the target is public or unreachable from the host too", async () => {
     await fixture.sh(`start one front -; ${VPN}`);

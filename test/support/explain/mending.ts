@@ -13,11 +13,11 @@ function redirected(ask: string, target: string): string {
 
 /** Matches a fix that allows traffic that was blocked before. Such a fix must have a caution. */
 const EXPOSING =
-  /--publish|network connect|listen on|firewall-cmd|ufw |forward(ing)?=1|isolated off|_proxy=| via .* table /;
+  /--publish|network connect|listen on|firewall-cmd|ufw |forward(ing)?=1|isolated off|_proxy=| via .* table |ip rule add/;
 
 /** Matches a fix that a boot or a container's restart undoes. The caution must say so. */
 const TEMPORARY =
-  /iptables\S* .*-[IA] |nft (insert|add) |sysctl -w|ip route (add \S+ (via|dev)|replace)/;
+  /iptables\S* .*-[IA] |nft (insert|add) |sysctl -w|ip rule add|ip route (add \S+ (via|dev)|replace)/;
 
 /**
  * Defines a test that `lab explain` reports the expected finding, and that the suggested fix

@@ -1,4 +1,4 @@
-import { isInside, networkOf } from "../../../../components/lib/cidr.ts";
+import { isInside, networkOf, withoutPrefix } from "../../../../components/lib/cidr.ts";
 import { type Finding, problem } from "../../../../components/lib/util/finding.ts";
 import { operands, type Shell, sh } from "../../../../components/lib/util/shell.ts";
 import type { Interface } from "../../../hosts/interfaces.ts";
@@ -6,11 +6,12 @@ import { commandIn, type Netns, sysctlIn } from "../../../hosts/netns.ts";
 import type { Route } from "../../../hosts/routeLookup.ts";
 import { routesCovering } from "../../../hosts/tables.ts";
 import { interfaceDown } from "../../faults/interfaceDown.ts";
+import { containersAt } from "../../trace/containers.ts";
 import { nearestAddress } from "../../trace/ends.ts";
-import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
-import { describePathEnding, type Path } from "../../trace/path.ts";
+import type { NamespaceGraph, Nic } from "../../trace/namespaceGraph.ts";
+import { describePathEnding, type Hop, type Path } from "../../trace/path.ts";
 import { ownAddressFor } from "../../trace/trace.ts";
-import { enableForwardingAdvice, sourceNatAdvice } from "../exposingFixes.ts";
+import { bypassTableAdvice, enableForwardingAdvice, sourceNatAdvice } from "../exposingFixes.ts";
 import { temporaryAdvice } from "../lasting.ts";
 
 const DISCARDING = ["blackhole", "unreachable", "prohibit"];
@@ -53,9 +54,7 @@ export async function wrongRoutes(graph: NamespaceGraph, path: Path): Promise<Fi
     const { netns, device, route, flow } = hop;
     const { destination } = flow;
     if (!route || route.type === "local") continue;
-    const others = (await routesCovering(netns, destination)).filter(
-      ({ dst, type }) => dst !== "default" && type === "unicast",
-    );
+    const others = await specificRoutes(netns, destination);
     const network = await graph.networkOf(hop);
     const hidden = others.find(({ dev }) => dev !== device.name);
     if (network && hidden && path.ending === "no-neighbour")
@@ -63,25 +62,7 @@ export async function wrongRoutes(graph: NamespaceGraph, path: Path): Promise<Fi
     const attached = interfacesOnSubnetOf(netns, destination);
     const [link] = attached;
     if (!link || (attached.includes(device) && route.gateway === undefined)) continue;
-    const taken = others.find(
-      ({ dev, gateway }) => dev === device.name && gateway === route.gateway,
-    );
-    const what =
-      `${destination} is on ${link.name} of ${netns.name}, ` +
-      `but the route ${routeArguments(taken ?? route)} sends its packets elsewhere`;
-    const direct = routeArguments({
-      type: "unicast",
-      dst: destination,
-      dev: link.name,
-      table: route.table,
-    });
-    return [
-      problem(
-        "route-wrong",
-        what,
-        temporaryAdvice(netns, "network", sh`ip route replace ${direct}`),
-      ),
-    ];
+    return [await diversion(graph, hop, route, link)];
   }
   const { at, flow, ending } = path;
   if (ending === "no-route") {
@@ -99,6 +80,75 @@ export async function wrongRoutes(graph: NamespaceGraph, path: Path): Promise<Fi
   return ending === "no-neighbour" ? hiddenByOwnNetwork(graph, path) : [];
 }
 
+async function specificRoutes(netns: Netns, destination: string): Promise<Route[]> {
+  const routes = await routesCovering(netns, destination);
+  return routes.filter(({ dst, type }) => dst !== "default" && type === "unicast");
+}
+
+/**
+ * Reports a route that takes the packets for a container away from the container's network. Unlike
+ * the routes of `wrongRoutes`, such a route is a fault even if no probe has failed.
+ */
+export async function divertedFromContainer(
+  graph: NamespaceGraph,
+  path: Path | undefined,
+): Promise<Finding[]> {
+  for (const hop of path?.hops ?? []) {
+    const { netns, device, route, flow } = hop;
+    if (!route || route.type === "local") continue;
+    const attached = interfacesOnSubnetOf(netns, flow.destination);
+    const [link] = attached;
+    if (!link || attached.includes(device)) continue;
+    const owners = await containersAt(graph, netns.host, [flow.destination]);
+    if (owners.length > 0) return [await diversion(graph, hop, route, link)];
+  }
+  return [];
+}
+
+/** Reports that `route` diverts a packet from `link`, on which the packet's destination is. */
+async function diversion(
+  graph: NamespaceGraph,
+  hop: Hop,
+  route: Route,
+  link: Interface,
+): Promise<Finding> {
+  const { netns, device, flow } = hop;
+  const { destination } = flow;
+  const taken = (await specificRoutes(netns, destination)).find(
+    ({ dev, gateway }) => dev === device.name && gateway === route.gateway,
+  );
+  const what =
+    `${destination} is on ${link.name} of ${netns.name}, ` +
+    `but the route ${routeArguments(taken ?? route)} sends its packets elsewhere`;
+  const { table = "main" } = route;
+  const subnet = await dockerSubnetOf(graph, { netns, device: link }, destination);
+  if (subnet !== undefined && table !== "main")
+    return problem("route-wrong", what, bypassTableAdvice(netns, subnet, table));
+  const direct = routeArguments({
+    type: "unicast",
+    dst: destination,
+    dev: link.name,
+    table: route.table,
+  });
+  const advice = temporaryAdvice(netns, "network", sh`ip route replace ${direct}`);
+  return problem("route-wrong", what, advice);
+}
+
+/** Returns the link's subnet that contains `address`, if the link belongs to a Docker network. */
+async function dockerSubnetOf(
+  graph: NamespaceGraph,
+  link: Nic,
+  address: string,
+): Promise<string | undefined> {
+  const own = link.device.addresses.find((each) => isInside(networkOf(each), address));
+  if (own === undefined) return undefined;
+  const isEndpoint = link.netns.containers.some(({ addresses }) =>
+    Object.values(addresses).includes(withoutPrefix(own)),
+  );
+  const isBridge = (await graph.networkOf(link)) !== undefined;
+  return isEndpoint || isBridge ? networkOf(own) : undefined;
+}
+
 /**
  * Reports a Docker subnet that overlaps a route of the host. The container then searches for the
  * address on its own bridge network, although the host routes that address elsewhere.
@@ -107,10 +157,8 @@ async function hiddenByOwnNetwork(graph: NamespaceGraph, { hops, flow }: Path): 
   const last = hops.at(-1);
   const network = last?.nextHop === flow.destination ? await graph.networkOf(last) : undefined;
   if (!last || network?.driver !== "bridge") return [];
-  const routes = await routesCovering(last.netns, flow.destination);
-  const hidden = routes.find(
-    ({ dst, type, dev }) => dst !== "default" && type === "unicast" && dev !== network.bridge,
-  );
+  const routes = await specificRoutes(last.netns, flow.destination);
+  const hidden = routes.find(({ dev }) => dev !== network.bridge);
   return hidden ? [await overlap(last.netns, network.name, hidden)] : [];
 }
 
