@@ -12,6 +12,7 @@ import { networkIsolationFaults } from "./causes/networks.ts";
 import { deadEnd, divertedFromContainer, forwardingOff, wrongRoutes } from "./causes/routes.ts";
 import { describeFirewallDrop } from "./causes/rules.ts";
 import { socketCauses } from "./causes/sockets.ts";
+import { judgeTrackedFlows } from "./causes/staleFlows.ts";
 import { bypassTunnelAdvice } from "./exposingFixes.ts";
 import { firstFindingsOf } from "./firstOf.ts";
 import { type Diagnosis, mergeDiagnoses } from "./reach.ts";
@@ -67,7 +68,8 @@ export async function diagnoseWithoutProbes(
   const rest = proxied
     ? await diagnoseWithoutProbes(graph, request.at, await trace(graph, request.at, proxied.flow))
     : {};
-  return mergeDiagnoses({ paths: [request], faults, untested }, rest);
+  const tracked = faults.length === 0 ? await judgeTrackedFlows(request) : {};
+  return mergeDiagnoses({ paths: [request], faults, untested }, tracked, rest);
 }
 
 /**

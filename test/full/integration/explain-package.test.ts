@@ -11,6 +11,12 @@ import { type Fixture, fixtureIn } from "../../support/explain/fixture.ts";
 import { itExplainsAndFixes } from "../../support/explain/mending.ts";
 import { DOWNLOAD, ON_REAL_HOSTS, WIDE_UPLINK } from "../../support/explain/realHosts.ts";
 import { ON_A_SERVER, SERVER, UNDER_FIREWALLD, UNDER_UFW } from "../../support/explain/servers.ts";
+import {
+  OF_A_STEADY_CLIENT,
+  replacedUnder,
+  STALE_FLOW,
+  STEADY_QUESTION,
+} from "../../support/explain/steadyClient.ts";
 import { IN_A_VPN_TABLE } from "../../support/explain/vpnTables.ts";
 import { bringImages } from "../../support/images/bring.ts";
 import { buildTestImage } from "../../support/images/build.ts";
@@ -49,6 +55,16 @@ describe("the dockernet command, bundled into one file for copying to a server",
   itMendsForAClient(ON_REAL_HOSTS);
   itMendsForAClient(WITH_CHECKED_ADVICE);
   itMendsForAClient(IN_A_VPN_TABLE);
+
+  it("reports a stale conntrack entry only to its steady UDP client, and as untested to other clients", async () => {
+    await fixture.sh(STALE_FLOW);
+    try {
+      await fixture.finds(STEADY_QUESTION, "flow-stale");
+      assert.match(await fixture.isHealthy("192.0.2.3 192.0.2.1:5140/udp"), /172\.30\.1\.77:514/);
+    } finally {
+      await fixture.sh("stop_steady_client");
+    }
+  });
 
   it("advises no route that bypasses a container's VPN if the target is public or unreachable from the host too", async () => {
     await fixture.sh(`start one front -; ${VPN}`);
@@ -250,6 +266,17 @@ describe("the dockernet command, bundled into one file for copying to a server",
   describe("on a server", () => {
     before(() => fixture.sh(SERVER));
     itMendsForAClient(ON_A_SERVER);
+    itMendsForAClient(OF_A_STEADY_CLIENT);
+
+    it("reports no fault if a steady UDP client reaches a replaced container through docker-proxy", async () => {
+      await fixture.sh(replacedUnder("ACCEPT"));
+      try {
+        await fixture.sh("steady_client_gets_replies");
+        assert.doesNotMatch(await fixture.isHealthy(STEADY_QUESTION), /tracked/);
+      } finally {
+        await fixture.sh("stop_steady_client");
+      }
+    });
 
     it("reports an unknown name, not a need to restart, when the host's name server cannot resolve the name either", async () => {
       await fixture.sh(

@@ -71,6 +71,21 @@ connects() {
   esac
 }
 
+# start_steady_client ADDRESS:PORT: starts a UDP client in the namespace wan that keeps sending.
+start_steady_client() {
+  setsid ip netns exec wan node test/support/explain/peer.ts steady "$1" >>/run/steady.log 2>&1 </dev/null &
+  echo $! >/run/steady.pid
+  until steady_client_gets_replies; do :; done
+}
+
+steady_client_gets_replies() {
+  : >/run/steady.log
+  sleep 2
+  grep -q reply /run/steady.log
+}
+
+stop_steady_client() { kill "$(cat /run/steady.pid)"; }
+
 # narrow_uplink: lowers the uplink's MTU to 1400, and starts the download server 198.51.100.34
 # behind the namespace wan. wan drops its ICMP "fragmentation needed" errors, so the server never
 # learns the MTU.

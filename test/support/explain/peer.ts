@@ -3,7 +3,8 @@ import { createServer as createHttpServer } from "node:http";
 import { connect, createServer } from "node:net";
 
 // Test servers and a test client for fixture.sh. The arguments `KIND PORT` start a server, and
-// `connect ADDRESS:PORT[/udp] [SOURCE]` runs the client.
+// `connect ADDRESS:PORT[/udp] [SOURCE]` runs the client. `steady ADDRESS:PORT` keeps sending
+// datagrams from one socket, and prints a line for each reply.
 
 const [kind, where = "", localAddress] = process.argv.slice(2);
 
@@ -18,6 +19,11 @@ if (kind === "ipv6-only")
 if (kind === "udp") {
   const echo = createSocket("udp4", (bytes, { port, address }) => echo.send(bytes, port, address));
   echo.bind(Number(where));
+}
+if (kind === "steady") {
+  const [host, port] = where.split(":");
+  const socket = createSocket("udp4", () => console.log("reply"));
+  setInterval(() => socket.send("hello", Number(port), host), 20);
 }
 if (kind === "connect") {
   const [host, port, protocol] = where.split(/[:/]/);

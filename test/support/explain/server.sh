@@ -65,8 +65,8 @@ serve_in_wan() {
   until ip netns exec wan ss -Hlntu "sport = $2" | grep -q .; do sleep 0.1; done
 }
 
-# install_managers: installs the commands ufw and firewall-cmd, which run in a chroot of the
-# unpacked image FIREWALLS.
+# install_managers: installs the commands ufw, firewall-cmd and conntrack, which run in a chroot of
+# the unpacked image FIREWALLS.
 install_managers() {
   mkdir -p "$MANAGERS/run/dbus" /run/dbus
   files=$(docker create "${FIREWALLS:?}" true)
@@ -74,6 +74,7 @@ install_managers() {
   docker rm "$files" >/dev/null
   for folder in proc dev run/dbus; do mount --rbind "/$folder" "$MANAGERS/$folder"; done
   program firewall-cmd "exec chroot $MANAGERS /usr/bin/firewall-cmd \"\$@\""
+  program conntrack "exec chroot $MANAGERS /usr/sbin/conntrack \"\$@\""
   program ufw "exec chroot $MANAGERS /usr/sbin/ufw \"\$@\""
 }
 

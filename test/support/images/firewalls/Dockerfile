@@ -2,7 +2,7 @@
 ARG BASE
 FROM ${BASE}
 RUN apt-get update \
- && apt-get install -y --no-install-recommends dbus firewalld iptables procps ufw \
+ && apt-get install -y --no-install-recommends conntrack dbus firewalld iptables procps ufw \
  && rm -rf /var/lib/apt/lists/*
 # A test machine's kernel may lack the modules for these settings.
 RUN sed -i 's/^IPv6_rpfilter=.*/IPv6_rpfilter=no/' /etc/firewalld/firewalld.conf \
