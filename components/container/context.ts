@@ -74,14 +74,18 @@ const surveys = perRun(
     >(),
 );
 
-/** Returns all containers of an engine, and spares {@link inspectRecordedContainer} its request. */
-export async function surveyContainers(engine: Engine): Promise<readonly InspectedContainer[]> {
-  const { changes } = probeRunState();
-  const all = await engine.containers();
+/**
+ * Spares {@link inspectRecordedContainer} its request. `all` are the containers that the engine had
+ * when the update had made that many `changes`.
+ */
+export function keepContainers(
+  engine: Engine,
+  all: readonly InspectedContainer[],
+  changes: number,
+): void {
   // An earlier result stays, because it may have a container that this update has replaced since.
   if ((surveys().get(engine)?.changes ?? -1) < changes)
     surveys().set(engine, { changes, all: Promise.resolve(all) });
-  return all;
 }
 
 /**

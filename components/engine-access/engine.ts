@@ -25,6 +25,21 @@ import {
 
 const TIMEOUT_MS = 60_000;
 
+/** Nothing changes during a preview, so a preview asks each question once. */
+interface Previewed {
+  readonly answers: Map<string, Promise<string>>;
+  /** By full id and by name. */
+  readonly containers: Map<string, InspectedContainer>;
+}
+
+const previews = new WeakMap<object, Previewed>();
+
+function previewedOver(channel: object): Previewed {
+  const previewed = previews.get(channel) ?? { answers: new Map(), containers: new Map() };
+  previews.set(channel, previewed);
+  return previewed;
+}
+
 /**
  * Queries the Docker engine behind a Docker provider, for information that the provider does not
  * expose. This class only reads; changes to the engine must be made by Pulumi resources.
@@ -36,13 +51,10 @@ export class Engine extends EngineReader {
   readonly askingShell: ScriptShell;
   readonly environment: NodeJS.ProcessEnv;
   readonly sshAddress: string | undefined;
+  /** The same object for all engines whose questions go through the same session. */
+  readonly channel: object;
   private readonly images = new Map<string, Promise<Config | undefined>>();
-  /** Nothing changes during a preview, so a preview asks each question once. */
-  private readonly previewed = {
-    answers: new Map<string, Promise<string>>(),
-    /** By full id and by name. */
-    containers: new Map<string, InspectedContainer>(),
-  };
+  private readonly previewed: Previewed;
   private batch?: {
     readonly names: Set<string>;
     readonly found: Promise<readonly InspectedContainer[]>;
@@ -55,6 +67,8 @@ export class Engine extends EngineReader {
     this.sshAddress = shell.sshHost?.replace(/:\d+$/, "");
     this.environment = { ...environment, ...shell.environment };
     this.askingShell = session?.shell() ?? { ...shell, environment: this.environment };
+    this.channel = session ?? this;
+    this.previewed = previewedOver(this.channel);
   }
 
   /**

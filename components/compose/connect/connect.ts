@@ -13,6 +13,7 @@ import type { ComposePlan, Site } from "../plan/types.ts";
 import { type Project, throwIfComposeProblems } from "../read/readProject.ts";
 import { leaveOutAbsentHosts } from "./absentHosts.ts";
 import { membershipOf } from "./ask.ts";
+import { askHostsEarly } from "./early.ts";
 import { checkFormerMachines, recordedMachineOfHost } from "./formerMachines.ts";
 import { refuseRejectedLogins, retryLogins } from "./logins.ts";
 import { givenEngineOf, hostOfService, placementProblems, sshHostNamed } from "./names.ts";
@@ -103,6 +104,7 @@ async function onHosts(context: ProjectContext, project: Project): Promise<Conne
   await checkFormerMachines(context, plan);
   const waitsForOthers = mayHostsBeStartedFirst(context);
   await refuseRejectedLogins(context, plan, waitsForOthers);
+  const early = askHostsEarly(context, plan);
 
   const entries = plan.sites.map(
     async (site) => [site.host, await connect(context, site)] as const,
@@ -119,7 +121,8 @@ async function onHosts(context: ProjectContext, project: Project): Promise<Conne
   }
   const gone = Object.keys(args.hosts ?? {}).filter((host) => sshHostNamed(args, host).gone);
   const absentHosts = [...gone, ...(await leaveOutAbsentHosts(context, { plan, connectionTo }))];
-  return { plan, connectionTo, absentHosts, swarm: await findSwarm(context, plan, absentHosts) };
+  const swarm = await findSwarm(context, plan, absentHosts, early);
+  return { plan, connectionTo, absentHosts, swarm, early };
 }
 
 const recordedMachineOf = ({ history }: ProjectContext, name: string): string | undefined =>

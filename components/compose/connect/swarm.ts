@@ -4,6 +4,7 @@ import type { ComposePlan, SwarmAccess } from "../plan/types.ts";
 import { isEncrypted } from "../read/networkValues.ts";
 import { throwIfComposeProblems } from "../read/readProject.ts";
 import { membershipOf } from "./ask.ts";
+import type { EarlyAnswers } from "./early.ts";
 import { encryptionProblems } from "./encryption.ts";
 import { chooseManager } from "./manager.ts";
 import { sshHostNamed } from "./names.ts";
@@ -15,15 +16,17 @@ export async function findSwarm(
   context: ProjectContext,
   { networks }: ComposePlan,
   absentHosts: readonly string[],
+  early: EarlyAnswers,
 ): Promise<SwarmAccess | undefined> {
   const { component, args, history } = context;
   const overlays = networks.filter(({ driver }) => driver === "overlay");
   if (overlays.length === 0) return undefined;
   await valueIfKnown(args.clusterId);
   const alive = Object.entries(args.hosts ?? {}).filter(([name]) => !absentHosts.includes(name));
-  const answers = alive.map(
-    async ([name, host]) => [name, await membershipOf(component, host)] as const,
-  );
+  const answers = alive.map(async ([name, host]) => {
+    const answer = (await early.membershipOf(name)) ?? (await membershipOf(component, host));
+    return [name, answer] as const;
+  });
   const members = overlays.flatMap(({ hosts }) => hosts);
   const { swarm, problems } = chooseManager(
     new Map(await Promise.all(answers)),

@@ -4,6 +4,7 @@ import type { ComposeProjectArgs } from "../args.ts";
 import type { History } from "../plan/history.ts";
 import type { ProjectRecord } from "../plan/record.ts";
 import type { ComposePlan, SwarmAccess } from "../plan/types.ts";
+import type { EarlyAnswers } from "./early.ts";
 
 /** A `ComposeProject` that is declaring its children. */
 export interface ProjectContext {
@@ -44,4 +45,5 @@ export interface ConnectedPlan {
   readonly absentHosts?: readonly string[];
   /** Undefined if the plan has no overlay. */
   readonly swarm?: SwarmAccess | undefined;
+  readonly early?: EarlyAnswers;
 }

@@ -1,9 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
+import { keepContainers } from "../../container/context.ts";
 import { engineOf } from "../../engine-access/engine.ts";
 import { sshDestinationsOf } from "../../engine-access/engineShell.ts";
 import { isLab, labRecoverCommand, recoverCommand } from "../../lib/pulumi/commandLines.ts";
 import { ownIdentity } from "../../lib/pulumi/ownLabels.ts";
-import { reportUnknown } from "../../lib/pulumi/probing.ts";
+import { probeRunState, reportUnknown } from "../../lib/pulumi/probing.ts";
 import { ownerOf } from "../../lib/util/identity.ts";
 import { causeOf } from "../../lib/util/userError.ts";
 import type { EngineShell } from "../../shell/providerShell.ts";
@@ -22,7 +23,7 @@ import type { Survey } from "./types.ts";
  */
 export async function preflight(
   { component, name, history }: ProjectContext,
-  { plan, connectionTo }: ConnectedPlan,
+  { plan, connectionTo, early }: ConnectedPlan,
 ): Promise<ReadonlyMap<PlannedSite, Survey>> {
   const owner = ownerOf(ownIdentity());
   // A lab refuses every rename of its stack.
@@ -37,7 +38,12 @@ export async function preflight(
     if (!engine) return;
     shells.push(engine.shell);
     try {
-      surveys.set(site, await surveySite({ plan, site, history }, engine, ssh?.sudo));
+      const { changes } = probeRunState();
+      const found =
+        (await early?.surveyOf(site, engine)) ??
+        (await surveySite({ plan, site, history }, engine, ssh?.sudo));
+      keepContainers(engine, found.containers, changes);
+      surveys.set(site, found);
     } catch (error) {
       const cause = causeOf(error);
       const reason = onSite(site, `cannot check the engine and the mounted paths: ${cause}`);

@@ -1,5 +1,4 @@
 import { posix } from "node:path";
-import { surveyContainers } from "../../container/context.ts";
 import { isCdiName } from "../../container/devices.ts";
 import type { Engine } from "../../engine-access/engine.ts";
 import { errorTail } from "../../lib/util/run.ts";
@@ -31,7 +30,7 @@ export async function surveySite(
 
   const [containers, { networks, overlays }, volumes, platform, cdi, version, logDriver] =
     await Promise.all([
-      surveyContainers(engine),
+      engine.containers(),
       surveyNetworks(engine),
       engine.volumes([...new Set(volumeNames)]),
       declared.some((each) => each.platform || each.build?.platforms)

@@ -34,6 +34,16 @@ export function noteChange(): void {
 }
 
 /**
+ * Asks a host a question before the answer is needed, beside the drift probes. The returned
+ * function resolves to undefined if the question has failed, or if a host script has run since.
+ */
+export function askEarly<T>(ask: () => Promise<T | undefined>): () => Promise<T | undefined> {
+  const { changes } = probeRunState();
+  const answer = ask().catch(() => undefined);
+  return async () => (probeRunState().changes === changes ? answer : undefined);
+}
+
+/**
  * Logs a drift warning, which explains why Pulumi changes a resource although the program has not
  * changed.
  */
