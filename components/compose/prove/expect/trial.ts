@@ -31,6 +31,8 @@ import { hereDocument, preambleFor, shellCodeOf } from "../scripts.ts";
 
 const TRIAL = readScriptWithoutComments(new URL("trial.sh", import.meta.url));
 const PARALLEL_CONTAINERS = 6;
+/** Prints its input only at the end, so that a login's greeting cannot split another host's line. */
+const HOLD_BACK = `{ printed=$(cat); printf '%s\\n' "$printed"; }`;
 
 export type Pair = AskedOnEngine | (OutsideQuestion & { readonly senderId: string });
 
@@ -98,13 +100,21 @@ export function trialScript(
   target: Engine,
   image: ProbeImage,
 ): string[] {
-  const on = (engine: Engine, lines: readonly string[]): string =>
-    `${shellCodeOf(engine)} ${hereDocument([...preambleFor(engine, image), TRIAL, ...lines])}`;
+  const scriptFor = (engine: Engine, lines: readonly string[]): string =>
+    hereDocument([...preambleFor(engine, image), TRIAL, ...lines]);
   const ofTarget = inBatches(targetLines(trial, image));
   const ofSender = inBatches(senderLines(trial, image));
   const record = `${RECORD}${JSON.stringify(trial)}`;
-  if (sender === target) return [record, on(sender, [...ofTarget, ...ofSender])];
-  return [record, on(target, ofTarget), on(sender, ofSender)];
+  if (sender === target)
+    return [record, `${shellCodeOf(sender)} ${scriptFor(sender, [...ofTarget, ...ofSender])}`];
+  // Both logins start at once, but the sender's shell gets its script only after the target's probes.
+  return [
+    record,
+    "exec 3>&1",
+    `{ { ${shellCodeOf(target)}; } >&3 ${scriptFor(target, ofTarget)}`,
+    `cat ${scriptFor(sender, ofSender)}`,
+    `} | ${shellCodeOf(sender)} | ${HOLD_BACK}`,
+  ];
 }
 
 /** A later update judges the output again, when the containers may have other addresses. */
