@@ -9,6 +9,7 @@ import type { ComposeExpectation, ComposeProjectArgs } from "./args.ts";
 import { planAndConnect } from "./connect/connect.ts";
 import { identifyVmsEarly, withVms } from "./connect/replacedVms.ts";
 import { ProjectResources } from "./declare/declare.ts";
+import { layGroundwork } from "./declare/groundwork.ts";
 import { type ComposeContainer, containerOutputs } from "./declare/outputs.ts";
 import { digestsIn, historyOf, type SettingsDigests } from "./plan/history.ts";
 import { checkExpectations, refuseWrongExpectations } from "./prove/expect/check.ts";
@@ -78,7 +79,8 @@ export class ComposeProject extends pulumi.ComponentResource {
       const connected = await planAndConnect(context, project);
       const surveys = await preflight(context, connected);
       const images = await chooseImages(this, connected, history);
-      return new ProjectResources(context, connected, surveys, images);
+      const groundwork = layGroundwork(context, connected, surveys, images);
+      return new ProjectResources(context, connected, groundwork);
     });
     const outputs = declared.then(({ connected, containers }) =>
       containerOutputs(connected, containers),
@@ -106,12 +108,15 @@ export class ComposeProject extends pulumi.ComponentResource {
 
 /** Returns the digests of the containers' settings, unless the update has failed or is a preview. */
 async function conclude(resources: ProjectResources): Promise<SettingsDigests | undefined> {
-  const { release, context, networks, paths, forecast } = resources;
-  const outcomes = await release.conclude(context.component, networks);
+  const { release, context, networks, paths, groundwork } = resources;
+  const [outcomes, areStartsProven] = await Promise.all([
+    release.conclude(context.component, networks),
+    groundwork.areStartsProven,
+  ]);
   if (!outcomes) return undefined;
   await checkExpectations(resources, paths, outcomes);
   if (pulumi.runtime.isDryRun()) return undefined;
-  return forecast.digestsAfter(outcomes, await resources.startsProven);
+  return groundwork.forecast.digestsAfter(outcomes, areStartsProven);
 }
 
 const recordedDigestsOf = async (project: pulumi.Resource): Promise<SettingsDigests | undefined> =>

@@ -30,8 +30,8 @@ export interface SwarmPlace {
   readonly role?: "manager" | "worker";
   /**
    * Whether the node runs tasks of services: `active` runs tasks, `pause` accepts no new tasks, and
-   * `drain` runs no tasks. On a drained node, other containers keep running, but no container can
-   * start on an overlay.
+   * `drain` runs no tasks. With `pause` or `drain`, other containers keep running, but no container
+   * can start on an overlay.
    * @default "active"
    */
   readonly availability?: "active" | "pause" | "drain";

@@ -1,4 +1,3 @@
-import { local } from "@pulumi/command";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { BridgeNetwork } from "../../BridgeNetwork.ts";
@@ -9,29 +8,22 @@ import { commandOptions } from "../../lib/pulumi/commandProvider.ts";
 import { gated, gatedExceptInPreview } from "../../lib/pulumi/gated.ts";
 import { asImageId } from "../../lib/pulumi/imageIds.ts";
 import { labelList } from "../../lib/pulumi/labels.ts";
-import { ownIdentity } from "../../lib/pulumi/ownLabels.ts";
-import { unknown, valueIfKnown, watchFailures } from "../../lib/pulumi/sdk.ts";
-import { ownerOf } from "../../lib/util/identity.ts";
+import { unknown, valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import type { ConnectedPlan, Connection, ProjectContext } from "../connect/types.ts";
 import { restartingDependenciesOf, volumeLendersOf } from "../model/services.ts";
 import type { Dependency } from "../model/types.ts";
-import { recordOf } from "../plan/record.ts";
 import { hostSuffix } from "../plan/resourceNames.ts";
-import type { ComposePlan, PlannedNetwork, PlannedService, PlannedSite } from "../plan/types.ts";
+import type { ComposePlan, PlannedNetwork, PlannedService } from "../plan/types.ts";
 import { proveOverlay } from "../prove/overlay/prove.ts";
 import { PathTests } from "../prove/pathTests.ts";
-import { proveStarts } from "../prove/start/prove.ts";
 import { fillMarks } from "../read/variables/inputs.ts";
-import { Forecast } from "../release/forecast.ts";
 import { type DeclaredNetwork, type DeclaredNetworks, Release } from "../release/release.ts";
 import { takesTurns } from "../release/turns.ts";
-import type { ChosenImage } from "../review/images/choose.ts";
-import type { Survey } from "../review/types.ts";
 import { containerArgs, type ServiceResources } from "./containerArgs.ts";
 import { declareCopies, type HostFileCopies } from "./copies/copies.ts";
+import type { Groundwork } from "./groundwork.ts";
 import { entrypointOf, refuseUnsharedVolumes } from "./imageSettings.ts";
-import { type ProjectImages, projectImages } from "./images.ts";
-import { anonymousVolumeNotice, keptDataNotice } from "./keptData.ts";
+import { anonymousVolumeNotice } from "./keptData.ts";
 import { networkArgs } from "./networkArgs.ts";
 import { declareOverlay, declareReattachUnits } from "./overlays.ts";
 
@@ -58,27 +50,17 @@ export class ProjectResources {
   readonly connected: ConnectedPlan;
   readonly context: ProjectContext;
   readonly paths: PathTests;
-  readonly forecast: Forecast;
-  /** Resolves to false if Pulumi has skipped the trial of a host. */
-  readonly startsProven: Promise<boolean>;
+  readonly groundwork: Groundwork;
 
   private readonly component: pulumi.Resource;
   private readonly name: string;
   private readonly plan: ComposePlan;
-  private readonly imageOf: ProjectImages["idOf"];
-  /** Resolves to the record once the images are on their engines, and the trials have passed. */
-  private readonly groundwork: Promise<pulumi.Input<pulumi.Resource>>;
   /** Keyed by the name of the host. */
   private readonly copies: ReadonlyMap<string | undefined, HostFileCopies>;
   private readonly volumes = new Map<string, pulumi.Input<string>>();
 
-  constructor(
-    context: ProjectContext,
-    connected: ConnectedPlan,
-    surveys: ReadonlyMap<PlannedSite, Survey>,
-    chosenImages: ReadonlyMap<string, ChosenImage>,
-  ) {
-    const { component, name, opts } = context;
+  constructor(context: ProjectContext, connected: ConnectedPlan, groundwork: Groundwork) {
+    const { component, name } = context;
     this.context = context;
     this.component = component;
     this.name = name;
@@ -86,13 +68,7 @@ export class ProjectResources {
     this.plan = connected.plan;
     this.paths = new PathTests(this);
     this.release = new Release(connected, this.containers, this.paths);
-    const record = this.declareRecord(opts?.dependsOn);
-    const images = projectImages(component, name, connected, chosenImages, record);
-    this.imageOf = images.idOf;
-    const withImages = afterImages(record, this.plan.services.map(this.imageOf));
-    this.forecast = new Forecast({ context, connected, surveys, images });
-    this.startsProven = proveStarts({ context, connected, forecast: this.forecast, record });
-    this.groundwork = Promise.all([withImages, this.startsProven]).then(() => withImages);
+    this.groundwork = groundwork;
     this.networks = new Map(
       this.plan.networks.map((each) => [each.key, this.declareNetwork(each)]),
     );
@@ -104,30 +80,13 @@ export class ProjectResources {
   /**
    * Returns the Pulumi options for a resource of the Compose project. Every resource depends on the
    * resource that records the project's name, so the name is in the Pulumi state before any volume
-   * exists. The images and the trials come first, so their failure replaces nothing.
+   * exists.
    */
   private optionsOn(connection?: Connection): pulumi.ComponentResourceOptions {
     return pulumi.mergeOptions(connection?.options, {
       parent: this.component,
-      dependsOn: [this.groundwork as Promise<pulumi.Resource>],
+      dependsOn: [this.groundwork.done as Promise<pulumi.Resource>],
     });
-  }
-
-  /**
-   * Declares the resource that stores the project's record in the Pulumi state. A destroy
-   * deletes this resource last, which then names the data that has stayed.
-   */
-  private declareRecord(dependsOn: pulumi.ResourceOptions["dependsOn"]): pulumi.Resource {
-    const { swarm } = this.connected;
-    const { vms } = this.context;
-    const owner = ownerOf(ownIdentity());
-    const environment = {
-      RECORD: JSON.stringify({ ...recordOf(this.plan), owner, swarm, vms }),
-      KEPT: keptDataNotice(this.connected),
-    };
-    const inputs = { environment, delete: 'printf %s "$KEPT"' };
-    const options = { ...commandOptions(this.component), parent: this.component, dependsOn };
-    return new local.Command(`${this.name}-record`, inputs, options);
   }
 
   private declareNetwork(network: PlannedNetwork): DeclaredNetwork {
@@ -156,7 +115,12 @@ export class ProjectResources {
     for (const { host, copies } of this.plan.sites) {
       if (!copies) continue;
       const connection = this.connected.connectionTo(host);
-      const args = { plan: this.plan, copies, host: connection.ssh, imageOf: this.imageOf };
+      const args = {
+        plan: this.plan,
+        copies,
+        host: connection.ssh,
+        imageOf: this.groundwork.imageOf,
+      };
       const options = pulumi.mergeOptions(this.optionsOn(), {
         dependsOn: connection.options.dependsOn,
       });
@@ -243,12 +207,14 @@ export class ProjectResources {
   /** Returns a service's image, once the images in its `volumes_from` have passed their check. */
   private checkedImageOf(service: PlannedService, connection: Connection): pulumi.Output<string> {
     const names = volumeLendersOf(service.declared).map(({ lender }) => lender);
-    if (names.length === 0) return this.imageOf(service);
+    if (names.length === 0) return this.groundwork.imageOf(service);
     const engine = engineOf(this.component, connection.options.provider);
     const checks = this.plan.services
       .filter(({ name }) => names.includes(name))
-      .map((lender) => refuseUnsharedVolumes(service, lender.name, this.imageOf(lender), engine));
-    return asImageId(gated(this.imageOf(service), pulumi.output(Promise.all(checks))));
+      .map((lender) =>
+        refuseUnsharedVolumes(service, lender.name, this.groundwork.imageOf(lender), engine),
+      );
+    return asImageId(gated(this.groundwork.imageOf(service), pulumi.output(Promise.all(checks))));
   }
 
   private restartingDependenciesOf({ declared }: PlannedService): PlannedService[] {
@@ -308,20 +274,6 @@ export class ProjectResources {
       },
     };
   }
-}
-
-/**
- * Resolves to `record` once the images are on their engines. If an image has failed, the result also
- * depends on the images, so that Pulumi skips its dependents. A lasting dependency would let the
- * replacement of one VM, or a `--target`, concern the images of all hosts.
- */
-async function afterImages(
-  record: pulumi.Resource,
-  images: readonly pulumi.Output<string>[],
-): Promise<pulumi.Input<pulumi.Resource>> {
-  const failures = watchFailures();
-  const ids = await valueIfKnown(images);
-  return !ids && failures.hasAny ? gated(record, images) : record;
 }
 
 /**

@@ -18,9 +18,12 @@ export const obstacleIn = (error: string): Obstacle =>
   "unknown";
 
 const DATA_ROOT = `"$(docker info --format '{{.DockerRootDir}}')"`;
-/** Writes nothing, unlike `docker system prune`, which needs room for the engine's records. */
-export const EMPTY_THE_LOGS = `sudo find ${DATA_ROOT}/containers -name '*-json.log*' -exec truncate -s 0 {} +`;
-export const SHOW_DISK_USE = `sudo du -xh --max-depth=2 --threshold=50M ${DATA_ROOT}`;
+/**
+ * Writes nothing, unlike `docker system prune`, which needs room for the engine's records. The
+ * patterns fit the log drivers `json-file` and `local`. `-xdev` spares the containers' /dev/shm.
+ */
+const EMPTY_THE_LOGS = `sudo find ${DATA_ROOT}/containers -xdev -name '*.log.*' -delete -o -name '*.log' -exec truncate -s 0 {} +`;
+const SHOW_DISK_USE = `sudo du -xh --max-depth=2 --threshold=50M ${DATA_ROOT}`;
 
 const FIXES: Record<Exclude<Obstacle, "probe image">, string> = {
   "full disk":
@@ -33,7 +36,7 @@ const FIXES: Record<Exclude<Obstacle, "probe image">, string> = {
   "no address": "give the network a larger subnet",
   overlay:
     "only a manager can attach a container to an overlay. On a manager, docker node ls must " +
-    "answer, and must list the host as Ready, and as Active or Pause",
+    "answer, and must list the host as Ready and Active. The overlay needs a free address",
   unknown: "check that docker run works on the host, and read journalctl --unit docker there",
 };
 

@@ -14,8 +14,8 @@ import type { Surroundings } from "../prove/surroundings.ts";
 import type { Forecast } from "./forecast.ts";
 
 /**
- * Fails a preview or an update in which a container must attach to an overlay on a drained node.
- * The swarm attaches a container with a task, and a drained node gets no tasks.
+ * Fails a preview or an update in which a container must attach to an overlay on a drained or a
+ * paused node. The swarm attaches a container with a task, and only an active node gets new tasks.
  */
 export async function refuseDrain(
   surroundings: Surroundings,
@@ -32,46 +32,54 @@ export async function refuseDrain(
   const stopped = forecast.stoppedOn(site);
   if (![...stopped, ...(await forecast.possibleRenewalsOn(site))].some(needsOverlay)) return;
 
-  const fix = await fixOfDrain(surroundings, site.host);
-  if (fix === undefined) return;
+  const drain = await lastingDrainOf(surroundings, site.host);
+  if (!drain) return;
   const starting = [...stopped, ...(await forecast.renewalsOn(site))].filter(needsOverlay);
   if (starting.length === 0) return;
   const names = abridged([...new Set(starting.map((container) => container.name))]);
-  const fact = `on ${site.host}: the swarm's node is drained, so ${names} cannot attach to an overlay`;
-  await failUnlessSkipped(
-    component,
-    `${name}-drained-${site.host}`,
-    forTerminal(`${fact}. ${fix}`),
-  );
+  const fact = `on ${site.host}: ${names} cannot attach to an overlay, because the node's availability is ${drain.availability}`;
+  const reason = forTerminal(`${fact}. ${drain.fix}`);
+  await failUnlessSkipped(component, `${name}-drained-${site.host}`, reason);
 }
 
-/** Returns how to end the host's drain, or undefined if no drain outlasts this update. */
-async function fixOfDrain(surroundings: Surroundings, host: string): Promise<string | undefined> {
+interface Drain {
+  /** `drain` or `pause`. */
+  readonly availability: string;
+  readonly fix: string;
+}
+
+/** Returns undefined if the host's node is active once this update has applied its settings. */
+async function lastingDrainOf(
+  surroundings: Surroundings,
+  host: string,
+): Promise<Drain | undefined> {
   const { component, args } = surroundings.context;
   const declared = declaredNodes().get(sshHostNamed(args, host));
   if (declared) {
-    const isDrained = (await valueIfKnown(declared.availability)) === "drain";
-    return isDrained ? `Give the node the availability "active" or "pause"` : undefined;
+    const availability = (await valueIfKnown(declared.availability)) ?? "active";
+    if (availability === "active") return undefined;
+    return { availability, fix: `Give the node the availability "active"` };
   }
   try {
-    const nodeId = await drainedNodeOf(surroundings, host);
-    if (nodeId === undefined) return undefined;
-    return `On a manager, run: docker node update --availability pause ${quoteIfNeeded(nodeId)}`;
+    return await drainInSwarm(surroundings, host);
   } catch (error) {
     await reportUnknown(`cannot tell whether ${host} is drained: ${causeOf(error)}`, component);
     return undefined;
   }
 }
 
-/** Returns the id of the host's node, if the swarm's manager says that the node is drained. */
-async function drainedNodeOf(
+/** Asks the manager of a swarm that this program does not declare. */
+async function drainInSwarm(
   { context: { component, args }, connected: { swarm } }: Surroundings,
   host: string,
-): Promise<string | undefined> {
+): Promise<Drain | undefined> {
   if (!swarm) return undefined;
   const manager = await engineOnHost(component, sshHostNamed(args, swarm.manager));
   const member = await engineOnHost(component, sshHostNamed(args, host));
   const nodeId = (await member?.swarm())?.NodeID;
   if (!manager || !nodeId) return undefined;
-  return (await manager.availabilityOf(nodeId)) === "drain" ? nodeId : undefined;
+  const availability = await manager.availabilityOf(nodeId);
+  if (availability === "active") return undefined;
+  const command = `docker node update --availability active ${quoteIfNeeded(nodeId)}`;
+  return { availability, fix: `On a manager, run: ${command}` };
 }

@@ -18,6 +18,7 @@ import type {
 } from "../plan/types.ts";
 import type { TrialNetwork } from "../prove/start/script.ts";
 import type { Survey } from "../review/types.ts";
+import { isOverlayFull } from "./fullOverlay.ts";
 import type { Outcomes } from "./outcomes.ts";
 import { networkDigest, serviceDigest } from "./settingsDigests.ts";
 
@@ -27,6 +28,13 @@ export interface Renewal {
   readonly name: string;
   /** True if the update deletes a running container first. */
   readonly isRunning: boolean;
+  /** The names of the networks that the present container is on. */
+  readonly networks: readonly string[];
+}
+
+export interface StayingNetwork extends TrialNetwork {
+  readonly name: string;
+  readonly isFullOverlay: boolean;
 }
 
 export interface ForecastArgs {
@@ -83,7 +91,7 @@ export class Forecast {
    * Returns the bridges and overlays of `services` that exist, and that the update keeps. Other
    * drivers are left out, because a container on a macvlan would take an address in the user's LAN.
    */
-  stayingNetworksOf(site: PlannedSite, services: readonly PlannedService[]): TrialNetwork[] {
+  stayingNetworksOf(site: PlannedSite, services: readonly PlannedService[]): StayingNetwork[] {
     const keys = services.flatMap(({ declared }) => networkKeysOf(declared));
     return site.networks
       .filter((network) => keys.includes(network.key) && !this.hasChanged(network))
@@ -130,8 +138,10 @@ export class Forecast {
     const renewals: Renewal[] = [];
     for (const container of service.containers) {
       const isRenewed = followed.length > 0 || (await this.differs(service, container, certainty));
-      const isRunning = this.surveyed(service, container)?.State.Status === "running";
-      if (isRenewed) renewals.push({ service, name: container.name, isRunning });
+      const present = this.surveyed(service, container);
+      const isRunning = present?.State.Status === "running";
+      const networks = Object.keys(present?.NetworkSettings.Networks ?? {});
+      if (isRenewed) renewals.push({ service, name: container.name, isRunning, networks });
     }
     return renewals;
   }
@@ -176,17 +186,21 @@ export class Forecast {
     return recorded !== undefined && recorded !== networkDigest(context, network);
   }
 
-  private existing(site: PlannedSite, { name, driver }: PlannedNetwork): TrialNetwork | undefined {
+  private existing(site: PlannedSite, network: PlannedNetwork): StayingNetwork | undefined {
+    const { name, driver } = network;
     const { surveys } = this.args;
     const survey = surveys.get(site);
     const bridge = survey?.networks.find((each) => each.Name === name && each.Driver === "bridge");
-    if (bridge) return driver === "overlay" ? undefined : { id: bridge.Id, isOverlay: false };
+    if (bridge && driver === "overlay") return undefined;
+    if (bridge) return { id: bridge.Id, name, isOverlay: false, isFullOverlay: false };
     if (driver === "bridge") return undefined;
     // A worker lists an overlay only while a container of that worker is attached.
     const listing = driver === "overlay" ? [...surveys.values()] : [survey];
     const overlay = listing
       .flatMap((each) => each?.overlays ?? [])
       .find((each) => each.Name === name && each.Driver === "overlay");
-    return overlay && { id: overlay.ID, isOverlay: true };
+    if (!overlay) return undefined;
+    const isFullOverlay = isOverlayFull(network, [...surveys.values()]);
+    return { id: overlay.ID, name, isOverlay: true, isFullOverlay };
   }
 }

@@ -64,6 +64,7 @@ export interface InspectedContainer {
         {
           readonly NetworkID: string;
           readonly IPAddress: string;
+          readonly IPPrefixLen?: number;
           readonly GlobalIPv6Address?: string;
         }
       >

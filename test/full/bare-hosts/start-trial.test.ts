@@ -28,6 +28,7 @@ describe("a release of the template onto a host that cannot start a container", 
     const before = await running();
     const message = await refusal(command);
     naming(...named)({ message });
+    assert.doesNotMatch(message, /Warning: /);
     assert.deepEqual(await running(), before);
     return message;
   }
@@ -58,7 +59,7 @@ describe("a release of the template onto a host that cannot start a container", 
     await runs(QUICK_UP);
     assert.notDeepEqual(await running(), before);
     await hasItsRows();
-    await hosts().on("h1", "docker rm chatty");
+    await hosts().on("h1", `docker logs ${PROJECT}-web-1; docker rm chatty`);
     await setDisk("size=4g");
     assert.equal(await leftovers(), "");
     await runs("pulumi preview --expect-no-changes");
@@ -78,14 +79,16 @@ describe("a release of the template onto a host that cannot start a container", 
     await setAvailability("drain");
     await runs(QUICK_UP);
     await edit("db", 1);
-    await isRefusedWithSiteUp("pulumi preview", "node2", `${PROJECT}-db-1`, "drained");
-    await isRefusedWithSiteUp(QUICK_UP, "node2", `${PROJECT}-db-1`, "drained");
+    await isRefusedWithSiteUp("pulumi preview", "node2", `${PROJECT}-db-1`, "drain");
+    await isRefusedWithSiteUp(QUICK_UP, "node2", `${PROJECT}-db-1`, "drain");
+    await setAvailability("pause");
+    await isRefusedWithSiteUp("pulumi preview", "node2", `${PROJECT}-db-1`, "pause");
     await hasItsRows();
   });
 
   it("replaces that container in the update that ends the drain", async () => {
     const [, before] = await running();
-    await setAvailability("pause");
+    await setAvailability("active");
     await runs("pulumi up --yes");
     assert.notEqual((await running())[1], before);
     await hasItsRows();
@@ -100,20 +103,40 @@ describe("a release of the template onto a host that cannot start a container", 
     } finally {
       await hosts().on("h2", `iptables -D ${rule}`);
     }
+    await eventually(() => runs(QUICK_UP), 120_000, 2_000);
+    await hasItsRows();
+  });
+
+  it("only warns if a replacement frees the last address of a bridge or an overlay", async () => {
+    // The overlay has six addresses: for the gateway, the two hosts and the three containers.
+    const subnet = (cidr: string) => `ipam: {config: [{subnet: ${cidr}}]}`;
+    await runs(`sed -i 's|^  front:.*|  front: {${subnet("10.62.0.0/29")}}|
+      s|^  back:.*|  back: {internal: true, ${subnet("10.62.1.0/29")}}|' compose.yaml`);
+    await runs(QUICK_UP);
+    const { nginx } = hosts().registry.hostImages;
+    const filler = `--label filler --network ${PROJECT}_front --entrypoint sleep ${nginx} 600`;
+    await hosts().on("h1", `while docker run --detach ${filler}; do :; done`);
+    await edit("proxy", 3);
+    await edit("db", 3);
+    const before = await running();
+    const printed = await runs(QUICK_UP);
+    for (const [index, after] of (await running()).entries()) {
+      assert.notEqual(after, before[index]);
+      assert.match(printed, new RegExp(`warning: on node${index + 1}: .*no available`));
+    }
+    await hosts().on(
+      "h1",
+      "docker ps --all --quiet --filter label=filler | xargs docker rm --force",
+    );
+    await hasItsRows();
   });
 
   it("removes what a killed trial has left in the destroy", async () => {
-    const state = await runs("pulumi stack export --show-secrets");
-    const names = [
-      ...new Set([...state.matchAll(/CONTAINER='(dockernet-probe-\w+)'/g)].map(([, name]) => name)),
-    ];
-    const recordedOn = (host: string) =>
-      JSON.parse(state).deployment.resources.find(({ urn }) => urn.endsWith(`${host}-cleanup`));
-    for (const [host, node] of [
-      ["h1", "node1"],
-      ["h2", "node2"],
-    ]) {
-      const name = names.find((each) => JSON.stringify(recordedOn(node)).includes(each));
+    const { resources } = JSON.parse(await runs("pulumi stack export --show-secrets")).deployment;
+    for (const [host, node] of Object.entries({ h1: "node1", h2: "node2" })) {
+      const step = resources.find(({ urn }: { urn: string }) => urn.endsWith(`${node}-cleanup`));
+      const [, name] =
+        /CONTAINER='(dockernet-probe-\w+)'/.exec(JSON.stringify(step)) ?? assert.fail(node);
       await hosts().on(
         host,
         `head -c 1024 /dev/zero | docker import - ${name}; docker create --name ${name} ${name} true`,

@@ -7,9 +7,9 @@ import { connection, possibleUrns, refusal, valueIfKnown } from "../../../lib/pu
 import { abridged } from "../../../lib/util/lists.ts";
 import { lastProbeOf } from "../../../reachability/probeStep.ts";
 import { hostSuffix } from "../../plan/resourceNames.ts";
-import type { PlannedSite } from "../../plan/types.ts";
+import type { PlannedService, PlannedSite } from "../../plan/types.ts";
 import { refuseDrain } from "../../release/drain.ts";
-import type { Forecast, Renewal } from "../../release/forecast.ts";
+import type { Forecast, Renewal, StayingNetwork } from "../../release/forecast.ts";
 import { onSite } from "../../review/review.ts";
 import { fixFor, obstacleIn } from "../obstacles.ts";
 import {
@@ -52,6 +52,11 @@ export async function proveStarts(proof: StartProof): Promise<boolean> {
 const areRunning = (renewals: readonly Renewal[]): Renewal[] =>
   renewals.filter(({ isRunning }) => isRunning);
 
+const isOnNetwork = (
+  renewals: readonly Pick<Renewal, "networks">[],
+  { name }: Pick<StayingNetwork, "name">,
+): boolean => renewals.some(({ networks }) => networks.includes(name));
+
 async function tryOn(proof: StartProof, site: PlannedSite): Promise<TrialResult> {
   const { context, forecast } = proof;
   const { component } = context;
@@ -61,7 +66,12 @@ async function tryOn(proof: StartProof, site: PlannedSite): Promise<TrialResult>
   await refuseDrain(proof, forecast, site);
 
   const candidates = areRunning(await forecast.possibleRenewalsOn(site));
-  const trial = await trialFor(proof, site, candidates);
+  const services = candidates.map(({ service }) => service);
+  const networks = forecast.stayingNetworksOf(site, services);
+  // The trial would time out on a full overlay, whose address only the replacement frees.
+  const untried = networks.filter((each) => each.isFullOverlay && isOnNetwork(candidates, each));
+  const tried = networks.filter((each) => !untried.includes(each));
+  const trial = await trialFor(proof, site, services, tried);
   await declareCleanUp(proof, site, `${infix}-cleanup`, trial);
   if (!trial) {
     keepProbeStep(component, step, last);
@@ -74,12 +84,13 @@ async function tryOn(proof: StartProof, site: PlannedSite): Promise<TrialResult>
   const script = { engines: [trial.engine], subject: "start", lines: startScript(trial), last };
   const printed = await runProbeStep(component, step, script);
   if (printed === undefined) return { isSkipped: true };
-  const error = startErrorIn(printed);
+  const [fullOverlay] = untried.map(({ name }) => `no available address on the overlay ${name}`);
+  const error = startErrorIn(printed) ?? fullOverlay;
   if (error === undefined) return {};
 
   const replaced = areRunning(await forecast.renewalsOn(site));
   if (replaced.length === 0) return {};
-  const { isFatal, message } = verdictOn(error, replaced);
+  const { isFatal, message } = verdictOn(error, replaced, tried);
   const report = onSite(site, message);
   if (isFatal) return { failure: report };
   await pulumi.log.warn(report, component);
@@ -89,11 +100,11 @@ async function tryOn(proof: StartProof, site: PlannedSite): Promise<TrialResult>
 async function trialFor(
   proof: StartProof,
   site: PlannedSite,
-  candidates: readonly Renewal[],
+  services: readonly PlannedService[],
+  networks: readonly StayingNetwork[],
 ): Promise<StartTrial | undefined> {
   const engine = await engineOn(proof, site.host);
-  if (!engine || candidates.length === 0) return undefined;
-  const services = candidates.map(({ service }) => service);
+  if (!engine || services.length === 0) return undefined;
   const containerName = temporaryName([
     proof.connected.plan.project.model.name,
     site.host,
@@ -103,7 +114,7 @@ async function trialFor(
     engine,
     containerName,
     image: await probeImageOf(proof.context, containerName),
-    networks: proof.forecast.stayingNetworksOf(site, services),
+    networks,
     usesDefaultLogs: services.some(({ declared }) => !declared.logging?.driver),
   };
 }
@@ -111,11 +122,16 @@ async function trialFor(
 /** Judges a failed trial. An error that the successors may not have is only a warning. */
 export function verdictOn(
   error: string,
-  replaced: readonly Pick<Renewal, "name">[],
+  replaced: readonly Pick<Renewal, "name" | "networks">[],
+  tried: readonly Pick<StayingNetwork, "id" | "name">[],
 ): { readonly isFatal: boolean; readonly message: string } {
   const names = abridged(replaced.map(({ name }) => name));
   const obstacle = obstacleIn(error);
-  if (obstacle !== "probe image" && obstacle !== "no address") {
+  // The engine's error has the id of the full bridge.
+  const fullBridges = tried.filter(({ id }) => error.includes(id));
+  const freesAddress =
+    obstacle === "no address" && fullBridges.every((each) => isOnNetwork(replaced, each));
+  if (obstacle !== "probe image" && !freesAddress) {
     const fact = `the engine cannot start a container, so the update stops before it replaces ${names}`;
     return { isFatal: true, message: `${fact}\nCause: ${error}\nFix: ${fixFor(error)}` };
   }

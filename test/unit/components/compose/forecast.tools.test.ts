@@ -1,10 +1,23 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { Forecast } from "../../../../components/compose/release/forecast.ts";
+import type { SettingsDigests } from "../../../../components/compose/plan/history.ts";
+import type { Project } from "../../../../components/compose/read/readProject.ts";
+import {
+  Forecast,
+  type ForecastArgs,
+  type Renewal,
+} from "../../../../components/compose/release/forecast.ts";
+import type { Outcomes } from "../../../../components/compose/release/outcomes.ts";
 import { readFile, writeProject } from "../../../support/compose/projects.ts";
-import { deployed, historyIn, IMAGE, planOf } from "../../../support/compose/simulated.ts";
+import {
+  deployed,
+  historyIn,
+  IMAGE,
+  planOf,
+  type World,
+} from "../../../support/compose/simulated.ts";
 
-const BASE = {
+const BASE: Record<string, object> = {
   web: { image: "a", networks: ["front", "back"], volumes: ["./site.conf:/site.conf:ro"] },
   db: { image: "a", networks: ["back"], command: ["a", "b"] },
   worker: {
@@ -19,7 +32,7 @@ const BASE = {
 function projectWith({ services = {}, networks = {}, conf = "first" } = {}) {
   const merged = Object.entries({ ...BASE, ...services }).map(([name, keys]) => [
     name,
-    { ...BASE[name], ...keys },
+    { ...BASE[name], ...(keys as object) },
   ]);
   const model = {
     services: Object.fromEntries(merged),
@@ -28,33 +41,42 @@ function projectWith({ services = {}, networks = {}, conf = "first" } = {}) {
   return readFile(writeProject(model, { "site.conf": conf }));
 }
 
-function forecastOf(project, world, digests, newImages = {}) {
+function forecastOf(
+  project: Project,
+  world: World,
+  digests?: SettingsDigests,
+  newImages: Record<string, Promise<string>> = {},
+) {
   const plan = planOf(project, world);
+  const images: ForecastArgs["images"] = {
+    idOf: ({ name }) => pulumi.output(newImages[name] ?? IMAGE),
+    isKept: async ({ name }) => !(name in newImages),
+  };
   const forecast = new Forecast({
     context: { args: {}, history: { ...historyIn(world), digests } },
     connected: { plan, connectionTo: () => ({ labels: {}, publishAddress: "127.0.0.1" }) },
     surveys: new Map(plan.sites.map((site) => [site, world.facts])),
-    images: {
-      idOf: ({ name }) => pulumi.output(newImages[name] ?? IMAGE),
-      isKept: async ({ name }) => !(name in newImages),
-    },
-  });
-  return { forecast, site: plan.sites[0] };
+    images,
+  } as unknown as ForecastArgs);
+  return { forecast, site: plan.sites[0] ?? assert.fail("no site") };
 }
 
-const namesOf = (renewals) => renewals.map(({ service }) => service.name).sort();
+const namesOf = (renewals: readonly Renewal[]) =>
+  renewals.map(({ service }) => service.name).sort();
 
 describe("the forecast of a release", function () {
   this.timeout(30_000);
   let world: ReturnType<typeof deployed>;
-  let digests: object;
-  const outcomes = new Map(Object.keys(BASE).map((name) => [name, [{ id: `id-shop-${name}-1` }]]));
+  let digests: SettingsDigests;
+  const outcomes = new Map(
+    Object.keys(BASE).map((name) => [name, [{ id: `id-shop-${name}-1` }]]),
+  ) as unknown as Outcomes;
   before(async () => {
     world = deployed(projectWith());
     digests = await forecastOf(projectWith(), world).forecast.digestsAfter(outcomes, true);
   });
-  const renewed = async (edit, recorded = digests) => {
-    const { forecast, site } = forecastOf(projectWith(edit), world, recorded);
+  const renewed = async (edit: object, recorded: SettingsDigests | null = digests) => {
+    const { forecast, site } = forecastOf(projectWith(edit), world, recorded ?? undefined);
     return namesOf(await forecast.renewalsOn(site));
   };
 
@@ -70,7 +92,7 @@ describe("the forecast of a release", function () {
     ["a container's name", { services: { worker: { container_name: "other" } } }, ["worker"]],
     ["a mounted file", { conf: "second" }, ["sidecar", "web"]],
     ["a network's setting", INTERNAL, ["sidecar", "web"]],
-  ]) {
+  ] as const) {
     it(`renews [${expected}] after ${title}`, async () =>
       assert.deepEqual(await renewed(edit), expected));
   }
@@ -86,8 +108,8 @@ describe("the forecast of a release", function () {
   });
 
   it("does not wait for a build, whose image may turn out to be the old image", async () => {
-    let finishBuild: (id: string) => void;
-    const imageId = new Promise((resolve) => {
+    let finishBuild = (_id: string) => {};
+    const imageId = new Promise<string>((resolve) => {
       finishBuild = resolve;
     });
     const { forecast, site } = forecastOf(projectWith(), world, digests, { worker: imageId });
@@ -112,7 +134,7 @@ describe("the forecast of a release", function () {
   it("tries only the networks that stay", () => {
     const { forecast, site } = forecastOf(projectWith(INTERNAL), world, digests);
     assert.deepEqual(forecast.stayingNetworksOf(site, site.services), [
-      { id: "id-shop_back", isOverlay: false },
+      { id: "id-shop_back", name: "shop_back", isOverlay: false, isFullOverlay: false },
     ]);
   });
 });
