@@ -6,6 +6,7 @@ import { recordedChild } from "../../../lib/pulumi/recorded.ts";
 import { connection, possibleUrns, refusal, valueIfKnown } from "../../../lib/pulumi/sdk.ts";
 import { abridged } from "../../../lib/util/lists.ts";
 import { lastProbeOf } from "../../../reachability/probeStep.ts";
+import { awaitSharedLogin } from "../../../shell/sharedLogin.ts";
 import { hostSuffix } from "../../plan/resourceNames.ts";
 import type { PlannedService, PlannedSite } from "../../plan/types.ts";
 import { refuseDrain } from "../../release/drain.ts";
@@ -81,6 +82,8 @@ async function tryOn(proof: StartProof, site: PlannedSite): Promise<TrialResult>
     announceProbeStep(component, step);
     return {};
   }
+  // The forecast waits for the host's pulls and builds.
+  await awaitSharedLogin(trial.engine.shell, forecast.renewalsOn(site));
   const script = { engines: [trial.engine], subject: "start", lines: startScript(trial), last };
   const printed = await runProbeStep(component, step, script);
   if (printed === undefined) return { isSkipped: true };
