@@ -17,7 +17,13 @@ const LOCAL_CHANGE = /-(pull|trial|probe|reconnect|restart)$/;
 /** The steps that only read a host or wait, and the deletions that leave their object in place. */
 const NO_CHANGE = /-role-of-|-mtu-\d|^delete .*-(token$|image-)/;
 
-const stepOf = ({ method, urn }: Change): string => `${method.toLowerCase()} ${nameIn(urn)}`;
+function stepOf({ method, urn }: Change): string {
+  const verb = method.toLowerCase();
+  const name = nameIn(urn);
+  // A stack's first release creates the step of a trial, and each later release updates that step.
+  const runsTrial = name.includes("-start-trial-") && verb !== "delete";
+  return `${runsTrial ? "run" : verb} ${name}`;
+}
 
 /** An unknown step of a host counts. The VMs themselves are the cloud's business. */
 function changesHost(change: Change): boolean {
