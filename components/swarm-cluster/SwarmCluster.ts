@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { peerVariables } from "../docker-engine/peers.ts";
 import { refuseDeadSwarmLeavers } from "../host-access/leavers.ts";
-import { type Host, HostScript } from "../host-script/HostScript.ts";
+import { HostScript } from "../host-script/HostScript.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { gated, gatedExceptInPreview, withoutDependencies } from "../lib/pulumi/gated.ts";
@@ -27,19 +27,13 @@ import {
   managersWarning,
   nodeLine,
   poolsProblem,
+  type SwarmNode,
   type SwarmPlace,
   swarmProblem,
 } from "./settings.ts";
 import { hasSurvivingManager } from "./survivors.ts";
 
-/** A node of a swarm and its host. */
-export interface SwarmNode extends SwarmPlace {
-  /**
-   * The node's host. The host must have docker and curl installed, and scripts must run as root on
-   * it.
-   */
-  readonly host: Host;
-}
+export type { SwarmNode };
 
 export interface SwarmClusterArgs {
   /**

@@ -1,6 +1,6 @@
 import { perRun } from "../lib/pulumi/sdk.ts";
 import type { Host } from "../machines/host.ts";
-import type { SwarmNode } from "./SwarmCluster.ts";
+import type { SwarmNode } from "./settings.ts";
 
 /** Nodes by their SSH host. Programs copy a host to rename the host, but keep its `connection`. */
 class NodesByHost {

@@ -43,6 +43,15 @@ export interface SwarmPlace {
   readonly labels?: Readonly<Record<string, string>>;
 }
 
+/** A node of a swarm and its host. */
+export interface SwarmNode extends SwarmPlace {
+  /**
+   * The node's host. The host must have docker and curl installed, and scripts must run as root on
+   * it.
+   */
+  readonly host: Host;
+}
+
 export type HostedNode = SwarmPlace & { readonly host: Host };
 
 /**

@@ -1,19 +1,10 @@
-import type { Engine } from "../../engine-access/engine.ts";
 import { askEarly } from "../../lib/pulumi/probing.ts";
-import type { SwarmMembership } from "../../lib/util/inspected.ts";
 import type { ComposePlan, PlannedSite } from "../plan/types.ts";
 import { surveySite } from "../review/survey.ts";
-import type { Survey } from "../review/types.ts";
 import { engineOnHost } from "./ask.ts";
 import { givenEngineOf, sshHostNamed } from "./names.ts";
 import { mayHostsBeStartedFirst } from "./preview.ts";
-import type { ProjectContext } from "./types.ts";
-
-/** Each function resolves to undefined if the caller must ask the host again. */
-export interface EarlyAnswers {
-  membershipOf(host: string): Promise<SwarmMembership | undefined>;
-  surveyOf(site: PlannedSite, engine: Engine): Promise<Survey | undefined>;
-}
+import type { EarlyAnswers, ProjectContext } from "./types.ts";
 
 /**
  * Reads the project's hosts while its dependencies still probe for drift, and so saves an unchanged

@@ -4,12 +4,11 @@ import type { ComposePlan, SwarmAccess } from "../plan/types.ts";
 import { isEncrypted } from "../read/networkValues.ts";
 import { throwIfComposeProblems } from "../read/readProject.ts";
 import { membershipOf } from "./ask.ts";
-import type { EarlyAnswers } from "./early.ts";
 import { encryptionProblems } from "./encryption.ts";
 import { chooseManager } from "./manager.ts";
 import { sshHostNamed } from "./names.ts";
 import { reportHostProblems } from "./preview.ts";
-import type { ProjectContext } from "./types.ts";
+import type { EarlyAnswers, ProjectContext } from "./types.ts";
 
 /** Finds the swarm of the hosts that share overlays. Throws a ComposeError if there is none. */
 export async function findSwarm(

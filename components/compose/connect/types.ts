@@ -1,10 +1,12 @@
 import type * as pulumi from "@pulumi/pulumi";
+import type { Engine } from "../../engine-access/engine.ts";
+import type { SwarmMembership } from "../../lib/util/inspected.ts";
 import type { SshHost } from "../../machines/host.ts";
 import type { ComposeProjectArgs } from "../args.ts";
 import type { History } from "../plan/history.ts";
 import type { ProjectRecord } from "../plan/record.ts";
-import type { ComposePlan, SwarmAccess } from "../plan/types.ts";
-import type { EarlyAnswers } from "./early.ts";
+import type { ComposePlan, PlannedSite, SwarmAccess } from "../plan/types.ts";
+import type { Survey } from "../review/types.ts";
 
 /** A `ComposeProject` that is declaring its children. */
 export interface ProjectContext {
@@ -35,6 +37,12 @@ export interface Connection {
   readonly labels: Readonly<Record<string, string>>;
   /** True if images are pulled and built on the workstation's engine, and then copied. */
   readonly copiesImages?: boolean | undefined;
+}
+
+/** What early.ts has read. A function resolves to undefined if the caller must ask again. */
+export interface EarlyAnswers {
+  membershipOf(host: string): Promise<SwarmMembership | undefined>;
+  surveyOf(site: PlannedSite, engine: Engine): Promise<Survey | undefined>;
 }
 
 /** A plan, with a connection to each of its sites. */
