@@ -8,7 +8,7 @@ import { recordedOutput, unframed } from "../shell/frame.ts";
 import { parseAssignments } from "../shell/scriptText.ts";
 import { type KeyPair, readCertificates, serialsNotValidYet } from "./certificateText.ts";
 import { CLOCK_FIX, describeClockOffset, nowSec, rejectsNewCertificates } from "./clocks.ts";
-import { judgeExpiry, ROTATE_IN_LAB, ROTATE_IN_PROGRAM } from "./expiry.ts";
+import { judgeExpiry } from "./expiry.ts";
 import type { HostClock } from "./hostClocks.ts";
 import { readHostClocks } from "./hostClocks.ts";
 import { mustKeepCa } from "./rotation.ts";
@@ -98,7 +98,10 @@ async function warnOfExpiry(
   if (!keepsCertificates) return;
   // A member's certificate is issued with the client's certificate or later, so never expires first.
   const { client } = readCertificates(recordedOutput(last.stdout ?? ""));
-  const fix = `${isLab() ? ROTATE_IN_LAB : ROTATE_IN_PROGRAM}, then ${upCommand()}`;
+  const rotate = isLab()
+    ? "set {certificates: {rotation: WORD}} to a new word in dockernet:etcd or dockernet:overlay"
+    : "set rotation of the EtcdCluster to a new value";
+  const fix = `${rotate}, then ${upCommand()}`;
   const expiry = judgeExpiry(client.certificate, new Date(), fix);
   if (!expiry || expiry.level === "ok") return;
   await pulumi.log.warn(`etcd cluster ${name}: ${expiry.what}.\nFix: ${fix}`, component);

@@ -5,10 +5,6 @@ import { certificatesIn } from "./certificateText.ts";
 const SOON_DAYS = 30;
 const DAY_MS = 86_400_000;
 
-export const ROTATE_IN_LAB =
-  "set {certificates: {rotation: WORD}} to a new word in dockernet:etcd or dockernet:overlay";
-export const ROTATE_IN_PROGRAM = "set rotation of the EtcdCluster to a new value";
-
 export const dayOf = (date: Date): string => date.toISOString().slice(0, 10);
 
 /**

@@ -1,6 +1,6 @@
 import { certificatesIn } from "../../../components/etcd-cluster/certificateText.ts";
 import { CLOCK_FIX } from "../../../components/etcd-cluster/clocks.ts";
-import { dayOf, judgeExpiry, ROTATE_IN_LAB } from "../../../components/etcd-cluster/expiry.ts";
+import { dayOf, judgeExpiry } from "../../../components/etcd-cluster/expiry.ts";
 import { type Finding, problem } from "../../../components/lib/util/finding.ts";
 import type { FactScript, Facts } from "../../../components/shell/facts.ts";
 import { factsOn } from "../facts.ts";
@@ -21,7 +21,8 @@ export interface HostCertificate {
   readonly hostTime?: Date;
 }
 
-const RENEW = `${ROTATE_IN_LAB}, then npx pulumi up`;
+const RENEW =
+  "set {certificates: {rotation: WORD}} to a new word in dockernet:etcd or dockernet:overlay, then npx pulumi up";
 const CORRECT_CLOCKS = `${CLOCK_FIX}; then npx pulumi up replaces certificates that are not valid yet`;
 
 /** The script that prints a host's etcd certificates, one `certificate` line each. */
