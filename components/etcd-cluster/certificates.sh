@@ -157,9 +157,9 @@ up() {
 
 certificates() {
   set -e
-  # $kept is this run's private temporary folder. verbs.sh removes the folder even after a failure
+  # $dockernet_scratch is this run's private temporary folder. verbs.sh removes the folder even after a failure
   # or a timeout.
-  cd "${kept:?}"
+  cd "${dockernet_scratch:?}"
   last=$(usable)
   authorities
   # If the rotation label or the certificates' lifetime has changed, reissue every certificate, even

@@ -60,7 +60,7 @@ export function previewableOnNewVm(host: Host | undefined): pulumi.CustomResourc
   return deletingLastIf(() => awaitsItsVm(host));
 }
 
-/** verbs.sh describes these variables. */
+/** host-script/machine.sh describes these variables. */
 export function vmVariables(host: Host, holder: Holder | undefined): Variables {
   const vm = vmHolderOf(host);
   if (!vm || !holder) return {};

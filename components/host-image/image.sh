@@ -39,7 +39,7 @@ build_network() {
 # build: builds the image with the engine's classic builder. BuildKit is avoided because it needs a
 # plugin that most hosts lack, and leaves a build cache that no environment owns.
 build() {
-  context=${kept:?}/context log=$kept/build
+  context=${dockernet_scratch:?}/context log=$dockernet_scratch/build
   mkdir "$context"
   echo "$FILES" | while read -r file content; do echo "$content" | base64 -d >"$context/$file"; done
   network=$(build_network)

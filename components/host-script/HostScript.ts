@@ -40,13 +40,67 @@ export type { Host, HostScriptArgs, JumpHost, PinnedConnection, SshHost };
  * If the script has to run, and the host rejects its login, the preview fails
  * (docs/guides/ssh-logins.md).
  *
+ * Your script shares one shell with dockernet's code. That code uses the names below, and otherwise
+ * only names that begin with `dockernet_`. Each function runs under `set -eu` and `umask 022`.
+ *
+ * | name | meaning |
+ * |---|---|
+ * | `check` | You define it. Fails if `up` cannot succeed, before anything is changed |
+ * | `up` | You define it. Creates or updates the object, and prints the result. If the first `up` fails, `down` undoes its work |
+ * | `down` | You define it. Removes the object, and succeeds if the object is already gone |
+ * | `holds` | You may define it, as the drift probe |
+ * | `drifted REASON` | Ends `holds`: the object differs, so `up` must run again |
+ * | `lost REASON` | Like `drifted`, if the next `up` will print another result, such as a new id |
+ * | `existed` | Call it in `up` if the object was there already, so that a failure does not remove the object |
+ * | `repairing` | Succeeds if this run of `up` repairs drift |
+ * | `echo` | Prints its arguments unchanged, even a backslash or `-n` |
+ * | `timeout` | Works as GNU's program does, also on a workstation without that program |
+ * | `VERB` | `up` for a new object, `update` for an existing object, `down` or `holds` |
+ * | `PULUMI_COMMAND_STDOUT` | The last result of `up`: in `holds`, and in `up` with `previousOutput` |
+ * | `SUBJECT` | You may set it to the object's name, which then begins each reason for drift |
+ * | `STEP` | The id of this resource, fit for a file name |
+ * | `EXPECTED` | The argument `expected` |
+ * | `MACHINE`, `STORAGE` | On a VM of your program: the ids of the host's `resource` and `storage` |
+ * | `PATH`, `LC_ALL` | The host's path followed by the folders of system programs, and `C` |
+ *
+ * A whole script, `folder.sh`:
+ *
+ * ```sh
+ * folder=/var/tmp/$NAME
+ *
+ * check() {
+ *   if [ -f "$folder" ]; then
+ *     echo "$folder is a file; choose another name" >&2
+ *     exit 1
+ *   fi
+ * }
+ *
+ * up() {
+ *   if [ -d "$folder" ]; then existed; fi
+ *   mkdir -p "$folder"
+ *   chmod "$MODE" "$folder"
+ *   echo "$folder"
+ * }
+ *
+ * holds() {
+ *   [ -d "$folder" ] || drifted "$folder is missing"
+ *   # If stat fails, the probe fails. Inside [ … ], the failure would look like drift.
+ *   mode=$(stat -c %a "$folder")
+ *   [ "$mode" = "$MODE" ] || drifted "$folder has the mode $mode"
+ * }
+ *
+ * down() {
+ *   if [ -d "$folder" ]; then rmdir "$folder"; fi
+ * }
+ * ```
+ *
  * @example
  * ```ts
  * import { HostScript } from "dockernet";
  *
- * // forward.sh defines the functions check, up, holds and down, which read the variable NAME.
- * const script = new URL("forward.sh", import.meta.url);
- * new HostScript("forward", { script, variables: { NAME: "net.ipv4.ip_forward" }, identity: ["NAME"] });
+ * const script = new URL("folder.sh", import.meta.url);
+ * const variables = { NAME: "my-web", MODE: "750" };
+ * export const path = new HostScript("folder", { script, variables, identity: ["NAME"] }).stdout;
  * ```
  */
 export class HostScript {

@@ -10,7 +10,7 @@ export interface HostScriptArgs {
   readonly host?: Host;
   /**
    * URL of a .sh file that defines the functions `check`, `up` and `down`, and optionally `holds`
-   * to detect drift (see verbs.sh). The file may include other files with `. ./FILE`.
+   * to detect drift. The file may include other files with `. ./FILE`.
    */
   readonly script: URL;
   /**

@@ -1,7 +1,9 @@
 # shellcheck shell=sh
 # A script's receipt tells which run has last worked on the script's object. Pulumi records a run
 # only if Pulumi is still there when the run ends, so after an interruption only the host knows.
-# verbs.sh includes this file. A receipt is two files in memory, which down or a boot removes:
+# verbs.sh includes this file, after lock.sh.
+#
+# A receipt is two files in memory, which down or a boot removes:
 #   NAME.begun   dockernet_run of the last run that may have changed the object
 #   NAME.result  dockernet_run of the last up or update that has succeeded, and then its output
 #
@@ -11,34 +13,37 @@
 
 # Sets dockernet_receipt to the receipt's path without the suffix, or to nothing.
 dockernet_locate_receipt() {
+  local dockernet_place dockernet_folder
   dockernet_receipt=
   [ -n "${dockernet_object-}" ] || return 0
   # A relative path means another object in each clone of a project.
   dockernet_place=$(pwd -P 2>/dev/null | cksum)
   for dockernet_folder in /run "${XDG_RUNTIME_DIR:-/run}"; do
-    # shellcheck disable=SC3067 # dash, bash and BusyBox have -O
-    if [ -O "$dockernet_folder" ] && [ -w "$dockernet_folder" ]; then
+    if dockernet_is_own_folder "$dockernet_folder"; then
       dockernet_receipt=$dockernet_folder/dockernet-$dockernet_object-${dockernet_place%% *}
       return
     fi
   done
 }
 
-# dockernet_write_receipt SUFFIX: replaces a file of the receipt with standard input. A full /run
-# must not keep a step from running, so after a failure the file is merely missing.
+# dockernet_write_receipt SUFFIX RUN [FILE]: replaces a file of the receipt with the line RUN and
+# the contents of FILE. A full /run must not keep a step from running, so after a failure the file
+# is merely missing.
 dockernet_write_receipt() (
   [ -n "$dockernet_receipt" ] || return 0
   umask 077
-  file=$dockernet_receipt.$1
-  if cat >"$file.new" && mv "$file.new" "$file"; then return; fi
-  rm -f "$file.new" "$file"
+  dockernet_file=$dockernet_receipt.$1
+  if echo "$2" | cat - ${3:+"$3"} >"$dockernet_file.new"; then
+    mv "$dockernet_file.new" "$dockernet_file" && return
+  fi
+  rm -f "$dockernet_file.new" "$dockernet_file"
 )
 
 # dockernet_note_begun RUN
-dockernet_note_begun() { echo "$1" | dockernet_write_receipt begun; }
+dockernet_note_begun() { dockernet_write_receipt begun "$1"; }
 
 # dockernet_note_result FILE
-dockernet_note_result() { { echo "${dockernet_run-}" && cat "$1"; } | dockernet_write_receipt result; }
+dockernet_note_result() { dockernet_write_receipt result "${dockernet_run-}" "$1"; }
 
 dockernet_remove_receipt() {
   [ -z "$dockernet_receipt" ] || rm -f "$dockernet_receipt.begun" "$dockernet_receipt.result"

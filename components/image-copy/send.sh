@@ -31,7 +31,7 @@ EOT
 }
 
 # there COMMAND: runs a docker command on the remote host, with sudo if the host needs sudo.
-there() { login "${SUDO-} sh -c 'PATH=\$PATH:$SYSTEM_PATH; $ENGINE_IN_USE; $1'"; }
+there() { login "${SUDO-} sh -c 'PATH=\$PATH:$dockernet_system_path; $ENGINE_IN_USE; $1'"; }
 
 # id_there IMAGE: prints the image's id on the remote engine; fails if the image is missing.
 id_there() { there "docker image inspect --format {{.Id}} $1" </dev/null; }

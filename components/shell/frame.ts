@@ -29,7 +29,7 @@ export const noiseBefore = (printed: string): string =>
   printed.split(`${BEGIN}\n`)[0]?.trim() ?? "";
 
 /**
- * Returns the bytes between the markers that `run_framed` prints, or undefined if a marker is
+ * Returns the bytes between the markers that `dockernet_run_framed` prints, or undefined if a marker is
  * missing.
  */
 export function unframedBytes(printed: Buffer): Buffer | undefined {

@@ -122,7 +122,7 @@ export async function runScript(
   limits: Limits = {},
 ): Promise<ShellOutput> {
   const exportLine = `export LC_ALL=C SLOWNESS=${Math.ceil(shell.slowness ?? 1)}`;
-  const input = `${exportLine}\n${PREAMBLE}\nbody() {\n${script}\n}\nrun_framed body\n`;
+  const input = `${exportLine}\n${PREAMBLE}\ndockernet_body() {\n${script}\n}\ndockernet_run_framed dockernet_body\n`;
   const printed = await feed(shell, input, limits).catch((error) => {
     throw withoutNoise(shell, error);
   });

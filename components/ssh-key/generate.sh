@@ -11,14 +11,17 @@ SUBJECT="SSH key"
 check() { require_program ssh-keygen openssh-client; }
 
 up() {
-  if printf '%s\n' "${PULUMI_COMMAND_STDOUT:-}" | sed -n '/^-----BEGIN/,/^-----END/p; /^ssh-ed25519 /p' | grep .; then return; fi
-  # Generate the key in $kept, this run's private temporary folder. No key is left on disk, because
-  # verbs.sh removes the folder even after a failure or a timeout.
-  ssh-keygen -q -t ed25519 -N '' -C '' -f "${kept:?}/key" </dev/null
+  local key_file pair
+  pair=$(echo "${PULUMI_COMMAND_STDOUT:-}" | sed -n '/^-----BEGIN/,/^-----END/p; /^ssh-ed25519 /p')
+  if [ -z "$pair" ]; then
+    # No key is left on disk, because verbs.sh removes this folder even after a failure.
+    key_file=${dockernet_scratch:?}/key
+    ssh-keygen -q -t ed25519 -N '' -C '' -f "$key_file" </dev/null
+    pair=$(cat "$key_file" "$key_file.pub")
+  fi
   # Print the keys only after everything has succeeded, because Pulumi's error for a failed command
   # repeats the command's output.
-  pair=$(cat "$kept/key" "$kept/key.pub")
-  printf '%s\n' "$pair"
+  echo "$pair"
 }
 
 down() { :; }

@@ -1,12 +1,5 @@
 import assert from "node:assert/strict";
-import {
-  copyFileSync,
-  existsSync,
-  globSync,
-  readdirSync,
-  readFileSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, globSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { publint } from "publint";
@@ -23,7 +16,7 @@ import { GENERATED_HEADER, referencePages } from "../../docgen/referencePages.ts
 import { OMITTED_FIELDS } from "../../docgen/schemaTypes.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { type Installed, installPackage } from "../support/package/built.ts";
-import { FORWARD } from "../support/package/examples.ts";
+import { writeExampleScript } from "../support/package/examples.ts";
 import { scratchFolder } from "../support/workshop.ts";
 
 /**
@@ -340,7 +333,7 @@ describe("the npm package", function () {
     );
     for (const { name, lines } of examples)
       write(`${name}.mts`, `${lines.join("\n")}\nexport {};\n`);
-    copyFileSync(FORWARD, join(installed.program, "forward.sh"));
+    writeExampleScript(installed.program);
     write("compose.yaml", "services: {web: {image: example/web}}\n");
     write("store.yaml", "services: {proxy: {image: a}, web: {image: b}, db: {image: c}}\n");
     const files = examples.map(({ name }) => `${name}.mts`);

@@ -10,7 +10,7 @@
 
 access() {
   # Run docker with the login's original PATH, as Pulumi's Docker provider does.
-  said=$(timeout "$((8 * ${SLOWNESS:-1}))" env PATH="${PATH%":$SYSTEM_PATH"}" docker version --format '{{.Server.Version}}' 2>&1)
+  said=$(timeout "$((8 * ${SLOWNESS:-1}))" env PATH="${PATH%":$dockernet_system_path"}" docker version --format '{{.Server.Version}}' 2>&1)
   code=$?
   echo "access.code $code"
   [ "$code" -ne 0 ] || return 0

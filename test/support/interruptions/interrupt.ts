@@ -112,7 +112,7 @@ async function runFoldersOf(project: VmProject): Promise<string[]> {
   return printed.split("\n").filter(Boolean);
 }
 
-/** A script holds its lock file while the script runs (verbs.sh). */
+/** A script holds its lock file while the script runs (lock.sh). */
 const locksIn = (folders: readonly string[]): string[] =>
   folders.flatMap((folder) => {
     try {

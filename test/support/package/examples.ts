@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import {
   defaultPort,
@@ -32,8 +32,13 @@ const NAMES =
   /"(my-net|my-web|many|hits|hits-redis|hits-web|lan|server|client|outside|node1|test1|test2)"/g;
 const BLOCKS = ["172.30.5.", "172.30.6.", "172.30.7.", "192.168.174.", "192.168.1.", "10.201.7."];
 const PORTS = ["port: 8080", "port: 5000"];
-/** The path of the script that the documentation example of `HostScript` runs. */
-export const FORWARD = join(PROJECT, "test", "support", "package", "forward.sh");
+
+/** Writes the script that the example of `HostScript` runs, as the reference shows the script. */
+export function writeExampleScript(folder: string): void {
+  const page = readFileSync(join(PROJECT, "docs/reference/HostScript.md"), "utf8");
+  const [, script = ""] = /^```sh\n(.*?)^```/ms.exec(page) ?? assert.fail("the page has no script");
+  writeFileSync(join(folder, "folder.sh"), script);
+}
 
 /**
  * Returns a service's image source for this machine. The build context is an absolute path, so that
@@ -126,7 +131,7 @@ export async function writeExamples(
       .replaceAll(/new (?!URL)(\w+)\("/g, `new $1("${name}-`);
     writeFileSync(join(folder, `${name}.ts`), `${text}\nexport {};\n`);
   }
-  copyFileSync(FORWARD, join(folder, "forward.sh"));
+  writeExampleScript(folder);
   const build =
     tiny && "context" in tiny
       ? { context: tiny.context, args: { BASE: base } }

@@ -63,7 +63,7 @@ describe("the lock file of a host script", () => {
   const { sh } = fakePrograms();
 
   it("is in XDG_RUNTIME_DIR or HOME if /run is not writable, and never in a shared folder", () => {
-    const script = scriptWith(`echo "\${held-}"`).replace(" /run/ ", " /absent/ ");
+    const script = scriptWith(`echo "\${dockernet_held_lock-}"`).replace(" /run/ ", " /absent/ ");
     const lock = (env: NodeJS.ProcessEnv) =>
       unframed(sh(script, { verb: "up", env }).stdout) ?? assert.fail();
     const HOME = scratchFolder();
@@ -77,7 +77,7 @@ describe("the lock file of a host script", () => {
 
   it("stays locked while a verb outlives its killed shell, as happens with uutils' timeout", () => {
     const up = `kill -9 $$; while [ -e /proc/$$/fd/8 ]; do sleep 0.01; done
-      flock -n "$held" true || echo held >&7; tidy`;
+      flock -n "$dockernet_held_lock" true || echo held >&7; dockernet_end_run`;
     const { stdout } = sh(`exec 7>&1\n${scriptWith(up)}`, {
       verb: "up",
       env: { HOME: scratchFolder() },

@@ -106,7 +106,7 @@ describe("binary data in a frame", () => {
     ]);
     const printed = spawnSync(
       "sh",
-      ["-c", `echo noise; . components/shell/frame.sh; (run_framed cat); echo bye`],
+      ["-c", `echo noise; . components/shell/frame.sh; (dockernet_run_framed cat); echo bye`],
       { input: bytes },
     ).stdout;
     assert.deepEqual(unframedBytes(printed), bytes);
