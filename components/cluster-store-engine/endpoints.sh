@@ -11,7 +11,7 @@
 
 of_this_engine() {
   STORE='' ADDRESS=''
-  joined=$(shown_store) || return 0
+  joined=$(print_cluster_store) || return 0
   STORE=${joined% *} ADDRESS=${joined#* }
   ADDRESS=${ADDRESS%:*}
 }

@@ -104,7 +104,7 @@ start_engine() {
   # Ignore a failure of systemctl: if Docker's post-start script (started.sh) has queued a restart
   # of the engine, systemd cancels this start.
   timeout $((${BOOT_SEC:?} + 60)) systemctl $action docker.service || :
-  if await_idle && systemctl --quiet is-active docker.service; then return; fi
+  if await_docker_jobs && systemctl --quiet is-active docker.service; then return; fi
   refuse "it does not start; journalctl -u docker.service says why"
 }
 
@@ -122,15 +122,15 @@ check_engine() {
   *activating) refuse "it is starting or stopping; wait, or see journalctl -u docker" ;;
   *) refuse "it is not run by systemd as docker.service" ;;
   esac
-  store=$(shown_store) || refuse "it does not answer in time" 3
+  store=$(print_cluster_store) || refuse "it does not answer in time" 3
   [ -z "$store" ] || [ -e "$DROP_IN" ] || [ -e "$STATE/drop-in" ] || refuse "it has one already, ${store% *}, which was not set here"
 }
 
 owner_mark() {
-  {
-    [ ! -e "$DROP_IN" ] || owner_line "$DROP_IN"
-    [ ! -d "$STATE" ] || owner_file "$STATE"
-  } | agreed
+  join_owner_marks "$(
+    [ ! -e "$DROP_IN" ] || print_file_owner "$DROP_IN"
+    [ ! -d "$STATE" ] || print_folder_owner "$STATE"
+  )"
 }
 
 # Refuses a cluster store configuration that belongs to another owner. An update skips this check,
@@ -239,7 +239,7 @@ drop_in() {
 # Succeeds if the engine reports the expected cluster store, and etcd lists the engine under
 # /docker/nodes.
 joined() {
-  [ "$(shown_store)" = "$(store_url) $ADDRESS:$PORT" ] &&
+  [ "$(print_cluster_store)" = "$(store_url) $ADDRESS:$PORT" ] &&
     etcd 2 ls /docker/nodes | grep -Fqx "/docker/nodes/$ADDRESS:$PORT"
 }
 
@@ -254,7 +254,7 @@ await_joined() {
 # Prints the addresses of engines that are registered in etcd and accept connections on the gossip
 # port, but are missing from this engine's gossip group.
 unmet() {
-  acquaintances=$(met)
+  acquaintances=$(list_gossip_peers)
   [ -n "$acquaintances" ] || return 0
   for other in $(etcd 2 ls /docker/nodes | sed 's|.*/||; s/:.*//' | sort -V); do
     if ! printf '%s\n' "$acquaintances" | grep -Fqx "$other" && gossips "$other"; then echo "$other"; fi
@@ -269,7 +269,7 @@ gossips() {
 # moves UNMET_ADDRESSES: succeeds if this engine should restart to merge split gossip groups. Only
 # the lowest address of each group restarts, and the group with the lowest address of all stays put.
 moves() {
-  group=$(met | sort -V | head -n 1)
+  group=$(list_gossip_peers | sort -V | head -n 1)
   [ "$group" = "$ADDRESS" ] && [ "$(printf '%s\n' "$group" "$1" | sort -V | head -n 1)" != "$group" ]
 }
 
@@ -301,7 +301,7 @@ reclaim_name() {
 }
 
 up() {
-  await_unused # before a change, since this may exceed the time limit
+  lock_engine_for_restart # before a change, since this may exceed the time limit
   mkdir -p "$STATE" "$DROP_INS"
   echo "$OWNER" >"$STATE/owner"
   note_networks
@@ -336,7 +336,7 @@ up() {
 holds() {
   as_root
   [ -e "$DROP_IN" ] || drifted "its drop-in $DROP_IN is missing"
-  must_own "$(owner_line "$DROP_IN")"
+  must_own "$(print_file_owner "$DROP_IN")"
   if cause=$(upgrade_problem); then drifted "$cause"; fi
   [ -s "$LAUNCH_SCRIPT" ] || drifted "its script $LAUNCH_SCRIPT is missing"
   [ "$(cat "$DROP_IN")" = "$(cat "$STATE/drop-in" 2>/dev/null)" ] || drifted "its drop-in $DROP_IN was changed"
@@ -391,4 +391,4 @@ down() {
   rm -rf "$STATE"
 }
 
-owned() { found "cluster store" docker.service "$(owner_mark)"; }
+owned() { print_owned_object "cluster store" docker.service "$(owner_mark)"; }

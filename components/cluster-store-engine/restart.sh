@@ -52,7 +52,7 @@ lend_live_restore() {
   # Never reload (systemctl reload) an engine that has a cluster store: Docker 20.10 then stops
   # announcing itself to etcd, and hangs at the second reload. Such an engine needs no reload,
   # because it was started with live-restore on.
-  if keep_config && write_config "$settings" && { ! store=$(shown_store) || [ -n "$store" ] || reload true; }; then return; fi
+  if keep_config && write_config "$settings" && { ! store=$(print_cluster_store) || [ -n "$store" ] || reload true; }; then return; fi
   put_config_back
 }
 
@@ -66,7 +66,7 @@ reload() {
 }
 
 return_live_restore() {
-  if [ -e "$CONFIG.dockernet" ] && store=$(shown_store) && [ -z "$store" ]; then
+  if [ -e "$CONFIG.dockernet" ] && store=$(print_cluster_store) && [ -z "$store" ]; then
     if settings=$(settings_with false "$CONFIG.dockernet") && write_config "$settings"; then reload false || true; fi
   fi
   put_config_back
@@ -86,7 +86,7 @@ put_config_back() {
 # otherwise the containers are started again afterwards. Callers test the result, so `set -e` is off.
 running=
 restart() {
-  await_unused || return
+  lock_engine_for_restart || return
   put_config_back || return
   systemctl daemon-reload || return
   running=${running:-$(timeout 20 docker ps --quiet --no-trunc 2>/dev/null || true)}
@@ -94,12 +94,12 @@ restart() {
   # reload the setting later. As a side effect, containers also survive the engine's next shutdown
   # (see started.sh).
   lend_live_restore || return
-  if ! restart_service; then
+  if ! restart_docker_service; then
     put_config_back
     return 1
   fi
   config_code=0
   return_live_restore || config_code=$?
-  start_again "$running"
+  start_containers "$running"
   return "$config_code"
 }

@@ -11,7 +11,7 @@
 TAKEN="already exists in network"
 
 ready=$(date +%s.%N)
-said=$(said_since_start)
+said=$(print_engine_log)
 
 # After an up the engine leaves containers running when it stops (lend_live_restore in restart.sh). Its next start stops them as if
 # by hand, before anyone can do that, and keeps those with the policy unless-stopped down.

@@ -14,7 +14,7 @@ is_unrestored() { case $1 in *"$UNRESTORED"*) ;; *) return 1 ;; esac }
 
 # Succeeds if the running engine has said so. It must then be restarted.
 mark_if_unrestored() {
-  is_unrestored "$(said_since_start)" && : >"$UNRESTORED_MARK"
+  is_unrestored "$(print_engine_log)" && : >"$UNRESTORED_MARK"
 }
 
 # How often it has said so in the last five minutes

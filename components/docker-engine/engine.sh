@@ -150,4 +150,4 @@ leave_engine() {
   locked hand_over_packages engine
 }
 
-owned() { [ ! -d "$STATE" ] || found engine docker.service "$(owner_file "$STATE")"; }
+owned() { [ ! -d "$STATE" ] || print_owned_object engine docker.service "$(print_folder_owner "$STATE")"; }

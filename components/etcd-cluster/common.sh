@@ -40,7 +40,7 @@ last_lines() {
 
 # Prints the ETCD_UNSUPPORTED_ARCH assignment that etcd 3.4 needs to start on any architecture but
 # amd64.
-architecture_variable() { [ "$(architecture)" = amd64 ] || echo "ETCD_UNSUPPORTED_ARCH=$(architecture)"; }
+architecture_variable() { [ "$(print_architecture)" = amd64 ] || echo "ETCD_UNSUPPORTED_ARCH=$(print_architecture)"; }
 
 version_of() { "$1" --version | sed -n 's/^etcd Version: *//p'; }
 

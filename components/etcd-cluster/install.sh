@@ -33,8 +33,8 @@ supported() {
   esac
 }
 
-archive_url() { echo "${URL:?}" | sed "s/{arch}/$(architecture)/g"; }
-archive_home() { echo "/usr/local/etcd-v${VERSION:?}-linux-$(architecture)"; }
+archive_url() { echo "${URL:?}" | sed "s/{arch}/$(print_architecture)/g"; }
+archive_home() { echo "/usr/local/etcd-v${VERSION:?}-linux-$(print_architecture)"; }
 
 check_package() {
   if [ -x /usr/bin/etcd ]; then

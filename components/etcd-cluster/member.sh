@@ -81,7 +81,7 @@ check_address() {
 check_owner() {
   if [ -n "${TOKEN?}" ] && grep -Fqsx -e "$TOKEN" "$STATE/token" "$PRIVATE/token"; then return; fi
   for home in "${STATE%/*}"/dockernet-etcd-* "${PRIVATE%/*}"/dockernet-etcd-*; do
-    theirs=$(owner_file "$home" | printable)
+    theirs=$(print_folder_owner "$home" | printable)
     case $theirs in - | "${OWNER-}") continue ;; esac
     if [ "${home##*/}" = "$UNIT" ] || has_same_port "$home"; then
       refuse "etcd on this host belongs to environment $theirs; use other hosts, or destroy that environment first"
@@ -112,7 +112,7 @@ check_claim() {
       refuse "$home/data exists and was not made by this environment; move it away if nothing needs it"
     fi
   done
-  if [ -z "$ours" ] && [ -e "$UNIT_FILE" ] && [ "$(owner_line "$UNIT_FILE")" != "${OWNER:--}" ]; then
+  if [ -z "$ours" ] && [ -e "$UNIT_FILE" ] && [ "$(print_file_owner "$UNIT_FILE")" != "${OWNER:--}" ]; then
     refuse "$UNIT_FILE exists and was not made by this environment; remove it, or choose another name"
   fi
 }
@@ -264,12 +264,12 @@ owned() {
   for path in /etc/systemd/system/dockernet-etcd-*.service /var/lib/dockernet-etcd-*/. /var/lib/private/dockernet-etcd-*/. /etc/dockernet-etcd-*/.; do
     [ ! -e "$path" ] || echo "$path"
   done | sed 's|.*/dockernet-etcd-||; s|/\.$||; s|\.service$||' | sort -u | while read -r name; do
-    found "etcd member" "$name" "$({
+    print_owned_object "etcd member" "$name" "$(join_owner_marks "$(
       unit=/etc/systemd/system/dockernet-etcd-$name.service
-      [ ! -e "$unit" ] || owner_line "$unit"
+      [ ! -e "$unit" ] || print_file_owner "$unit"
       for data in "/var/lib/dockernet-etcd-$name" "/var/lib/private/dockernet-etcd-$name" "/etc/dockernet-etcd-$name"; do
-        [ ! -d "$data" ] || owner_file "$data"
+        [ ! -d "$data" ] || print_folder_owner "$data"
       done
-    } | agreed)"
+    )")"
   done
 }

@@ -14,7 +14,7 @@
 DOWNLOADS=/var/cache
 
 checksum() {
-  case $(architecture) in
+  case $(print_architecture) in
   amd64) echo "${SHA256_AMD64?}" ;;
   arm64) echo "${SHA256_ARM64?}" ;;
   esac

@@ -7,34 +7,54 @@
 
 # shellcheck source=components/host-script/journal.sh
 . ./journal.sh
+# shellcheck source=components/host-script/text.sh
+. ./text.sh
 
-is_gossiping() { ss -H -lntp 'sport = :7946' | grep -q '"dockerd"'; }
+GOSSIP_PORT=7946
+
+# Succeeds if dockerd listens on the gossip port. False on a host without ss, and exits the script
+# if ss fails.
+is_gossiping() {
+  local sockets
+  command -v ss >/dev/null || return 1
+  sockets=$(ss -H -lntp "sport = :$GOSSIP_PORT") || exit
+  contains "$sockets" '"dockerd"'
+}
 
 # Succeeds if the other engines may still know this host's name under a different address: Docker's
 # log reports a name conflict, or the log cannot be read. After a name conflict, the engine stops
 # gossiping until its next start.
 may_name_be_taken() {
-  case $(said_since_start) in '' | *'serf: Node name conflicts'*) ;; *) return 1 ;; esac
+  local engine_log
+  engine_log=$(print_engine_log) || return 0
+  [ -z "$engine_log" ] || contains "$engine_log" 'serf: Node name conflicts'
 }
 
-# met: prints the addresses of the live engines in this engine's gossip group, one per line,
-# including this engine's address. Prints nothing if Docker's log does not reach back to the
-# engine's start.
-met() {
-  said_since_start |
-    sed -n 's/.*serf: EventMember\(Join\|Leave\|Failed\|Reap\): [^ ]* \([0-9.]*\).*/\1 \2/p' |
-    awk '{ if ($1 == "Join") met[$2] = 1; else delete met[$2] } END { for (each in met) print each }' | sort
+# Prints the addresses of the live engines in this engine's gossip group, one per line, including
+# this engine's address. Prints nothing if Docker's log does not reach back to the engine's start.
+list_gossip_peers() {
+  local event='serf: EventMember\(Join\|Leave\|Failed\|Reap\): [^ ]* \([0-9.]*\)'
+  local engine_log events peers
+  engine_log=$(print_engine_log) || return
+  events=$(echo "$engine_log" | sed -n "s/.*$event.*/\\1 \\2/p") || return
+  peers=$(echo "$events" | awk '
+    $1 == "Join" { is_live[$2] = 1; next }
+    { delete is_live[$2] }
+    END { for (address in is_live) print address }') || return
+  [ -z "$peers" ] || echo "$peers" | sort
 }
 
-# await_gossip: waits until the engine listens on the gossip port, which happens once the engine
-# sees its own registration in etcd. The engine first lists the registrations and then watches them,
-# so it can miss its own registration until the next heartbeat of any engine, up to 20 s later.
+# Waits until the engine listens on the gossip port, which happens once the engine sees its own
+# registration in etcd. The engine first lists the registrations and then watches them, so it can
+# miss its own registration until the next heartbeat of any engine, up to 20 s later.
 await_gossip() {
-  for _ in $(seq 120); do
-    sockets=$(ss -H -ltn 'sport = :7946') || return
+  local sockets attempts=0
+  while [ "$attempts" -lt 120 ]; do
+    sockets=$(ss -H -ltn "sport = :$GOSSIP_PORT") || return
     if [ -n "$sockets" ]; then return; fi
+    attempts=$((attempts + 1))
     sleep 0.5
   done
-  echo "Docker does not listen for the other engines on port 7946 after 60 s" >&2
+  echo "Docker does not listen for the other engines on port $GOSSIP_PORT after 60 s" >&2
   return 1
 }

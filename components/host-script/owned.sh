@@ -5,13 +5,26 @@
 # object, such as its unit file and its data, have different owner marks, the line lists all of the
 # marks, and so matches no environment.
 
-# found KIND NAME MARK: prints the line for one object, unless the owner mark is empty.
-found() { [ -z "$3" ] || printf '%s\t%s\t%s\n' "$1" "$2" "$3"; }
+# print_owned_object KIND NAME MARK: prints the object's line, unless the owner mark is empty.
+print_owned_object() { [ -z "$3" ] || printf '%s\t%s\t%s\n' "$1" "$2" "$3"; }
 
-# owner_line FILE: prints the owner mark from the file's "Owner:" comment, or `-` if there is none.
-# owner_file FOLDER: prints the owner mark from the file FOLDER/owner, or `-` if there is none.
-owner_line() { sed -n 's/^# Owner: //p' "$1" 2>/dev/null | grep . || echo -; }
-owner_file() { grep . "$1/owner" 2>/dev/null || echo -; }
+# print_file_owner FILE: prints the owner mark from the file's "Owner:" comment.
+print_file_owner() { print_mark_in "$1" 's/^# Owner: \(.\)/\1/p'; }
 
-# agreed: joins the distinct owner marks on standard input into one comma-separated line.
-agreed() { sort -u | paste -sd , -; }
+# print_folder_owner FOLDER: prints the owner mark from the file FOLDER/owner.
+print_folder_owner() { print_mark_in "$1/owner" '/./p'; }
+
+# print_mark_in FILE SED_SCRIPT: prints `-` if there is no such file, or no mark in the file. Fails
+# if the file cannot be read.
+print_mark_in() {
+  local mark=
+  if [ -e "$1" ]; then mark=$(sed -n "$2" "$1") || return; fi
+  echo "${mark:--}"
+}
+
+# join_owner_marks MARKS: joins the distinct lines of MARKS with commas.
+join_owner_marks() {
+  local distinct_marks
+  distinct_marks=$(echo "$1" | sort -u) || return
+  echo "$distinct_marks" | paste -sd , -
+}

@@ -106,7 +106,7 @@ async function runProbes(
     questions[Number(index)]?.settle(readAnswer(kind, stripControlCharacters(words.join(" "))));
   };
   const asked = questions.map(
-    ({ script }, index) => `printf '%s' ${quote(script)} | answer ${index} &`,
+    ({ script }, index) => `printf '%s' ${quote(script)} | run_probe ${index} &`,
   );
   const preamble = session ? PROBES : LOCAL_PREAMBLE + PROBES;
   const limitSec = Math.ceil(deadline.limitMs / 1000) + 1;

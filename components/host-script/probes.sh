@@ -6,18 +6,26 @@
 
 MARK='<dockernet:probe>'
 
-# answer NUMBER: reads a script from standard input, runs the script's verb `holds`, and prints one
-# line with NUMBER, the result (`holds`, `drifted`, `lost` or `unknown`) and the reason. A probe
-# that fails gives the result `unknown`, which does not count as drift.
-answer() {
-  said=$(timeout -k 1 "${LIMIT_SEC:?}" sh -s -- holds 2>&1)
-  code=$?
-  line=$(printf '%s\n' "$said" | sed -n "s/^$MARK //p" | head -n 1)
-  if [ -z "$line" ] && [ "$code" -eq 0 ]; then line=holds; fi
-  line=${line:-unknown $(printf '%s\n' "${said:-its probe failed without a message, exit code $code}" | tail -n 1)}
-  # Truncate the probe's result line so that it is written atomically, and cannot interleave with
-  # the lines of parallel probes.
-  printf '\n%s %s %.400s\n' "$MARK" "$1" "$line"
+# run_probe NUMBER: reads a script from standard input, runs the script's verb `holds`, and prints
+# one line with NUMBER, the result (`holds`, `drifted`, `lost` or `unknown`) and the reason.
+run_probe() {
+  local output exit_code result
+  output=$(timeout -k 1 "${LIMIT_SEC:?}" sh -s -- holds 2>&1)
+  exit_code=$?
+  result=$(print_probe_result "$output" "$exit_code")
+  # Truncate the line so that it is written atomically, and cannot interleave with the lines of
+  # parallel probes.
+  printf '\n%s %s %.400s\n' "$MARK" "$1" "$result"
+}
+
+# print_probe_result OUTPUT EXIT_CODE: a probe that fails gives the result `unknown`, which does not
+# count as drift.
+print_probe_result() {
+  local output="${1:-its probe failed without a message, exit code $2}"
+  case $1 in
+  *"$MARK "*) echo "${output#*"$MARK "}" | head -n 1 ;;
+  *) if [ "$2" -eq 0 ]; then echo holds; else echo "unknown $(echo "$output" | tail -n 1)"; fi ;;
+  esac
 }
 
 # Print a line before any drift probe runs, to tell probe.ts that the host is responding.

@@ -34,7 +34,7 @@ check() {
   major=$(printf '%s\n' "$version" | sed -n 's/^v\{0,1\}\([0-9]\{1,\}\)\..*/\1/p')
   [ "${major:-0}" -lt 30 ] ||
     refuse "Docker engine $version has no links on the default bridge (removed in 30.0); use a user-defined network"
-  if engine_has container "$NAME" '{{.Id}}' && ! ours; then not_ours container "$NAME"; fi
+  if engine_has container "$NAME" '{{.Id}}' && ! ours; then refuse_foreign_object container "$NAME"; fi
 }
 
 # current: succeeds if the existing container matches the variables. A link records only the name of
@@ -77,7 +77,7 @@ resume() {
 holds() {
   look_up || lost "it is missing"
   if [ "$id" != "$PULUMI_COMMAND_STDOUT" ]; then
-    ours || not_ours container "$NAME"
+    ours || refuse_foreign_object container "$NAME"
     lost "it was recreated"
   fi
   [ "$status" = running ] || drifted "it is $status"

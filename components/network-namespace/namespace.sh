@@ -50,7 +50,7 @@ down() {
 
 owned() {
   for path in /var/run/netns/*; do
-    found namespace "${path##*/}" "$(alias_of -n "${path##*/}" link show dev lo)"
+    print_owned_object namespace "${path##*/}" "$(alias_of -n "${path##*/}" link show dev lo)"
   done
-  if [ "$(id -u)" -ne 0 ] && [ -n "$(ls /var/run/netns 2>/dev/null)" ]; then found hidden "network namespaces" "$(id -un)"; fi
+  if [ "$(id -u)" -ne 0 ] && [ -n "$(ls /var/run/netns 2>/dev/null)" ]; then print_owned_object hidden "network namespaces" "$(id -un)"; fi
 }

@@ -10,7 +10,7 @@
 # Prints the MTU of the interface that has the engine's advertised address, or nothing if the
 # address or interface is unknown.
 host_mtu() {
-  advertised=$(timeout 20 docker info --format '{{.Swarm.NodeAddr}}' 2>/dev/null </dev/null | grep . || shown_store | sed 's/.* //; s/:.*//')
+  advertised=$(timeout 20 docker info --format '{{.Swarm.NodeAddr}}' 2>/dev/null </dev/null | grep . || print_cluster_store | sed 's/.* //; s/:.*//')
   [ -n "$advertised" ] || return 0
   device=$(ip -o -4 address show to "$advertised" 2>/dev/null | awk '{ print $2; exit }')
   cat "/sys/class/net/$device/mtu" 2>/dev/null || :

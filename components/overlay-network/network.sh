@@ -30,9 +30,9 @@ ours() {
 }
 
 check() {
-  store=$(shown_store) || refuse "the engine does not answer"
+  store=$(print_cluster_store) || refuse "the engine does not answer"
   [ "${store% *}" = "${STORE:?}" ] || refuse "the engine has ${store:-no cluster store}, expected $STORE"
-  if network '{{.Id}}' && ! ours; then not_ours network "$NAME"; fi
+  if network '{{.Id}}' && ! ours; then refuse_foreign_object network "$NAME"; fi
 }
 
 up() {
@@ -51,7 +51,7 @@ up() {
 holds() {
   if network '{{.Id}}'; then
     if [ "$found" != "$PULUMI_COMMAND_STDOUT" ]; then
-      ours || not_ours network "$NAME"
+      ours || refuse_foreign_object network "$NAME"
       lost "it was recreated"
     fi
     settled_holds

@@ -33,7 +33,7 @@ up() {
     fi
     sleep 0.5
   done
-  store=$(shown_store || true)
+  store=$(print_cluster_store || true)
   echo "overlay network $NAME: the engine of $(hostname) does not show it with the id $ID after 30 s" \
     "(it shows ${seen:-none}; its cluster store is ${store:-none})" >&2
   return 1

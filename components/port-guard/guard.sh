@@ -158,6 +158,6 @@ down() {
 
 owned() {
   for claim in "$STATE"/*.claim; do
-    [ ! -e "$claim" ] || found "port guard" "$(basename "$claim" .claim)" "$(owner_line "$claim")"
+    [ ! -e "$claim" ] || print_owned_object "port guard" "$(basename "$claim" .claim)" "$(print_file_owner "$claim")"
   done
 }

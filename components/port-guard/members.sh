@@ -16,7 +16,7 @@
 # shellcheck disable=SC2034 # used by the including script
 survey_swarm() {
   is_running=yes members='' doubt=''
-  if ! advertised=$(advertised_addresses 2>/dev/null); then
+  if ! advertised=$(print_swarm_addresses 2>/dev/null); then
     doubt_unless_claimed "the engine does not answer; start the engine"
   elif [ -z "$advertised" ]; then
     is_running=
@@ -33,7 +33,7 @@ survey_swarm() {
 }
 
 may_have_store() {
-  store=$(shown_store) || return 0
+  store=$(print_cluster_store) || return 0
   [ -n "$store" ]
 }
 
@@ -60,7 +60,7 @@ survey_store() {
     is_running=
     if is_gossiping; then doubt="the engine is in a cluster that dockernet did not make"; fi
   elif is_gossiping; then
-    members=$(met)
+    members=$(list_gossip_peers)
   else
     doubt_unless_claimed "the engine has not joined the other engines; start the engine and etcd"
   fi

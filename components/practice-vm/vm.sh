@@ -46,13 +46,13 @@ inspect() { docker network inspect --format "$1" "${NETWORK:?}"; }
 # owner_mark: prints the owner mark on the VM's folder, systemd unit and processes. If their marks
 # differ, all marks are printed, separated by commas.
 owner_mark() {
-  {
-    if [ -e "$VMS/$NAME" ]; then owner_file "$VMS/$NAME"; fi
-    if [ -e "$UNIT_FILE" ]; then owner_line "$UNIT_FILE"; fi
+  join_owner_marks "$(
+    if [ -e "$VMS/$NAME" ]; then print_folder_owner "$VMS/$NAME"; fi
+    if [ -e "$UNIT_FILE" ]; then print_file_owner "$UNIT_FILE"; fi
     for process in $(processes); do
       tr '\0' '\n' <"/proc/$process/environ" 2>/dev/null | sed -n 's/^DOCKERNET_OWNER=//p'
     done
-  } | agreed
+  )"
 }
 
 check() {
@@ -208,7 +208,7 @@ owned() {
       sed -n "s,.*$VMS/\\([^/]*\\)/.*,\\1,p"
   } | sort -u | while read -r NAME; do
     UNIT_FILE=/etc/systemd/system/dockernet-vm-$NAME.service
-    found "virtual machine" "$NAME" "$(owner_mark)"
+    print_owned_object "virtual machine" "$NAME" "$(owner_mark)"
   done
-  if [ "$(id -u)" -ne 0 ] && [ -d "$VMS" ]; then found hidden "virtual machines" "$(id -un)"; fi
+  if [ "$(id -u)" -ne 0 ] && [ -d "$VMS" ]; then print_owned_object hidden "virtual machines" "$(id -un)"; fi
 }

@@ -11,6 +11,6 @@
 
 dockernet_list_addresses | sort -u | paste -sd ' ' -
 advertised=
-if command -v docker >/dev/null; then advertised=$(advertised_addresses 2>/dev/null) || advertised=unknown; fi
+if command -v docker >/dev/null; then advertised=$(print_swarm_addresses 2>/dev/null) || advertised=unknown; fi
 echo "${advertised:-none}"
 [ -n "$advertised" ] || excluding_setting || :

@@ -33,7 +33,7 @@ check_engine() {
   state=$(node_state) || refuse "it does not answer; start it first" 3
   # If the query for the engine's cluster store fails, carry on: an engine that has a cluster store
   # refuses to enter Swarm mode anyway.
-  store=$(shown_store || :)
+  store=$(print_cluster_store || :)
   [ -z "$store" ] ||
     refuse "it keeps its networks in the cluster store $store, which excludes Swarm mode; destroy the environment that set it first"
   # An upgraded engine may no longer use the cluster store that is still in its systemd drop-in.

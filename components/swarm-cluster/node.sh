@@ -204,4 +204,4 @@ down() {
   rm -rf "$STATE"
 }
 
-owned() { [ ! -d "$STATE" ] || found "swarm node" docker.service "$(owner_file "$STATE")"; }
+owned() { [ ! -d "$STATE" ] || print_owned_object "swarm node" docker.service "$(print_folder_owner "$STATE")"; }

@@ -9,10 +9,10 @@
 restart_with_containers() {
   systemctl --quiet is-active docker.service 2>/dev/null || refuse "$1; restart the engine, then try again"
   echo "restarting Docker and its containers, because $1" >&2
-  await_unused
+  lock_engine_for_restart
   engine_says ps --format '{{.ID}} {{.Label "com.docker.swarm.task.id"}}'
   # The swarm replaces the containers of its tasks by itself.
   standalone_containers=$(echo "${found?}" | awk 'NF == 1 { print $1 }')
-  restart_service || refuse "the engine did not restart; journalctl -u docker.service says why"
-  start_again "$standalone_containers"
+  restart_docker_service || refuse "the engine did not restart; journalctl -u docker.service says why"
+  start_containers "$standalone_containers"
 }

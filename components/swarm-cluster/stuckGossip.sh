@@ -19,7 +19,7 @@ has_ended_gossip() { ! is_gossiping 2>/dev/null; }
 # has_stuck_gossip: succeeds only on evidence, so an unreadable log or a missing `ss` restarts no
 # engine. Every swarm member listens on the port, so only the log reveals a stuck member.
 has_stuck_gossip() {
-  if said_since_start | grep -Fq 'Could not close DB: timeout waiting for leave broadcast'; then return 0; fi
+  if print_engine_log | grep -Fq 'Could not close DB: timeout waiting for leave broadcast'; then return 0; fi
   [ "${state:?}" = inactive ] || return 1
   ! await "$GOSSIP_END_SEC" has_ended_gossip
 }

@@ -34,7 +34,7 @@ check() {
   : "${CLUSTER:?}"
   require_encryption
   require_manager
-  if network '{{.Id}}' && ! ours; then not_ours network "$NAME"; fi
+  if network '{{.Id}}' && ! ours; then refuse_foreign_object network "$NAME"; fi
 }
 
 up() {
@@ -55,7 +55,7 @@ holds() {
   require_manager
   network '{{.Id}}' || lost "it is missing"
   [ "$found" != "$PULUMI_COMMAND_STDOUT" ] || return 0
-  ours || not_ours network "$NAME"
+  ours || refuse_foreign_object network "$NAME"
   lost "it was recreated"
 }
 

@@ -33,7 +33,7 @@ check_file() {
   if [ "$3" = - ]; then
     engine_has "$1" "$2" '{{.ID}}' || refuse "the swarm has no $1 $2"
   elif engine_has "$1" "$2" '{{.ID}}' && ! file_is_ours "$1" "$2"; then
-    not_ours "$1" "$2"
+    refuse_foreign_object "$1" "$2"
   fi
 }
 

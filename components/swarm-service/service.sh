@@ -32,7 +32,7 @@ check() {
   : "${CLUSTER:?}"
   require_manager
   id=
-  if look_up && [ "$owner" != "${OWNER:?}" ]; then not_ours service "$NAME"; fi
+  if look_up && [ "$owner" != "${OWNER:?}" ]; then refuse_foreign_object service "$NAME"; fi
   each_file check_file
 }
 
@@ -154,7 +154,7 @@ holds() {
   [ -n "${STAY-}" ] || return 0
   require_manager
   look_up || lost "it is missing"
-  [ "$owner" = "${OWNER:?}" ] || not_ours service "$NAME"
+  [ "$owner" = "${OWNER:?}" ] || refuse_foreign_object service "$NAME"
   [ "$id" = "$(echo "$PULUMI_COMMAND_STDOUT" | head -n 1)" ] || lost "it was recreated"
   sum=$(spec_sum)
   [ "$sum" = "$(echo "$PULUMI_COMMAND_STDOUT" | tail -n 1)" ] || drifted "it was changed by hand"

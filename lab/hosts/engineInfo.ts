@@ -88,7 +88,7 @@ export interface ClusterStore {
 
 const SHOWN_STORE: FactScript = {
   script: new URL("../../components/host-script/shown.sh", import.meta.url),
-  call: "shown_store",
+  call: "print_cluster_store",
 };
 
 /**

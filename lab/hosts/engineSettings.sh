@@ -25,7 +25,7 @@ settings() {
   if [ -d /run/systemd/system ] && systemctl is-active --quiet docker; then
     echo "dockerd.unit docker"
     if tr '\0' '\n' <"/proc/${pid:-none}/cmdline" 2>/dev/null | grep -q '^--cluster-store'; then
-      echo "dockerd.met $(met | paste -sd ' ' -)"
+      echo "dockerd.met $(list_gossip_peers | paste -sd ' ' -)"
     fi
   fi
   command -v docker >/dev/null || return 0

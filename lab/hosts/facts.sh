@@ -43,7 +43,7 @@ engine() {
   # The `docker` command may really be Podman's CLI installed under that name.
   docker --version 2>/dev/null | sed -n 's/^podman version/engine.part Podman/p'
   timeout "$((8 * ${SLOWNESS:-1}))" docker version --format "$VERSION" 2>/dev/null
-  if store=$(shown_store); then echo "engine.store $store"; fi
+  if store=$(print_cluster_store); then echo "engine.store $store"; fi
   root=$(printf '%s\n' "$said" | sed -n 's/.*"DockerRootDir":"\([^"]*\)".*/\1/p')
   df -Pk "${root:-/var/lib}" 2>/dev/null | awk -v at="${root:-/var/lib}" 'NR == 2 { print "disk", $4, at }'
 }

@@ -15,7 +15,7 @@ machines() {
   for path in "$VMS"/*/; do
     if [ -d "$path" ]; then
       NAME=$(basename "$path")
-      echo "machine $NAME $(owner_file "${path%/}") $(machine_state)"
+      echo "machine $NAME $(print_folder_owner "${path%/}") $(machine_state)"
     fi
   done
 }

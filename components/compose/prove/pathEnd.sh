@@ -4,5 +4,5 @@
 # shellcheck source=components/host-script/advertised.sh
 . ../../host-script/advertised.sh
 
-advertised_addresses 2>/dev/null ||
+print_swarm_addresses 2>/dev/null ||
   timeout 20 docker info --format '{{.Swarm.NodeAddr}} {{.Swarm.NodeAddr}}' </dev/null

@@ -117,7 +117,7 @@ describe("shell scripts, as assembled for a host", () => {
     for (const each of scripts) {
       const text = readScript(urlOf(each));
       const sent = withVerbs(text);
-      assert.ok(sent.length < 0.9 * (text.length + textOf(VERBS).length), each);
+      assert.ok(sent.length < 0.9 * (text.length + readScript(urlOf(VERBS)).length), each);
       assert.ok(
         minified(sent) === minified(`${text}\n${readScript(urlOf(VERBS)).slice(ECHO.length)}`),
         each,
@@ -209,7 +209,10 @@ check_unknown() { echo "no lists" >&2; exit 3; }
         "docker",
         `if [ "$1" = version ]; then echo ${version}; else [ "$*" = "system dial-stdio" ] && grep -q "GET /info" && printf '%s' '${answer}'; fi`,
       );
-      const { status, stdout } = run(urlOf("components/host-script/shown.sh"), "shown_store");
+      const { status, stdout } = run(
+        urlOf("components/host-script/shown.sh"),
+        "print_cluster_store",
+      );
       return status === 0 ? stdout : undefined;
     };
     const store = '"ClusterStore":"etcd://a:1","ClusterAdvertise":"b:2",';
@@ -259,14 +262,19 @@ check_unknown() { echo "no lists" >&2; exit 3; }
   it("list all owners of an object whose parts have different owner marks, and `-` for no mark", () => {
     const owned = urlOf("components/host-script/owned.sh");
     assert.equal(
-      run(owned, "found kind name \"$(printf 'b\\na\\nb\\n' | agreed)\"; found kind other ''")
-        .stdout,
+      run(
+        owned,
+        `print_owned_object kind name "$(join_owner_marks 'b\na\nb')"; print_owned_object kind other ''`,
+      ).stdout,
       "kind\tname\ta,b\n",
     );
     const unit = join(folder, "unit");
     writeFileSync(unit, "# Owner: dockernet/mine\n[Service]\n");
     assert.equal(
-      run(owned, `owner_line ${unit}; owner_line ${folder}/absent; owner_file ${folder}`).stdout,
+      run(
+        owned,
+        `print_file_owner ${unit}; print_file_owner ${folder}/absent; print_folder_owner ${folder}`,
+      ).stdout,
       "dockernet/mine\n-\n-\n",
     );
   });
@@ -356,7 +364,7 @@ check_unknown() { echo "no lists" >&2; exit 3; }
       const load = `{ ${inUse}\necho; sleep 0.3; echo loaded >&2; }`;
       const { stderr } = run(
         restart,
-        `${load} | { read -r _; await_unused 2>/dev/null; echo restarted >&2; }`,
+        `${load} | { read -r _; lock_engine_for_restart 2>/dev/null; echo restarted >&2; }`,
       );
       assert.equal(stderr, "loaded\nrestarted\n");
     });
