@@ -1,42 +1,52 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { labelList } from "../lib/pulumi/labels.ts";
-import {
-  asRefusal,
-  connection,
-  deferredIgnoreChanges,
-  withFinalTransformation,
-} from "../lib/pulumi/sdk.ts";
+import { withFinalTransformation } from "../lib/pulumi/sdk.ts";
 import { veto } from "../lib/pulumi/veto.ts";
-import { DIGESTS_LABEL } from "../lib/util/digest.ts";
 import { replacementProblem } from "./adoption.ts";
 import type { ContainerArgs } from "./args.ts";
-import { type ChangeDetection, findChanges, labelledDigests, MISREAD_INPUTS } from "./changes.ts";
+import { type ChangeDetection, labelledDigests, MISREAD_INPUTS } from "./changes.ts";
 import { warnIfLacksKill } from "./compat/killCapability.ts";
+import { completeInputs } from "./completion.ts";
 import { type ContainerContext, warnIfRenamed } from "./context.ts";
 import { containerOptions } from "./options.ts";
 import { recordedStep } from "./steps.ts";
 import type { FormerRun } from "./stopped.ts";
 import {
-  announceTakeOver,
-  containerBeingTakenOver,
   missingMountProblem,
   plainContainerProblem,
   refuseEarlyReplacement,
   type TakeOverPhase,
   takeOverPhaseOf,
-  unchangedDuringTakeOver,
 } from "./takeOver.ts";
-import { type KeptVolumes, withVolumes } from "./volumes.ts";
+import type { KeptVolumes } from "./volumes.ts";
 
-/**
- * Inputs whose changes Pulumi always ignores. The engine fills in `memorySwap`, and the other
- * inputs apply only when a container is created.
- */
-const NEVER_COMPARED = ["mounts", "stopTimeout", "wait", "waitTimeout", "memorySwap"];
+/** Declares the component's `docker.Container`. */
+export async function declareContainer(
+  context: ContainerContext,
+  args: ContainerArgs,
+  volumes: KeptVolumes,
+  former: FormerRun | undefined,
+): Promise<DeclaredContainer> {
+  const { component, name, inputs } = context;
+  const outOfTurn = await args.release?.awaitTurn(context);
+  const takeOver = await takeOverPhaseOf(context);
+  const isUpgrade = await isFromEarlierRelease(context);
+  if (!takeOver) await warnIfLacksKill(context);
+  const problem = volumes.problem ?? outOfTurn ?? (await creationProblem(context, takeOver));
+  const refusal = veto(`${name} can be created`, problem);
 
-/** The label with the id of the failed job's container that a container replaces. */
-const RETRY_LABEL = "dockernet.retry-of";
+  const options = optionsOf(context, volumes, takeOver);
+  const completion = completeInputs(context, { args, volumes, former, isUpgrade, refusal });
+  const container = withFinalTransformation(
+    component,
+    completion.transformation,
+    () => new docker.Container(name, inputs, options),
+  );
+
+  const { unlabelled, isTakenOver } = await completion.findings();
+  if (takeOver === "record") await refuseEarlyReplacement(context, container);
+  return { container, unlabelled, isUpgrade, isTakenOver };
+}
 
 export interface DeclaredContainer {
   readonly container: docker.Container;
@@ -53,34 +63,23 @@ export interface DeclaredContainer {
   readonly isTakenOver: boolean;
 }
 
-/**
- * Declares the component's `docker.Container`. The anonymous volumes and the label with the digests
- * of the inputs are added after the program's transformations have run, because a transformation
- * may change or ignore inputs.
- */
-export async function declareContainer(
-  context: ContainerContext,
-  args: ContainerArgs,
+/** Earlier releases wrote no label with digests, and had no step that waits for the container. */
+async function isFromEarlierRelease(context: ContainerContext): Promise<boolean> {
+  const { old } = context;
+  if (old === undefined || labelledDigests(old) !== undefined) return false;
+  return !(await recordedStep(context, "ready"));
+}
+
+function optionsOf(
+  { component, inputs, opts, old }: ContainerContext,
   volumes: KeptVolumes,
-  former: FormerRun | undefined,
-): Promise<DeclaredContainer> {
-  const { component, name, inputs, opts, old } = context;
-  const outOfTurn = await args.release?.awaitTurn(context);
-  const takeOver = await takeOverPhaseOf(context);
-  const isUpgrade =
-    old !== undefined &&
-    labelledDigests(old) === undefined &&
-    !(await recordedStep(context, "ready"));
-  if (!takeOver) await warnIfLacksKill(context);
-  const refusal = veto(
-    `${name} can be created`,
-    volumes.problem ?? outOfTurn ?? (await creationProblem(context, takeOver)),
-  );
+  takeOver: TakeOverPhase,
+): pulumi.CustomResourceOptions {
   // The engine cannot remove a memory reservation in place, so a change to the reservation replaces
   // the container. Apply that rule only if a reservation is or was set: Pulumi states of older
   // releases lack `memoryReservation`, and the provider's default would count as a change.
   const reservesMemory = inputs.memoryReservation !== undefined || Boolean(old?.memoryReservation);
-  const options = pulumi.mergeOptions(containerOptions(component, opts), {
+  return pulumi.mergeOptions(containerOptions(component, opts), {
     dependsOn: volumes.record,
     replaceOnChanges: [...MISREAD_INPUTS, ...(reservesMemory ? ["memoryReservation"] : [])],
     // The first update that takes over an imported or plain `docker.Container` must not delete that
@@ -93,65 +92,6 @@ export async function declareContainer(
     ...(old && opts?.aliases && { aliases: [old.urn] }),
     ...(inputs.attach && { additionalSecretOutputs: ["containerLogs"] }),
   });
-
-  // These labels are not part of the digests, so they never replace a container by themselves.
-  const creationLabels = labelList(args.creationLabels ?? {});
-  const failedJob = context.life.isRevived && args.job && old?.exitCode ? old : undefined;
-  if (failedJob) creationLabels.push({ label: RETRY_LABEL, value: failedJob.id });
-
-  let changes: Promise<ChangeDetection> | undefined;
-  let isTakenOver = false;
-  const compare = async (
-    given: docker.ContainerArgs,
-    opts: pulumi.CustomResourceOptions,
-  ): Promise<ChangeDetection> => {
-    const arriving = await containerBeingTakenOver(context, opts);
-    if (!arriving) return findChanges(context, given, opts.ignoreChanges ?? []);
-    isTakenOver = true;
-    await announceTakeOver(context);
-    return unchangedDuringTakeOver(arriving, given);
-  };
-  const complete: pulumi.ResourceTransformation = ({ props, opts }) => {
-    // Under Pulumi's test mocks, do not add the label with the digests of the inputs: there is no
-    // existing container to compare with, and a user's test expects exactly the labels that the
-    // program set.
-    if (!connection())
-      return { props, opts: pulumi.mergeOptions(opts, { ignoreChanges: [...MISREAD_INPUTS] }) };
-    const given = props as docker.ContainerArgs;
-    const ignored = deferredIgnoreChanges();
-    changes = compare(given, opts).catch((error) => Promise.reject(asRefusal(error, component)));
-    const labels = changes.then(({ digests, ignoreChanges }) => {
-      const keys = new Set([...ignoreChanges, ...NEVER_COMPARED]);
-      if (failedJob) keys.delete("labels");
-      // After a refresh, the provider would start every stopped container.
-      if (former?.isFinished) keys.add("mustRun");
-      ignored.fill([...keys]);
-      return pulumi
-        .all([given.labels, digests])
-        .apply(([own = [], value]) => [...own, ...creationLabels, { label: DIGESTS_LABEL, value }]);
-    });
-    const envs = changes.then((found) => found.envs ?? given.envs);
-    return {
-      props: { ...props, labels, envs, mounts: withVolumes(given, volumes) },
-      // The dockernet release at commit 42bc41b stored a different `replacementTrigger`, which
-      // would replace the container. Send no trigger when upgrading from an earlier release,
-      // because Pulumi treats a missing trigger as unchanged.
-      opts: {
-        ...opts,
-        ...refusal,
-        ignoreChanges: ignored.list,
-        ...(isUpgrade && { replacementTrigger: undefined }),
-      },
-    };
-  };
-  const container = withFinalTransformation(
-    component,
-    complete,
-    () => new docker.Container(name, inputs, options),
-  );
-  const unlabelled = (await changes)?.unlabelled;
-  if (takeOver === "record") await refuseEarlyReplacement(context, container);
-  return { container, unlabelled, isUpgrade, isTakenOver };
 }
 
 /**
