@@ -8,6 +8,7 @@ import { isAddress } from "../lib/cidr.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { gated, gatedExceptInPreview } from "../lib/pulumi/gated.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
 import { socketProblem } from "../lib/util/dockerNames.ts";
 import { ownerOf } from "../lib/util/identity.ts";
@@ -204,7 +205,7 @@ function warnOfTcpSockets(
 ): void {
   for (const socket of sockets.filter((each) => each.startsWith("tcp:"))) {
     const warning = `engine ${name}: every client of ${socket} has root access to its host`;
-    pulumi.log.warn(warning, component);
+    logWarning(warning, component);
   }
 }
 

@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { isPlain } from "../lib/pulumi/checked.ts";
 import { componentOptions } from "../lib/pulumi/childOptions.ts";
 import { ensureCommandProvider } from "../lib/pulumi/commandProvider.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { recordedState } from "../lib/pulumi/recorded.ts";
 import { asRefusal, declareChildrenAsync, possibleUrns } from "../lib/pulumi/sdk.ts";
 import { wholeNumberProblem } from "../lib/util/numbers.ts";
@@ -72,7 +73,7 @@ export class ComposeProject extends pulumi.ComponentResource {
       const project = await reading;
       await refuseWrongExpectations(project.model, args);
       const warnings = [...project.warnings, ...(await plainSecretWarnings(variables))];
-      for (const warning of warnings) void pulumi.log.warn(warning, this);
+      for (const warning of warnings) void logWarning(warning, this);
       const recorded = historyOf(await possibleUrns(this), await recordedState());
       const context = await withVms({ component: this, name, args, opts, history: recorded });
       const { history } = context;

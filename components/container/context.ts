@@ -1,6 +1,7 @@
 import type * as docker from "@pulumi/docker";
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { type Engine, engineOf } from "../engine-access/engine.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { recordedUnderAlias } from "../lib/pulumi/plainAliases.ts";
 import { probeRunState, reportUnknown } from "../lib/pulumi/probing.ts";
 import { type RecordedResource, recordedChild, recordedOfType } from "../lib/pulumi/recorded.ts";
@@ -140,7 +141,7 @@ export async function warnIfRenamed({
     // If the engine cannot be inspected, skip the warning: creating the container will fail with
     // the engine's error anyway.
     if (!(await inspectRecordedContainer(engine, id).catch(() => undefined))) continue;
-    await pulumi.log.warn(
+    await logWarning(
       `the container ${wanted} belongs to the resource ${nameIn(urn)}. ` +
         "If you renamed or moved that resource, give it the option aliases, " +
         `such as [{ name: ${JSON.stringify(nameIn(urn))} }]; ` +

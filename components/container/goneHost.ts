@@ -1,7 +1,7 @@
 import type * as docker from "@pulumi/docker";
-import * as pulumi from "@pulumi/pulumi";
 import { dockerProviderOf, providerHosts } from "../engine-access/engineShell.ts";
 import { isLab, recoverCommand } from "../lib/pulumi/commandLines.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { refuseInPreviewIfReplaced } from "../lib/pulumi/veto.ts";
 import type { ContainerContext } from "./context.ts";
@@ -19,5 +19,5 @@ export async function reportGoneHost(
     `the host of ${old.name} is gone, so Pulumi can neither replace nor delete the container. ` +
     `To forget that machine, run: ${recoverCommand("--lost", hostName)}`;
   await refuseInPreviewIfReplaced(container, reason);
-  await pulumi.log.warn(reason, component);
+  await logWarning(reason, component);
 }

@@ -5,6 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { engineShellOf } from "../engine-access/engineShell.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { labelInputs } from "../lib/pulumi/labels.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { refusal } from "../lib/pulumi/sdk.ts";
 import { isEngineNetwork } from "../lib/util/dockerNames.ts";
 import { nonEmptyOrUndefined } from "../lib/util/lists.ts";
@@ -330,7 +331,7 @@ function environmentList(component: pulumi.Resource, { environment, envFiles }: 
   const read = (file: string) => {
     try {
       const { variables, warnings } = readEnvFile(file);
-      for (const warning of warnings) pulumi.log.warn(`envFiles: ${warning}`, component);
+      for (const warning of warnings) logWarning(`envFiles: ${warning}`, component);
       return Object.entries(variables).map(([key, value]) => [key, pulumi.secret(value)] as const);
     } catch (error) {
       throw refusal(`envFiles: ${(error as Error).message}`, component);

@@ -1,5 +1,6 @@
 import { local } from "@pulumi/command";
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { veto } from "../lib/pulumi/veto.ts";
 import type { ContainerArgs } from "./args.ts";
 import type { ContainerContext } from "./context.ts";
@@ -26,7 +27,7 @@ export async function becomeReady(
   const problem = id && waits ? await startProblem(context, args, id) : undefined;
   const isTolerated = problem !== undefined && context.life.isOptional === true;
   if (isTolerated) await warnOfOptionalFailure(problem, context.component);
-  else if (problem && wasReady) await pulumi.log.warn(problem, context.component);
+  else if (problem && wasReady) await logWarning(problem, context.component);
   // With the count, a restarted service counts as ready only once it has become ready again.
   const readyRun = restartCount === 0 ? [container.id] : [container.id, restartCount];
 
@@ -62,4 +63,4 @@ async function withNote(
 }
 
 export const warnOfOptionalFailure = (problem: string, component: pulumi.Resource): Promise<void> =>
-  pulumi.log.warn(`the update goes on, because of required: false, although ${problem}`, component);
+  logWarning(`the update goes on, because of required: false, although ${problem}`, component);

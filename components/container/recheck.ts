@@ -1,5 +1,6 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
+import { logInfo, logWarning } from "../lib/pulumi/log.ts";
 import { probesOn } from "../lib/pulumi/probing.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { veto } from "../lib/pulumi/veto.ts";
@@ -53,14 +54,14 @@ async function recheck(
 
   const excuse = args.release?.excuse;
   if (excuse !== undefined && verdict !== "starting" && verdict !== "unsteady") {
-    await pulumi.log.warn(
+    await logWarning(
       `the container is not ready. The update goes on, because ${excuse}`,
       component,
     );
     return { state: "failed" };
   }
   // This update may have just mended the cause, such as a stopped database.
-  if (verdict !== "dead") await pulumi.log.info(`waiting: the container is ${verdict}`, component);
+  if (verdict !== "dead") await logInfo(`waiting: the container is ${verdict}`, component);
   const cause = verdict === "unhealthy" ? await args.release?.networkCause() : undefined;
   if (cause !== undefined)
     return awaitRecovery(context, { ...args, healthTimeoutSec: CUT_OFF_SEC }, id);
@@ -86,7 +87,7 @@ async function awaitRecovery(
   if (problem === undefined)
     return { state: "recovered", found: await engine?.inspect(id).catch(() => undefined) };
   if (excuse !== undefined) {
-    await pulumi.log.warn(`the update goes on, because ${excuse}, although ${problem}`, component);
+    await logWarning(`the update goes on, because ${excuse}, although ${problem}`, component);
     return { state: "failed" };
   }
   // Unlike an exception, a step blocks no refresh, no destroy and no update with another target.

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { dockerProviderOf, providerHosts } from "../engine-access/engineShell.ts";
 import { holderOf } from "../host-access/vm.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";
 import type { ContainerContext } from "./context.ts";
 
@@ -18,5 +19,5 @@ export async function warnIfVolumesEndWithVm({ component, old }: ContainerContex
   const warning =
     `the container ${old.name} moves to a new VM without the data of its volumes: ` +
     `${volumes.join(", ")}. Back the data up before the update`;
-  await pulumi.log.warn(forTerminal(warning), component);
+  await logWarning(forTerminal(warning), component);
 }

@@ -1,4 +1,4 @@
-import * as pulumi from "@pulumi/pulumi";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { runCountOf } from "../lib/pulumi/onDemand.ts";
 import { reportDrift } from "../lib/pulumi/probing.ts";
 import { perRun, valueIfKnown } from "../lib/pulumi/sdk.ts";
@@ -105,7 +105,7 @@ async function warnIfUnwell(
   { found, verdict }: FormerRun,
 ): Promise<void> {
   const name = found.Name.slice(1);
-  const warn = (text: string) => pulumi.log.warn(`container ${name} ${text}`, component);
+  const warn = (text: string) => logWarning(`container ${name} ${text}`, component);
   const logs = `see docker logs ${quoteIfNeeded(name)}`;
   const { Status, Health } = found.State;
   if (verdict === "completed") return;

@@ -1,5 +1,6 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { recordedUnderAlias } from "../lib/pulumi/plainAliases.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { refuseInPreviewIfReplaced } from "../lib/pulumi/veto.ts";
@@ -121,7 +122,7 @@ export function unchangedDuringTakeOver(
 }
 
 export const announceTakeOver = ({ component }: ContainerContext): Promise<void> =>
-  pulumi.log.warn(
+  logWarning(
     "this update takes the existing container over, and leaves it as it is. " +
       `The next up replaces the container to apply the arguments (${GUIDE})`,
     component,

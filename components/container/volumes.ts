@@ -4,6 +4,7 @@ import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { replacedWithVm } from "../engine-access/vmTrigger.ts";
 import { isImageId } from "../lib/pulumi/imageIds.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { nonEmptyOrUndefined } from "../lib/util/lists.ts";
 import { quoteIfNeeded } from "../lib/util/quote.ts";
@@ -178,10 +179,7 @@ async function warnOfUnmounted(
     const advice =
       "The volume stays on the engine: mount it again, " +
       `or remove it with docker volume rm ${quoteIfNeeded(source)} (it may be the only copy of its data)`;
-    await pulumi.log.warn(
-      `the new container does not mount the volume ${source}. ${advice}`,
-      component,
-    );
+    await logWarning(`the new container does not mount the volume ${source}. ${advice}`, component);
   }
 }
 

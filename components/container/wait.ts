@@ -1,5 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { connection, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import type { InspectedContainer } from "../lib/util/inspected.ts";
 import { adviceOnArguments } from "./advice.ts";
@@ -99,7 +100,7 @@ export async function startProblem(
     // Warn at the container's first restart. Join the report into one line, because Pulumi shows
     // only the first line of a message until the update ends.
     if (restartCount === 0 && found.RestartCount > 0)
-      await pulumi.log.warn(
+      await logWarning(
         `still waiting: ${(await report(found)).replaceAll("\n", " | ")}`,
         component,
       );

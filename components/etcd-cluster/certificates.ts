@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { lastRunOf, type Variables, variablesUnchanged } from "../host-access/lastRun.ts";
 import { HostScript } from "../host-script/HostScript.ts";
 import { isLab, upCommand } from "../lib/pulumi/commandLines.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { reportDrift } from "../lib/pulumi/probing.ts";
 import { refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { recordedOutput, unframed } from "../shell/frame.ts";
@@ -104,7 +105,7 @@ async function warnOfExpiry(
   const fix = `${rotate}, then ${upCommand()}`;
   const expiry = judgeExpiry(client.certificate, new Date(), fix);
   if (!expiry || expiry.level === "ok") return;
-  await pulumi.log.warn(`etcd cluster ${name}: ${expiry.what}.\nFix: ${fix}`, component);
+  await logWarning(`etcd cluster ${name}: ${expiry.what}.\nFix: ${fix}`, component);
 }
 
 /**

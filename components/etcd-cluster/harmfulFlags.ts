@@ -1,6 +1,6 @@
-import * as pulumi from "@pulumi/pulumi";
 import { recordedVariables } from "../host-access/lastRun.ts";
 import { gated } from "../lib/pulumi/gated.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { parseEtcdFlags } from "./flags.ts";
 import { keptToken } from "./token.ts";
@@ -144,8 +144,7 @@ async function reviewFlags(cluster: Cluster): Promise<void> {
   const deployed = deployedMembers(await recordedVariables(), await keptToken(cluster), names);
   const { problems, warnings } = judgeFlags(flags, deployed);
   if (problems[0]) throw refusal(`etcd cluster ${name}: ${problems[0]}`);
-  for (const warning of warnings)
-    await pulumi.log.warn(`etcd cluster ${name}: ${warning}`, component);
+  for (const warning of warnings) await logWarning(`etcd cluster ${name}: ${warning}`, component);
 }
 
 /**

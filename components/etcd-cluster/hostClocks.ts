@@ -1,6 +1,7 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { shellOn } from "../host-access/ask.ts";
 import { askIn } from "../host-access/askIn.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { probesOn } from "../lib/pulumi/probing.ts";
 import { stripControlCharacters } from "../lib/util/controlCharacters.ts";
 import { errorTail } from "../lib/util/run.ts";
@@ -33,7 +34,7 @@ export function readHostClocks(
       try {
         return { hostName, offsetSec: await readOffset(host) };
       } catch (error) {
-        await pulumi.log.warn(
+        await logWarning(
           `cannot read the clock of ${hostName}: ${stripControlCharacters(errorTail(error, 1))}`,
           cluster,
         );

@@ -7,6 +7,7 @@ import {
 } from "../host-access/acceptedLosses.ts";
 import { vmHolderOf } from "../host-access/vm.ts";
 import { isLab } from "../lib/pulumi/commandLines.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";
 import type { Host } from "../machines/host.ts";
@@ -44,7 +45,7 @@ export async function guardLastCopy(
   }
   const message = forTerminal(lines.join("\n"));
   if (!mayStartEmpty && !pulumi.runtime.isDryRun()) throw refusal(message, component);
-  await pulumi.log.warn(message, component);
+  await logWarning(message, component);
 }
 
 function lossInWords(last: RecordedRoster, continueFrom: string): string {

@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { vmSerialOf } from "../host-access/vm.ts";
 import { HostScript } from "../host-script/HostScript.ts";
 import { labRecoverCommand } from "../lib/pulumi/commandLines.ts";
+import { logInfo, logWarning } from "../lib/pulumi/log.ts";
 import { recordedAs } from "../lib/pulumi/recorded.ts";
 import type { EtcdMember } from "./EtcdMember.ts";
 import type { Membership } from "./roster.ts";
@@ -61,10 +62,9 @@ export function describeQuorum(
   return livingIdentities.apply(quorumText).apply(async (summary) => {
     const last = await recordedAs<{ quorum: string }>("dockernet:index:EtcdCluster", name, parent);
     if (last?.quorum === summary) return summary;
-    if (last?.quorum !== undefined)
-      await pulumi.log.info(`etcd cluster ${name}: ${summary}`, component);
+    if (last?.quorum !== undefined) await logInfo(`etcd cluster ${name}: ${summary}`, component);
     const warning = evenSizeWarning(members.length);
-    if (warning) await pulumi.log.warn(`etcd cluster ${name}: ${warning}`, component);
+    if (warning) await logWarning(`etcd cluster ${name}: ${warning}`, component);
     return summary;
   });
 }

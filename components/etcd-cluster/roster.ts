@@ -3,6 +3,7 @@ import { serialOf, vmHolderOf } from "../host-access/vm.ts";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { upCommand } from "../lib/pulumi/commandLines.ts";
 import { gated } from "../lib/pulumi/gated.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { refusal, unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { vmOf } from "../machines/host.ts";
 import { guardLastCopy } from "./lastCopy.ts";
@@ -81,7 +82,7 @@ async function announceRecovery(
       "a replaced VM has cost the cluster its quorum, and --target leaves out the recovery";
     throw refusal(`etcd cluster ${name}: ${fact}. Run: ${upCommand()}`, component);
   }
-  await pulumi.log.warn(`etcd cluster ${name}: ${decided.warning}`, component);
+  await logWarning(`etcd cluster ${name}: ${decided.warning}`, component);
 }
 
 function membersWithHosts({ members, identities }: Cluster): pulumi.Output<RosterMember[]> {

@@ -1,5 +1,5 @@
-import * as pulumi from "@pulumi/pulumi";
 import { lastRunOf, recordedVariables } from "../host-access/lastRun.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { isGone } from "../machines/host.ts";
 import { recordedOutput } from "../shell/frame.ts";
@@ -26,7 +26,7 @@ export async function mustKeepCa(cluster: Cluster, stepName: string): Promise<st
   const { ca } = readCertificates(recordedOutput(last.stdout ?? ""));
   const behind = membersWithout(ca, runs).filter((memberName) => living.includes(memberName));
   if (behind.length === 0) return "";
-  await pulumi.log.warn(
+  await logWarning(
     `etcd cluster ${name}: the last rotation of the certificates has not reached ${behind.join(", ")}, ` +
       "so this update finishes that rotation, and keeps its CA. For another CA, change rotation again afterwards",
     component,

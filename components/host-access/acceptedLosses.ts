@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { configRemoveCommand, configSetCommand } from "../lib/pulumi/commandLines.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";
 
 // A person accepts a loss in a setting. An entry names the component and the serial of the machine
@@ -39,5 +40,5 @@ export async function warnOfStandingAcceptance(
   const warning =
     `${DISCARD_SETTING} accepts the loss of data that this update keeps: ${standing.join(", ")}. ` +
     `Unless you are about to replace that machine, run: ${configRemoveCommand(DISCARD_SETTING)}`;
-  await pulumi.log.warn(forTerminal(warning), resource);
+  await logWarning(forTerminal(warning), resource);
 }

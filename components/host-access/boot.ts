@@ -1,5 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";
 import type { SshHost } from "../machines/host.ts";
 import type { LoginError, Session } from "../ssh-session/session.ts";
@@ -34,7 +35,7 @@ export async function awaitBoot(host: SshHost, vmSerial: string): Promise<Boot |
     const warning =
       `the VM ${name} has not answered within ${limitSec} s: ${failure.message}\n` +
       "Check its firewall and its host key. If the VM boots slowly, raise bootSec of the host";
-    await pulumi.log.warn(forTerminal(warning), host.resource);
+    await logWarning(forTerminal(warning), host.resource);
   }
   return { hasAnswered: !failure, limitSec, end };
 }

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { isPlain } from "../lib/pulumi/checked.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { probesOn } from "../lib/pulumi/probing.ts";
 import { perRun } from "../lib/pulumi/sdk.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";
@@ -87,7 +88,7 @@ export async function refuseRejectedLogin(use: Use): Promise<void> {
   const key = JSON.stringify([login.address, login.port, found]);
   await checkOnce(key, async () => {
     if (found.level === "problem") return message;
-    await pulumi.log.warn(`up will fail, unless a dependency mends this first: ${message}`);
+    await logWarning(`up will fail, unless a dependency mends this first: ${message}`);
     return undefined;
   });
 }

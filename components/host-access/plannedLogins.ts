@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { probesOn } from "../lib/pulumi/probing.ts";
 import { perRun, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";
@@ -42,7 +43,7 @@ export async function planLogins(host: SshHost, purpose: string, count: number):
         findingsInWords(withHostInFixes(name, [limit])),
     );
     if (limit.level === "problem") return message;
-    await pulumi.log.warn(message);
+    await logWarning(message);
     return undefined;
   });
 }

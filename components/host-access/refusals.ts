@@ -1,7 +1,8 @@
 import { setImmediate } from "node:timers/promises";
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { isPlain } from "../lib/pulumi/checked.ts";
 import { isLab, recoverCommand, upCommand } from "../lib/pulumi/commandLines.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { recordedState } from "../lib/pulumi/recorded.ts";
 import { connection, perRun, refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";
@@ -36,7 +37,7 @@ export function checkOnce(
 }
 
 export const warnOnce = (warning: string, resource?: pulumi.Resource): Promise<void> =>
-  checkOnce(warning, () => pulumi.log.warn(forTerminal(warning), resource).then(() => undefined));
+  checkOnce(warning, () => logWarning(forTerminal(warning), resource).then(() => undefined));
 
 /**
  * Resolves once all checks that have begun have passed, so that a refusal of one host also keeps

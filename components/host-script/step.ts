@@ -135,9 +135,8 @@ export async function assessStepDrift(step: Step): Promise<DriftAssessment> {
 }
 
 /**
- * Logs the result of a script's drift probe once the script's command resource is registered.
- * Logging earlier would block all later messages, because Pulumi's SDK holds them back until the
- * resource of the first message is registered.
+ * Waits until a script's command resource is registered, by which time the script has run. Then
+ * outdates the earlier answers of hosts, and logs the result of the script's drift probe.
  */
 export async function reportWhenRegistered(
   step: Step,

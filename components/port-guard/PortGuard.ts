@@ -5,6 +5,7 @@ import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { noteHarmless } from "../lib/pulumi/independent.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
 import { declareChildrenAsync, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { digest } from "../lib/util/digest.ts";
@@ -47,7 +48,7 @@ export class PortGuard extends pulumi.ComponentResource {
       const publicAddress = (await valueIfKnown(own))?.find(isPublic);
       if (publicAddress !== undefined && !isGone(host)) {
         const knowsMembers = args.members !== undefined;
-        await pulumi.log.warn(publicAddressWarning(publicAddress, kind, knowsMembers), this);
+        await logWarning(publicAddressWarning(publicAddress, kind, knowsMembers), this);
         if (!knowsMembers) return;
       }
       const claim = await chooseClaim(this, name, host, admitted);
@@ -74,7 +75,7 @@ export class PortGuard extends pulumi.ComponentResource {
       );
       pulumi.all([script.stdout, script.command.urn]).apply(async ([result, urn]) => {
         const warning = resultWarning(result, urn);
-        if (warning && !isGone(host)) await pulumi.log.warn(warning, this);
+        if (warning && !isGone(host)) await logWarning(warning, this);
       });
     });
     this.registerOutputs(Promise.allSettled([declared]).then(() => ({})));

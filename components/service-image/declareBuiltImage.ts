@@ -2,6 +2,7 @@ import { join, relative } from "node:path";
 import * as docker from "@pulumi/docker";
 import { getVersion } from "@pulumi/docker/utilities.js";
 import * as pulumi from "@pulumi/pulumi";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { isOnOtherEngine } from "../lib/pulumi/otherEngine.ts";
 import { asRefusal, connection, refusal, unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";
@@ -117,7 +118,7 @@ function buildPaths(
 function withoutAttestation(component: pulumi.Resource): { provenance?: string } {
   const version = getVersion();
   if (!version.startsWith("5.0.")) return { provenance: "false" };
-  pulumi.log.warn(
+  logWarning(
     `@pulumi/docker ${version} cannot turn off build attestations, ` +
       "so with containerd's image store a build may replace the " +
       "containers of other stacks that use this image. Upgrade @pulumi/docker to 5.1.0 or newer",

@@ -1,6 +1,7 @@
 import * as docker from "@pulumi/docker";
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { engineOf } from "../engine-access/engine.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { connection } from "../lib/pulumi/sdk.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";
 import { clientStep } from "./clientStep.ts";
@@ -53,7 +54,7 @@ async function declarePull(
   const verb = action === "pull" ? "try pull" : "pull";
   const { stderr } = await step.run({ verb, shell: engine?.shell, reference });
   if (stderr && action === "pull")
-    await pulumi.log.warn(
+    await logWarning(
       `the pull has failed, so the Docker provider tries once more: ${forTerminal(stderr)}`,
       component,
     );

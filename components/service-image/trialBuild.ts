@@ -1,6 +1,7 @@
 import { fileURLToPath } from "node:url";
 import * as pulumi from "@pulumi/pulumi";
 import { engineOf } from "../engine-access/engine.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { isOnOtherEngine } from "../lib/pulumi/otherEngine.ts";
 import { asRefusal, connection } from "../lib/pulumi/sdk.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";
@@ -44,9 +45,9 @@ export async function declareTrialBuild(
   const { target, buildArgs } = source;
   const trial = { shell: engine?.shell, usesApi, ...paths, target, buildArgs };
   const { stdout: output, stderr: obstacle } = await step.run(trial).finally(remove);
-  if (output) await pulumi.log.warn(`the build has failed:\n${forTerminal(output)}`, component);
+  if (output) await logWarning(`the build has failed:\n${forTerminal(output)}`, component);
   else if (obstacle)
-    await pulumi.log.warn(
+    await logWarning(
       `the trial build has failed without output: ${forTerminal(obstacle)}`,
       component,
     );

@@ -6,6 +6,7 @@ import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { gated, gatedExceptInPreview, withoutDependencies } from "../lib/pulumi/gated.ts";
 import { noteHarmless } from "../lib/pulumi/independent.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
 import { refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { ownerOf } from "../lib/util/identity.ts";
@@ -161,7 +162,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
     );
     const managers = nodes.filter(({ role }) => role === "manager");
     const warning = managersWarning(managers.filter(isAlive).length || 1);
-    if (warning) pulumi.log.warn(`swarm ${name}: ${warning}`, this);
+    if (warning) logWarning(`swarm ${name}: ${warning}`, this);
     const [first, ...otherManagers] = managers;
     if (!first) throw refusal("expected at least one member", this);
 

@@ -7,6 +7,7 @@ import { refuseMistakenIdentity } from "../host-access/refusals.ts";
 import { holderOf, whereaboutsOf } from "../host-access/vm.ts";
 import { isPlain } from "../lib/pulumi/checked.ts";
 import { waitsForOthers } from "../lib/pulumi/independent.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { isGone } from "../machines/host.ts";
 import { parseAssignments, readScript } from "../shell/scriptText.ts";
@@ -42,7 +43,7 @@ export async function checkAddresses(
   const obstacles = [...missing, ...surveyed.flatMap((node) => exclusionProblem(node) ?? [])];
   if (obstacles.length > 0) {
     if (hasPlainAddresses(nodes) && !waitsForOthers(opts)) throw refusal(obstacles.join("\n"));
-    if (pulumi.runtime.isDryRun()) await pulumi.log.warn(obstacles.join("\n"), cluster);
+    if (pulumi.runtime.isDryRun()) await logWarning(obstacles.join("\n"), cluster);
   }
   const changed = changedAddressProblem(surveyed);
   // Nobody should dissolve a swarm for an address that the host lacks.

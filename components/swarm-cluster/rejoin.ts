@@ -6,6 +6,7 @@ import { lastRunOf, resourceNameOf, type Variables } from "../host-access/lastRu
 import { HostScript } from "../host-script/HostScript.ts";
 import { isLab, labRecoverCommand, recoverCommand } from "../lib/pulumi/commandLines.ts";
 import { waitsForOthers } from "../lib/pulumi/independent.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { recordedState } from "../lib/pulumi/recorded.ts";
 import { refusal } from "../lib/pulumi/sdk.ts";
 import { forTerminal } from "../lib/util/controlCharacters.ts";
@@ -101,7 +102,7 @@ async function managerToJoin(rejoin: Rejoin): Promise<AskedSurvivor | undefined>
   const reason = forTerminal(way.reason);
   const mayChangeFirst = !hasPlainAddresses(nodes) || waitsForOthers(clusterOptions);
   if (!isPreview || !mayChangeFirst) throw refusal(reason);
-  await pulumi.log.warn(reason, cluster);
+  await logWarning(reason, cluster);
   return undefined;
 }
 

@@ -1,7 +1,8 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { askHost } from "../host-access/ask.ts";
 import { type LastRun, lastRunOf, resourceNameOf } from "../host-access/lastRun.ts";
 import { upCommand } from "../lib/pulumi/commandLines.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { probesOn } from "../lib/pulumi/probing.ts";
 import { refusal } from "../lib/pulumi/sdk.ts";
 import { nodesListedBy, swarmNodeIdOf } from "../machines/clusters.ts";
@@ -50,7 +51,7 @@ export async function findRemovedNodes(
     }
     variables.set(node.nodeName, removed.id);
     const plan = "so its engine restarts with its containers, and joins again";
-    await pulumi.log.warn(`the swarm has removed the node of ${node.nodeName}, ${plan}`, cluster);
+    await logWarning(`the swarm has removed the node of ${node.nodeName}, ${plan}`, cluster);
   }
   if (refused.length > 0) throw refusal(messageFor(refused));
   return variables;

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { lastRunOf, resourceNameOf } from "../host-access/lastRun.ts";
 import { commandOptions } from "../lib/pulumi/commandProvider.ts";
 import { gatedExceptInPreview } from "../lib/pulumi/gated.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { recordedState } from "../lib/pulumi/recorded.ts";
 import { refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { isPublic } from "../lib/util/ranges.ts";
@@ -50,7 +51,7 @@ async function checkOrder(cluster: pulumi.Resource, name: string, node: HostedNo
   const problem =
     `the manager ${nodeName} has a public address, and the port guard of its VM would not admit a successor. ` +
     `The resource ${nameIn(vmUrn ?? "")} needs the option deleteBeforeReplace: true`;
-  if (!isRecorded(stepUrn)) return pulumi.log.warn(problem, cluster);
+  if (!isRecorded(stepUrn)) return logWarning(problem, cluster);
   const isStepKept = (await valueIfKnown(step.stdin)) !== undefined;
   const isStepSkipped = (await valueIfKnown(step.environment))?.VM !== undefined;
   if (isStepKept && !isStepSkipped) throw refusal(problem);

@@ -5,6 +5,7 @@ import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { gated, gatedExceptInPreview, withoutDependencies } from "../lib/pulumi/gated.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
 import { ownLabels } from "../lib/pulumi/ownLabels.ts";
 import { networkNameProblem } from "../lib/util/dockerNames.ts";
 import { labelLines, labelLinesProblem } from "../lib/util/labelLines.ts";
@@ -175,7 +176,7 @@ async function warnOfNewManager(network: SwarmNetwork, name: string, manager: Ho
   const warning =
     "the VM of the overlay's manager is replaced. Unless another manager keeps the swarm, " +
     "up recreates this overlay's containers on all hosts, with their volumes";
-  await pulumi.log.warn(warning, network);
+  await logWarning(warning, network);
 }
 
 /** Only warns, because the hosts with the mismatched engines may never share containers. */
@@ -188,7 +189,7 @@ async function warnOfMixedEngines(
     return [(host.kind === "ssh" && host.name) || argument, host] as const;
   });
   const { problem, unanswered } = await compareEngines(hosts.filter(([, host]) => !isGone(host)));
-  for (const warning of problem ? [problem] : unanswered) await pulumi.log.warn(warning, network);
+  for (const warning of problem ? [problem] : unanswered) await logWarning(warning, network);
 }
 
 function networkProblem({

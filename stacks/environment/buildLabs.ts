@@ -1,5 +1,6 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { markProgramAsLab } from "../../components/lib/pulumi/commandLines.ts";
+import { logWarning } from "../../components/lib/pulumi/log.ts";
 import type { Check } from "../checks/kinds.ts";
 import { placeCheckOnHost } from "../checks/onHost.ts";
 import { checksOf, type LabOutputs } from "../checks/schema.ts";
@@ -91,7 +92,7 @@ export interface Outputs extends Directions {
 /** Builds the configured labs and merges their outputs. */
 export function buildLabs(builds: Builds, config: Config): Outputs {
   markProgramAsLab();
-  for (const warning of publicAddressWarnings(config)) pulumi.log.warn(warning);
+  for (const warning of publicAddressWarnings(config)) logWarning(warning);
   const shared = createSharedResources(config);
   const built = buildAll(builds, config, shared);
   keepLostImages(config, shared);

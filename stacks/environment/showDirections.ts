@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { logInfo } from "../../components/lib/pulumi/log.ts";
 import { connection } from "../../components/lib/pulumi/sdk.ts";
 import type { Directions } from "./directions.ts";
 
@@ -14,6 +15,6 @@ export function showDirections({ urls, notes = [] }: Directions): void {
   process.once("beforeExit", (code) => {
     // The SDK closes its connection when a step has failed.
     const hasSucceeded = code === 0 && !pulumi.log.hasErrors() && connection()?.isOpen();
-    if (hasSucceeded) void pulumi.log.info(lines.join("\n"));
+    if (hasSucceeded) void logInfo(lines.join("\n"));
   });
 }

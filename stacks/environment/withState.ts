@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { logWarning } from "../../components/lib/pulumi/log.ts";
 import { recordedState } from "../../components/lib/pulumi/recorded.ts";
 import { lostSettingsProblem, type StackConfig } from "../settings/displaced.ts";
 import { fitToState } from "../settings/fitToState.ts";
@@ -12,7 +13,7 @@ import { unusedSettings } from "../settings/unused.ts";
  * any Pulumi CLI, even when the preview is skipped.
  */
 export async function withState(given: StackConfig): Promise<Config> {
-  for (const warning of unusedSettings(given)) void pulumi.log.warn(warning);
+  for (const warning of unusedSettings(given)) void logWarning(warning);
   const state = await recordedState();
   const renamed = renameProblem(given.identity, state);
   refuse(renamed && `${renamed.what}: ${renamed.fix}`);

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { logInfo } from "../../components/lib/pulumi/log.ts";
 import { ownIdentity } from "../../components/lib/pulumi/ownLabels.ts";
 import { DEFAULT_ENGINE } from "../../components/lib/util/dockerNames.ts";
 import { chosenOrigin } from "../../toolchain/environment.ts";
@@ -30,7 +31,7 @@ export function readConfig(): StackConfig {
   const secret = process.env.PULUMI_CONFIG_SECRET_KEYS?.includes(`"${prefix}`) === true;
   const origin = chosenOrigin();
   const config = parseConfig(identity, settings, origin, engine);
-  if (origin === undefined && usesLocalEngine(config)) void pulumi.log.info(NO_ORIGIN);
+  if (origin === undefined && usesLocalEngine(config)) void logInfo(NO_ORIGIN);
   return {
     ...config,
     secret,

@@ -194,6 +194,12 @@ describe("the layout of the sources", () => {
     ]);
   });
 
+  it("sends the messages of a program only through lib/pulumi/log.ts", () => {
+    const program = files.filter((file) => /^(components\/|stacks\/|index\.ts)/.test(file));
+    const logs = (file: string) => /\blog(\.(info|warn|error)\b|\[level\])/.test(textOf(file));
+    assert.deepEqual(program.filter(logs), ["components/lib/pulumi/log.ts"]);
+  });
+
   it("keeps Pulumi out of components/lib/util, and only cidr.ts directly in components/lib", () => {
     assert.deepEqual(reachedFrom(inFolder("components/lib/util/")).filter(loadsPulumi), []);
     assert.deepEqual(readdirSync(join(PROJECT, "components/lib")).sort(), [

@@ -3,6 +3,7 @@ import { leaveEngineOut } from "../../engine-access/engine.ts";
 import { ifLostAdvice } from "../../host-access/refusals.ts";
 import { isLab, upCommand } from "../../lib/pulumi/commandLines.ts";
 import { failUnlessSkipped } from "../../lib/pulumi/failingStep.ts";
+import { logWarning } from "../../lib/pulumi/log.ts";
 import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { forTerminal } from "../../lib/util/controlCharacters.ts";
 import type { ComposePlan } from "../plan/types.ts";
@@ -38,7 +39,7 @@ export async function leaveOutAbsentHosts(
   const targets = patterns.flatMap((each) => ["--target", each]);
   lines.push(`To update only ${present.join(", ")}, run: ${upCommand(...targets)}`);
   await failUnlessSkipped(component, `${name}-hosts-failed`, forTerminal(lines.join("\n")));
-  await pulumi.log.warn(`going on without ${absent.join(", ")}, which does not answer`, component);
+  await logWarning(`going on without ${absent.join(", ")}, which does not answer`, component);
   for (const host of absent) leaveEngineOut(connectionTo(host).options.provider);
   return absent;
 }

@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { engineOf } from "../../engine-access/engine.ts";
 import { dockerProviderOf, providerHosts } from "../../engine-access/engineShell.ts";
 import { childOptions } from "../../lib/pulumi/childOptions.ts";
+import { logInfo } from "../../lib/pulumi/log.ts";
 import { unknown, valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { MACHINE_LABEL, machineId, parseMachineId } from "../../lib/util/identity.ts";
 import { abridged } from "../../lib/util/lists.ts";
@@ -34,7 +35,7 @@ export async function planAndConnect(
   // `up` runs a preview first, and should show the note once.
   if (args.publishAddress === undefined && !pulumi.runtime.isDryRun()) {
     const note = loopbackNote(connected.plan);
-    if (note) await pulumi.log.info(note, component);
+    if (note) await logInfo(note, component);
   }
   return connected;
 }
@@ -190,7 +191,7 @@ async function mayGetEngineLater(
   if (!isNew || !mayBePreparedLater(context)) return false;
   const membership = await membershipOf(context.component, ssh);
   if (!(membership instanceof Error)) return false;
-  await pulumi.log.info(
+  await logInfo(
     `the engine of ${name} will be checked during the update: ${membership.message}`,
     context.component,
   );

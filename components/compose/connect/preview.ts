@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { DockerEngine } from "../../docker-engine/DockerEngine.ts";
 import { isPlain } from "../../lib/pulumi/checked.ts";
 import { dependsOnOthers } from "../../lib/pulumi/independent.ts";
+import { logWarning } from "../../lib/pulumi/log.ts";
 import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { forTerminal } from "../../lib/util/controlCharacters.ts";
 import { declaredNodes } from "../../swarm-cluster/declaredNodes.ts";
@@ -62,7 +63,7 @@ export async function reportHostProblems(
     if (severity === "refused") refused.push(message);
     if (severity !== "warned") continue;
     const warning = `up will fail, unless a dependency of the project mends this first: ${message}`;
-    await pulumi.log.warn(forTerminal(warning), component);
+    await logWarning(forTerminal(warning), component);
   }
   throwIfComposeProblems(refused);
 }

@@ -8,6 +8,7 @@ import {
 } from "../../host-access/acceptedLosses.ts";
 import { type Holder, holderOf, vmHolderOf } from "../../host-access/vm.ts";
 import { isLab } from "../../lib/pulumi/commandLines.ts";
+import { logWarning } from "../../lib/pulumi/log.ts";
 import { recordedState } from "../../lib/pulumi/recorded.ts";
 import { valueIfKnown, watchFailures } from "../../lib/pulumi/sdk.ts";
 import { forTerminal } from "../../lib/util/controlCharacters.ts";
@@ -127,7 +128,7 @@ async function refuseUnaccepted(
   const list = losses.map(({ host, service, what }) => `  on ${host}, of ${service}: ${what}`);
   if (serials.every((serial) => isLossAccepted(name, serial))) {
     const warning = [`as ${DISCARD_SETTING} allows, this data is lost with its VM:`, ...list];
-    return pulumi.log.warn(forTerminal(warning.join("\n")), component);
+    return logWarning(forTerminal(warning.join("\n")), component);
   }
   const lines = [
     "a new VM would start without the data of the VM that it replaces:",

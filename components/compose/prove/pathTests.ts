@@ -1,4 +1,4 @@
-import * as pulumi from "@pulumi/pulumi";
+import { logWarning } from "../../lib/pulumi/log.ts";
 import { forTerminal } from "../../lib/util/controlCharacters.ts";
 import { distinctFindings, type Finding, findingsInWords } from "../../lib/util/finding.ts";
 import { causeOf } from "../../lib/util/userError.ts";
@@ -57,7 +57,7 @@ export class PathTests {
     } catch (error) {
       // This error must not replace the failure that has prompted the test.
       const warning = `the path between the hosts could not be tested: ${causeOf(error)}`;
-      await pulumi.log.warn(forTerminal(warning), this.surroundings.context.component);
+      await logWarning(forTerminal(warning), this.surroundings.context.component);
       return undefined;
     }
   }

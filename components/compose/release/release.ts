@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Container } from "../../Container.ts";
 import type { Outcome, ReleaseRole } from "../../container/release.ts";
 import { gated } from "../../lib/pulumi/gated.ts";
+import { logInfo, logWarning } from "../../lib/pulumi/log.ts";
 import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { forTerminal } from "../../lib/util/controlCharacters.ts";
 import { causeOf } from "../../lib/util/userError.ts";
@@ -79,7 +80,7 @@ export class Release {
     }
 
     const warn = async (warnings: readonly string[]): Promise<void> => {
-      for (const warning of warnings) await pulumi.log.warn(forTerminal(warning), component);
+      for (const warning of warnings) await logWarning(forTerminal(warning), component);
     };
     // A changed address may be the reason why the last look fails.
     await warn(await this.addressWarnings(outcomes));
@@ -113,10 +114,9 @@ export class Release {
         .join(", ");
     const moving = servicesWith("new network");
     if (moving)
-      await pulumi.log.warn(`will be down while moving to a new network: ${moving}`, component);
+      await logWarning(`will be down while moving to a new network: ${moving}`, component);
     const replaced = servicesWith("replaced");
-    if (replaced)
-      await pulumi.log.info(`will be down while being replaced: ${replaced}`, component);
+    if (replaced) await logInfo(`will be down while being replaced: ${replaced}`, component);
   }
 
   private rolloutOf(

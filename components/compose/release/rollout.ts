@@ -4,6 +4,7 @@ import type { ContainerContext } from "../../container/context.ts";
 import { isFine, judgeAtAGlance } from "../../container/life.ts";
 import type { Outcome } from "../../container/release.ts";
 import type { Engine } from "../../engine-access/engine.ts";
+import { logInfo } from "../../lib/pulumi/log.ts";
 import { connection, refusal } from "../../lib/pulumi/sdk.ts";
 import type { InspectedContainer } from "../../lib/util/inspected.ts";
 import { abridged } from "../../lib/util/lists.ts";
@@ -90,7 +91,7 @@ export class Rollout {
   /** If the provider fails, Pulumi ends the program, which then cannot add to the error. */
   private async announce(turns: readonly string[][], context: ContainerContext): Promise<void> {
     if (pulumi.runtime.isDryRun() || !(await mayFailToStart(context))) return;
-    await pulumi.log.info(
+    await logInfo(
       `replacing in this order: ${abridged(turns.flat())}. ` +
         `If a replica fails, the later replicas keep the old version. ${WAY_BACK}`,
       context.component,

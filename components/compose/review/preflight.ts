@@ -3,6 +3,7 @@ import { keepContainers } from "../../container/context.ts";
 import { engineOf } from "../../engine-access/engine.ts";
 import { sshDestinationsOf } from "../../engine-access/engineShell.ts";
 import { isLab, labRecoverCommand, recoverCommand } from "../../lib/pulumi/commandLines.ts";
+import { logInfo, logWarning } from "../../lib/pulumi/log.ts";
 import { ownIdentity } from "../../lib/pulumi/ownLabels.ts";
 import { probeRunState, reportUnknown } from "../../lib/pulumi/probing.ts";
 import { ownerOf } from "../../lib/util/identity.ts";
@@ -60,8 +61,8 @@ export async function preflight(
     recovery: recoveryAdvice(shells, plan.project.model.name),
   };
   const { problems, warnings, notes } = reviewPlan(plan, history, surveys, ownStack);
-  for (const note of notes) await pulumi.log.info(note, component);
-  for (const warning of warnings) await pulumi.log.warn(warning, component);
+  for (const note of notes) await logInfo(note, component);
+  for (const warning of warnings) await logWarning(warning, component);
   throwIfComposeProblems(problems.map(({ message }) => message));
   return surveys;
 }

@@ -1,4 +1,4 @@
-import * as pulumi from "@pulumi/pulumi";
+import { logWarning } from "../../lib/pulumi/log.ts";
 import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
 import { quote } from "../../lib/util/quote.ts";
 import type { ContainerContext } from "../context.ts";
@@ -18,7 +18,7 @@ export async function warnIfLacksKill({ old, component, inputs }: ContainerConte
   const advice =
     "Make the application save its data, then recreate the container: " +
     `pulumi up --replace ${quote(old.urn)}`;
-  await pulumi.log.warn(
+  await logWarning(
     `the container lacks the capability KILL, so a stop may kill its process at once. ${advice}`,
     component,
   );

@@ -1,6 +1,7 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { commandOptions } from "./commandProvider.ts";
+import { logWarning } from "./log.ts";
 import { refusal, valueIfKnown } from "./sdk.ts";
 import { veto } from "./veto.ts";
 
@@ -17,7 +18,7 @@ export async function failInStep(
   const options = { ...commandOptions(parent), parent, ...veto(condition, reason) };
   await valueIfKnown(new local.Command(`${name}-failed`, {}, options).urn);
   // Pulumi has skipped the step, and the user must still learn of the failure.
-  await pulumi.log.warn(`the check that ${condition} has failed: ${reason}`, parent);
+  await logWarning(`the check that ${condition} has failed: ${reason}`, parent);
 }
 
 /**

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { logWarning } from "./log.ts";
 import { cliSupports, perRun } from "./sdk.ts";
 
 /**
@@ -23,7 +24,7 @@ export const portableTrigger: pulumi.ResourceTransformation = ({ props, opts }) 
  */
 const warnIfUnsupported = perRun(async (): Promise<void> => {
   if (await cliSupports("replacementTrigger")) return;
-  await pulumi.log.warn(
+  await logWarning(
     "this Pulumi CLI ignores replacementTrigger, so some changes, such as a new host " +
       "for an engine, do not replace the affected resources. " +
       "Upgrade the CLI to 3.212.0 or newer",

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { logError, logWarning } from "./log.ts";
 import { perRun, refusal } from "./sdk.ts";
 
 // Code shared by the drift probes of host scripts and the drift probes of containers.
@@ -48,7 +49,7 @@ export function askEarly<T>(ask: () => Promise<T | undefined>): () => Promise<T 
  * changed.
  */
 export const reportDrift = (reason: string, resource: pulumi.Resource | undefined): Promise<void> =>
-  pulumi.log.warn(`drift: ${reason}`, resource);
+  logWarning(`drift: ${reason}`, resource);
 
 const STRICT_FAILURE = "a drift probe gave no result, and dockernet:probes is strict";
 
@@ -73,8 +74,8 @@ export async function reportUnknown(
   if (!warnings.has(topic)) {
     warnings.add(topic);
     await (isStrict
-      ? pulumi.log.error(reason, resource)
-      : pulumi.log.warn(`left unchanged: ${reason}`, resource));
+      ? logError(reason, resource)
+      : logWarning(`left unchanged: ${reason}`, resource));
   }
   if (isStrict) throw strictFailure();
 }

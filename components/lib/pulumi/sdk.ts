@@ -230,70 +230,12 @@ export async function readState(): Promise<StoredResource[]> {
  */
 const sdkRequire = createRequire(createRequire(import.meta.url).resolve("@pulumi/pulumi"));
 
-/** Every exported component calls this function before an asynchronous check can throw. */
-export function prepareSdk(): void {
-  void disableDebuggerOfNode20();
-  quietenShutdown();
-}
-
-/** Matches the errors of calls that the program still had to make when Pulumi ended the update. */
-const ECHO_OF_SHUTDOWN = /Channel has been shut down|Resource monitor is terminating/;
-const ENDED_EARLY = "the program stopped early, because Pulumi has ended the update";
-
-type Log = (message: string, resource?: object, ...rest: unknown[]) => Promise<void>;
-
-let hasQuietenedShutdown = false;
-
 /**
- * Keeps the error of a failed step from being buried. After such a step the SDK closes its
- * connections, so every pending call fails with a stack trace. And once a message cannot be sent,
- * the SDK prints "failed to deliver log message" for all later messages. An SDK that has changed is
- * left alone, because only noise is at stake.
+ * Returns true once the SDK has noticed that Pulumi has ended the update, as after a failed step.
+ * An SDK that does not record this gives false, because only noise is at stake.
  */
-function quietenShutdown(): void {
-  if (hasQuietenedShutdown) return;
-  hasQuietenedShutdown = true;
-  const log: Record<string, Log | undefined> = sdkRequire("./log/index.js");
-  const { info, warn, error } = log;
-  const client = sdkRequire("./proto/engine_grpc_pb.js").EngineClient?.prototype;
-  const send: unknown = client?.log;
-  if (!info || !warn || !error || typeof send !== "function") return;
-
-  client.log = function sendOrReconnect(this: object, ...args: unknown[]): unknown {
-    try {
-      return send.apply(this, args);
-    } catch (failure) {
-      const reopened = pulumi.runtime.getEngine();
-      if (!reopened || reopened === this) throw failure;
-      return send.apply(reopened, args);
-    }
-  };
-  const evenIfUnregistered =
-    (original: Log): Log =>
-    (message, resource, ...rest) =>
-      original(message, resource && withUrnOrNone(resource), ...rest);
-  const logError = evenIfUnregistered(error);
-  let isEchoing = false;
-  Reflect.set(log, "info", evenIfUnregistered(info));
-  Reflect.set(log, "warn", evenIfUnregistered(warn));
-  Reflect.set(log, "error", (async (message, ...rest) => {
-    if (!ECHO_OF_SHUTDOWN.test(message)) return logError(message, ...rest);
-    // One line stays, in case the CLI has ended the update without saying why.
-    if (isEchoing && pulumi.log.hasErrors()) return;
-    isEchoing = true;
-    return error(ENDED_EARLY);
-  }) satisfies Log);
-}
-
-/** The SDK reads only the URN of a message's resource. The URN rejects if the registration failed. */
-const withUrnOrNone = (resource: object): object => ({
-  urn: {
-    promise: () =>
-      Reflect.get(resource, "urn")
-        .promise()
-        .catch(() => ""),
-  },
-});
+export const hasUpdateEnded = (): boolean =>
+  sdkRequire("./runtime/state.js").getStore().terminated === true;
 
 /**
  * Switches off the debugger that the SDK enables in every program, if the program runs on Node.js
@@ -302,7 +244,8 @@ const withUrnOrNone = (resource: object): object => ({
  * program until the machine has no memory left.
  *
  * The SDK uses the debugger only to name the file of a function that cannot be serialized, and
- * keeps the names of the files that are already loaded.
+ * keeps the names of the files that are already loaded. Every exported component calls this function
+ * before an asynchronous check can throw.
  */
 export async function disableDebuggerOfNode20(): Promise<void> {
   if (!process.versions.node.startsWith("20.")) return;

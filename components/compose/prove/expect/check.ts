@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { failInStep } from "../../../lib/pulumi/failingStep.ts";
+import { logWarning } from "../../../lib/pulumi/log.ts";
 import { connection } from "../../../lib/pulumi/sdk.ts";
 import { forTerminal } from "../../../lib/util/controlCharacters.ts";
 import type { ComposeProjectArgs } from "../../args.ts";
@@ -42,7 +43,7 @@ export async function checkExpectations(
   const absent = [...new Set(named)].filter((service) => isAbsent(surroundings, service));
   if (absent.length > 0) {
     const warning = `expect: no container of ${absent.join(", ")} runs, so its connections and all pages are not checked`;
-    await pulumi.log.warn(warning, component);
+    await logWarning(warning, component);
   }
 
   const checks = connections
@@ -84,7 +85,7 @@ async function warnOfDroppedServices({ context, connected }: Surroundings): Prom
   const warning =
     `expect: the pages are checked before Pulumi removes ${[...new Set(dropped)].join(", ")}. ` +
     "Run pulumi up once more to check the pages without those containers";
-  await pulumi.log.warn(forTerminal(warning), context.component);
+  await logWarning(forTerminal(warning), context.component);
 }
 
 /** Moving or restoring data takes an update without a replica of the database, which must succeed. */

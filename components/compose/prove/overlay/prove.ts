@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Engine } from "../../../engine-access/engine.ts";
 import { failInStep } from "../../../lib/pulumi/failingStep.ts";
+import { logWarning } from "../../../lib/pulumi/log.ts";
 import { connection, valueIfKnown } from "../../../lib/pulumi/sdk.ts";
 import { digest } from "../../../lib/util/digest.ts";
 import { isGone } from "../../../machines/host.ts";
@@ -78,7 +79,7 @@ export async function proveOverlay(
   const failures = await Promise.all(results.map((result) => failureOf(paths, network, result)));
   if (failures.some(Boolean)) return fail(failures.filter(Boolean).join("\n"));
   const doubt = doubtAbout(network.name, results, printed);
-  if (doubt !== undefined) await pulumi.log.warn(doubt, component);
+  if (doubt !== undefined) await logWarning(doubt, component);
 }
 
 /** Returns a warning that says what a probe without failures has left unproven. */

@@ -2,6 +2,7 @@ import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { isLab } from "../../../lib/pulumi/commandLines.ts";
 import { commandOptions } from "../../../lib/pulumi/commandProvider.ts";
+import { logWarning } from "../../../lib/pulumi/log.ts";
 import { recordedChild } from "../../../lib/pulumi/recorded.ts";
 import { connection, possibleUrns, refusal, valueIfKnown } from "../../../lib/pulumi/sdk.ts";
 import { abridged } from "../../../lib/util/lists.ts";
@@ -96,7 +97,7 @@ async function tryOn(proof: StartProof, site: PlannedSite): Promise<TrialResult>
   const { isFatal, message } = verdictOn(error, replaced, tried);
   const report = onSite(site, message);
   if (isFatal) return { failure: report };
-  await pulumi.log.warn(report, component);
+  await logWarning(report, component);
   return {};
 }
 

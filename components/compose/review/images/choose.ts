@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { engineOf } from "../../../engine-access/engine.ts";
 import { providerEnvironment } from "../../../engine-access/engineShell.ts";
+import { logInfo, logWarning } from "../../../lib/pulumi/log.ts";
 import { reportUnknown } from "../../../lib/pulumi/probing.ts";
 import { connection } from "../../../lib/pulumi/sdk.ts";
 import { forTerminal } from "../../../lib/util/controlCharacters.ts";
@@ -53,8 +54,8 @@ export async function chooseImages(
       pullsAlways,
     });
     const subject = wanted.services.map((service) => `services.${service}`).join(", ");
-    if (note) await pulumi.log.info(forTerminal(`${subject}: ${note}`), component);
-    if (warning) await pulumi.log.warn(forTerminal(`${subject}: ${warning}`), component);
+    if (note) await logInfo(forTerminal(`${subject}: ${note}`), component);
+    if (warning) await logWarning(forTerminal(`${subject}: ${warning}`), component);
     if (problem) problems.push(`${subject}: ${problem}`);
     for (const service of wanted.services) chosen.set(service, imageFor(action, wanted));
   };

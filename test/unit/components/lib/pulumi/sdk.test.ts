@@ -5,10 +5,17 @@ import type { Session } from "node:inspector";
 import { createRequire } from "node:module";
 import { runInThisContext } from "node:vm";
 import * as pulumi from "@pulumi/pulumi";
+import { BridgeNetwork } from "../../../../../components/index.ts";
 import * as sdk from "../../../../../components/lib/pulumi/sdk.ts";
 import { PROJECT } from "../../../../../toolchain/environment.ts";
 import { dropPromiseTraces } from "../../../../../toolchain/promiseTraces.js";
 import { recordResources } from "../../../mocks.ts";
+
+const runModule = (program: string) =>
+  spawnSync(process.execPath, ["--input-type=module", "-e", program], {
+    cwd: PROJECT,
+    encoding: "utf8",
+  });
 
 describe("the Pulumi SDK's internals", function () {
   this.timeout(20_000);
@@ -68,7 +75,7 @@ describe("the Pulumi SDK's internals", function () {
   it("keep the traces of their promises, which only the labs drop", async () => {
     const debuggable = createRequire(import.meta.url)("@pulumi/pulumi/runtime/debuggable.js");
     const original = debuggable.debuggablePromise;
-    sdk.prepareSdk();
+    new BridgeNetwork("net", { networkName: "net", subnet: "172.30.5.0/24" });
     assert.equal(debuggable.debuggablePromise, original);
     try {
       dropPromiseTraces();
@@ -81,13 +88,28 @@ describe("the Pulumi SDK's internals", function () {
     }
   });
 
-  it("let dockernet deliver messages after a failed update, with one line for all its echoes", async () => {
+  it("keep their log functions and their engine client when a component is constructed", () => {
+    const program = `
+      import * as pulumi from "@pulumi/pulumi";
+      import services from "@pulumi/pulumi/proto/engine_grpc_pb.js";
+      const { log } = pulumi;
+      const functions = () => [log.info, log.warn, log.error, services.EngineClient.prototype.log];
+      const before = functions();
+      await pulumi.runtime.setMocks({ newResource: () => ({ id: "a", state: {} }), call: () => ({}) });
+      const { BridgeNetwork } = await import("${PROJECT}/components/index.ts");
+      new BridgeNetwork("net", { networkName: "net", subnet: "172.30.5.0/24" });
+      console.log(functions().map((each, index) => each === before[index]).join());`;
+    assert.equal(runModule(program).stdout, "true,true,true,true\n");
+  });
+
+  it("let dockernet log for a resource that failed to register, and not after the update", () => {
     const program = `
       import grpc from "@grpc/grpc-js";
       import * as pulumi from "@pulumi/pulumi";
       import services from "@pulumi/pulumi/proto/engine_grpc_pb.js";
       import empty from "google-protobuf/google/protobuf/empty_pb.js";
-      import { prepareSdk } from "${PROJECT}/components/lib/pulumi/sdk.ts";
+      import { logWarning } from "${PROJECT}/components/lib/pulumi/log.ts";
+      process.on("unhandledRejection", () => undefined);
       const cli = new grpc.Server();
       cli.addService(services.EngineService, {
         log({ request }, done) {
@@ -97,22 +119,17 @@ describe("the Pulumi SDK's internals", function () {
       });
       cli.bindAsync("127.0.0.1:0", grpc.ServerCredentials.createInsecure(), async (_, port) => {
         pulumi.runtime.resetOptions("p", "s", 1, "127.0.0.1:" + port, "", false, "o");
-        prepareSdk();
-        const unregistered = { urn: { promise: () => Promise.reject(new Error("no URN")) } };
-        const sent = [pulumi.log.warn("queued"), pulumi.log.warn("orphan", unregistered)];
+        const { promise: urn, resolve: register } = Promise.withResolvers();
+        const pending = logWarning("pending", { urn: pulumi.output(urn) });
+        await logWarning("unregistered", { urn: pulumi.output(Promise.reject(new Error())) });
+        await logWarning("in time");
         pulumi.runtime.terminateRpcs();
-        for (const text of ["Channel has been shut down", "Resource monitor is terminating", "real"])
-          sent.push(pulumi.log.error(text));
-        await Promise.all(sent);
-        process.exit();
+        register("urn");
+        await Promise.all([pending, logWarning("late")]);
+        process.exit(0);
       });`;
-    const { stdout, stderr } = spawnSync(process.execPath, ["--input-type=module", "-e", program], {
-      cwd: PROJECT,
-      encoding: "utf8",
-    });
-    const [queued, orphan, echo, ...rest] = stdout.trim().split("\n");
-    assert.deepEqual([queued, orphan, rest, stderr], ["queued", "orphan", ["real"], ""]);
-    assert.doesNotMatch(echo ?? "", /Channel|monitor/);
+    const { stdout, stderr } = runModule(program);
+    assert.deepEqual([stdout, stderr], ["unregistered\nin time\n", ""]);
   });
 
   it("cause an error if a private field is missing, or ignoreChanges is read too early", () => {
