@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { withAfter } from "../compat/firstRelease.ts";
 import { watchDeclarations } from "../lib/pulumi/abandoned.ts";
 import { gatedExceptInPreview } from "../lib/pulumi/gated.ts";
-import { disableDebuggerOfNode20 } from "../lib/pulumi/sdk.ts";
+import { prepareSdk } from "../lib/pulumi/sdk.ts";
 import {
   type Host,
   isGone,
@@ -126,7 +126,7 @@ export class HostScript {
 
   constructor(name: string, args: HostScriptArgs, opts?: pulumi.CustomResourceOptions) {
     // A program may have scripts and no component.
-    void disableDebuggerOfNode20();
+    prepareSdk();
     const watched = pulumi.mergeOptions(opts, { transformations: [watchDeclarations()] });
     const options = withAfter(watched, args.after);
     checkTimeLimits(args, options?.parent);

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { watchDeclarations } from "./abandoned.ts";
 import { withoutPlainAliases } from "./plainAliases.ts";
 import { portableTrigger } from "./portableTrigger.ts";
-import { disableDebuggerOfNode20 } from "./sdk.ts";
+import { prepareSdk } from "./sdk.ts";
 
 /**
  * The resource options that Pulumi's SDK does not pass from a component to its children. The SDK
@@ -24,7 +24,7 @@ export const componentOptions = (
   formerTypes: readonly string[] = [],
   plainType?: string,
 ): pulumi.ComponentResourceOptions => {
-  void disableDebuggerOfNode20();
+  prepareSdk();
   const options = plainType === undefined ? given : withoutPlainAliases(given, plainType);
   const own = Object.entries(options).filter(([key]) => !FOR_CHILDREN.some((each) => each === key));
   const aliases = formerTypes.map((type) => ({ type }));

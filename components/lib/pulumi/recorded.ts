@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { childUrn, nameIn } from "../util/urn.ts";
 import {
   connection,
+  hasUpdateEnded,
   keepResourcesOnError,
   perRun,
   readState,
@@ -33,6 +34,8 @@ export const recordedState = perRun(async (): Promise<readonly StoredResource[]>
   for (let attempt = 1; ; attempt += 1) {
     const state = await readState().catch((error: Error) => error);
     if (!(state instanceof Error)) return state;
+    // After a failed step, the state is out of reach, and that step's error is the news.
+    if (hasUpdateEnded()) throw state;
     if (attempt === READ_ATTEMPTS || !hasMetWrite(state)) {
       throw refusal(`cannot read the stack's state: ${state.message}`);
     }

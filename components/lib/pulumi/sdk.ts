@@ -237,6 +237,25 @@ const sdkRequire = createRequire(createRequire(import.meta.url).resolve("@pulumi
 export const hasUpdateEnded = (): boolean =>
   sdkRequire("./runtime/state.js").getStore().terminated === true;
 
+/** Every exported component calls this function before an asynchronous check can throw. */
+export function prepareSdk(): void {
+  void disableDebuggerOfNode20();
+  // Only a program that the CLI has started is sure to have the SDK's listener for rejections.
+  const isFromCli = process.env.PULUMI_NODEJS_MONITOR !== undefined;
+  if (isFromCli && !process.listeners("unhandledRejection").includes(skipTraceOfLateCall))
+    process.prependListener("unhandledRejection", skipTraceOfLateCall);
+}
+
+/**
+ * Once Pulumi has ended an update, each further call to Pulumi fails, and the SDK would print 16
+ * lines for each call below the update's real error. This listener sets the SDK's own mark for an
+ * error that the CLI has reported. The program still fails.
+ */
+function skipTraceOfLateCall(error: unknown): void {
+  if (!hasUpdateEnded() || !(error instanceof Error) || !pulumi.isGrpcError(error)) return;
+  Reflect.get(error, "metadata")?.set("pulumi-error-already-reported", "true");
+}
+
 /**
  * Switches off the debugger that the SDK enables in every program, if the program runs on Node.js
  * 20. With a debugger, Node.js 20 visits every path through the promises that wait for an async
@@ -244,8 +263,7 @@ export const hasUpdateEnded = (): boolean =>
  * program until the machine has no memory left.
  *
  * The SDK uses the debugger only to name the file of a function that cannot be serialized, and
- * keeps the names of the files that are already loaded. Every exported component calls this function
- * before an asynchronous check can throw.
+ * keeps the names of the files that are already loaded.
  */
 export async function disableDebuggerOfNode20(): Promise<void> {
   if (!process.versions.node.startsWith("20.")) return;

@@ -132,6 +132,26 @@ describe("the Pulumi SDK's internals", function () {
     assert.deepEqual([stdout, stderr], ["unregistered\nin time\n", ""]);
   });
 
+  it("skip the trace of a call that fails after the update, but of no other error", () => {
+    const program = `
+      import grpc from "@grpc/grpc-js";
+      import * as pulumi from "@pulumi/pulumi";
+      import { isErrorAlreadyReported } from "@pulumi/pulumi/cmd/run/error.js";
+      import { prepareSdk } from "${PROJECT}/components/lib/pulumi/sdk.ts";
+      process.env.PULUMI_NODEJS_MONITOR = "127.0.0.1:1";
+      process.on("unhandledRejection", (error) => console.log(isErrorAlreadyReported(error)));
+      prepareSdk();
+      const fail = (code) => {
+        Promise.reject(Object.assign(new Error(), { code, metadata: new grpc.Metadata() }));
+        return new Promise(setImmediate);
+      };
+      await fail(grpc.status.UNAVAILABLE);
+      pulumi.runtime.terminateRpcs();
+      await fail(grpc.status.UNAVAILABLE);
+      await fail(grpc.status.INVALID_ARGUMENT);`;
+    assert.equal(runModule(program).stdout, "false\ntrue\nfalse\n");
+  });
+
   it("cause an error if a private field is missing, or ignoreChanges is read too early", () => {
     const changed = component("App", "changed");
     Reflect.deleteProperty(changed, "__data");
