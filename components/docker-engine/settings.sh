@@ -8,57 +8,90 @@
 
 CONFIG=/etc/docker/daemon.json
 
-# Succeeds if the engine needs custom address pools, and sets `endangered` to the address that would
-# become unreachable. Fails if the host's administrator has already chosen subnets in daemon.json.
-needs_pools() {
-  endangered=$(endangered_address)
-  [ -n "$endangered" ] && ! grep -Eqs '"(bip|bridge|default-address-pools)"' "$CONFIG"
-}
-
-check_pools() {
-  needs_pools || return 0
-  if [ -e "$CONFIG" ] || [ -L "$CONFIG" ] || [ -z "$(free_subnets)" ]; then
-    refuse "its default subnets would cut this host off from $endangered, so it was not installed; set default-address-pools in $CONFIG to unused ones"
-  fi
-  # shellcheck disable=SC2046 # one word a program
-  can_have $(pool_programs)
-}
-
-check_peers() {
-  hidden=$(hidden_peer)
-  [ -z "$hidden" ] ||
-    refuse "the host ${hidden% *} is unreachable, because it is in the subnet of ${hidden#* }; give one of them another address (default-address-pools in $CONFIG)"
-}
-
-# Prints python3 as a required program if the engine is for a cluster store, because restart.sh uses
-# Python to edit an existing daemon.json.
-pool_programs() { [ "${NEWEST:?}" -gt 20 ] || echo python3:python3; }
-
 # The driver local rotates without options. The Docker provider would take an engine's default
 # options for a change of every plain container.
 LOG_SETTING='"log-driver": "local"'
 
+check_peers() {
+  local peer_and_bridge
+  peer_and_bridge=$(print_hidden_peer) || exit
+  [ -z "$peer_and_bridge" ] ||
+    refuse "the host ${peer_and_bridge% *} is unreachable, because it is in the subnet of ${peer_and_bridge#* }; give one of them another address (default-address-pools in $CONFIG)"
+}
+
+# Refuses if the engine needs custom address pools, and dockernet cannot set them.
+check_pools() {
+  local address subnets
+  address=$(print_address_needing_pools) || exit
+  [ -n "$address" ] || return 0
+  subnets=$(free_subnets) || exit
+  if has_config || [ -z "$subnets" ]; then
+    refuse "its default subnets would cut this host off from $address, so it was not installed; set default-address-pools in $CONFIG to unused ones"
+  fi
+  if is_for_cluster_store; then can_have python3:python3; fi
+}
+
 write_settings() {
-  if needs_pools; then
+  local address
+  address=$(print_address_needing_pools) || exit
+  if [ -n "$address" ]; then
     check_pools
-    # shellcheck disable=SC2046 # one word a program
-    need_programs engine $(pool_programs)
-    pools=$(free_subnets | sed 's/.*/{"base": "&", "size": 22}/' | paste -sd , -)
-    write_config "{$LOG_SETTING, \"default-address-pools\": [$pools]}"
-    echo "${SUBJECT:?}: its default subnets would cut this host off from $endangered, so $CONFIG sets others" >&2
-  elif [ ! -e "$CONFIG" ] && [ ! -L "$CONFIG" ] && { [ -z "$(pool_programs)" ] || has_program python3; }; then
+    write_config_with_pools
+    echo "${SUBJECT:?}: its default subnets would cut this host off from $address, so $CONFIG sets others" >&2
+  elif ! has_config && is_config_editable; then
     write_config "{$LOG_SETTING}"
-  elif ! grep -qs '"log-' "$CONFIG"; then
+  elif ! has_setting '"log-'; then
     echo "${SUBJECT:?}: its containers' logs grow without limit; set $LOG_SETTING in $CONFIG" >&2
   fi
 }
 
+# Removes the daemon.json that write_settings created, unless someone has edited the file since.
+remove_settings() {
+  local written current
+  if [ ! -f "$STATE/daemon.json" ] || [ ! -f "$CONFIG" ]; then return; fi
+  written=$(cat "$STATE/daemon.json") || exit
+  current=$(cat "$CONFIG") || exit
+  if [ "$current" = "$written" ]; then rm "$CONFIG"; fi
+}
+
+# Prints the address that would become unreachable without custom address pools. Prints nothing if
+# there is no such address, or if the host's administrator has already chosen subnets.
+print_address_needing_pools() {
+  local address
+  address=$(endangered_address) || return
+  if [ -z "$address" ] || has_setting '"(bip|bridge|default-address-pools)"'; then return; fi
+  echo "$address"
+}
+
+has_config() { [ -e "$CONFIG" ] || [ -L "$CONFIG" ]; }
+
+# has_setting PATTERN: false also for a user who may not read daemon.json.
+has_setting() {
+  local settings
+  [ -r "$CONFIG" ] || return 1
+  settings=$(cat "$CONFIG") || exit
+  matches "$settings" "$1"
+}
+
+is_for_cluster_store() { [ "${NEWEST:?}" -le 20 ]; }
+
+# On an engine with a cluster store, restart.sh uses Python to edit an existing daemon.json.
+is_config_editable() { ! is_for_cluster_store || has_program python3; }
+
+write_config_with_pools() {
+  local subnets subnet pools=
+  if is_for_cluster_store; then need_programs engine python3:python3; fi
+  subnets=$(free_subnets) || exit
+  for subnet in $subnets; do
+    pools="${pools:+$pools,}{\"base\": \"$subnet\", \"size\": 22}"
+  done
+  write_config "{$LOG_SETTING, \"default-address-pools\": [$pools]}"
+}
+
+# write_config JSON
 write_config() {
   echo "$1" >"${STATE:?}/daemon.json"
   mkdir -p "${CONFIG%/*}"
   cp "$STATE/daemon.json" "$CONFIG"
   sync "$STATE/daemon.json" "$CONFIG"
 }
-
-# Removes the daemon.json that write_settings created, unless someone has edited the file since.
-remove_settings() { if cmp -s "$STATE/daemon.json" "$CONFIG"; then rm "$CONFIG"; fi; }

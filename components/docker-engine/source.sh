@@ -22,97 +22,110 @@ FORMER_HOME=/usr/local/lib/dockernet-engine
 LINKS="/usr/bin/docker /usr/bin/dockerd"
 UNIT_FILE=/etc/systemd/system/docker.service
 
-archive_url() { echo "${URL:?}" | sed "s/{arch}/$(uname -m)/g"; }
-
+# Refuses a host without Docker on which an installation would fail or do harm.
 check_install() {
   if has_engine; then return; fi
-  [ -d /run/systemd/system ] || refuse "it is not installed, and this host does not run systemd; install Docker yourself"
+  [ -d /run/systemd/system ] ||
+    refuse "it is not installed, and this host does not run systemd; install Docker yourself"
+  check_no_earlier_data
+  check_programs
+  has_apt || check_checksum
+  check_pools
+  check_kernel
+}
+
+check_no_earlier_data() {
+  local folder
   for folder in containers image volumes; do
     [ ! -e "/var/lib/docker/$folder" ] ||
       refuse "it is not installed, but /var/lib/docker has the data of an earlier one; install that version again, or move the folder away"
   done
-  # shellcheck disable=SC2046 # one word a program
-  can_have $(engine_programs) $(archive_programs)
-  has_apt || check_checksum
-  check_pools
-  [ "$(module_state xt_addrtype)" != missing ] ||
+}
+
+check_programs() {
+  local for_engine for_archive
+  for_engine=$(list_engine_programs) || exit
+  for_archive=$(archive_programs) || exit
+  # shellcheck disable=SC2086 # one word a program
+  can_have $for_engine $for_archive
+}
+
+# Prints the programs that Docker and the setup scripts need, as PROGRAM:PACKAGE.
+list_engine_programs() {
+  echo iptables:iptables ip:iproute2 curl:curl ps:procps
+  # Only the labs' checks need ping, so do not require ping on a host that has no apt to install it.
+  if has_apt; then echo ping:iputils-ping; fi
+  # If the kernel has AppArmor enabled, Docker cannot start containers without apparmor_parser.
+  if is_apparmor_enabled; then echo apparmor_parser:apparmor; fi
+}
+
+check_kernel() {
+  local availability
+  availability=$(module_state xt_addrtype) || exit
+  [ "$availability" != missing ] ||
     refuse "it cannot start without the kernel module xt_addrtype; install it (Enterprise Linux: dnf install kernel-modules-extra-$(uname -r))"
 }
 
 # Prints where to install Docker from: `package` or `archive`.
 choose_source() {
-  if has_apt; then
-    fetch_lists
-    major=$(candidate docker.io | cut -d . -f 1)
-    if [ "${major:-0}" -ge "${OLDEST:?}" ] && [ "${major:-0}" -le "${NEWEST:?}" ]; then
-      echo package
-      return
-    fi
+  if has_acceptable_package; then
+    echo package
+  else
+    check_checksum
+    echo archive
   fi
-  check_checksum
-  echo archive
 }
 
-# Prints the programs that Docker and the setup scripts need, as PROGRAM:PACKAGE. If the kernel has
-# AppArmor enabled, Docker cannot start containers without apparmor_parser.
-engine_programs() {
-  echo iptables:iptables ip:iproute2 curl:curl ps:procps
-  # Only the labs' checks need ping, so do not require ping on a host that has no apt to install it.
-  if has_apt; then echo ping:iputils-ping; fi
-  if [ -d /sys/kernel/security/apparmor ] && grep -qsx Y /sys/module/apparmor/parameters/enabled; then echo apparmor_parser:apparmor; fi
+has_acceptable_package() {
+  local version major
+  has_apt || return 1
+  fetch_lists
+  version=$(print_apt_candidate docker.io) || exit
+  [ -n "$version" ] || return 1
+  major=${version%%.*}
+  [ "$major" -ge "${OLDEST:?}" ] && [ "$major" -le "${NEWEST:?}" ]
 }
-
-# Succeeds if the host has no dockerd, or if its dockerd comes from the docker.io package that
-# dockernet installed. The installation may be incomplete.
-is_from_package() {
-  daemon=$(command -v dockerd) || return 0
-  case $daemon in /usr/local/* | /snap/*) return 1 ;; esac
-  status=$(status_of docker.io) || exit
-  [ "${status:-config-files}" != config-files ] && grep -Fqsx docker.io "${LEDGER:?}/installed"
-}
-
-# Succeeds if each Docker binary and the unit file is either missing or belongs to the archive that
-# dockernet installed. The installation may be incomplete.
-is_from_archive() {
-  for link in $LINKS $(command -v dockerd); do
-    [ ! -e "$link" ] || is_archive_link "$link" || return 1
-  done
-  [ ! -s "$UNIT_FILE" ] || is_archive_unit
-}
-
-is_archive_link() { [ "$(readlink "$1")" = "$ARCHIVE_HOME/${1##*/}" ]; }
-is_archive_unit() { grep -Fqs "$ARCHIVE_HOME" "$UNIT_FILE"; }
-
-is_archive_used() {
-  for link in $LINKS; do if is_archive_link "$link"; then return; fi; done
-  is_archive_unit
-}
-
-# If an earlier dockernet release unpacked Docker's archive under /usr/local/lib (FORMER_HOME), keep
-# using that folder.
-ARCHIVE_HOME=$FORMER_HOME
-[ -d "$ARCHIVE_HOME" ] || is_archive_used || ARCHIVE_HOME=$CURRENT_HOME
 
 install_package() {
+  local cli_version cli_package=docker.io
   # From Debian 13 on, the docker command is in the separate package docker-cli.
-  if candidate docker-cli >/dev/null; then command=docker-cli; else command=docker.io; fi
-  need_programs engine dockerd:docker.io "docker:$command"
+  cli_version=$(print_apt_candidate docker-cli) || exit
+  if [ -n "$cli_version" ]; then cli_package=docker-cli; fi
+  need_programs engine dockerd:docker.io "docker:$cli_package"
 }
 
 install_archive() {
-  # shellcheck disable=SC2046 # one word a program
-  need_programs engine $(archive_programs)
+  local programs link
+  programs=$(archive_programs) || exit
+  # shellcheck disable=SC2086 # one word a program
+  need_programs engine $programs
   unpack_archive docker "$ARCHIVE_HOME"
-  found=$("$ARCHIVE_HOME/dockerd" --version 2>&1) || refuse "the engine of $(shown_url) does not run here: $found"
-  case $found in "Docker version ${VERSION:?}"[!0-9]*) ;; *) refuse "$(shown_url) has $found, expected $VERSION" ;; esac
+  check_unpacked_version
   for link in $LINKS; do ln -sfn "$ARCHIVE_HOME/${link##*/}" "$link"; done
-  unit >"$UNIT_FILE"
+  print_unit >"$UNIT_FILE"
+}
+
+# archives.sh calls this function.
+archive_url() {
+  local machine
+  machine=$(uname -m) || return
+  echo "${URL:?}" | sed "s/{arch}/$machine/g"
+}
+
+check_unpacked_version() {
+  local banner
+  banner=$("$ARCHIVE_HOME/dockerd" --version 2>&1) ||
+    refuse "the engine of $(shown_url) does not run here: $banner"
+  case $banner in
+  "Docker version ${VERSION:?}"[!0-9]*) ;;
+  *) refuse "$(shown_url) has $banner, expected $VERSION" ;;
+  esac
 }
 
 # Prints docker.service for an engine from the archive. No containerd unit is needed, because
 # dockerd starts the archive's containerd itself. KillMode=process lets containers survive a restart
 # with live-restore.
-unit() {
+print_unit() {
   cat <<EOF
 [Unit]
 Description=Docker engine $VERSION
@@ -135,3 +148,55 @@ TasksMax=infinity
 WantedBy=multi-user.target
 EOF
 }
+
+# Succeeds if the host has no dockerd, or if its dockerd comes from the docker.io package that
+# dockernet installed. The installation may be incomplete.
+is_from_package() {
+  local daemon status
+  daemon=$(command -v dockerd) || return 0
+  case $daemon in /usr/local/* | /snap/*) return 1 ;; esac
+  status=$(status_of docker.io) || exit
+  case $status in '' | config-files) return 1 ;; esac
+  has_ledger_entry installed docker.io
+}
+
+# Succeeds if each Docker binary and the unit file is either missing or belongs to the archive that
+# dockernet installed. The installation may be incomplete.
+is_from_archive() {
+  local daemon program
+  daemon=$(command -v dockerd) || daemon=
+  for program in $LINKS $daemon; do
+    if [ -e "$program" ] && ! is_archive_link "$program"; then return 1; fi
+  done
+  [ ! -s "$UNIT_FILE" ] || has_archive_unit
+}
+
+# Succeeds if a symlink or the unit file refers to ARCHIVE_HOME.
+is_archive_used() {
+  local link
+  for link in $LINKS; do
+    if is_archive_link "$link"; then return; fi
+  done
+  has_archive_unit
+}
+
+# is_archive_link PATH
+is_archive_link() {
+  local target
+  [ -L "$1" ] || return 1
+  target=$(readlink "$1") || exit
+  [ "$target" = "$ARCHIVE_HOME/${1##*/}" ]
+}
+
+# False also for a user who may not read the unit file.
+has_archive_unit() {
+  local unit
+  [ -r "$UNIT_FILE" ] || return 1
+  unit=$(cat "$UNIT_FILE") || exit
+  contains "$unit" "$ARCHIVE_HOME"
+}
+
+# If an earlier dockernet release unpacked Docker's archive under /usr/local/lib (FORMER_HOME), keep
+# using that folder.
+ARCHIVE_HOME=$FORMER_HOME
+if [ ! -d "$ARCHIVE_HOME" ] && ! is_archive_used; then ARCHIVE_HOME=$CURRENT_HOME; fi

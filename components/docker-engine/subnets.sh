@@ -9,70 +9,112 @@
 
 ROUTES=/proc/net/route
 
-# Prints the client address of this SSH session, which is the workstation or a jump host. sudo
-# removes SSH_CONNECTION from the environment, so the variable is read from the parent processes.
-ssh_client() (
-  pid=$$
-  while [ "${pid:-0}" -gt 1 ]; do
-    tr '\0' '\n' 2>/dev/null <"/proc/$pid/environ" | sed -n 's/^SSH_CONNECTION=\([0-9.]*\) .*/\1/p' | grep . && break
-    pid=$(awk '$1 == "PPid:" { print $2 }' "/proc/$pid/status" 2>/dev/null) || break
-  done
-)
-
-# awk code that parses /proc/net/route, skipping default routes (/0 and /1). The file stores
-# addresses in hexadecimal with the octets reversed.
+# awk code that reads /proc/net/route into the arrays device, start, size and is_attached, skipping
+# default routes (/0 and /1). The file stores addresses in hexadecimal with the octets reversed.
 # shellcheck disable=SC2016 # fields of awk
 READ_ROUTES='
-  function digit(text, at) { return index("0123456789ABCDEF", substr(text, at, 1)) - 1 }
-  function from_hex(text, at, sum) { for (at = 7; at > 0; at -= 2) sum = sum * 256 + digit(text, at) * 16 + digit(text, at + 1); return sum }
-  function number(address, octet) { split(address, octet, "."); return ((octet[1] * 256 + octet[2]) * 256 + octet[3]) * 256 + octet[4] }
+  function hex_digit(text, position) {
+    return index("0123456789ABCDEF", substr(text, position, 1)) - 1
+  }
+  function from_hex(text, position, sum) {
+    for (position = 7; position > 0; position -= 2)
+      sum = sum * 256 + hex_digit(text, position) * 16 + hex_digit(text, position + 1)
+    return sum
+  }
+  function from_dotted(address, octets) {
+    split(address, octets, ".")
+    return ((octets[1] * 256 + octets[2]) * 256 + octets[3]) * 256 + octets[4]
+  }
   NR > 1 && from_hex($8) > 2 ^ 31 {
-    device[++routes] = $1; start[routes] = from_hex($2); size[routes] = 2 ^ 32 - from_hex($8); is_link[routes] = from_hex($3) == 0
+    route_count++
+    device[route_count] = $1
+    start[route_count] = from_hex($2)
+    size[route_count] = 2 ^ 32 - from_hex($8)
+    is_attached[route_count] = from_hex($3) == 0
   }'
-
-# Prints Docker's default subnets in the order in which Docker tries them, skipping subnets that
-# overlap a directly attached network. Each subnet is followed by `free`, by `routed` if the subnet
-# overlaps a route, or by a peer or SSH client address that lies in the subnet.
-default_subnets() {
-  awk -v needed="$(ssh_client) ${PEERS-}" "$READ_ROUTES"'
-    function judge(base, bits, first, end, use, each, address) {
-      first = number(base); end = first + 2 ^ (32 - bits); use = "free"
-      for (each = 1; each <= routes; each++) {
-        if (start[each] >= end || start[each] + size[each] <= first) continue
-        if (is_link[each]) return
-        use = "routed"
-      }
-      for (each = split(needed, address, " "); each > 0; each--) {
-        if (number(address[each]) >= first && number(address[each]) < end) use = address[each]
-      }
-      print base "/" bits, use
-    }
-    END {
-      for (n = 17; n <= 31; n++) judge("172." n ".0.0", 16)
-      for (n = 0; n < 256; n += 16) judge("192.168." n ".0", 20)
-    }' "$ROUTES"
-}
 
 # Prints a peer or SSH client address that docker0 or docker_gwbridge might cover. An address counts
 # as safe once four free subnets come before it: Docker needs two, and may skip subnets that contain
 # name servers.
-endangered_address() { default_subnets | awk '$2 == "free" { free++ } $2 ~ /^[0-9]/ && free < 4 && !told++ { print $2 }'; }
+endangered_address() {
+  local subnets
+  subnets=$(list_default_subnets) || return
+  echo "$subnets" | awk '
+    $2 == "free" { free_count++ }
+    $2 ~ /^[0-9]/ && free_count < 4 { print $2; exit }'
+}
 
-free_subnets() { default_subnets | sed -n 's/ free$//p'; }
+# Prints the default subnets that overlap no route, and contain no peer or SSH client.
+free_subnets() {
+  local subnets
+  subnets=$(list_default_subnets) || return
+  echo "$subnets" | sed -n 's/ free$//p'
+}
+
+# Prints Docker's default subnets in the order in which Docker tries them, skipping subnets that
+# overlap a directly attached network. Each subnet is followed by `free`, by `routed` if the subnet
+# overlaps a route, or by a peer or SSH client address that lies in the subnet.
+list_default_subnets() {
+  local ssh_client
+  ssh_client=$(print_ssh_client) || return
+  awk -v needed="$ssh_client ${PEERS-}" "$READ_ROUTES"'
+    function print_subnet(base, bits, first, end, use, route, peer, addresses, address) {
+      first = from_dotted(base)
+      end = first + 2 ^ (32 - bits)
+      use = "free"
+      for (route = 1; route <= route_count; route++) {
+        if (start[route] >= end || start[route] + size[route] <= first) continue
+        if (is_attached[route]) return
+        use = "routed"
+      }
+      for (peer = split(needed, addresses, " "); peer > 0; peer--) {
+        address = from_dotted(addresses[peer])
+        if (address >= first && address < end) use = addresses[peer]
+      }
+      print base "/" bits, use
+    }
+    END {
+      for (octet = 17; octet <= 31; octet++) print_subnet("172." octet ".0.0", 16)
+      for (octet = 0; octet < 256; octet += 16) print_subnet("192.168." octet ".0", 20)
+    }' "$ROUTES"
+}
+
+# Prints the client address of this SSH session, which is the workstation or a jump host. sudo
+# removes SSH_CONNECTION from the environment, so the variable is read from the parent processes.
+print_ssh_client() {
+  local pid="$$" variables client
+  while [ "${pid:-0}" -gt 1 ] && [ -r "/proc/$pid/status" ]; do
+    # The kernel may hide the environment of a process, even from root.
+    variables=$(tr '\0' '\n' 2>/dev/null <"/proc/$pid/environ") || variables=
+    client=$(echo "$variables" | sed -n 's/^SSH_CONNECTION=\([0-9.]*\) .*/\1/p') || return
+    if [ -n "$client" ]; then
+      echo "$client"
+      return
+    fi
+    pid=$(awk '$1 == "PPid:" { print $2 }' "/proc/$pid/status") || return
+  done
+}
 
 # Prints "ADDRESS BRIDGE" for a peer whose traffic the host already routes into docker0 or
 # docker_gwbridge.
-hidden_peer() {
+print_hidden_peer() {
   [ -n "${PEERS-}" ] || return 0
   awk -v peers="$PEERS" "$READ_ROUTES"'
+    function narrowest_route(address, route, offset, best) {
+      best = 0
+      for (route = 1; route <= route_count; route++) {
+        offset = from_dotted(address) - start[route]
+        if (offset < 0 || offset >= size[route]) continue
+        if (!best || size[route] < size[best]) best = route
+      }
+      return best
+    }
     END {
-      for (peer = split(peers, address, " "); peer > 0; peer--) {
-        best = 0
-        for (each = 1; each <= routes; each++) {
-          offset = number(address[peer]) - start[each]
-          if (offset >= 0 && offset < size[each] && (!best || size[each] < size[best])) best = each
-        }
-        if (device[best] ~ /^docker(0|_gwbridge)$/) { print address[peer], device[best]; exit }
+      for (peer = split(peers, addresses, " "); peer > 0; peer--) {
+        bridge = device[narrowest_route(addresses[peer])]
+        if (bridge !~ /^docker(0|_gwbridge)$/) continue
+        print addresses[peer], bridge
+        exit
       }
     }' "$ROUTES"
 }

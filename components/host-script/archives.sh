@@ -13,77 +13,105 @@
 # Downloads go to /var/cache because only root can write there.
 DOWNLOADS=/var/cache
 
+check_checksum() {
+  local pinned_sum
+  pinned_sum=$(checksum) || exit
+  [ -n "$pinned_sum" ] ||
+    refuse "there is no SHA-256 of an archive for this host's architecture ($(uname -m))"
+}
+
+# Prints the pinned SHA-256 for this host's architecture, or nothing if there is none.
 checksum() {
-  case $(print_architecture) in
+  local architecture
+  architecture=$(print_architecture) || return
+  case $architecture in
   amd64) echo "${SHA256_AMD64?}" ;;
   arm64) echo "${SHA256_ARM64?}" ;;
   esac
 }
 
-check_checksum() { [ -n "$(checksum)" ] || refuse "there is no SHA-256 of an archive for this host's architecture ($(uname -m))"; }
-
-# archive_programs: prints the programs that unpack_archive needs, as PROGRAM:PACKAGE pairs for
-# need_programs in packages.sh.
+# Prints the programs that unpack_archive needs, as PROGRAM:PACKAGE pairs for need_programs in
+# packages.sh.
 archive_programs() {
   echo curl:curl tar:tar
-  case ${URL:?} in https:*) ! command -v apt-get >/dev/null || echo update-ca-certificates:ca-certificates ;; esac
+  command -v apt-get >/dev/null || return 0
+  case ${URL:?} in https:*) echo update-ca-certificates:ca-certificates ;; esac
 }
-
-# shown_url: prints the archive's URL with the user, password and query masked. The masking also
-# handles a password with special characters that should have been percent-encoded.
-shown_url() { archive_url | sed 's|://.*[?#].*@.*|://***|; s|://.*@|://***@|; s|[?#].*|?***|'; }
-
-# fetch_archive FILE: downloads the archive to FILE, resuming a partial download. Without --globoff,
-# curl would print a URL that contains a bracket, including any password.
-fetch_archive() {
-  archive_url | sed 's/[\\"]/\\&/g; s/.*/url = "&"/' |
-    curl -fsSL --globoff --connect-timeout 15 --speed-limit 1000 --speed-time 30 -C - -o "$1" --config -
-}
-
-# download_error CODE OUTPUT: prints why curl failed, given curl's exit code and output.
-download_error() {
-  case ${URL#*://} in
-  # If the URL's user or password contains an unencoded /, ?, # or @, curl may mistake part of the
-  # password for the host name and print that part in its error. So curl's error is not shown.
-  *[/?#@]*@*) echo "curl ended with exit code $1; percent-encode any /, ?, # or @ in the user and password" ;;
-  *) echo "$2" | grep -m 1 '^curl: (' || echo "curl ended with exit code $1" ;;
-  esac
-}
-
-# download FILE: downloads the archive in up to five attempts. A partial file is kept, so that the
-# next run can resume the download.
-download() {
-  for attempt in 1 2 3 4 5; do
-    [ "$attempt" -eq 1 ] || sleep 2
-    code=0
-    error=$(fetch_archive "$1" 2>&1) || code=$?
-    case $code in
-    0) return ;;
-    3 | 22) rm -f "$1" && break ;; # a malformed URL or an HTTP error, which a retry does not change
-    33) rm -f "$1" ;;              # the server does not support ranges
-    esac
-  done
-  rmdir --ignore-fail-on-non-empty "${1%/*}"
-  refuse "$(shown_url) could not be downloaded: $(download_error "$code" "$error")"
-}
-
-sha256_of() { sha256sum <"$1" | cut -d ' ' -f 1; }
 
 # unpack_archive NAME FOLDER: downloads and verifies the archive, then recreates FOLDER with the
 # contents of the archive's top-level folder.
 unpack_archive() {
-  sum=$(checksum)
-  download_folder=$DOWNLOADS/dockernet-download-$1
-  part=$download_folder/$sum
+  local download_folder="$DOWNLOADS/dockernet-download-$1" target_folder="$2"
+  local pinned_sum actual_sum file
+  pinned_sum=$(checksum) || exit
+  file=$download_folder/$pinned_sum
   (umask 077 && mkdir -p "$download_folder")
-  if [ ! -e "$part" ] || [ "$(sha256_of "$part")" != "$sum" ]; then download "$part"; fi
-  found=$(sha256_of "$part")
-  if [ "$found" != "$sum" ]; then
-    rm -r "$download_folder"
-    refuse "$(shown_url) has the SHA-256 $found, expected $sum"
+  actual_sum=$(print_download_sum "$file") || exit
+  if [ "$actual_sum" != "$pinned_sum" ]; then
+    download_archive "$file"
+    actual_sum=$(print_download_sum "$file") || exit
   fi
-  rm -rf "$2"
-  mkdir -p "$2"
-  tar -xzf "$part" -C "$2" --strip-components 1 --no-same-owner
+  if [ "$actual_sum" != "$pinned_sum" ]; then
+    rm -r "$download_folder"
+    refuse "$(shown_url) has the SHA-256 $actual_sum, expected $pinned_sum"
+  fi
+  rm -rf "$target_folder"
+  mkdir -p "$target_folder"
+  tar -xzf "$file" -C "$target_folder" --strip-components 1 --no-same-owner
   rm -r "$download_folder"
 }
+
+# print_download_sum FILE: prints the file's SHA-256, or nothing if there is no such file.
+print_download_sum() {
+  local sum_and_name
+  [ -e "$1" ] || return 0
+  sum_and_name=$(sha256sum <"$1") || return
+  echo "${sum_and_name%% *}"
+}
+
+# download_archive FILE: makes up to five attempts. A partial file is kept, so that the next run can
+# resume the download.
+download_archive() {
+  local file="$1" attempt exit_code curl_output
+  for attempt in 1 2 3 4 5; do
+    [ "$attempt" -eq 1 ] || sleep 2
+    exit_code=0
+    curl_output=$(resume_download "$file" 2>&1) || exit_code=$?
+    case $exit_code in
+    0) return ;;
+    3 | 22) # A retry does not change a malformed URL or an HTTP error.
+      rm -f "$file"
+      break
+      ;;
+    33) rm -f "$file" ;; # The server does not support ranges.
+    esac
+  done
+  rmdir --ignore-fail-on-non-empty "${file%/*}"
+  refuse "$(shown_url) could not be downloaded: $(print_download_error "$exit_code" "$curl_output")"
+}
+
+# resume_download FILE: without --globoff, curl would print a URL that contains a bracket, including
+# any password.
+resume_download() {
+  local url curl_config
+  url=$(archive_url) || return
+  curl_config=$(echo "$url" | sed 's/[\\"]/\\&/g; s/.*/url = "&"/') || return
+  echo "$curl_config" | curl -fsSL --globoff --connect-timeout 15 \
+    --speed-limit 1000 --speed-time 30 -C - -o "$1" --config -
+}
+
+# print_download_error EXIT_CODE CURL_OUTPUT: prints why curl failed.
+print_download_error() {
+  case ${URL#*://} in
+  # If the URL's user or password contains an unencoded /, ?, # or @, curl may mistake part of the
+  # password for the host name and print that part in its error. So curl's error is not shown.
+  *[/?#@]*@*)
+    echo "curl ended with exit code $1; percent-encode any /, ?, # or @ in the user and password"
+    ;;
+  *) echo "$2" | grep -m 1 '^curl: (' || echo "curl ended with exit code $1" ;;
+  esac
+}
+
+# Prints the archive's URL with the user, password and query masked. The masking also handles a
+# password with special characters that should have been percent-encoded.
+shown_url() { archive_url | sed 's|://.*[?#].*@.*|://***|; s|://.*@|://***@|; s|[?#].*|?***|'; }

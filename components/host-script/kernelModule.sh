@@ -4,33 +4,55 @@
 # module_state NAME: prints `there` if the kernel module is available, `missing` if the module is
 # absent or disabled, and `unknown` if the host gives no way to find out.
 module_state() {
-  modules=/lib/modules/$(uname -r)
-  if [ -d "/sys/module/$1" ] || grep -qs "/$1\.ko" "$modules/modules.builtin"; then
-    state=there
-  elif [ -d "$modules" ] && command -v modprobe >/dev/null; then
-    if would_load "$1"; then state=there; else state=missing; fi
+  local module="$1" release modules_folder
+  release=$(uname -r) || return
+  modules_folder=/lib/modules/$release
+  if [ -d "/sys/module/$module" ] || grep -qs "/$module\.ko" "$modules_folder/modules.builtin"; then
+    echo there
+  elif [ ! -d "$modules_folder" ] || ! command -v modprobe >/dev/null; then
+    print_configured_module_state "$module" "$release"
+  elif is_module_loadable "$module"; then
+    echo there
   else
-    case $1 in
-    br_netfilter) option=BRIDGE_NETFILTER ;;
-    esp4) option=INET_ESP ;;
-    xt_addrtype) option=NETFILTER_XT_MATCH_ADDRTYPE ;;
-    *) option=$(echo "$1" | tr '[:lower:]' '[:upper:]') ;;
-    esac
-    case $(zcat /proc/config.gz 2>/dev/null | cat - "/boot/config-$(uname -r)" 2>/dev/null | grep -Em 1 "^(# )?CONFIG_${option}[= ]") in
-    *=y) state=there ;;
-    *" is not set") state=missing ;;
-    *) state=unknown ;;
-    esac
+    echo missing
   fi
-  echo "$state"
 }
 
-# would_load NAME: a dry run also succeeds for a module that modprobe.d has replaced with a command
-# such as /bin/false, so read the steps of the dry run.
-would_load() {
-  ! grep -qsx 1 /proc/sys/kernel/modules_disabled || return
+# print_configured_module_state NAME KERNEL_RELEASE: like module_state, but judges by the kernel's
+# build configuration. A host may have that configuration in either of two places, or in neither.
+print_configured_module_state() {
+  local option setting
+  case $1 in
+  br_netfilter) option=BRIDGE_NETFILTER ;;
+  esp4) option=INET_ESP ;;
+  xt_addrtype) option=NETFILTER_XT_MATCH_ADDRTYPE ;;
+  *) option=$(echo "$1" | tr '[:lower:]' '[:upper:]') || return ;;
+  esac
+  setting=$(zcat /proc/config.gz 2>/dev/null | cat - "/boot/config-$2" 2>/dev/null |
+    grep -Em 1 "^(# )?CONFIG_${option}[= ]") || setting=
+  case $setting in
+  *=y) echo there ;;
+  *" is not set") echo missing ;;
+  *) echo unknown ;;
+  esac
+}
+
+# is_module_loadable NAME: a dry run also succeeds for a module that modprobe.d has replaced with a
+# command such as /bin/false, so read the steps of the dry run.
+is_module_loadable() {
+  local steps replacements
+  if grep -qsx 1 /proc/sys/kernel/modules_disabled; then return 1; fi
   # A blacklist stops only the kernel's own requests, and Docker loads br_netfilter by name.
   [ "$1" = br_netfilter ] || set -- --use-blacklist "$1"
-  load_steps=$(modprobe --dry-run --verbose "$@" 2>/dev/null) || return
-  [ -n "$load_steps" ] && ! echo "$load_steps" | grep '^install ' | grep -Eqv 'modprobe|insmod'
+  steps=$(modprobe --dry-run --verbose "$@" 2>/dev/null) || return 1
+  [ -n "$steps" ] || return 1
+  replacements=$(echo "$steps" | sed -n '/modprobe/d; /insmod/d; /^install /p') || exit
+  [ -z "$replacements" ]
+}
+
+is_apparmor_enabled() {
+  local is_enabled
+  [ -d /sys/kernel/security/apparmor ] || return 1
+  read -r is_enabled 2>/dev/null </sys/module/apparmor/parameters/enabled || return 1
+  [ "$is_enabled" = Y ]
 }

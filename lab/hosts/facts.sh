@@ -51,7 +51,7 @@ engine() {
 # apparmor: prints whether apparmor_parser is installed, if the kernel has AppArmor enabled. The
 # engine needs apparmor_parser to load the AppArmor profile for containers.
 apparmor() {
-  [ -d /sys/kernel/security/apparmor ] && grep -qsx Y /sys/module/apparmor/parameters/enabled || return 0
+  is_apparmor_enabled || return 0
   if has_program apparmor_parser; then echo "apparmor there"; else echo "apparmor missing"; fi
 }
 

@@ -10,7 +10,7 @@
 . ../../../components/docker-engine/engine.sh
 
 installation() {
-  if is_ours && ! is_complete; then
+  if is_our_engine && ! is_installation_complete; then
     echo "installation repair"
   elif has_engine; then
     echo "installation none"

@@ -42,7 +42,7 @@ describe("the check for the kernel module esp4", () => {
   ] as const) {
     it(`${isLoadable ? "passes" : "fails"} with ${setting} in modprobe.d`, () => {
       program("modprobe", `echo '${steps.join("\n")}'`);
-      assert.equal(sh(`${script}\nwould_load esp4`).status, isLoadable ? 0 : 1);
+      assert.equal(sh(`${script}\nis_module_loadable esp4`).status, isLoadable ? 0 : 1);
     });
   }
 });
