@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Creates or updates a swarm service. The script runs on a manager and uses the Docker API, which
-# accepts a whole service as one JSON value.
+# accepts a whole service as one JSON value. up prints the id of the service, and a checksum of its
+# specification.
 #
 # Variables:
 #   NAME     the service's name
@@ -15,162 +16,112 @@
 . ../host-script/prelude.sh
 # shellcheck source=components/swarm-service/files.sh
 . ./files.sh
+# shellcheck source=components/swarm-service/tasks.sh
+. ./tasks.sh
 
 SUBJECT="swarm service ${NAME:?}"
 
-engine() { timeout 60 docker "$@" </dev/null; }
-inspect() { engine service inspect --format "$1" "$NAME" 2>/dev/null; }
-# look_up: succeeds if the service exists, and sets `version`, `id` and `owner`.
-look_up() {
-  engine_has service "$NAME" '{{.Version.Index}} {{.ID}} {{index .Spec.Labels "dockernet.project"}}/{{index .Spec.Labels "dockernet.stack"}}' || return
-  # shellcheck disable=SC2086 # a word each
-  set -- $found
-  version=$1 id=$2 owner=$3
-}
-
 check() {
   : "${CLUSTER:?}"
-  require_manager
-  id=
-  if look_up && [ "$owner" != "${OWNER:?}" ]; then refuse_foreign_object service "$NAME"; fi
-  each_file check_file
-}
-
-# task_problems: prints the status of the latest tasks that are not running as they should, followed
-# by the last log lines of a task that has exited.
-task_problems() {
-  listed=$(engine service ps --no-trunc --format '{{.ID}} {{.Name}} on {{.Node}}: {{.CurrentState}} {{.Error}}' "$NAME" 2>/dev/null |
-    grep -v ': Running \|: Shutdown ') || :
-  echo "$listed" | head -n 3 | cut -d ' ' -f 2- | paste -sd ';' - | cut -c 1-600
-  ended=$(echo "$listed" | grep ': Failed \|: Complete ' | head -n 1 | cut -d ' ' -f 1)
-  if [ -n "$ended" ] && said=$(timeout 10 docker service logs --raw --tail 10 "$ended" 2>&1 </dev/null) && [ -n "$said" ]; then
-    printf 'Its last output:\n%s\n' "$said"
-  fi
-}
-
-# tasks_have KEY [FILTER]: prints the distinct values of a JSON key across the service's tasks, on
-# one line.
-tasks_have() {
-  get "tasks?filters={\"service\":[\"$id\"]${2-}}" | grep -o "\"$1\":\"[a-z0-9]*\"" | cut -d '"' -f 4 | sort -u | paste -sd ' ' -
-}
-
-# runs: succeeds if all of the service's tasks are running. A task with a health check counts as
-# running only once it is healthy. A single API request returns both the update status and the task
-# counts.
-runs() {
-  now=$(get "services?status=true&filters={\"id\":[\"$id\"]}") || return 1
-  case $(printf '%s\n' "$now" | sed -n 's/.*"UpdateStatus":{"State":"\([a-z_]*\)".*/\1/p') in
-  updating | rollback_started) return 1 ;;
-  paused | rollback_paused | rollback_completed)
-    refuse "its update did not succeed: $(inspect '{{.UpdateStatus.Message}}'); $(task_problems)"
-    ;;
-  esac
-  tasks=$(printf '%s\n' "$now" | sed -n 's/.*"ServiceStatus":{"RunningTasks":\([0-9]*\),"DesiredTasks":\([0-9]*\).*/\1\/\2/p')
-  [ -n "$tasks" ] && [ "${tasks%/*}" = "${tasks#*/}" ] && [ "${tasks#*/}" -gt 0 ]
-}
-
-# stays: succeeds once the service's tasks have been running, with unchanged ids, for STAY seconds.
-# Seeing running tasks once is not enough: the engine replaces a task that exits, and a newly
-# accepted update has not stopped the old tasks yet.
-stays() {
-  if runs && ids=$(tasks_have ID ',"desired-state":["running"]') && [ -n "$ids" ] && [ "$ids" = "${same:-$ids}" ]; then
-    looks=$((looks + 1)) same=$ids
-  else
-    looks=0 same=
-  fi
-  [ "$looks" -gt $((2 * STAY)) ]
-}
-
-# is_done: succeeds if every task of a job has completed. Exits the script if a task has failed.
-is_done() {
-  tasks=$(tasks_have State)
-  case $tasks in
-  complete) ;;
-  *failed* | *rejected* | *orphaned*) refuse "its job failed: $(task_problems)" ;;
-  *) return 1 ;;
-  esac
-}
-
-is_ready() { if [ -n "${STAY-}" ]; then stays; else is_done; fi; }
-
-# await_tasks SEC create|update: waits up to SEC seconds for the tasks to become ready. On a
-# timeout, rolls an update back and exits with an error.
-await_tasks() {
-  looks=0 same=
-  if await "$1" is_ready; then return; fi
-  problem=$(task_problems)
-  if [ "$2" = update ]; then change_back; fi
-  refuse "its tasks are not ready after $1 s (${tasks:-none}): $problem"
-}
-
-# change_back: rolls back an update that timed out, as the engine does by itself when a new task
-# exits. The service then matches the Pulumi state again, which keeps the old arguments after a
-# failed update. The rollback is not awaited, because the engine may wait a minute for a task that
-# has no node.
-change_back() {
-  if [ "$(inspect '{{with .Spec.UpdateConfig}}{{.FailureAction}}{{end}}')" = rollback ]; then
-    engine service rollback --detach "$NAME" >/dev/null || :
-  fi
+  require_manager # Refuses unless this host is in a swarm whose managers answer.
+  read_service    # up uses the result too.
+  if [ -n "$service_id" ]; then check_service_owner; fi
+  for_each_file check_file # Refuses a missing or foreign secret or config.
 }
 
 up() {
-  if [ -z "${STAY-}" ]; then
-    if [ -n "$id" ] && [ "$VERB" = update ]; then # the job has run
-      echo "$id"
+  if is_job; then
+    if [ -n "$service_id" ] && [ "$VERB" = update ]; then # The job has run.
+      echo "$service_id"
       return
     fi
-    down
-    id=
+    down # A job runs only when its service is created.
+    service_id=
   fi
-  [ -z "$id" ] || existed
-  each_file create_file
-  if [ -n "$id" ]; then
-    # A rolling update pauses for DELAY seconds after each task, so wait that much longer per task
-    # for the service to become ready.
-    limit=$((${WITHIN:?} + ${DELAY:?} * $(engine service ps --quiet --filter desired-state=running "$NAME" | wc -l)))
-    printf '%s' "${SPEC:?}" | send "services/$NAME/update?version=$version" >/dev/null
-    await_tasks "$limit" update
+  [ -z "$service_id" ] || existed
+  for_each_file provide_file # Creates each secret and config, and writes its id into SPEC.
+  if [ -n "$service_id" ]; then
+    update_service
   else
-    created=$(printf '%s' "${SPEC:?}" | send services/create)
-    id=$(printf '%s\n' "$created" | sed -n 's/.*"ID":"\([a-z0-9]*\)".*/\1/p')
-    await_tasks "${WITHIN:?}" create
+    create_service
   fi
-  remove_files "${FILES-}"
-  echo "$id"
-  spec_sum
+  remove_files_except "${FILES-}"
+  echo "$service_id"
+  print_spec_checksum
 }
 
-# spec_sum: prints a checksum of the service's specification as the engine stores it. The engine
-# adds defaults to SPEC, so a manual change can only be detected by comparing with the checksum from
-# the last update.
-spec_sum() {
-  engine_says service inspect --format '{{json .Spec}}' "$NAME"
-  echo "spec $(echo "$found" | cksum | cut -d ' ' -f 1)"
-}
-
-# holds: probes the service for drift. A job never drifts, because the job has run even if its
-# service was removed since.
+# A job never drifts, because the job has run even if its service was removed since.
 holds() {
-  [ -n "${STAY-}" ] || return 0
+  local recorded_id="${PULUMI_COMMAND_STDOUT%%"$NEWLINE"*}"
+  local recorded_checksum="${PULUMI_COMMAND_STDOUT##*"$NEWLINE"}"
+  local checksum
+  if is_job; then return; fi
   require_manager
-  look_up || lost "it is missing"
-  [ "$owner" = "${OWNER:?}" ] || refuse_foreign_object service "$NAME"
-  [ "$id" = "$(echo "$PULUMI_COMMAND_STDOUT" | head -n 1)" ] || lost "it was recreated"
-  sum=$(spec_sum)
-  [ "$sum" = "$(echo "$PULUMI_COMMAND_STDOUT" | tail -n 1)" ] || drifted "it was changed by hand"
+  read_service
+  [ -n "$service_id" ] || lost "it is missing"
+  check_service_owner
+  [ "$service_id" = "$recorded_id" ] || lost "it was recreated"
+  checksum=$(print_spec_checksum) || exit
+  [ "$checksum" = "$recorded_checksum" ] || drifted "it was changed by hand"
+}
+
+down() {
+  in_swarm || return 0
+  read_service
+  if [ -n "$service_id" ] && [ "$service_owner" = "$OWNER" ]; then
+    run_docker service rm "$NAME" >/dev/null
+    # The containers outlive the service briefly, and keep its networks and volumes in use.
+    await 30 has_no_container || :
+  fi
+  remove_files_except ""
+}
+
+is_job() { [ -z "${STAY-}" ]; }
+
+# Sets service_version, service_id and service_owner, all to nothing if there is no such service.
+read_service() {
+  local project='{{index .Spec.Labels "dockernet.project"}}'
+  local stack='{{index .Spec.Labels "dockernet.stack"}}'
+  local fields
+  fields=$(inspect_object service "$NAME" "{{.Version.Index}} {{.ID}} $project/$stack") || exit
+  read -r service_version service_id service_owner <<EOT
+$fields
+EOT
+}
+
+check_service_owner() {
+  [ "$service_owner" = "${OWNER:?}" ] || refuse_foreign_object service "$NAME"
+}
+
+update_service() {
+  local task_count limit_sec
+  task_count=$(print_task_count) || exit
+  # A rolling update pauses for DELAY seconds after each task.
+  limit_sec=$((${WITHIN:?} + ${DELAY:?} * task_count))
+  post_json "services/$NAME/update?version=$service_version" "${SPEC:?}" >/dev/null
+  await_tasks "$service_id" "$limit_sec" update # Rolls the update back after a timeout.
+}
+
+# Sets service_id.
+create_service() {
+  local response
+  response=$(post_json services/create "${SPEC:?}") || exit
+  service_id=$(echo "$response" | sed -n 's/.*"ID":"\([a-z0-9]*\)".*/\1/p') || exit
+  await_tasks "$service_id" "${WITHIN:?}" create
+}
+
+# Prints a checksum of the service's specification as the engine stores it. The engine adds defaults
+# to SPEC, so a manual change can only be detected by comparing with the checksum from the last
+# update.
+print_spec_checksum() {
+  local stored_spec sum_and_size
+  stored_spec=$(ask_engine service inspect --format '{{json .Spec}}' "$NAME") || exit
+  sum_and_size=$(echo "$stored_spec" | cksum) || exit
+  echo "spec ${sum_and_size%% *}"
 }
 
 has_no_container() {
-  [ "$(get "containers/json?all=true&filters={\"label\":[\"com.docker.swarm.service.name=$NAME\"]}")" = "[]" ]
-}
-
-# down: removes the service and waits for its containers to go. The containers outlive the service
-# briefly, and keep the service's networks and volumes in use until then.
-down() {
-  if ! in_swarm; then return; fi
-  if look_up && [ "$owner" = "$OWNER" ]; then
-    engine service rm "$NAME" >/dev/null
-    await 30 has_no_container || :
-  fi
-  remove_files ""
+  local label="com.docker.swarm.service.name=$NAME" containers
+  containers=$(get "containers/json?all=true&filters={\"label\":[\"$label\"]}") || return
+  [ "$containers" = "[]" ]
 }
