@@ -12,71 +12,86 @@ BASE=${NAME:?}-base
 
 check() { require_program docker docker.io; }
 
+up() {
+  block_engine_restarts
+  if object_exists image "$NAME"; then
+    existed
+  elif [ -z "${FILES-}" ]; then
+    with_name_lock pull_as "$NAME"
+  else
+    object_exists image "$BASE" || with_name_lock pull_as "$BASE"
+    build_image
+  fi
+  with_name_lock remove_names_except "$NAME" "$BASE" # Removes the names of earlier versions.
+  ask_engine image inspect --format '{{.Id}}' "$NAME"
+}
+
+holds() { has_recorded_image || lost "it is missing"; }
+
+down() { remove_image; }
+
 # pull_as NAME: pulls the image that the variable PULLED refers to, unless the engine has it, and
 # tags the image as NAME. The image also keeps its registry name only if the host already had the
 # image.
 pull_as() {
-  if engine_has image "${PULLED:?}" '{{.Id}}'; then
-    engine_says tag "$found" "$1"
-  else
-    engine_says image ls --quiet --no-trunc "$(echo "${PULLED%@*}" | sed 's,:[^/]*$,,')"
-    before=$found
-    said=$(docker pull --quiet "$PULLED" 2>&1 </dev/null) || refuse "this host cannot pull $PULLED: $said
-${ADVICE-}"
-    engine_says tag "$PULLED" "$1"
-    engine_says image inspect --format '{{.Id}}' "$1"
-    echo "$before" | grep -Fqx "$found" || engine_says image rm "$PULLED"
+  local name="$1" image_id repository earlier_ids error
+  image_id=$(inspect_object image "${PULLED:?}" '{{.Id}}') || exit
+  if [ -n "$image_id" ]; then
+    ask_engine tag "$image_id" "$name" >/dev/null
+    return
   fi
+  repository=$(echo "${PULLED%@*}" | sed 's,:[^/]*$,,') || exit
+  earlier_ids=$(ask_engine image ls --quiet --no-trunc "$repository") || exit
+  error=$(docker pull --quiet "$PULLED" 2>&1 </dev/null) ||
+    refuse "this host cannot pull $PULLED: $error$NEWLINE${ADVICE-}"
+  ask_engine tag "$PULLED" "$name" >/dev/null
+  image_id=$(ask_engine image inspect --format '{{.Id}}' "$name") || exit
+  has_line "$earlier_ids" "$image_id" || ask_engine image rm "$PULLED" >/dev/null
 }
 
-# build_network: prints the network mode for a build. The host network is preferred because it has
-# the right MTU and name servers, but an engine with userns-remap refuses the host network.
-build_network() {
-  engine_says info --format '{{.SecurityOptions}}'
-  case $found in *name=userns*) echo default ;; *) echo host ;; esac
+# Builds the image with the engine's classic builder. BuildKit is avoided because it needs a plugin
+# that most hosts lack, and leaves a build cache that no environment owns.
+build_image() {
+  local context="${dockernet_scratch:?}/context" log="$dockernet_scratch/build"
+  local network last_lines exit_code=0
+  write_build_context "$context"
+  network=$(print_build_network) || exit
+  DOCKER_BUILDKIT=0 docker build --no-cache --force-rm --network "$network" \
+    --build-arg "BASE=$BASE" --tag "$NAME" "$context" >"$log" 2>&1 </dev/null || exit_code=$?
+  with_name_lock remove_build_stages "$log"
+  if [ "$exit_code" -eq 0 ]; then return; fi
+  last_lines=$(tail -n 10 "$log" | tr -d '\000-\011\013-\037')
+  refuse "this host cannot build it:$NEWLINE$last_lines$NEWLINE${ADVICE-}"
 }
 
-# build: builds the image with the engine's classic builder. BuildKit is avoided because it needs a
-# plugin that most hosts lack, and leaves a build cache that no environment owns.
-build() {
-  context=${dockernet_scratch:?}/context log=$dockernet_scratch/build
-  mkdir "$context"
-  echo "$FILES" | while read -r file content; do echo "$content" | base64 -d >"$context/$file"; done
-  network=$(build_network)
-  status=0
-  DOCKER_BUILDKIT=0 docker build --no-cache --force-rm --network "$network" --build-arg "BASE=$BASE" --tag "$NAME" "$context" \
-    >"$log" 2>&1 </dev/null || status=$?
-  in_turn remove_stages "$log"
-  [ "$status" -eq 0 ] || refuse "this host cannot build it:
-$(tail -n 10 "$log" | tr -d '\000-\011\013-\037')
-${ADVICE-}"
-}
-
-# remove_stages LOG: removes the dangling images that the build log mentions, which are left by
-# earlier stages or by a failed build. The build uses no cache, so no other build shares these
-# images.
-remove_stages() {
-  engine_says image ls --quiet --filter dangling=true
-  for id in $found; do
-    if grep -Fqx " ---> $id" "$1"; then engine_says image rm "$id"; fi
+# write_build_context FOLDER
+write_build_context() {
+  local file content
+  mkdir "$1"
+  echo "$FILES" | while read -r file content; do
+    echo "$content" | base64 -d >"$1/$file"
   done
 }
 
-up() {
-  eval "$ENGINE_IN_USE"
-  if engine_has image "$NAME" '{{.Id}}'; then
-    existed
-  elif [ -z "${FILES-}" ]; then
-    in_turn pull_as "$NAME"
-  else
-    engine_has image "$BASE" '{{.Id}}' || in_turn pull_as "$BASE"
-    build
-  fi
-  in_turn remove_names "$NAME" "$BASE"
-  engine_says image inspect --format '{{.Id}}' "$NAME"
-  echo "$found"
+# The host network is preferred because it has the right MTU and name servers, but an engine with
+# userns-remap refuses the host network.
+print_build_network() {
+  local security_options
+  security_options=$(ask_engine info --format '{{.SecurityOptions}}') || exit
+  case $security_options in
+  *name=userns*) echo default ;;
+  *) echo host ;;
+  esac
 }
 
-holds() { is_as_printed || lost "it is missing"; }
-
-down() { remove_image; }
+# remove_build_stages LOG: removes the dangling images that the build log mentions, which are left
+# by earlier stages or by a failed build. The build uses no cache, so no other build shares these
+# images.
+remove_build_stages() {
+  local stage_ids dangling_ids image_id
+  stage_ids=$(sed -n 's/^ ---> //p' "$1") || exit
+  dangling_ids=$(ask_engine image ls --quiet --filter dangling=true) || exit
+  for image_id in $dangling_ids; do
+    if has_line "$stage_ids" "$image_id"; then ask_engine image rm "$image_id" >/dev/null; fi
+  done
+}

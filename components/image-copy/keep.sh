@@ -11,16 +11,17 @@
 . ../host-script/engineInUse.sh
 
 SUBJECT="image ${IMAGE:?}"
-eval "$ENGINE_IN_USE"
+block_engine_restarts
 
-check() { docker image inspect "$IMAGE" >/dev/null || refuse "it was sent, and is not on this engine"; }
+check() { object_exists image "$IMAGE" || refuse "it was sent, and is not on this engine"; }
 
 up() { echo "$IMAGE"; }
 
-# down: removes the image, unless the image has a name or a container uses it. Images are sent
-# without a name, so an image with a name belongs to the host's owner.
+# Removes the image, unless the image has a name or a container uses it. Images are sent without a
+# name, so an image with a name belongs to the host's owner.
 down() {
-  if engine_has image "$IMAGE" '{{len .RepoTags}} {{len .RepoDigests}}' && [ "$found" = "0 0" ]; then
-    docker image rm "$IMAGE" >/dev/null 2>&1 || :
-  fi
+  local name_counts
+  name_counts=$(inspect_object image "$IMAGE" '{{len .RepoTags}} {{len .RepoDigests}}') || exit
+  [ "$name_counts" = "0 0" ] || return 0
+  docker image rm "$IMAGE" >/dev/null 2>&1 || : # The engine refuses if the image is in use.
 }

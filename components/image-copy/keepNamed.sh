@@ -7,16 +7,16 @@
 . ../host-image/names.sh
 
 check() {
-  eval "$ENGINE_IN_USE"
-  engine_has image "${IMAGE:?}" '{{.Id}}' || refuse "it was sent, and is not on this engine"
+  block_engine_restarts
+  object_exists image "${IMAGE:?}" || refuse "it was sent, and is not on this engine"
 }
 
 up() {
-  engine_says tag "$IMAGE" "${NAME:?}"
-  in_turn remove_names "$NAME"
+  ask_engine tag "$IMAGE" "${NAME:?}" >/dev/null
+  with_name_lock remove_names_except "$NAME" # Removes the names of earlier versions.
   echo "$IMAGE"
 }
 
-holds() { is_as_printed || drifted "its name is missing"; }
+holds() { has_recorded_image || drifted "its name is missing"; }
 
 down() { remove_image; }

@@ -39,7 +39,10 @@ describe("on a host whose sudo leaves /usr/local out of PATH", () => {
       SUDO: "sudo -n",
     });
     const script = readScript(urlOf("components/image-copy/send.sh"));
-    assert.match(sh(`${login}\n${script}\nENGINE_IN_USE=:; there '${TELL}'`).stdout, COMPLETE);
+    assert.match(
+      sh(`${login}\n${script}\nENGINE_IN_USE=:; run_on_remote_engine '${TELL}'`).stdout,
+      COMPLETE,
+    );
   });
 
   it("the `lab` command's SSH calls, facts and captures get /usr/local/bin appended to PATH", async () => {
