@@ -11,8 +11,8 @@ set -eu
 while IFS= read -r path; do
   case $path in
   /*) ;;
-  .) path=$managed ;;
-  *) path=$managed/$path ;;
+  .) path=$MANAGED_FOLDER ;;
+  *) path=$MANAGED_FOLDER/$path ;;
   esac
   if is_missing "$path"; then
     echo "missing $path"
@@ -25,13 +25,15 @@ LINES
 
 if [ -n "$MOUNTS" ]; then
   read_records
-  changed_files
-  last_wanted=$(stored wanted)
-  dropped_files | while read -r action _ path; do
+  list_changed_files
+  last_wanted=$(print_record wanted)
+  dropped_files=$(list_dropped_files)
+  echo "$dropped_files" | while read -r action _ path; do
+    [ -n "$action" ] || continue
     # A retained file stays in the manifest, but is reported only by the update that drops the file.
-    if [ "$action" = remove ] || [ ! -e "$home/wanted" ] || has_line "$last_wanted" "$path"; then
+    if [ "$action" = remove ] || [ ! -e "$RECORDS/wanted" ] || has_line "$last_wanted" "$path"; then
       echo "$action $path"
     fi
   done
 fi
-echo "managed $managed"
+echo "managed $MANAGED_FOLDER"

@@ -122,6 +122,14 @@ describe("copying a Compose project's files to a host (copies.sh)", function () 
     );
   });
 
+  it("fails the probe, and does not report the copies as lost, if cksum fails", () => {
+    hostFolder = scratchFolder();
+    succeeds("up", FILES);
+    fakes.program("cksum", "exit 1");
+    const { status, stderr } = run("holds", FILES);
+    assert.deepEqual([status, stderr], [1, ""]);
+  });
+
   it("applies local changes and deletions on update, and keeps the same id", () => {
     const id = succeeds("up", FILES);
     assert.equal(succeeds("update", { "app.conf": "two" }), id);
