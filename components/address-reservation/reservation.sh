@@ -120,8 +120,8 @@ holder() {
 listening() {
   echo "$2" | grep . |
     awk -v address="${1%:*}" '{ sub(/:[0-9]+$/, "", $4); sub(/%.*/, "", $4)
-      if (address == "0.0.0.0" || $4 == address || $4 == "0.0.0.0" || $4 == "*" || $4 == "[::]") found = 1 }
-      END { exit !found }'
+      if (address == "0.0.0.0" || $4 == address || $4 == "0.0.0.0" || $4 == "*" || $4 == "[::]") is_taken = 1 }
+      END { exit !is_taken }'
 }
 
 # is_local ADDRESS: succeeds if a process on this host can bind to ADDRESS.
@@ -224,12 +224,12 @@ check() {
   [ -z "$moved" ] || refuse "$moved until this update is done; change one of the two first, then the other"
   # Ignore exit code 3 of the conflict search, which means that the engine did not list its subnets.
   # Docker itself refuses to create a network whose subnet overlaps another Docker network.
-  found=$(obstacles) || case $? in
+  conflicts=$(obstacles) || case $? in
   3) ;;
   4) refuse "cannot determine which subnets and ports are free; check that ip route and ss work here" ;;
   *) refuse "cannot determine which names are free on the engine; check that docker ps works here" ;;
   esac
-  first=$(echo "$found" | head -n 1)
+  first=$(echo "$conflicts" | head -n 1)
   case $first in
   '') ;;
   subnet/* | address/* | port/*) refuse "${first#* }; choose another in its settings" ;;

@@ -11,28 +11,35 @@
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/engineObjects.sh
 . ../host-script/engineObjects.sh
+# shellcheck source=components/host-script/text.sh
+. ../host-script/text.sh
 
 SUBJECT="volume ${NAME:?}"
 
 check() {
+  local format='{{index .Labels "dockernet.project"}}/{{index .Labels "dockernet.stack"}}' mark
   [ "$VERB" = up ] || return 0
   # Pulumi's Docker provider works without the docker command, so skip checking the volume's owner
   # if that command is not installed.
-  if ! command -v docker >/dev/null; then
+  if ! has_program docker; then
     echo "$SUBJECT: not checked for another owner, because the program docker is missing"
     return
   fi
-  engine_has volume "$NAME" '{{index .Labels "dockernet.project"}}/{{index .Labels "dockernet.stack"}}' || return 0
-  mark=$found
+  mark=$(inspect_object volume "$NAME" "$format") || exit
+  [ -n "$mark" ] || return 0 # The engine has no such volume.
   # Volumes that earlier dockernet releases created have no owner labels. Accept such a volume if
   # the container that it is meant for (CONTAINER) already mounts it.
-  if [ "$mark" = / ]; then
-    engine_says ps --all --filter "volume=$NAME" --format '{{.Names}}'
-    if printf '%s\n' "$found" | grep -Fqx "${CONTAINER:?}"; then return; fi
-  fi
+  if [ "$mark" = / ] && is_mounted_by "${CONTAINER:?}"; then return; fi
   [ "$mark" != "${CREATOR-}" ] || return 0
   must_own "$mark" "docker volume rm $NAME; the volume may be the only copy of its data"
 }
 
 up() { :; }
 down() { :; }
+
+# is_mounted_by CONTAINER
+is_mounted_by() {
+  local containers
+  containers=$(ask_engine ps --all --filter "volume=$NAME" --format '{{.Names}}') || exit
+  has_line "$containers" "$1"
+}

@@ -18,59 +18,77 @@
 SUBJECT="environment ${OWNER:?}"
 STACK=${OWNER##*/}
 
-# deny MESSAGE CODE FIX: exits with CODE after printing MESSAGE, and FIX on a separate line.
-deny() {
-  refuse "$1
-$3" "$2"
-}
+check() { check_same_engine; }
+up() { echo "$current_engine $OWNER"; }
+down() { :; }
 
-# engine [NAME]: prints "ID DATA_ID HOST_NAME ADDRESS" for the current engine. NAME describes the
-# recorded engine in error messages. The engine's id alone is not enough: up to Docker 24.0 the id
-# comes from a key in /etc/docker, which survives the loss of all containers and is shared by all
-# engines on a host. DATA_ID is the id of the network `none`, which Docker creates once per data
-# directory.
-engine() {
-  if ! data=$(timeout 10 docker network inspect --format '{{.Id}}' none 2>&1); then
-    error=$(echo "$data" | tail -n 1)
-    case $error in
-    "Error response from daemon: "*) deny "the Docker engine at ${ADDRESS:?} fails requests: ${error#*daemon: }" 4 "restart it (systemctl restart docker)" ;;
-    esac
-    refuse "no Docker engine answers at ${ADDRESS:?}${1:+, and it is on the engine of $1}: $error" 3
-  fi
-  told=$(timeout 10 docker info --format "{{.ID}} $data {{.Name}} $ADDRESS") || told=
-  echo "$told" | grep -Ex '[^ ]+ [0-9a-f]{64} [^ ]+ [^ ]+' || refuse "the Docker engine at $ADDRESS does not report its id" 3
-}
-
-# name ID DATA HOST ADDRESS: prints a description of an engine for error messages.
-name() { echo "$3 at $4 (id $(echo "$1" | cut -c 1-9), data $(echo "$2" | cut -c 1-12))"; }
-
-# Fails if the docker command and Pulumi's Docker provider would use different engines. The command,
-# which the scripts use, follows the current docker context, but the provider does not.
-one_engine() {
-  [ -z "${DOCKER_HOST:-}${DOCKER_CONTEXT:-}" ] || return 0
-  beside=$(timeout 10 docker --host "$ADDRESS" network inspect --format '{{.Id}}' none 2>&1) || :
-  case $found in
-  *" $beside "*) ;;
-  *) deny "docker uses the engine of the current docker context, and Pulumi the one at $ADDRESS" 1 \
-    "set DOCKER_HOST to the address of one of them (docker context ls)" ;;
-  esac
-}
-
-same_engine() {
-  # shellcheck disable=SC2086 # a word each
+# Refuses unless the current engine is the recorded engine, if there is a record. Sets
+# current_engine to "ID DATA_ID HOST_NAME ADDRESS".
+# shellcheck disable=SC2086 # one word a field
+check_same_engine() {
+  local recorded_description='' fix
   set -- ${PULUMI_COMMAND_STDOUT:-}
-  found=$(engine ${1:+"$(name "$@")"})
-  one_engine
-  case $found in
-  "${1:-} ${2:-} "*) return ;;
-  esac
+  if [ $# -gt 0 ]; then recorded_description=$(describe_engine "$@"); fi
+  current_engine=$(print_current_engine "$recorded_description") || exit
+  check_context_matches_provider
   [ $# -gt 0 ] || return 0
-  if [ "$4" = "$ADDRESS" ]; then fix="if that one is gone for good,"; else fix="set DOCKER_HOST=$4 to use it there, or"; fi
-  # shellcheck disable=SC2086 # a word each
-  deny "it is on the Docker engine of $(name "$@"), and this is the engine of $(name $found)" 1 \
+  case $current_engine in "$1 $2 "*) return ;; esac
+  if [ "$4" = "$ADDRESS" ]; then
+    fix="if that one is gone for good,"
+  else
+    fix="set DOCKER_HOST=$4 to use it there, or"
+  fi
+  refuse_with_fix 1 \
+    "it is on the Docker engine of $recorded_description, and this is the engine of $(describe_engine $current_engine)" \
     "$fix move the environment to this engine by npx lab recover $STACK --move"
 }
 
-check() { same_engine; }
-up() { echo "$found $OWNER"; }
-down() { :; }
+# describe_engine ID DATA_ID HOST_NAME ADDRESS: prints a description for error messages.
+describe_engine() { printf '%s at %s (id %.9s, data %.12s)\n' "$3" "$4" "$1" "$2"; }
+
+# print_current_engine RECORDED_DESCRIPTION: prints "ID DATA_ID HOST_NAME ADDRESS". The engine's id
+# alone is not enough: up to Docker 24.0 the id comes from a key in /etc/docker, which survives the
+# loss of all containers and is shared by all engines on a host.
+print_current_engine() {
+  local data_id fields
+  data_id=$(print_data_id) || refuse_failed_request "$data_id" "$1"
+  fields=$(timeout 10 docker info --format "{{.ID}} $data_id {{.Name}} $ADDRESS") || fields=
+  echo "$fields" | grep -Ex '[^ ]+ [0-9a-f]{64} [^ ]+ [^ ]+' ||
+    refuse "the Docker engine at $ADDRESS does not report its id" 3
+}
+
+# print_data_id [DOCKER_OPTION...]: prints the id of the network `none`, which Docker creates once
+# per data directory. If docker fails, prints its error and fails.
+print_data_id() { timeout 10 docker "$@" network inspect --format '{{.Id}}' none 2>&1; }
+
+# refuse_failed_request DOCKER_OUTPUT RECORDED_DESCRIPTION: the description may be empty.
+refuse_failed_request() {
+  local error
+  error=$(echo "$1" | tail -n 1)
+  case $error in
+  "Error response from daemon: "*)
+    refuse_with_fix 4 "the Docker engine at ${ADDRESS:?} fails requests: ${error#*daemon: }" \
+      "restart it (systemctl restart docker)"
+    ;;
+  esac
+  refuse "no Docker engine answers at ${ADDRESS:?}${2:+, and it is on the engine of $2}: $error" 3
+}
+
+# Refuses if the docker command and Pulumi's Docker provider would use different engines. The
+# command, which the scripts use, follows the current docker context, but the provider does not.
+check_context_matches_provider() {
+  local provider_data_id
+  [ -z "${DOCKER_HOST:-}${DOCKER_CONTEXT:-}" ] || return 0
+  # The context's engine has just answered, so an address that does not answer is another engine's.
+  provider_data_id=$(print_data_id --host "$ADDRESS") || :
+  case $current_engine in *" $provider_data_id "*) return ;; esac
+  refuse_with_fix 1 \
+    "docker uses the engine of the current docker context, and Pulumi the one at $ADDRESS" \
+    "set DOCKER_HOST to the address of one of them (docker context ls)"
+}
+
+# refuse_with_fix CODE MESSAGE FIX: exits with CODE after printing MESSAGE, and FIX on its own line.
+refuse_with_fix() {
+  refuse "$2
+$3" "$1"
+}

@@ -71,7 +71,7 @@ export async function engineProblem(
   const OWNER = environmentOwnerMark(environment);
   const known = recordedOutput(printed);
   const ADDRESS = env.DOCKER_HOST || process.env.DOCKER_HOST || DEFAULT_ENGINE;
-  const input = `set -eu\n${assignments({ OWNER, ADDRESS })}\n${readScript(SCRIPT)}\nsame_engine\n`;
+  const input = `set -eu\n${assignments({ OWNER, ADDRESS })}\n${readScript(SCRIPT)}\ncheck_same_engine\n`;
   return run("sh", ["-s"], { env: { ...env, PULUMI_COMMAND_STDOUT: known }, input }).then(
     () => undefined,
     (error) => {
