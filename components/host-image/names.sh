@@ -38,14 +38,23 @@ remove_image() {
     echo "$SUBJECT: a container uses it, so it stays; remove it later: docker image rm $names_in_use" >&2
 }
 
+has_name_lock=
+
 # with_name_lock COMMAND...: runs the command under a lock, so that only one script at a time
 # changes image names. Builds share base images, so without the lock a script could mistake a base
 # image that another script just pulled for an image that the host already had. The lock is taken on
 # /var/lib, which every user can open.
 with_name_lock() {
+  # If up fails under the lock, down runs in a subshell of the shell that still holds the lock.
+  if [ -n "$has_name_lock" ]; then
+    "$@"
+    return
+  fi
   exec 7</var/lib
   if has_program flock; then flock 7; fi
+  has_name_lock=yes
   "$@"
+  has_name_lock=
   exec 7<&-
 }
 

@@ -14,13 +14,22 @@
 #   shared      the packages whose settings or data were on the host before dockernet installed them
 LEDGER=/var/lib/dockernet-packages
 
+has_install_lock=
+
 # locked COMMAND...: runs the command under a host-wide lock, so that only one script at a time
 # installs or removes programs.
 locked() {
+  # If up fails under the lock, down runs in a subshell of the shell that still holds the lock.
+  if [ -n "$has_install_lock" ]; then
+    "$@"
+    return
+  fi
   exec 9</usr/local
   flock -w 1200 9 ||
     refuse "another script on this host has been installing programs for twenty minutes"
+  has_install_lock=yes
   "$@"
+  has_install_lock=
   exec 9>&-
 }
 
