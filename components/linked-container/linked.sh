@@ -23,7 +23,7 @@ check() {
   # up also names engine_version in an error.
   engine_version=$(docker version --format '{{.Server.Version}}') ||
     refuse "no Docker engine answers"
-  check_engine_has_links
+  check_link_support
   if object_exists container "$NAME"; then check_container_owner; fi
 }
 
@@ -55,7 +55,7 @@ down() {
 
 # Docker 30 removed legacy links. An engine version that is not a number passes this check, and
 # create_container then verifies that the engine really created the link.
-check_engine_has_links() {
+check_link_support() {
   local major
   major=$(echo "$engine_version" | sed -n 's/^v\{0,1\}\([0-9]\{1,\}\)\..*/\1/p') || exit
   [ "${major:-0}" -lt 30 ] ||
