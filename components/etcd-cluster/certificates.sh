@@ -26,158 +26,122 @@
 #                          reused
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
+# shellcheck source=components/host-script/text.sh
+. ../host-script/text.sh
 # shellcheck source=components/etcd-cluster/names.sh
 . ./names.sh
+# shellcheck source=components/etcd-cluster/issue.sh
+. ./issue.sh
 
 SUBJECT="certificates of the etcd cluster"
-# Twenty years, so that a CA outlives every certificate that it signs, even after waiting a full
-# rotation period as the `next` CA.
-CA_DAYS=7300
-# Certificates are backdated by an hour, because a host's clock may be behind. Keep this value equal
-# to BACKDATED_SEC in etcd-cluster/clocks.ts.
-EARLIER_SEC=3600
 
 check() { require_program openssl openssl; }
 
-in_base64() { openssl base64 -A -in "$1"; }
-from_base64() { echo "$1" | fold -w 64 | openssl base64 -d; }
-time_of() { date -u -d "@$1" +%Y%m%d%H%M%SZ 2>/dev/null || date -u -r "$1" +%Y%m%d%H%M%SZ; }
-random_hex() { od -An -N"$1" -tx1 /dev/urandom | tr -d ' \n'; }
-
-config() {
-  cat <<END
-[ca]
-default_ca = own
-[own]
-database = index
-serial = serial
-new_certs_dir = .
-default_md = sha256
-policy = any
-unique_subject = no
-[any]
-organizationName = supplied
-commonName = supplied
-[req]
-prompt = no
-distinguished_name = name
-[name]
-O = $(printf %s "${TOKEN:?}" | tail -c 60)
-CN = $1
-[authority]
-basicConstraints = critical, CA:true, pathlen:0
-keyUsage = critical, keyCertSign, cRLSign
-subjectKeyIdentifier = hash
-[member]
-basicConstraints = critical, CA:false
-keyUsage = critical, digitalSignature
-extendedKeyUsage = serverAuth, clientAuth
-authorityKeyIdentifier = keyid
-subjectAltName = IP:${2:-127.0.0.1}, IP:127.0.0.1
-[client]
-basicConstraints = critical, CA:false
-keyUsage = critical, digitalSignature
-extendedKeyUsage = clientAuth
-authorityKeyIdentifier = keyid
-END
-}
-
-# issue KIND COMMON_NAME DAYS SIGNER_ARGUMENTS [ADDRESS]: writes a new key to new.key and its
-# certificate to new.pem.
-issue() {
-  config "$2" "${5-}" >new.cnf
-  : >index
-  echo "4$(random_hex 8 | cut -c 2-)" >serial
-  now=$(date +%s)
-  # shellcheck disable=SC2086 # one word an argument
-  said=$({
-    openssl ecparam -name prime256v1 -param_enc named_curve -genkey -noout | openssl pkcs8 -topk8 -nocrypt -out new.key &&
-      openssl req -new -config new.cnf -key new.key -out new.csr &&
-      openssl ca -batch -notext -config new.cnf -extensions "$1" -in new.csr -out new.pem \
-        -startdate "$(time_of $((now - EARLIER_SEC)))" -enddate "$(time_of $((now + $3 * 86400)))" $4
-  } 2>&1) || refuse "openssl failed: $(printf '%s\n' "$said" | grep -i error | tail -n 1)"
-}
-
-pair() {
-  new_certificate=$(in_base64 new.pem) || exit
-  new_key=$(in_base64 new.key) || exit
-  echo "$new_certificate $new_key"
-}
-
-authority() {
-  issue authority "etcd CA $(random_hex 4)" "$CA_DAYS" "-selfsign -keyfile new.key"
-  pair
-}
-
-# leaf KIND COMMON_NAME [ADDRESS]: prints a new certificate signed by the current CA, and the
-# certificate's key.
-leaf() {
-  issue "$1" "$2" "${DAYS:?}" "-cert ca.pem -keyfile ca.key" "${3-}"
-  pair
-}
-
-# Prints the certificates from this script's previous run, without those that etcd would reject:
-# certificates that are not valid yet (serial numbers in DISCARDED), and certificates with explicit
-# curve parameters instead of a named curve. Earlier releases used `openssl genpkey`, which writes
-# explicit parameters under LibreSSL.
-usable() {
-  printf '%s\n' "${PULUMI_COMMAND_STDOUT:-}" | while read -r line; do
-    certificate=$(echo "$line" | awk '{ print ($1 == "member" ? $4 : $2) }')
-    described=$({ from_base64 "$certificate" | openssl x509 -noout -text -serial; } 2>/dev/null) || :
-    serial=$(printf '%s\n' "$described" | sed -n 's/^serial=//p')
-    case $described in *'Field Type:'*) continue ;; esac
-    case " ${DISCARDED-} " in *" ${serial:-none} "*) continue ;; esac
-    echo "$line"
-  done
-}
-
-# recorded WORDS: finds the line of the previous output that begins with WORDS, and prints the rest
-# of the line.
-recorded() { printf '%s\n' "$last" | sed -n "s|^$1 ||p" | head -n 1; }
-
-authorities() {
-  former=$(recorded former) ca=$(recorded ca) next=$(recorded next)
-  [ -n "$next" ] || next=$(authority)
-  if [ -n "$ca" ]; then
-    case $(recorded settings) in "-$ROTATION "*) return ;; esac
-    [ -z "${KEEPS_CA-}" ] || return 0
-    former=${ca%% *} ca=$next next=$(authority)
-  else
-    last='' ca=$(authority)
-  fi
-}
-
 up() {
+  local output
   umask 077
   # Print the keys only after everything has succeeded, because Pulumi's error for a failed command
   # repeats the command's output.
-  printed=$(certificates)
-  printf '%s\n' "$printed"
-}
-
-certificates() {
-  set -e
-  # $dockernet_scratch is this run's private temporary folder. verbs.sh removes the folder even after a failure
-  # or a timeout.
-  cd "${dockernet_scratch:?}"
-  last=$(usable)
-  authorities
-  # If the rotation label or the certificates' lifetime has changed, reissue every certificate, even
-  # if the CA stays the same.
-  [ "$(recorded settings)" = "-${ROTATION?} $DAYS" ] || last=
-  echo "settings -$ROTATION $DAYS"
-  [ -z "$former" ] || echo "former $former"
-  printf '%s\n' "ca $ca" "next $next"
-  from_base64 "${ca%% *}" >ca.pem
-  from_base64 "${ca#* }" >ca.key
-  client=$(recorded client)
-  [ -n "$client" ] || client=$(leaf client etcd-client)
-  echo "client $client"
-  printf '%s\n' "${MEMBERS:?}" | while read -r name address; do
-    member=$(recorded "member $name $address")
-    [ -n "$member" ] || member=$(leaf member "$MEMBER_CN" "$address")
-    echo "member $name $address $member"
-  done
+  output=$(print_certificates)
+  echo "$output"
 }
 
 down() { :; }
+
+print_certificates() {
+  local reusable_lines last_ca last_settings
+  # $dockernet_scratch is this run's private temporary folder. verbs.sh removes the folder even
+  # after a failure or a timeout.
+  cd "${dockernet_scratch:?}" || exit
+  reusable_lines=$(list_reusable_lines) || exit
+  read_authorities "$reusable_lines"
+  # If the rotation label or the certificates' lifetime has changed, reissue every certificate, even
+  # if the CA stays the same.
+  last_ca=$(print_entry "$reusable_lines" ca)
+  last_settings=$(print_entry "$reusable_lines" settings)
+  if [ -z "$last_ca" ] || [ "$last_settings" != "-${ROTATION?} $DAYS" ]; then reusable_lines=; fi
+  echo "settings -$ROTATION $DAYS"
+  if [ -n "$former_ca" ]; then echo "former $former_ca"; fi
+  echo "ca $current_ca"
+  echo "next $next_ca"
+  save_signing_authority "$current_ca" || exit
+  print_client_line "$reusable_lines"
+  print_member_lines "$reusable_lines"
+}
+
+# Prints this script's previous output, without the certificates that etcd would reject.
+list_reusable_lines() {
+  local line
+  echo "${PULUMI_COMMAND_STDOUT:-}" | while read -r line; do
+    if is_reusable_line "$line"; then echo "$line"; fi
+  done
+}
+
+# is_reusable_line LINE: false for a certificate that is not valid yet (serial numbers in
+# DISCARDED), or that has explicit curve parameters instead of a named curve. Earlier releases used
+# `openssl genpkey`, which writes explicit parameters under LibreSSL.
+is_reusable_line() {
+  local certificate description serial
+  case $1 in
+  "member "*) certificate=${1#member * * } ;;
+  "former "* | "ca "* | "next "* | "client "*) certificate=${1#* } ;;
+  *) return 0 ;;
+  esac
+  description=$(print_certificate_text "${certificate%% *}") ||
+    refuse "openssl could not read a certificate from the Pulumi state"
+  serial=$(echo "$description" | sed -n 's/^serial=//p') || exit
+  if contains "$description" "Field Type:"; then return 1; fi
+  ! has_word "${DISCARDED-}" "${serial:-none}"
+}
+
+# print_entry LINES WORDS: finds the first line that begins with WORDS, and prints the rest of the
+# line. Prints nothing if there is no such line.
+print_entry() {
+  local lines="$NEWLINE$1" beginning="$NEWLINE$2 "
+  local rest
+  contains "$lines" "$beginning" || return 0
+  rest=${lines#*"$beginning"}
+  echo "${rest%%"$NEWLINE"*}"
+}
+
+# read_authorities LINES: sets former_ca to a certificate or to nothing, and current_ca and next_ca
+# to "CERTIFICATE KEY". Creates the CAs that LINES lack, and rotates the CAs if that is due.
+read_authorities() {
+  former_ca=$(print_entry "$1" former)
+  current_ca=$(print_entry "$1" ca)
+  next_ca=$(print_entry "$1" next)
+  [ -n "$next_ca" ] || next_ca=$(issue_authority) || exit
+  if [ -z "$current_ca" ]; then
+    current_ca=$(issue_authority) || exit
+  elif is_rotation_due "$1"; then
+    former_ca=${current_ca%% *}
+    current_ca=$next_ca
+    next_ca=$(issue_authority) || exit
+  fi
+}
+
+# is_rotation_due LINES
+is_rotation_due() {
+  local last_settings
+  last_settings=$(print_entry "$1" settings)
+  case $last_settings in "-$ROTATION "*) return 1 ;; esac
+  [ -z "${KEEPS_CA-}" ]
+}
+
+# print_client_line REUSABLE_LINES
+print_client_line() {
+  local pair
+  pair=$(print_entry "$1" client)
+  [ -n "$pair" ] || pair=$(issue_leaf client etcd-client) || exit
+  echo "client $pair"
+}
+
+# print_member_lines REUSABLE_LINES
+print_member_lines() {
+  local name address pair
+  echo "${MEMBERS:?}" | while read -r name address; do
+    pair=$(print_entry "$1" "member $name $address")
+    [ -n "$pair" ] || pair=$(issue_leaf member "$MEMBER_CN" "$address") || exit
+    echo "member $name $address $pair"
+  done
+}

@@ -8,12 +8,23 @@
 #   FORMER                 token to reuse if dockernet's first release created the cluster; may be
 #                          empty
 #   PULUMI_COMMAND_STDOUT  previous output of up, whose token is reused
+# shellcheck source=components/host-script/text.sh
+. ../host-script/text.sh
+# shellcheck source=components/etcd-cluster/random.sh
+. ./random.sh
 
 check() { :; }
 
+# A new token replaces the cluster with an empty one, so a failed search for the old token exits.
 up() {
-  printf '%s\n' "${PULUMI_COMMAND_STDOUT:-}" "${FORMER-}" | grep -Ex -m 1 "${PREFIX:?}-[0-9a-f]{12}" ||
-    echo "$PREFIX-$(od -An -N6 -tx1 /dev/urandom | tr -d ' \n')"
+  local earlier_tokens="${PULUMI_COMMAND_STDOUT:-}$NEWLINE${FORMER-}"
+  local token suffix
+  token=$(select_lines "$earlier_tokens" -Ex -m 1 -e "${PREFIX:?}-[0-9a-f]{12}") || exit
+  if [ -z "$token" ]; then
+    suffix=$(print_random_hex 6) || exit
+    token=$PREFIX-$suffix
+  fi
+  echo "$token"
 }
 
 down() { :; }
