@@ -1,127 +1,226 @@
 # shellcheck shell=sh
-# Functions that query an etcd cluster or remove a member. Include this file after common.sh, and
-# also include http.sh.
+# Functions that query an etcd cluster or change its list of members. URLS stands for client URLs
+# that are separated by commas. A ROW is a line of `etcdctl member list`, with the columns id,
+# status, name, peer URLs, client URLs and the learner flag.
 #
 # Variables:
 #   NAME   name of this host's member
 #   PEERS  one "NAME CLIENT_URL PEER_URL" line for each current or former member
 #   TOKEN  the cluster's token
+# shellcheck source=components/etcd-cluster/common.sh
+. ./common.sh
+# shellcheck source=components/etcd-cluster/http.sh
+. ./http.sh
 
 # The etcd key (v3 API) under which the cluster stores its own token, so that scripts can tell this
 # cluster from others.
-MARK=dockernet/token
+TOKEN_KEY=dockernet/token
 
-# shellcheck disable=SC2153 # a variable of common.sh
-etcdctl_path() { echo "$(tail -n 1 "$STATE/program")/etcdctl"; }
+# The URLS at which this script reaches the cluster; empty until the cluster is found.
+cluster_urls=
 
-# ctl URLS SEC ARGUMENT...: runs etcdctl with the v3 API against URLS, with a timeout of SEC
-# seconds.
-ctl() {
-  urls=$1 sec=$2
+# run_etcdctl URLS SEC ARGUMENT...: runs etcdctl with the v3 API against URLS, with a timeout of SEC
+# seconds. Prints etcdctl's errors along with its output.
+run_etcdctl() {
+  local urls="$1" limit_sec="$2"
+  local etcdctl
   shift 2
-  ask "$((sec + 2))" "$(etcdctl_path)" 3 "$urls" --dial-timeout 1s --command-timeout "${sec}s" "$@" </dev/null 2>&1
+  etcdctl=$(print_etcdctl_path) || return
+  ask "$((limit_sec + 2))" "$etcdctl" 3 "$urls" \
+    --dial-timeout 1s --command-timeout "${limit_sec}s" "$@" </dev/null 2>&1
 }
 
-# continuing MEMBER: prints advice on recovering the cluster from MEMBER after the quorum is
-# permanently lost. Only a lab sets LAB_RECOVER, to its command.
-continuing() {
-  how="give EtcdCluster continueFrom: \"$1\""
-  [ -z "${LAB_RECOVER-}" ] || how="$LAB_RECOVER --from $1"
-  echo "if hosts have lost their data for good, continue from one that has it: $how"
+print_etcdctl_path() {
+  local folder
+  folder=$(print_last_program_folder) || return
+  echo "$folder/etcdctl"
 }
 
-# reason OUTPUT: prints the error message in etcdctl's OUTPUT, without etcdctl's log lines.
-reason() { printf '%s\n' "$1" | sed -n 's/^Error: *//p' | tail -n 1 | grep . || echo "no answer"; }
+read_etcdctl_api() {
+  local etcdctl
+  etcdctl=$(print_etcdctl_path) || exit
+  read_api_variable "$etcdctl"
+}
 
-# listening URLS SEC: prints the client URLs that accept TCP connections, separated by commas, or
-# all URLS if curl is missing. Filtering saves time: etcdctl waits for an unreachable URL until its
-# timeout, and backs off for a second after each refused connection
+# print_etcdctl_reason OUTPUT: prints the error message in etcdctl's OUTPUT, without its log lines.
+print_etcdctl_reason() {
+  local reason
+  reason=$(echo "$1" | sed -n 's/^Error: *//p' | tail -n 1) || reason=
+  echo "${reason:-no answer}"
+}
+
+# print_key URLS KEY: prints the value of a v3 key, or nothing if the key is not set.
+print_key() { run_etcdctl "$1" 3 get --print-value-only "$2"; }
+
+# list_alarms URLS: prints the cluster's active alarms, and fails if the cluster does not respond.
+# During an alarm the cluster still has a quorum, but rejects v3 writes.
+list_alarms() {
+  local output
+  output=$(run_etcdctl "$1" 3 alarm list) || return
+  list_alarm_names "$output"
+}
+
+# Prints the URLS of all members in PEERS.
+print_client_urls() {
+  echo "${PEERS:?}" | awk '{ printf "%s%s", (NR > 1 ? "," : ""), $2 } END { print "" }'
+}
+
+# find_cluster SEC: sets cluster_urls to the URLS of this cluster's members that have a quorum, and
+# fails if there are none.
+find_cluster() {
+  local client_urls healthy_urls url
+  cluster_urls=
+  client_urls=$(print_client_urls) || exit
+  healthy_urls=$(list_healthy_urls "$client_urls" "$1")
+  for url in $healthy_urls; do
+    if is_own_cluster "$url"; then cluster_urls=${cluster_urls:+$cluster_urls,}$url; fi
+  done
+  [ -n "$cluster_urls" ]
+}
+
+# is_own_cluster URL: recognizes the cluster by the token in its key TOKEN_KEY. quorum.sh writes
+# that key only once all members are up, so until then a matching name and peer URL are enough.
+is_own_cluster() {
+  local stored_token rows known_columns matching_rows
+  stored_token=$(print_key "$1" "$TOKEN_KEY") || return 1
+  if [ "$stored_token" = "${TOKEN:?}" ]; then return 0; fi
+  [ -z "$stored_token" ] || return 1
+  rows=$(list_member_rows "$1") || return 1
+  known_columns=$(echo "$PEERS" | awk '{ print ", " $1 ", " $3 ", " }') || exit
+  matching_rows=$(select_lines "$rows" -F -e "$known_columns") || exit
+  [ -n "$matching_rows" ]
+}
+
+# is_healthy URL SEC: see list_healthy_urls.
+is_healthy() {
+  local healthy_urls
+  healthy_urls=$(list_healthy_urls "$1" "$2")
+  [ -n "$healthy_urls" ]
+}
+
+# list_healthy_urls URLS SEC: prints the client URLs of the members that prove a quorum, one per
+# line. etcd's health check commits a proposal, so learners and members without a quorum fail the
+# check. A check can fail for other reasons too, so a missing URL alone justifies no deletion.
+list_healthy_urls() {
+  local listening_urls output
+  listening_urls=$(print_listening_urls "$1" "$2") || return 0
+  [ -n "$listening_urls" ] || return 0
+  output=$(run_etcdctl "$listening_urls" "$2" endpoint health) || : # One unhealthy member fails it.
+  list_quorate_urls "$output" || :
+}
+
+# print_listening_urls URLS SEC: prints the URLS that accept TCP connections, or all URLS if curl is
+# missing. Filtering saves time: etcdctl waits for an unreachable URL until its timeout, and backs
+# off for a second after each refused connection
 # (https://github.com/grpc/grpc/blob/master/doc/connection-backoff.md).
-listening() {
+print_listening_urls() {
+  local urls url
   if ! command -v curl >/dev/null; then
     echo "$1"
     return
   fi
-  for url in $(echo "$1" | tr , ' '); do
-    # curl's time_connect is nonzero if the TCP connection succeeded, even if no response followed.
-    case $(http "$2" -k -o /dev/null -w '%{time_connect}' "$url/version" 2>/dev/null) in *[1-9]*) echo "$url" ;; esac &
+  urls=$(echo "$1" | tr , ' ') || return
+  for url in $urls; do
+    print_url_if_listening "$url" "$2" &
   done | paste -sd , -
 }
 
-# healthy URLS SEC: prints the client URLs of the members that have a quorum, one per line. etcd's
-# health check commits a proposal, so learners and members without a quorum fail the check.
-healthy() {
-  asked=$(listening "$1" "$2")
-  [ -z "$asked" ] || ctl "$asked" "$2" endpoint health | quorate
+# print_url_if_listening URL SEC: curl's time_connect is nonzero if the TCP connection succeeded,
+# even if no response followed.
+print_url_if_listening() {
+  local connect_sec
+  connect_sec=$(run_curl "$2" -k -o /dev/null -w '%{time_connect}' "$1/version" 2>/dev/null) || :
+  case $connect_sec in *[1-9]*) echo "$1" ;; esac
 }
 
-# alarms URLS: prints the cluster's active alarms, and fails if the cluster does not respond. During
-# an alarm the cluster still has a quorum, but rejects v3 writes.
-alarms() { listed=$(ctl "$1" 3 alarm list) && printf '%s\n' "$listed" | alarm_names; }
+# list_member_rows URLS: prints one ROW per member. Fails unless the cluster lists its members.
+list_member_rows() {
+  local output
+  output=$(run_etcdctl "$1" 3 member list) || return
+  echo "$output" | grep -E '^[0-9a-f]+, (un)?started, '
+}
 
-client_urls() { printf '%s\n' "${PEERS:?}" | cut -d ' ' -f 2 | paste -sd , -; }
-
-# rows URLS: prints one row of `etcdctl member list` per member: id, status, name, peer URLs, client
-# URLs and the learner flag.
-rows() { ctl "$1" 3 member list | grep -E '^[0-9a-f]+, (un)?started, ' || :; }
-
-# sure_rows URLS: prints like rows, but fails unless the cluster lists its members within 3 attempts.
-sure_rows() {
+# list_member_rows_with_retries URLS: fails with a message after three attempts.
+list_member_rows_with_retries() {
   for _ in 1 2 3; do
-    if rows "$1" | grep .; then return; fi
+    if list_member_rows "$1"; then return 0; fi
     sleep 0.5
   done
   echo "etcd: the cluster did not list its members at $1" >&2
   return 1
 }
 
-# entry URLS PEER_URL: prints the member list's row for the member that has PEER_URL.
-entry() { rows "$1" | grep -F ", $2, " || :; }
-id_of() { printf '%s\n' "${1%%,*}"; }
-column() { printf '%s\n' "$1" | awk -F ', *' -v column="$2" '{ print $column }'; }
-voters() { rows "$1" | grep -Evc ', true$' || :; }
+# print_column LINE NUMBER: LINE is a ROW or a line of `etcdctl endpoint status`.
+print_column() { echo "$1" | awk -F ', *' -v column="$2" '{ print $column }'; }
 
-# place_member URL PEER_URL: registers PEER_URL as the peer URL of the member that responds at the
-# client URL, if the cluster still has an old address for that member.
-place_member() {
-  place=$(column "$(ctl "$1" 3 endpoint status)" 2)
-  [ "$(column "$(rows "$1" | grep "^$place, ")" 4)" = "$2" ] || said=$(ctl "$1" 5 member update "$place" --peer-urls "$2") ||
-    { echo "etcd: the new address of a member could not be set ($2): $(reason "$said")" >&2 && return 1; }
+# has_member_id ROWS ID
+has_member_id() { contains "$NEWLINE$1" "$NEWLINE$2, "; }
+
+# count_voters ROWS
+count_voters() { select_lines "$1" -Evc ', true$'; }
+
+# print_urls_in_rows ROWS: prints the URLS of these members. An unstarted member has none.
+print_urls_in_rows() {
+  echo "$1" | awk -F ', ' '$5 { printf "%s%s", (count++ ? "," : ""), $5 } END { print "" }'
 }
 
-# find_cluster SEC: sets CLUSTER to the client URLs of this cluster's members that have a quorum,
-# and fails if there are none. The cluster is recognized by the token in its etcd key
-# dockernet/token (MARK). quorum.sh writes that key only once all members are up, so until then a
-# matching member name and peer URL are enough.
-find_cluster() {
-  CLUSTER=
-  for url in $(healthy "$(client_urls)" "$1"); do
-    mark=$(ctl "$url" 3 get --print-value-only "$MARK")
-    if [ "$mark" = "${TOKEN:?}" ] || { [ -z "$mark" ] && rows "$url" | grep -Fq "$(printf '%s\n' "$PEERS" | sed 's/^\([^ ]*\) [^ ]* /, \1, /; s/$/, /')"; }; then
-      CLUSTER=${CLUSTER:+$CLUSTER,}$url
+# update_peer_url URL PEER_URL: registers PEER_URL as the peer URL of the member that responds at
+# the client URL, if the cluster still has an old address for that member.
+update_peer_url() {
+  local output id
+  if output=$(run_etcdctl "$1" 3 endpoint status); then
+    id=$(print_column "$output" 2) || return
+    if has_peer_url "$1" "$id" "$2"; then return 0; fi
+    if output=$(run_etcdctl "$1" 5 member update "$id" --peer-urls "$2"); then return 0; fi
+  fi
+  echo "etcd: the new address of a member could not be set ($2): $(print_etcdctl_reason "$output")" >&2
+  return 1
+}
+
+# has_peer_url URLS ID PEER_URL: false also if the cluster does not respond. Setting the same peer
+# URL again does no harm.
+has_peer_url() {
+  local rows row peer_url
+  rows=$(list_member_rows "$1") || return 1
+  row=$(select_lines "$rows" -e "^$2, ") || return 1
+  peer_url=$(print_column "$row" 4) || return 1
+  [ "$peer_url" = "$3" ]
+}
+
+# remove_member URLS ROW: removes the member in ROW from the cluster. Fails unless the member is
+# known to be gone, and sets removal_error to the reason.
+remove_member() {
+  local id="${2%%,*}"
+  local output remaining_rows
+  hand_over_leadership "$1" "$2" || : # This only saves the cluster an election.
+  if output=$(run_etcdctl "$1" 5 member remove "$id"); then return 0; fi
+  # shellcheck disable=SC2034 # used by the including scripts
+  removal_error=$(print_etcdctl_reason "$output")
+  remaining_rows=$(list_member_rows "$1") || return 1
+  ! has_member_id "$remaining_rows" "$id"
+}
+
+# hand_over_leadership URLS ROW: if the member in ROW is the leader, moves the leadership to another
+# member in URLS.
+hand_over_leadership() {
+  local leaving_id="${2%%,*}" leader_url='' successor_id=''
+  local leaving_url urls url status id
+  leaving_url=$(print_column "$2" 5) || return
+  urls=$(echo "$1,$leaving_url" | tr , ' ') || return
+  for url in $urls; do
+    status=$(run_etcdctl "$url" 3 endpoint status) || continue
+    id=$(print_column "$status" 2) || return
+    if [ "$id" != "$leaving_id" ]; then
+      successor_id=$id
+    elif is_leader_status "$status"; then
+      leader_url=$url
     fi
   done
-  [ -n "$CLUSTER" ]
+  if [ -z "$leader_url" ] || [ -z "$successor_id" ]; then return 0; fi
+  run_etcdctl "$leader_url" 5 move-leader "$successor_id" >/dev/null
 }
 
-# leads STATUS: succeeds if STATUS, a line of `etcdctl endpoint status`, is the leader's. Reads the
-# first true or false in the line, because the column's position differs between etcd versions.
-leads() { printf '%s\n' "$1" | grep -Eo '\b(true|false)\b' | head -n 1 | grep -qx true; }
-
-# remove_member URLS ROW: removes the member in ROW from the cluster, and leaves etcd's response in
-# `said` for error messages. If the member is the leader, leadership first moves to another member
-# in URLS.
-remove_member() {
-  id=$(id_of "$2")
-  for url in $(printf '%s\n' "$1,$(column "$2" 5)" | tr , ' '); do
-    state=$(ctl "$url" 3 endpoint status) || continue
-    if [ "$(column "$state" 2)" != "$id" ]; then heir=$(column "$state" 2); fi
-    if [ "$(column "$state" 2)" = "$id" ] && leads "$state"; then leader=$url; fi
-  done
-  if [ -n "${leader:-}" ] && [ -n "${heir:-}" ]; then ctl "$leader" 5 move-leader "$heir" >/dev/null || :; fi
-  leader='' heir=''
-  # shellcheck disable=SC2034 # for the caller's message
-  if said=$(ctl "$1" 5 member remove "$id"); then return; fi
-  remaining=$(rows "$1")
-  [ -n "$remaining" ] && ! printf '%s\n' "$remaining" | grep -q "^$id, "
-}
+# is_leader_status STATUS: succeeds if STATUS, a line of `etcdctl endpoint status`, is the leader's.
+# Reads the first true or false in the line, because the column's position differs between etcd
+# versions.
+is_leader_status() { contains "${1%%false*}" true; }

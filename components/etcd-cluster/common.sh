@@ -8,10 +8,11 @@
 . ./etcdctl.sh
 # shellcheck source=components/host-script/architecture.sh
 . ../host-script/architecture.sh
+# shellcheck source=components/host-script/text.sh
+. ../host-script/text.sh
 
 UNIT=dockernet-etcd-${NAME-}
 UNIT_FILE=/etc/systemd/system/$UNIT.service
-# shellcheck disable=SC2034 # used by the including scripts
 STATE=/var/lib/$UNIT
 # With DynamicUser=, systemd keeps the etcd member's data under /var/lib/private, and the member's
 # folder in /var/lib ($STATE) is a symlink to that data.
@@ -26,11 +27,43 @@ MAY_BE_EMPTY=$STATE/may-be-empty
 CERTIFICATES=/etc/$UNIT
 TLS=$(certificates_of "$CERTIFICATES")
 
-printable() { tr -cd '[:print:]'; }
+# print_printable TEXT: prints TEXT on one line, without control characters.
+print_printable() {
+  local printable
+  printable=$(printf %s "$1" | tr -cd '[:print:]') || return
+  echo "$printable"
+}
+
+# print_deadline SEC: prints the time in SEC seconds, for is_past.
+print_deadline() {
+  local now
+  now=$(date +%s) || return
+  echo "$((now + $1))"
+}
+
+# is_past DEADLINE: exits the script if the clock cannot be read.
+is_past() {
+  local now
+  now=$(date +%s) || exit
+  [ "$now" -ge "$1" ]
+}
+
+# try_step COMMAND...: runs COMMAND in a subshell until its first failure, and sets step_exit_code.
+# `COMMAND || …` would switch `set -e` off inside COMMAND.
+try_step() {
+  set +e
+  (
+    set -e
+    "$@"
+  )
+  # shellcheck disable=SC2034 # used by the including scripts
+  step_exit_code=$?
+  set -e
+}
 
 # Prints the last ten lines of the member's log. Skips etcd's usage text, which would push out the
 # line that names a wrong flag.
-last_lines() {
+print_last_log_lines() {
   if [ "${SUPERVISOR:?}" = systemd ]; then
     journalctl -u "$UNIT" -n 100 -o cat --no-pager 2>/dev/null
   else
@@ -40,40 +73,69 @@ last_lines() {
 
 # Prints the ETCD_UNSUPPORTED_ARCH assignment that etcd 3.4 needs to start on any architecture but
 # amd64.
-architecture_variable() { [ "$(print_architecture)" = amd64 ] || echo "ETCD_UNSUPPORTED_ARCH=$(print_architecture)"; }
+print_architecture_variable() {
+  local architecture
+  architecture=$(print_architecture) || return
+  [ "$architecture" = amd64 ] || echo "ETCD_UNSUPPORTED_ARCH=$architecture"
+}
 
-version_of() { "$1" --version | sed -n 's/^etcd Version: *//p'; }
+# print_etcd_version PROGRAM
+print_etcd_version() {
+  local output
+  output=$("$1" --version) || return
+  echo "$output" | sed -n 's/^etcd Version: *//p'
+}
 
-# minor VERSION: prints the minor version, for example 5 for 3.5.21.
-minor() { echo "$1" | cut -d . -f 2; }
+# print_minor_version VERSION: prints 5 for 3.5.21.
+print_minor_version() {
+  local without_major="${1#*.}"
+  echo "${without_major%%.*}"
+}
 
-# v2_flag FOLDER: prints the flag, if any, that makes the etcd binary in FOLDER follow the variable
-# V2. The v2 API is on by default in 3.3, off by default in 3.4 and 3.5, and removed in 3.6.
-v2_flag() {
-  case ${V2:?}-$(minor "$(version_of "$1/etcd")") in
-  yes-[45]) echo " --enable-v2" ;;
-  no-3) echo " --enable-v2=false" ;;
+# print_v2_flag FOLDER: prints the flag, if any, that makes the etcd binary in FOLDER follow the
+# variable V2. The v2 API is on by default in 3.3, off by default in 3.4 and 3.5, and removed in
+# 3.6. A missing binary is no error, because the drift probe must go on to report the member.
+print_v2_flag() {
+  local version
+  [ -x "$1/etcd" ] || return 0
+  version=$(print_etcd_version "$1/etcd") || return
+  case ${V2:?}-$(print_minor_version "$version") in
+  yes-[45]) echo "--enable-v2" ;;
+  no-3) echo "--enable-v2=false" ;;
   esac
 }
 
+# Prints the folder of the etcd version that was last installed for the member, if there is any.
+print_last_program_folder() { [ ! -e "$STATE/program" ] || tail -n 1 "$STATE/program"; }
+
 # Prints the command line that the member was last started with.
-last_command() {
+print_last_command() {
+  local folder arguments
   if [ -e "$UNIT_FILE" ]; then
     sed -n 's/^ExecStart=//p' "$UNIT_FILE"
-  else
-    echo "$(tail -n 1 "$STATE/program")/etcd $(cat "$STATE/arguments")"
+    return
   fi
+  folder=$(print_last_program_folder) || return
+  arguments=$(print_file_if_present "$STATE/arguments") || return
+  echo "$folder/etcd $arguments"
 }
 
 # Recreates a missing $STATE/bootstrap by extracting the --initial-cluster flags from the member's
 # last command line.
-keep_bootstrap() {
+restore_bootstrap_flags() {
+  local pattern='--initial-cluster-token .* --initial-cluster-state [a-z]*'
+  local last_command flags
   [ ! -e "$STATE/bootstrap" ] || return 0
-  started_with=$(last_command)
-  echo "$started_with" | sed -n 's/.* \(--initial-cluster-token .* --initial-cluster-state [a-z]*\) .*/\1/p' >"$STATE/bootstrap"
+  last_command=$(print_last_command) || return
+  flags=$(echo "$last_command" | sed -n "s/.* \\($pattern\\) .*/\\1/p") || return
+  echo "$flags" >"$STATE/bootstrap"
 }
 
 # Prints a shell command that copies the certificates to a folder that etcd's non-root user can
 # read. The command is printed instead of run, because the systemd unit also uses it in
 # ExecStartPre.
-copy_certificates() { echo "rm -rf $STATE/tls && cp -R $TLS/. $STATE/tls && chown -R --reference=$STATE/. $STATE/tls"; }
+print_certificate_copy_command() {
+  echo "rm -rf $STATE/tls && cp -R $TLS/. $STATE/tls && chown -R --reference=$STATE/. $STATE/tls"
+}
+
+copy_certificates_for_etcd() { [ -z "$TLS" ] || sh -c "$(print_certificate_copy_command)"; }

@@ -1,39 +1,49 @@
 # shellcheck shell=sh
-# How scripts on a host ask an etcd cluster: every call of etcdctl is `ask`. Variable: TLS, the folder with the certificates of
-# the script (ca.pem, cert.pem and key.pem), empty for a cluster without TLS.
+# Runs etcdctl on a host, reads its output, and stores the certificates that it needs.
+#
+# Variable:
+#   TLS  the folder with the script's certificates (ca.pem, cert.pem and key.pem); empty for a
+#        cluster without TLS
 
-# ask SEC PROGRAM API URLS ARGUMENT...: the host's own proxy must not be used for members of the cluster.
+# ask SEC PROGRAM API URLS ARGUMENT...: runs the etcdctl PROGRAM against URLS for at most SEC
+# seconds, with the API version 2 or 3. The host's proxy must not be used for the cluster's members.
 ask() {
-  limit=$1 program=$2 api_version=$3 asked=$4
+  local limit_sec="$1" program="$2" api="$3" urls="$4"
+  local api_variable tls_flags
   shift 4
-  # shellcheck disable=SC2046 # one word a flag
-  timeout "$limit" env -u ETCDCTL_API no_proxy='*' NO_PROXY='*' $(api_variable "$program" "$api_version") "$program" $(credentials "$api_version") --endpoints "$asked" "$@"
+  api_variable=$(print_api_variable "$program" "$api")
+  tls_flags=$(credentials "$api")
+  # shellcheck disable=SC2086 # one word a flag
+  timeout "$limit_sec" env -u ETCDCTL_API no_proxy='*' NO_PROXY='*' $api_variable \
+    "$program" $tls_flags --endpoints "$urls" "$@"
 }
 
-# api_variable PROGRAM API: the variable that selects the API. v3 is the default since 3.4, and 3.6, which has no other, complains of it.
-api_variable() {
-  if [ "$2" = 3 ]; then
-    case ${KNOWN_API-} in "$1 "*)
-      echo "${KNOWN_API#"$1 "}"
-      return
-      ;;
+# print_api_variable PROGRAM API: prints the assignment that selects the API, if one is needed. v3
+# is the default since etcdctl 3.4, and 3.6, which has no other API, complains about the variable.
+print_api_variable() {
+  local version
+  if [ "$2" != 3 ]; then
+    echo "ETCDCTL_API=$2"
+  elif [ "$1" = "${known_etcdctl-}" ]; then
+    echo "${known_api_variable-}"
+  else
+    # etcdctl 3.3 defaults to v2, where the command `version` fails.
+    version=$(env -u ETCDCTL_API "$1" version 2>/dev/null) || :
+    case $version in
+    *"version: 3."[4-9]*) ;;
+    *) echo ETCDCTL_API=3 ;;
     esac
-    case $(env -u ETCDCTL_API "$1" version 2>/dev/null) in *"version: 3."[4-9]*) return ;; esac
   fi
-  echo "ETCDCTL_API=$2"
 }
 
-# know_api PROGRAM: finds the variable for v3 once, for all later calls of this shell and its subshells.
-know_api() { KNOWN_API="$1 $(api_variable "$1" 3)"; }
+# read_api_variable PROGRAM: sets known_etcdctl and known_api_variable, which save `ask` a call of
+# PROGRAM in this shell and its subshells.
+read_api_variable() {
+  known_api_variable=$(print_api_variable "$1" 3)
+  known_etcdctl=$1
+}
 
-# quorate: of what `endpoint health` says, the URLs of the members that have a quorum, a line each. In an alarm, etcdctl 3.5 and
-# later call members unhealthy that have one.
-quorate() { sed -n 's/^\(http[^ ]*\) is healthy.*/\1/p; s/^\(http[^ ]*\) is unhealthy: .*Active Alarm.*/\1/p'; }
-
-# alarm_names: of what `alarm list` says, NOSPACE or CORRUPT, a line each
-alarm_names() { sed -n 's/.*alarm: *\([A-Z][A-Z]*\).*/\1/p' | sort -u; }
-
-# credentials API: etcdctl's flags
+# credentials API: prints etcdctl's TLS flags.
 credentials() {
   [ -n "${TLS-}" ] || return 0
   case $1 in
@@ -42,64 +52,125 @@ credentials() {
   esac
 }
 
-scheme() { if [ -n "${TLS-}" ]; then echo https; else echo http; fi; }
+# Prints the scheme of the cluster's URLs.
+scheme() {
+  if [ -n "${TLS-}" ]; then
+    echo https
+  else
+    echo http
+  fi
+}
 
-# tls_problem PROGRAM URL: what is wrong with the certificates of a member that does not answer, in one sentence; nothing if that is
-# not the reason. A member that refuses a certificate says so and closes the connection, and what a client sees first is chance: in
-# TLS 1.3 it sends its request before it knows (RFC 8446, 4.4.2.4), and may fail at that. So it asks again.
+# list_quorate_urls OUTPUT: prints the URLs of the members that have a quorum according to the
+# OUTPUT of `endpoint health`. During an alarm, etcdctl 3.5 and later call such members unhealthy.
+list_quorate_urls() {
+  printf '%s\n' "$1" | sed -n \
+    -e 's/^\(http[^ ]*\) is healthy.*/\1/p' \
+    -e 's/^\(http[^ ]*\) is unhealthy: .*Active Alarm.*/\1/p'
+}
+
+# list_alarm_names OUTPUT: prints NOSPACE or CORRUPT, once each, from the OUTPUT of `alarm list`.
+list_alarm_names() {
+  local names
+  names=$(printf '%s\n' "$1" | sed -n 's/.*alarm: *\([A-Z][A-Z]*\).*/\1/p') || return
+  [ -z "$names" ] || echo "$names" | sort -u
+}
+
+# tls_problem PROGRAM URL: prints in one sentence what is wrong with the certificates of a member
+# that does not answer, or nothing if the certificates are not the reason.
+#
+# A member that refuses a certificate says so and closes the connection. In TLS 1.3, the client
+# sends its request before it learns of the refusal (RFC 8446, 4.4.2.4), so the client may only see
+# the closed connection. In that case, ask again.
 tls_problem() {
+  local error problem
   for _ in 1 2 3 4 5; do
-    refusal=$(tls_refusal "$1" "$2")
-    problem=$(refusal_in_words)
+    error=$(print_etcdctl_error "$1" "$2")
+    problem=$(print_tls_explanation "$error")
     if [ -n "$problem" ]; then
       echo "$problem"
       return
     fi
-    case $refusal in *"reset by peer"* | *"broken pipe"* | *"connection closed"* | *"closed network connection"* | *EOF*) sleep 0.2 ;; *) return ;; esac
+    case $error in
+    *"reset by peer"* | *"broken pipe"* | *EOF*) ;;
+    *"connection closed"* | *"closed network connection"*) ;;
+    *) return 0 ;;
+    esac
+    sleep 0.2
   done
 }
 
-# tls_refusal PROGRAM URL: what etcdctl says. v2 says it at once; etcdctl 3.6, which has no v2, writes it into its log.
-tls_refusal() {
-  said=$(ask 5 "$1" 2 "$2" ls / 2>&1 </dev/null) || :
-  case $said in *"unknown command"* | *"unknown flag"*) said=$(ask 5 "$1" 3 "$2" --command-timeout 3s get / 2>&1 </dev/null) || : ;; esac
-  printf '%s\n' "$said"
+# print_etcdctl_error PROGRAM URL: prints etcdctl's output for a simple request. The v2 API reports
+# a TLS error at once. etcdctl 3.6 has no v2 API, and writes the error into its log.
+print_etcdctl_error() {
+  local output
+  output=$(ask 5 "$1" 2 "$2" ls / 2>&1 </dev/null) || :
+  case $output in
+  *"unknown command"* | *"unknown flag"*)
+    output=$(ask 5 "$1" 3 "$2" --command-timeout 3s get / 2>&1 </dev/null) || :
+    ;;
+  esac
+  printf '%s\n' "$output"
 }
 
-refusal_in_words() {
-  case $refusal in
-  *"is not yet valid"*"is before"*) echo "its certificate is not valid yet; compare the clocks of the hosts" ;;
-  *"certificate has expired"* | *"expired certificate"*) echo "a certificate has expired; renew the certificates with another rotation" ;;
+# print_tls_explanation ERROR: prints nothing if etcdctl's ERROR is not about TLS.
+print_tls_explanation() {
+  local mismatch='valid for [0-9A-Za-z., :-]*, not [0-9A-Za-z.:-]*'
+  local addresses
+  case $1 in
+  *"is not yet valid"*"is before"*)
+    echo "its certificate is not valid yet; compare the clocks of the hosts"
+    ;;
+  *"certificate has expired"* | *"expired certificate"*)
+    echo "a certificate has expired; renew the certificates with another rotation"
+    ;;
   *"certificate is valid for "*", not "*)
-    echo "its certificate is $(printf '%s\n' "$refusal" | sed -n 's/.*certificate is \(valid for [0-9A-Za-z., :-]*, not [0-9A-Za-z.:-]*\).*/\1/p' | head -n 1)"
+    addresses=$(printf '%s\n' "$1" | sed -n "s/.*certificate is \\($mismatch\\).*/\\1/p")
+    addresses=$(echo "$addresses" | head -n 1)
+    echo "its certificate is $addresses"
     ;;
   *"signed by unknown authority"*) echo "its certificate is signed by another CA" ;;
-  *"bad certificate"* | *"unknown certificate authority"*) echo "it refuses the certificate of this host, which is signed by another CA or has expired" ;;
+  *"bad certificate"* | *"unknown certificate authority"*)
+    echo "it refuses the certificate of this host, which is signed by another CA or has expired"
+    ;;
   *": EOF"*) echo "it does not talk $(scheme)" ;;
   esac
 }
 
-# Certificates are kept by their hash, each set in a folder of its own, so that a configuration that is restored still finds its
-# own. The link `now` leads to those in use.
-# keep_certificates FOLDER CA CERTIFICATE KEY: writes a set, for root only, and sets TLS to it
+# keep_certificates FOLDER CA CERTIFICATE KEY: writes the three files into a subfolder of FOLDER
+# that only root can read, and sets TLS to that subfolder. The subfolder is named after the hash of
+# the files, so that a configuration that is rolled back still finds its own certificates.
 keep_certificates() {
-  TLS=$1/$(printf '%s\n' "$2" "$3" "$4" | sha256sum | cut -c 1-12)
+  local hash
+  hash=$(print_hash_of_lines "$2" "$3" "$4") || exit
+  TLS=$1/$hash
   (
     umask 077
-    mkdir -p "$TLS"
-    printf '%s\n' "$2" >"$TLS/ca.pem"
-    printf '%s\n' "$3" >"$TLS/cert.pem"
+    mkdir -p "$TLS" || exit
+    printf '%s\n' "$2" >"$TLS/ca.pem" || exit
+    printf '%s\n' "$3" >"$TLS/cert.pem" || exit
     printf '%s\n' "$4" >"$TLS/key.pem"
   )
 }
 
-# use_certificates FOLDER: the set TLS is in use; removes the others
+# print_hash_of_lines LINE...: prints the first 12 digits of the SHA-256 hash.
+print_hash_of_lines() {
+  local sum
+  sum=$(printf '%s\n' "$@" | sha256sum) || return
+  printf '%.12s\n' "$sum"
+}
+
+# use_certificates FOLDER: points the symlink FOLDER/now to $TLS, and removes the other subfolders.
 use_certificates() {
-  ln -sfn "${TLS##*/}" "$1/now"
-  for each in "$1"/*/; do
-    case ${each%/} in "$TLS" | "$1/now") ;; *) rm -rf "$each" ;; esac
+  local subfolder
+  ln -sfn "${TLS##*/}" "$1/now" || return
+  for subfolder in "$1"/*/; do
+    case ${subfolder%/} in
+    "$TLS" | "$1/now") ;;
+    *) rm -rf "$subfolder" ;;
+    esac
   done
 }
 
-# certificates_of FOLDER: the set in use; nothing if there is none
+# certificates_of FOLDER: prints the subfolder with the certificates in use, if there is any.
 certificates_of() { [ ! -e "$1/now" ] || echo "$1/now"; }

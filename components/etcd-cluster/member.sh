@@ -1,14 +1,18 @@
 # shellcheck shell=sh
-# Manages one etcd member on this host: the etcd binary (install.sh), the data, the process
-# (process.sh) and the cluster membership (membership.sh).
+# Installs and runs one etcd member on this host, as the tutorial does by hand:
+#   the download      install_etcd
+#   the command line  print_etcd_arguments
+#   the start         start_member, which runs that command line with systemd or nohup
 #
-# Verbs, in addition to the standard verbs of verbs.sh:
+# The member's unit is $UNIT, dockernet-etcd-NAME. Its folder $STATE, in /var/lib, holds etcd's data
+# and this script's records. Its certificates are in $CERTIFICATES, in /etc.
+#
+# The script runs with `set -e`. check refuses an update that cannot succeed, up creates or updates
+# the member, holds reports drift, and down deletes the member (verbs.sh). There are two more verbs:
 #   look NAME...  runs read-only checks (look.sh): programs, supervisor, address, owner, data,
 #                 ports, package, archive
-#   owned         prints the members on this host and their owners (owned.sh); needs no variables
-#
-# The verb down, which deletes the etcd member, needs only the variable NAME. If the other variables
-# are set too, down first removes the member from its cluster.
+#   owned         prints the members on this host and their owners (ownership.sh); needs no
+#                 variables
 #
 # Variables of check, look and up:
 #   NAME                    name of the member
@@ -17,14 +21,14 @@
 #   TOKEN                   the cluster's token; for look, empty if the cluster does not exist yet
 #   SUPERVISOR              systemd or nohup
 #   V2                      yes if the member serves the v2 API, otherwise no
-#   SOURCE                  where to install etcd from; install.sh lists the related variables
+#   SOURCE                  package or archive; install.sh lists the related variables
 #
 # Additional variables of up:
 #   MEMBERS                 all configured members, in the format of --initial-cluster
-#   PEERS                   current and former members (cluster.sh)
-#   EXISTS                  whether the cluster may already be running (membership.sh)
+#   PEERS                   names and URLs of the current and former members (cluster.sh)
+#   EXISTS                  whether the cluster may already be running (join.sh)
 #   CA, CERTIFICATE, KEY    the member's TLS credentials in PEM; all empty without TLS
-#   ALONE                   the member to recover the cluster from (alone.sh); may be empty
+#   ALONE                   the member to recover a lost quorum from (alone.sh); may be empty
 #   FLAGS                   additional etcd flags; may be empty
 #   OWNER                   project/stack; may be empty
 #   DISK                    not read; the id of the host's disk, which shows in the Pulumi state
@@ -33,123 +37,88 @@
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/look.sh
 . ../host-script/look.sh
-# shellcheck source=components/host-script/owned.sh
-. ../host-script/owned.sh
-# shellcheck source=components/etcd-cluster/common.sh
-. ./common.sh
-# shellcheck source=components/etcd-cluster/data.sh
-. ./data.sh
+# shellcheck source=components/etcd-cluster/checks.sh
+. ./checks.sh
 # shellcheck source=components/etcd-cluster/install.sh
 . ./install.sh
-# shellcheck source=components/etcd-cluster/process.sh
-. ./process.sh
 # shellcheck source=components/etcd-cluster/ports.sh
 . ./ports.sh
-# shellcheck source=components/etcd-cluster/cluster.sh
-. ./cluster.sh
-# shellcheck source=components/etcd-cluster/cause.sh
-. ./cause.sh
-# shellcheck source=components/etcd-cluster/turn.sh
-. ./turn.sh
-# shellcheck source=components/etcd-cluster/membership.sh
-. ./membership.sh
-# shellcheck source=components/etcd-cluster/alone.sh
-. ./alone.sh
-# shellcheck source=components/etcd-cluster/http.sh
-. ./http.sh
-# shellcheck source=components/etcd-cluster/upgrade.sh
-. ./upgrade.sh
+# shellcheck source=components/etcd-cluster/resume.sh
+. ./resume.sh
+# shellcheck source=components/etcd-cluster/leave.sh
+. ./leave.sh
+# shellcheck source=components/etcd-cluster/names.sh
+. ./names.sh
 
 SUBJECT="etcd member ${NAME-}"
-SCHEME_FIX="TLS cannot be turned on or off in a running cluster: set tls as it was, or replace the token, which makes an empty cluster (pulumi up --replace, with the resource that ends in -creation)"
-
-check_programs() {
-  can_have ip:iproute2 ss:iproute2
-  require_program flock util-linux
-}
-
-check_supervisor() {
-  [ "${SUPERVISOR:?}" != systemd ] || [ -d /run/systemd/system ] || refuse "this host does not run systemd"
-}
-
-check_address() {
-  has_address "${ADDRESS:?}" || refuse "no interface of this host has the address $ADDRESS"
-}
-
-# Fails if a member of another environment on this host has the same name or port, even if that
-# member is stopped.
-check_owner() {
-  if [ -n "${TOKEN?}" ] && grep -Fqsx -e "$TOKEN" "$STATE/token" "$PRIVATE/token"; then return; fi
-  for home in "${STATE%/*}"/dockernet-etcd-* "${PRIVATE%/*}"/dockernet-etcd-*; do
-    theirs=$(print_folder_owner "$home" | printable)
-    case $theirs in - | "${OWNER-}") continue ;; esac
-    if [ "${home##*/}" = "$UNIT" ] || has_same_port "$home"; then
-      refuse "etcd on this host belongs to environment $theirs; use other hosts, or destroy that environment first"
-    fi
-  done
-}
-
-# has_same_port FOLDER: succeeds if the member whose state is in FOLDER uses this member's client
-# port or peer socket. The client port conflicts whatever the address, because every member also
-# listens on 127.0.0.1.
-has_same_port() { grep -Fqs -e "//127.0.0.1:${CLIENT_PORT:?} " -e "//${ADDRESS:?}:${PEER_PORT:?} " "$1/arguments"; }
-
-check_data() {
-  refuse_data unmounted unreadable
-  check_claim
-  refuse_data read-only incomplete
-}
-
-# Fails if the data or the systemd unit with this member's name belongs to another cluster or to an
-# unknown owner. Such data and units are never changed or deleted.
-check_claim() {
-  ours=
-  for home in "$STATE" "$PRIVATE"; do
-    if [ -e "$home/token" ]; then
-      [ "$(cat "$home/token")" = "${TOKEN?}" ] || refuse_cluster "$home"
-      ours=yes
-    elif [ -e "$home/data" ]; then
-      refuse "$home/data exists and was not made by this environment; move it away if nothing needs it"
-    fi
-  done
-  if [ -z "$ours" ] && [ -e "$UNIT_FILE" ] && [ "$(print_file_owner "$UNIT_FILE")" != "${OWNER:--}" ]; then
-    refuse "$UNIT_FILE exists and was not made by this environment; remove it, or choose another name"
-  fi
-}
-
-# refuse_cluster FOLDER: exits with an error saying that FOLDER holds another cluster's data. The
-# owner mark may even match, if a stack with the same name exists in another Pulumi backend.
-refuse_cluster() {
-  theirs=$(grep -s . "$1/owner" | printable)
-  refuse "$1 has the data of the cluster $(printable <"$1/token")${theirs:+ of environment $theirs}, which is not in this state; use other hosts, or destroy it from the stack and backend that made it"
-}
-
-# Refuses to turn TLS on or off for an existing member, because the members' http or https URLs are
-# stored in etcd's data.
-check_tls() {
-  case $(cat "$STATE/bootstrap" 2>/dev/null) in
-  *=https://*) [ -n "${CERTIFICATE-}" ] || refuse "its cluster runs with TLS, and $SCHEME_FIX" ;;
-  *=http://*) [ -z "${CERTIFICATE-}" ] || refuse "its cluster runs without TLS, and $SCHEME_FIX" ;;
-  esac
-}
 
 check() {
   : "${NAME:?}" "${TOKEN:?}"
   as_root
   check_programs
   check_supervisor
-  check_address
-  check_owner
-  check_data
-  check_tls
-  if command -v ss >/dev/null && ! packaged_is_stray; then check_ports; fi
-  "check_${SOURCE:?}"
-  check_upgrade
+  check_address # This host has ADDRESS.
+  check_owner   # No member of another environment has this member's name or ports.
+  check_data    # Existing data is usable, and belongs to this cluster.
+  check_tls     # TLS is not being turned on or off.
+  # up checks the ports again, after it has installed ss and stopped a stray etcd.service.
+  if has_program ss && ! is_packaged_unit_stray; then check_ports; fi
+  "check_${SOURCE:?}" # check_package or check_archive: the etcd version is supported.
+  check_upgrade       # That version can take over the existing data.
 }
 
-# Creates the member's folder directly under /var/lib/private if that exists. Otherwise systemd
-# would have to move the folder there, which fails if /var/lib/private is on another disk.
-make_folder() {
+up() {
+  create_state_folder
+  save_certificates
+  read_own_urls # Sets own_client_url and own_peer_url.
+  save_owner_marks
+  if has_data; then existed; fi # A failed up must not delete data that it did not create.
+  prepare_host
+  if has_data; then prepare_change; fi
+  install_etcd
+  try_step start_member # Sets step_exit_code instead of exiting.
+  if [ "$step_exit_code" -ne 0 ]; then
+    uninstall_failed_version # Keeps the version that the unit uses after its rollback.
+    exit "$step_exit_code"
+  fi
+  finish_change
+  print_summary
+}
+
+holds() {
+  as_root
+  holds_data # The data is there, and etcd can use it.
+  holds_certificates
+  read_own_urls
+  holds_ports         # No other process has taken the member's ports.
+  "holds_$SUPERVISOR" # holds_systemd or holds_nohup: etcd runs, and its unit is unchanged.
+  holds_packaged_unit # The distribution's own etcd.service cannot start.
+  holds_quorum        # The member has a leader.
+}
+
+# Deletes the member and its data, and needs only the variable NAME. If the other variables are set
+# too, first removes the member from its cluster.
+down() {
+  : "${NAME:?}"
+  as_root
+  refuse_if_data unmounted unreadable     # Data that is out of reach would be left behind.
+  if is_foreign_member; then return 0; fi # Another cluster's member of this name stays.
+  refuse_if_data read-only
+  read_own_urls
+  if [ "${VERB-}" = up ]; then
+    leave_cluster_or_refuse # This down undoes a failed first up, and the cluster goes on.
+  else
+    try_to_leave_cluster
+  fi
+  remove_unit # Also stops etcd.
+  stop_nohup
+  rm -rf "$STATE" "$PRIVATE" "$LOG" "$CERTIFICATES"
+  locked uninstall_unused_versions
+}
+
+# systemd keeps the folder under /var/lib/private ($PRIVATE), so create it there if that exists.
+# Otherwise systemd would have to move the folder, which fails if the target is on another disk.
+create_state_folder() (
   [ ! -e "$STATE" ] || return 0
   umask 077
   if [ -d "${PRIVATE%/*}" ]; then
@@ -158,118 +127,119 @@ make_folder() {
   else
     mkdir "$STATE"
   fi
+)
+
+# Sets TLS to a folder under $CERTIFICATES that has the member's certificates, or to nothing.
+save_certificates() {
+  TLS=
+  [ -n "${CERTIFICATE?}" ] || return 0
+  keep_certificates "$CERTIFICATES" "${CA:?}" "$CERTIFICATE" "${KEY:?}"
+  echo "${OWNER-}" >"$CERTIFICATES/owner"
 }
 
-up() {
-  (make_folder)
-  TLS=
-  if [ -n "${CERTIFICATE?}" ]; then
-    keep_certificates "$CERTIFICATES" "${CA:?}" "$CERTIFICATE" "${KEY:?}"
-    echo "${OWNER-}" >"$CERTIFICATES/owner"
-  fi
-  own_urls
+save_owner_marks() {
   echo "$TOKEN" >"$STATE/token"
   echo "${OWNER-}" >"$STATE/owner"
   # The down that 1.4.0 has recorded for a replaced VM reads this file, and then spares this member.
   echo "${dockernet_machine-}" >"$STATE/machine"
-  if has_data; then existed; fi
-  locked install_tools
-  locked keep_packaged_off
+}
+
+# `locked` runs a function while no other script on this host installs or removes programs.
+prepare_host() {
+  locked install_tools          # ip, ss and curl
+  locked keep_packaged_unit_off # The distribution's etcd.service would take etcd's ports.
   check_ports
-  # An empty data folder may belong to root too, as a mount point or a new disk does.
-  [ -z "$(foreign_file)" ] || give_data_to_etcd
+  repair_data_ownership # Gives the data to etcd's user, for example after a copy by root.
+}
+
+# Notes what a change of an existing member needs to know about the time before the change.
+prepare_change() {
+  cluster_urls=$own_client_url # The next step asks the cluster through this member.
+  read_cluster_baseline        # A change that fails elsewhere from now on cancels this change.
+  record_v2_use                # etcd 3.6 cannot take over a cluster that has served the v2 API.
+  restore_bootstrap_flags      # Recreates $STATE/bootstrap if that file is missing.
+}
+
+install_etcd() {
+  if [ "$SOURCE" = archive ]; then
+    locked install_archive # Downloads etcd's tar file, and unpacks it under /usr/local.
+  else
+    locked install_package # Installs etcd-server and etcd-client with apt.
+  fi
+  add_version_in_use # The previous version stays installed too, for a rollback.
+  read_etcdctl_api   # Finds out once how this etcdctl selects the v3 API.
+}
+
+# The members of a new cluster start at the same time, and quorum.sh waits for their quorum. The
+# members of a running cluster join or restart one at a time.
+start_member() {
   if has_data; then
-    CLUSTER=$OWN
-    begin_change # one that fails from now on concerns this one
-    note_v2
-    keep_bootstrap
+    resume_member # Restarts etcd only if it is stopped or its configuration has changed.
+  else
+    bootstrap_or_join # Writes $STATE/bootstrap for a new or the running cluster, and starts etcd.
   fi
-  locked "install_$SOURCE"
-  program_folder >>"$STATE/program" # the previous one stays listed, for a rollback
-  know_api "$(etcdctl_path)"
-  set +e
-  (
-    set -e
-    if has_data; then resume; else enter; fi
-  )
-  code=$?
-  set -e
-  [ "$code" -eq 0 ] || go_back "$code"
+}
+
+# Prints etcd's arguments: first the flags of the tutorial, in the tutorial's order, then the rest.
+# $STATE/bootstrap has --initial-cluster-token, --initial-cluster and --initial-cluster-state as of
+# the member's first start. etcd ignores these flags once it has data, so they are never updated.
+print_etcd_arguments() {
+  local bootstrap_flags folder v2_flag tls_flags
+  bootstrap_flags=$(print_file_if_present "$STATE/bootstrap") || return
+  folder=$(print_program_folder) || return
+  v2_flag=$(print_v2_flag "$folder") || return
+  tls_flags=$(print_tls_flags)
+  echo "--name $NAME" \
+    "--initial-advertise-peer-urls $own_peer_url" \
+    "--listen-peer-urls $own_peer_url" \
+    "--listen-client-urls $own_client_url,$(scheme)://127.0.0.1:$CLIENT_PORT" \
+    "--advertise-client-urls $own_client_url" \
+    "$bootstrap_flags" \
+    "--data-dir $STATE/data${v2_flag:+ $v2_flag}${tls_flags:+ $tls_flags}${FLAGS:+ $FLAGS}"
+}
+
+# The flags point to a copy of the certificates, because only root can read the originals.
+print_tls_flags() {
+  local copy="$STATE/tls"
+  [ -n "$TLS" ] || return 0
+  echo "--cert-file $copy/cert.pem --key-file $copy/key.pem" \
+    "--trusted-ca-file $copy/ca.pem --client-cert-auth" \
+    "--peer-cert-file $copy/cert.pem --peer-key-file $copy/key.pem" \
+    "--peer-trusted-ca-file $copy/ca.pem --peer-client-cert-auth" \
+    "--peer-cert-allowed-cn $MEMBER_CN"
+}
+
+# Removes what only a rollback would have needed: the previous unit, certificates and etcd version.
+finish_change() {
+  local folder
   rm -f "$UNIT_FILE.old"
-  [ -z "$TLS" ] || use_certificates "$CERTIFICATES"
-  echo "${ALONE-}" >"$STATE/alone"
-  program_folder >"$STATE/program"
-  locked link_programs
-  locked prune
-  echo "$NAME: etcd $(version_of "$(program_folder)/etcd"), configuration $({
-    arguments
-    [ -z "$TLS" ] || echo "${TLS##*/}"
-  } | sha256sum | cut -c 1-12)"
+  if [ -n "$TLS" ]; then
+    use_certificates "$CERTIFICATES" # Points the symlink `now` to $TLS, and deletes the others.
+  fi
+  echo "${ALONE-}" >"$STATE/alone" # The member takes part in each recovery only once.
+  folder=$(print_program_folder)
+  echo "$folder" >"$STATE/program" # This file lists the etcd versions that the member needs.
+  locked link_programs             # Puts an archive's programs on PATH.
+  locked uninstall_unused_versions
 }
 
-holds_data() {
-  condition=$(data_condition)
-  case $condition in unmounted* | unreadable) ;; *) check_claim ;; esac
-  case $condition in
-  whole) ;;
-  gone) drifted "its data is gone" ;;
-  foreign*) drifted "etcd's user may not use ${condition#foreign * }; up gives the data back to that user" ;;
-  *) drifted "$(fault_in_words "$condition")" ;;
-  esac
+# A changed summary makes Pulumi run quorum.sh again. The name of the folder $TLS is a hash of the
+# certificates.
+print_summary() {
+  local folder version arguments hash
+  folder=$(print_program_folder)
+  version=$(print_etcd_version "$folder/etcd")
+  arguments=$(print_etcd_arguments)
+  hash=$(print_hash_of_lines "$arguments" ${TLS:+"${TLS##*/}"})
+  echo "$NAME: etcd $version, configuration $hash"
 }
 
-holds() {
-  as_root
-  holds_data
+# Sets TLS to the folder with the certificates in use, or to nothing.
+holds_certificates() {
+  local folder_name
   TLS=
-  if [ -n "${CERTIFICATE?}" ]; then
-    [ -s "$CERTIFICATES/now/key.pem" ] || drifted "its certificates are missing"
-    TLS=$CERTIFICATES/$(readlink "$CERTIFICATES/now")
-  fi
-  if conflict=$(taken_port); then drifted "$conflict"; fi
-  "holds_$SUPERVISOR"
-  if lacks_mask; then drifted "etcd.service is not masked, and may take its ports"; fi
-  holds_quorum
-}
-
-# go_back CODE: exits a failed up with CODE, after uninstalling any etcd version that the member's
-# unit does not use.
-go_back() {
-  if [ -e "$UNIT_FILE" ]; then
-    last_command | sed 's|/etcd .*||' >"$STATE/program"
-    locked prune
-  fi
-  exit "$1"
-}
-
-down() {
-  : "${NAME:?}"
-  as_root
-  refuse_data unmounted unreadable
-  # An unreadable token must not count as another cluster's.
-  for home in "$STATE" "$PRIVATE"; do
-    [ ! -e "$home/token" ] || cat "$home/token" >/dev/null
-  done
-  if [ -n "${TOKEN-}" ] && ! (check_claim); then return; fi
-  refuse_data read-only
-  own_urls
-  if [ "${VERB-}" = up ]; then leave_or_stay; else leave; fi
-  stop_systemd
-  stop_nohup
-  rm -rf "$STATE" "$PRIVATE" "$LOG" "$CERTIFICATES"
-  locked prune
-}
-
-owned() {
-  for path in /etc/systemd/system/dockernet-etcd-*.service /var/lib/dockernet-etcd-*/. /var/lib/private/dockernet-etcd-*/. /etc/dockernet-etcd-*/.; do
-    [ ! -e "$path" ] || echo "$path"
-  done | sed 's|.*/dockernet-etcd-||; s|/\.$||; s|\.service$||' | sort -u | while read -r name; do
-    print_owned_object "etcd member" "$name" "$(join_owner_marks "$(
-      unit=/etc/systemd/system/dockernet-etcd-$name.service
-      [ ! -e "$unit" ] || print_file_owner "$unit"
-      for data in "/var/lib/dockernet-etcd-$name" "/var/lib/private/dockernet-etcd-$name" "/etc/dockernet-etcd-$name"; do
-        [ ! -d "$data" ] || print_folder_owner "$data"
-      done
-    )")"
-  done
+  [ -n "${CERTIFICATE?}" ] || return 0
+  [ -s "$CERTIFICATES/now/key.pem" ] || drifted "its certificates are missing"
+  folder_name=$(readlink "$CERTIFICATES/now")
+  TLS=$CERTIFICATES/$folder_name
 }

@@ -5,7 +5,7 @@
 #
 # Variables:
 #   NAME                        name of this host's member
-#   PEERS                       as in cluster.sh, but without former members
+#   PEERS                       one "NAME CLIENT_URL PEER_URL" line for each configured member
 #   TOKEN                       the cluster's token
 #   TIMEOUT                     timeout of each wait, in seconds
 #   SUPERVISOR                  systemd or nohup
@@ -15,116 +15,105 @@
 #                               that the cluster had a quorum
 #   OWNER                       project/stack; may be empty
 #   LAB_RECOVER                 the command that repairs the lab; empty in other programs
-# shellcheck source=components/etcd-cluster/common.sh
-. ./common.sh
 # shellcheck source=components/etcd-cluster/cluster.sh
 . ./cluster.sh
 # shellcheck source=components/etcd-cluster/cause.sh
 . ./cause.sh
-# shellcheck source=components/etcd-cluster/http.sh
-. ./http.sh
 
 check() { :; }
+
+up() {
+  cluster_urls=$(print_client_urls) # The client URLs in PEERS, separated by commas.
+  read_etcdctl_api                  # Finds out once how this etcdctl selects the v3 API.
+  await_all_healthy
+  clear_space_alarm
+  store_token_or_await_version
+  remove_unconfigured_members
+  echo "$PEERS"
+}
+
 down() { :; }
 
-# Prints each unhealthy member with its URL and the reason. etcd's health check commits a proposal,
-# so a member that passes the check has a quorum.
-silent() {
-  said=
-  if [ -n "${WHY-}" ] || all_listen; then said=$(ctl "$(client_urls)" 3 endpoint health || :); fi
-  echo "$PEERS" | while read -r name url _; do
-    printf '%s\n' "$said" | quorate | grep -Fxq "$url" || echo "$name ($url: $(said_of "$url"))"
+await_all_healthy() {
+  local deadline
+  deadline=$(print_deadline "${TIMEOUT:?}")
+  until is_every_member_healthy; do
+    if is_past "$deadline"; then
+      check_health_with_reasons
+      return
+    fi
+    sleep 0.3
   done
 }
 
-all_listen() { [ "$(listening "$(client_urls)" 3 | tr , '\n' | grep -c .)" = "$(echo "$PEERS" | grep -c .)" ]; }
+# etcd's health check commits a proposal, so a member that passes the check has a quorum.
+is_every_member_healthy() {
+  local urls healthy_urls url
+  urls=$(echo "$cluster_urls" | tr , ' ') || return 1
+  healthy_urls=$(list_healthy_urls "$cluster_urls" 3)
+  for url in $urls; do
+    has_line "$healthy_urls" "$url" || return 1
+  done
+}
 
-said_of() { { [ -z "${WHY-}" ] || tls_problem "$(etcdctl_path)" "$1"; } | grep . || printf '%s\n' "$said" | sed -n "s|^$1 is unhealthy: *||p" | grep . || echo "no answer"; }
+# Asks every member once more. Exits with the reasons and a fix unless all are healthy by now.
+check_health_with_reasons() {
+  local unhealthy_members
+  unhealthy_members=$(list_unhealthy_members) || exit
+  [ -n "$unhealthy_members" ] || return 0
+  unhealthy_members=$(echo "$unhealthy_members" | paste -sd , - | sed 's/,/, /g')
+  echo "etcd: no quorum after $TIMEOUT s from $unhealthy_members" >&2
+  explain_no_quorum >&2 # Sets logged_cause to the line of etcd's log that explains the failure.
+  if is_data_loss_possible; then echo "etcd: $(print_recovery_advice "$NAME")" >&2; fi
+  exit 1
+}
+
+# Prints each unhealthy member with its URL and the reason.
+list_unhealthy_members() {
+  local output healthy_urls name url
+  output=$(run_etcdctl "$cluster_urls" 3 endpoint health) || :
+  healthy_urls=$(list_quorate_urls "$output") || return
+  echo "$PEERS" | while read -r name url _; do
+    has_line "$healthy_urls" "$url" || echo "$name ($url: $(print_health_problem "$url" "$output"))"
+  done
+}
+
+# print_health_problem URL OUTPUT: OUTPUT is that of `etcdctl endpoint health`.
+print_health_problem() {
+  local etcdctl problem
+  etcdctl=$(print_etcdctl_path) || return
+  problem=$(tls_problem "$etcdctl" "$1") || problem=
+  [ -n "$problem" ] || problem=$(echo "$2" | sed -n "s|^$1 is unhealthy: *||p")
+  echo "${problem:-no answer}"
+}
 
 # Succeeds if the missing quorum might be due to hosts that lost their data. Recovering from one
 # member can lose writes, so that advice is withheld if the log shows that the peers are running, or
 # if any member has a quorum.
-may_have_lost_data() {
-  case $cause in "" | *"dial tcp "*) ;; *) return 1 ;; esac
-  [ -z "$(healthy "$(client_urls)" 3)" ]
-}
-
-await_all() {
-  end=$(($(date +%s) + ${TIMEOUT:?}))
-  while
-    unhealthy=$(silent)
-    [ -n "$unhealthy" ]
-  do
-    if [ "$(date +%s)" -ge "$end" ]; then
-      unhealthy=$(WHY=yes silent)
-      [ -n "$unhealthy" ] || return 0
-      echo "etcd: no quorum after $TIMEOUT s from $(echo "$unhealthy" | paste -sd , - | sed 's/,/, /g')" >&2
-      explain_no_quorum >&2
-      if may_have_lost_data; then echo "etcd: $(continuing "$NAME")" >&2; fi
-      return 1
-    fi
-    sleep 0.3
-  done
-}
-
-# Prints the member list's rows for members whose peer URL is no longer configured.
-unwanted() {
-  members=$(sure_rows "$(client_urls)") || return
-  peer_urls=$(echo "$PEERS" | cut -d ' ' -f 3 | paste -sd ' ' -)
-  echo "$members" | awk -F ', ' -v peers="$peer_urls" 'index(" " peers " ", " " $4 " ") == 0'
-}
-
-# remove_when_safe ROW: removes a member, with retries. etcd refuses a removal while any member has
-# been connected to the others for less than 5 seconds.
-remove_when_safe() {
-  end=$(($(date +%s) + TIMEOUT))
-  until remove_member "$(client_urls)" "$1"; do
-    if [ "$(date +%s)" -ge "$end" ]; then
-      echo "etcd: the member $(column "$1" 3) ($(column "$1" 4)) could not be removed within $TIMEOUT s: $(reason "$said")" >&2
-      return 1
-    fi
-    sleep 1
-  done
-}
-
-# Waits until the cluster version matches the members' version. The leader raises the cluster
-# version a few seconds after the last member is upgraded. Skipped without curl, because upgrade.sh
-# allows no upgrade without curl.
-await_version() {
-  command -v curl >/dev/null || return 0
-  end=$(($(date +%s) + TIMEOUT))
-  while
-    all=$(echo "$PEERS" | while read -r _ url _; do versions "$url"; done)
-    # Print etcd's cluster version if it still lags behind the lowest minor version that any member
-    # runs.
-    behind=$(echo "$all" | awk -F '[. ]' '!least || $2 < least { least = $2 } { cluster = $5 } END { if (cluster < least) print "3." cluster }')
-    [ -n "$behind" ]
-  do
-    if [ "$(date +%s)" -ge "$end" ]; then
-      echo "etcd: its cluster is still $behind $TIMEOUT s after the upgrade of its members ($(echo "$all" | cut -d ' ' -f 1 | paste -sd ' ' -))" >&2
-      return 1
-    fi
-    sleep 0.3
-  done
+is_data_loss_possible() {
+  local healthy_urls
+  [ -z "$logged_cause" ] || contains "$logged_cause" "dial tcp " || return 1
+  healthy_urls=$(list_healthy_urls "$cluster_urls" 3)
+  [ -z "$healthy_urls" ]
 }
 
 # Clears a NOSPACE alarm, which stays active even after the members restart with a larger quota. If
 # the database is still full, the next write raises the alarm again.
-end_alarm() {
-  case $(alarms "$(client_urls)" || echo unknown) in
-  "") ;;
-  unknown) echo "etcd: the cluster did not list its alarms, so none was ended; check with etcdctl alarm list" >&2 ;;
-  *CORRUPT*) echo "etcd: alarm CORRUPT: a member's data differs from the others', and the v3 API refuses writes: restore a backup" >&2 ;;
-  *)
-    ctl "$(client_urls)" 5 alarm disarm >/dev/null || :
-    ctl "$(client_urls)" 5 put "$MARK" "$TOKEN" >/dev/null ||
-      echo "etcd: alarm NOSPACE: the database is at its quota, and the v3 API refuses writes: $(quota_fix)" >&2
-    ;;
-  esac
+clear_space_alarm() {
+  local alarms
+  if ! alarms=$(list_alarms "$cluster_urls"); then
+    echo "etcd: the cluster did not list its alarms, so none was ended; check with etcdctl alarm list" >&2
+  elif contains "$alarms" CORRUPT; then
+    echo "etcd: alarm CORRUPT: a member's data differs from the others', and the v3 API refuses writes: restore a backup" >&2
+  elif [ -n "$alarms" ]; then
+    run_etcdctl "$cluster_urls" 5 alarm disarm >/dev/null || :
+    store_token ||
+      echo "etcd: alarm NOSPACE: the database is at its quota, and the v3 API refuses writes: $(print_quota_fix)" >&2
+  fi
 }
 
 # A lab has no setting for etcd's flags.
-quota_fix() {
+print_quota_fix() {
   if [ -n "${LAB_RECOVER-}" ]; then
     echo "delete v3 keys with etcdctl del, then run $LAB_RECOVER"
   else
@@ -132,26 +121,102 @@ quota_fix() {
   fi
 }
 
-up() {
-  know_api "$(etcdctl_path)"
-  await_all
-  end_alarm
-  if [ "$(ctl "$(client_urls)" 3 get --print-value-only "$MARK")" = "${TOKEN:?}" ]; then
-    await_version
+# A cluster without its token is new, and so has not been upgraded.
+store_token_or_await_version() {
+  local stored_token
+  if ! stored_token=$(print_key "$cluster_urls" "$TOKEN_KEY"); then
+    # It is unknown whether the cluster is new, and neither step does any harm.
+    store_token
+    await_cluster_version
+  elif [ "$stored_token" = "${TOKEN:?}" ]; then
+    await_cluster_version
   else
-    ctl "$(client_urls)" 5 put "$MARK" "$TOKEN" >/dev/null
+    store_token
   fi
+}
+
+# The members' scripts recognize their cluster by this key.
+store_token() { run_etcdctl "$cluster_urls" 5 put "$TOKEN_KEY" "${TOKEN:?}" >/dev/null; }
+
+# Waits until the cluster version matches the members' version. The leader raises the cluster
+# version a few seconds after the last member is upgraded. Skipped without curl, because upgrade.sh
+# allows no upgrade without curl.
+await_cluster_version() {
+  local deadline versions lagging_version member_versions
+  command -v curl >/dev/null || return 0
+  deadline=$(print_deadline "$TIMEOUT")
+  while :; do
+    versions=$(list_versions)
+    lagging_version=$(print_lagging_version "$versions")
+    [ -n "$lagging_version" ] || return 0
+    if is_past "$deadline"; then
+      member_versions=$(echo "$versions" | cut -d ' ' -f 1 | paste -sd ' ' -)
+      echo "etcd: its cluster is still $lagging_version $TIMEOUT s after the upgrade of its members ($member_versions)" >&2
+      return 1
+    fi
+    sleep 0.3
+  done
+}
+
+# Prints "MEMBER_VERSION CLUSTER_VERSION" for each member that responds.
+list_versions() {
+  local url
+  echo "$PEERS" | while read -r _ url _; do
+    print_versions "$url" || exit
+  done
+}
+
+# print_lagging_version VERSIONS: prints the cluster version if it is still below the lowest minor
+# version that any member runs.
+print_lagging_version() {
+  echo "$1" | awk -F '[. ]' '
+    !lowest || $2 < lowest { lowest = $2 }
+    { cluster = $5 }
+    END { if (cluster < lowest) print "3." cluster }'
+}
+
+remove_unconfigured_members() {
+  local rows row
+  rows=$(list_unconfigured_members)
+  [ -n "$rows" ] || return 0
   # After a member's address has changed, etcd still lists the member under the old address. Update
   # the addresses first, or that member would be removed as no longer configured.
-  leavers=$(unwanted)
-  if [ -n "$leavers" ]; then
-    echo "$PEERS" | while read -r _ url peer; do place_member "$url" "$peer" || exit; done
-    leavers=$(unwanted)
-  fi
-  echo "$leavers" | while read -r row; do
-    [ -n "$row" ] || continue
-    remove_when_safe "$row"
-    await_all
+  update_peer_urls
+  rows=$(list_unconfigured_members)
+  [ -n "$rows" ] || return 0
+  echo "$rows" | while read -r row; do
+    remove_member_with_retries "$row"
+    await_all_healthy
   done
-  echo "$PEERS"
+}
+
+# Prints the rows of `etcdctl member list` whose peer URL is not in PEERS.
+list_unconfigured_members() {
+  local rows peer_urls
+  rows=$(list_member_rows_with_retries "$cluster_urls") || return
+  peer_urls=$(echo "$PEERS" | awk '{ printf " %s ", $3 }') || return
+  echo "$rows" | awk -F ', ' -v configured="$peer_urls" 'index(configured, " " $4 " ") == 0'
+}
+
+update_peer_urls() {
+  local client_url peer_url
+  echo "$PEERS" | while read -r _ client_url peer_url; do
+    update_peer_url "$client_url" "$peer_url" || exit
+  done
+}
+
+# remove_member_with_retries ROW: etcd refuses a removal while any member has been connected to the
+# others for less than 5 seconds.
+remove_member_with_retries() {
+  local deadline name peer_url
+  deadline=$(print_deadline "$TIMEOUT")
+  until remove_member "$cluster_urls" "$1"; do
+    if is_past "$deadline"; then
+      name=$(print_column "$1" 3)
+      peer_url=$(print_column "$1" 4)
+      echo "etcd: the member $name ($peer_url) could not be removed within $TIMEOUT s: $removal_error" >&2
+      return 1
+    fi
+    sleep 1
+  done
 }

@@ -20,8 +20,8 @@ ask_member() {
   done
   sec=$(($1 * ${SLOWNESS:-1}))
   case $2 in
-  /*) http "$sec" "$(scheme)://127.0.0.1:2379$2" ;;
-  *) http "$sec" "$2" ;;
+  /*) run_curl "$sec" "$(scheme)://127.0.0.1:2379$2" ;;
+  *) run_curl "$sec" "$2" ;;
   esac
 }
 
@@ -30,7 +30,7 @@ standing() {
     echo "standing quorum"
   elif is_data_complete; then
     echo "standing data"
-  elif [ "$(data_condition)" = gone ]; then
+  elif [ "$(print_data_condition)" = gone ]; then
     echo "standing empty"
   fi
 }

@@ -27,7 +27,7 @@ refuse() {
 # the member. Without that record, prints the directory of the etcd found on PATH.
 program_folder() { tail -n 1 "$STATE/program" 2>/dev/null | grep . || dirname "$(command -v etcd || refuse "etcd is not installed")"; }
 
-version() { version_of "$(program_folder)/etcd"; }
+version() { print_etcd_version "$(program_folder)/etcd"; }
 
 # ctl URL ARGUMENT...: runs etcdctl with the v3 API against URL. The command times out after
 # PATIENCE seconds (default: 20) multiplied by SLOWNESS.
@@ -39,7 +39,7 @@ ctl() {
 }
 
 # api URL: sends a request to etcd's HTTP API, which serves the v2 keys, and prints the response.
-api() { http 20 -f "$1"; }
+api() { run_curl 20 -f "$1"; }
 
 # digested: replaces each value in etcd's JSON response on stdin with the value's SHA-256 hash, so
 # that a key listing stays small however large the values are. Without python3, the response passes
@@ -99,7 +99,11 @@ keys_v3() {
   printf '%s\n' "$1.v3 $({ ctl "$2" get '' --prefix ${3:+--consistency=s} -w "$format" || printf '\377'; } | "$reader")"
 }
 
-healthy() { PATIENCE=3 ctl "$1" endpoint health 2>&1 | quorate | grep -q .; }
+healthy() {
+  local output
+  output=$(PATIENCE=3 ctl "$1" endpoint health 2>&1) || : # An alarm fails the command too.
+  list_quorate_urls "$output" | grep -q .
+}
 
 # await_healthy URL [PID]: waits until the etcd member at URL has a quorum. Fails after QUORUM_SEC
 # seconds (default: 30), or as soon as the process PID exits.
@@ -124,7 +128,7 @@ end_etcd() {
 # describe the current data, or if etcd cannot get at the data, because etcd then says nothing about
 # the data's content. From 3.5 on, every start logs the settings of etcd's check for corruption.
 complaint() {
-  [ "$(data_condition)" = whole ] || return 0
+  [ "$(print_data_condition)" = whole ] || return 0
   if [ "$SUPERVISOR" = systemd ] && [ "$(systemctl is-active "$UNIT")" = inactive ]; then return; fi
   if [ "$SUPERVISOR" = systemd ]; then
     journalctl -u "$UNIT" --since -20s -o cat --no-pager 2>/dev/null

@@ -27,16 +27,16 @@ status() { PATIENCE=3 ctl "$OWN_MEMBER" endpoint status -w fields 2>/dev/null | 
 room() {
   echo "folder $STATE"
   echo "free $(free_bytes)"
-  echo "data $(data_condition)"
-  know_api "$(program_folder)/etcdctl"
+  echo "data $(print_data_condition)"
+  read_api_variable "$(program_folder)/etcdctl"
   size=$(status DBSize)
   if [ -z "$size" ]; then
     echo "complaint $(complaint)"
     return
   fi
   echo "database $size"
-  if found=$(PATIENCE=3 ctl "$OWN_MEMBER" alarm list 2>/dev/null); then
-    echo "alarms $(echo "$found" | alarm_names | paste -sd ' ' -)"
+  if alarm_list=$(PATIENCE=3 ctl "$OWN_MEMBER" alarm list 2>/dev/null); then
+    echo "alarms $(list_alarm_names "$alarm_list" | paste -sd ' ' -)"
   fi
   echo "quota $(api "$OWN_MEMBER/metrics" | sed -n 's/^etcd_server_quota_backend_bytes //p')"
   PATIENCE=2 ctl "${URLS:?}" endpoint hashkv --rev "$(status Revision)" 2>/dev/null | sed 's/^/hash /' || true

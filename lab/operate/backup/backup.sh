@@ -98,7 +98,7 @@ take() {
 # take_alone: copies the data of a member that has no quorum. The member may not respond, but it
 # applies no writes either, so the database file can be copied directly.
 take_alone() {
-  refuse_data unmounted unreadable incomplete
+  refuse_if_data unmounted unreadable incomplete
   has_data || refuse "it has no data"
   copy_log
   cp --sparse=always "$STATE/data/member/snap/db" "$WORK/raw/member/snap/"

@@ -37,7 +37,7 @@ ASIDE=$STATE/data.before-${STAMP-}
 
 systemd() { [ -e "$UNIT_FILE" ]; }
 
-flag() { last_command | sed -n "s/.* --$1 \([^ ]*\).*/\1/p"; }
+flag() { print_last_command | sed -n "s/.* --$1 \([^ ]*\).*/\1/p"; }
 
 # runs: succeeds if the etcd member is running, and sets `pid`. Only the exit code 1 of pidof(8)
 # means that no etcd is running, so any other failure of pidof is an error.
@@ -51,7 +51,7 @@ runs() {
 
 look() {
   [ -n "$(flag initial-cluster-token)" ] || refuse "it has no unit and no arguments on this host; create it with npx pulumi up"
-  refuse_data unmounted unreadable read-only
+  refuse_if_data unmounted unreadable read-only
   echo "version $(version)"
   echo "token $(flag initial-cluster-token)"
   echo "free $(free_bytes)"
@@ -116,8 +116,8 @@ start_member() {
   # If the etcd member's state folder was lost, rebuild the folder's files, such as the cluster
   # token, from the member's systemd unit.
   [ -e "$STATE/token" ] || flag initial-cluster-token >"$STATE/token"
-  keep_bootstrap
-  [ -e "$STATE/program" ] || last_command | sed 's|/etcd .*||' >"$STATE/program"
+  restore_bootstrap_flags
+  [ -e "$STATE/program" ] || print_last_command | sed 's|/etcd .*||' >"$STATE/program"
   if systemd; then
     [ -e "$STATE/owner" ] || sed -n 's/^# Owner: //p' "$UNIT_FILE" >"$STATE/owner"
     give_data_to_etcd
@@ -126,7 +126,7 @@ start_member() {
   else
     restore_certificates
     # shellcheck disable=SC2046 # one word a flag
-    env NO_PROXY='*' $(architecture_variable) setsid nohup "$(program_folder)/etcd" $(cat "$STATE/arguments") </dev/null >>"$LOG" 2>&1 &
+    env NO_PROXY='*' $(print_architecture_variable) setsid nohup "$(program_folder)/etcd" $(cat "$STATE/arguments") </dev/null >>"$LOG" 2>&1 &
     echo $! >"$PID_FILE"
   fi
 }
@@ -134,20 +134,20 @@ start_member() {
 restore_certificates() {
   [ -n "$TLS" ] || return 0
   make_folder
-  sh -c "$(copy_certificates)"
+  copy_certificates_for_etcd
 }
 
 # temporary FLAG VALUE...: starts a temporary etcd with the member's command line, in which the
 # given flags get new values. Waits until that etcd has a quorum.
 temporary() {
-  words=$(last_command)
+  words=$(print_last_command)
   while [ $# -gt 0 ]; do
     words=$(echo "$words" | sed "s| --$1 [^ ]*| --$1 $2|")
     shift 2
   done
   restore_certificates
   # shellcheck disable=SC2046,SC2086 # one word a flag
-  env NO_PROXY='*' $(architecture_variable) $words ${FORCE-} </dev/null >"$WORK_LOG" 2>&1 &
+  env NO_PROXY='*' $(print_architecture_variable) $words ${FORCE-} </dev/null >"$WORK_LOG" 2>&1 &
   SCRATCH_PID=$!
   await_healthy "$OWN_MEMBER" "$SCRATCH_PID" || refuse "it does not start from the backup: $(tail -n 3 "$WORK_LOG")"
 }
@@ -181,17 +181,17 @@ first() {
 # cluster's networks, and the EtcdCluster component recognises its cluster by the token.
 keep_networks() {
   ctl "$OWN_MEMBER" put dockernet/token "$(flag initial-cluster-token)" >/dev/null || refuse "it does not accept writes"
-  case $(http 20 -X DELETE "$OWN_MEMBER/v2/keys/docker?recursive=true") in
+  case $(run_curl 20 -X DELETE "$OWN_MEMBER/v2/keys/docker?recursive=true") in
   *'"action":"delete"'* | *'"errorCode":100,'*) ;;
   *) refuse "it did not remove the networks of the earlier cluster" ;;
   esac
   printf '%s\n' "$STORE" | while read -r name value; do
     [ -n "$name" ] || continue
-    printf 'value=%s' "$value" | http 5 -f -X PUT -d @- "$OWN_MEMBER/v2/keys$name" >/dev/null || exit 1
+    printf 'value=%s' "$value" | run_curl 5 -f -X PUT -d @- "$OWN_MEMBER/v2/keys$name" >/dev/null || exit 1
   done || refuse "it did not store the engines' networks"
 }
 
-await_own() { await_healthy "$OWN_MEMBER" || refuse "no quorum after the restore; its last lines: $(last_lines | tail -n 3)"; }
+await_own() { await_healthy "$OWN_MEMBER" || refuse "no quorum after the restore; its last lines: $(print_last_log_lines | tail -n 3)"; }
 
 add() {
   end=$(($(date +%s) + 30))

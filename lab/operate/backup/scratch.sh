@@ -20,9 +20,9 @@ scratch() {
   # shellcheck disable=SC2046 # no word or more
   set -- "$@" --name "$NAME" --data-dir "$folder" --force-new-cluster --heartbeat-interval 10 --election-timeout 100 \
     --listen-peer-urls http://127.0.0.1:12380 --initial-advertise-peer-urls http://127.0.0.1:12380 \
-    --listen-client-urls "$SCRATCH_URL" --advertise-client-urls "$SCRATCH_URL" $(v2_flag "$(program_folder)")
+    --listen-client-urls "$SCRATCH_URL" --advertise-client-urls "$SCRATCH_URL" $(print_v2_flag "$(program_folder)")
   # shellcheck disable=SC2046 # no word or one
-  unshare --net sh -c 'ip link set lo up && exec "$@"' sh env NO_PROXY='*' $(architecture_variable) "$(program_folder)/etcd" "$@" \
+  unshare --net sh -c 'ip link set lo up && exec "$@"' sh env NO_PROXY='*' $(print_architecture_variable) "$(program_folder)/etcd" "$@" \
     </dev/null >"$folder.log" 2>&1 &
   SCRATCH_PID=$!
   # Wait until the temporary etcd's client port is open, because etcdctl pauses for a second after a

@@ -38,7 +38,8 @@ function failure(
   writeFileSync(join(folder, "lines"), lines.map((line) => `${line}\n`).join(""));
   program("sleep", `cat ${folder}/lines >>${log}`);
   program("journalctl", "exit 1");
-  const noQuorum = `LOG=${log}; silent() { echo node1; }; healthy() { :; }; await_all`;
+  const noQuorum = `LOG=${log}; is_every_member_healthy() { false; }; list_healthy_urls() { :; }
+    list_unhealthy_members() { echo node1; }; await_all_healthy`;
   const variables = {
     NAME: "node1",
     PEERS,

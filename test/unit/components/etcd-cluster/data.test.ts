@@ -82,7 +82,7 @@ describe("the condition of an etcd member's data", () => {
     it(`is ${condition} if the data ${what}`, () => {
       const { run } = memberAfter(damage, { ...programs });
       const isRefused = ["incomplete", "unmounted", "unreadable"].includes(condition);
-      assert.equal(run("data_condition").stdout.split(/\s/)[0], condition);
+      assert.equal(run("print_data_condition").stdout.split(/\s/)[0], condition);
       assert.equal(run("check_data").status, Number(isRefused));
       const drift = run("drifted() { exit 7; }; holds_data").status;
       assert.equal(drift, condition === "whole" ? 0 : 7);
@@ -94,7 +94,10 @@ describe("the condition of an etcd member's data", () => {
   }
 
   it("is unknown without root", () => {
-    assert.equal(memberAfter(LOSE, { id: "echo 1000" }).run("data_condition").stdout, "unknown\n");
+    assert.equal(
+      memberAfter(LOSE, { id: "echo 1000" }).run("print_data_condition").stdout,
+      "unknown\n",
+    );
   });
 
   it("names the one folder that etcd's user may not use", () => {
@@ -102,22 +105,25 @@ describe("the condition of an etcd member's data", () => {
     const giveAway = process.getuid?.() === 0 ? "chown -R 65000 state;" : "";
     const { folder, run } = memberAfter(`${giveAway} chmod 500 state/data/member/wal`, owner);
     assert.equal(
-      run("data_condition").stdout.trim().split(" ")[2],
+      run("print_data_condition").stdout.trim().split(" ")[2],
       `${folder}/state/data/member/wal`,
     );
-    assert.equal(run("give_data_to_etcd; data_condition").stdout, "whole\n");
+    assert.equal(run("give_data_to_etcd; print_data_condition").stdout, "whole\n");
   });
 
   it("counts as gone once the user has followed the advice for an incomplete copy", () => {
     const { run } = memberAfter("rm -r state/data/member/wal");
     const [advice] = /mv .*/.exec(run("check_data").stderr) ?? [];
-    assert.equal(run(`${advice}; check_data; data_condition`).stdout, "gone\n");
+    assert.equal(run(`${advice}; check_data; print_data_condition`).stdout, "gone\n");
   });
 
   it("keeps its link when the user follows the advice for an incomplete copy", () => {
     const { run } = memberAfter(`${LINK_DATA}; rm -r disk/member/wal`);
     const [advice] = /mv .*/.exec(run("check_data").stderr) ?? [];
-    assert.equal(run(`${advice}; data_condition; readlink state/data`).stdout, "gone\n../disk\n");
+    assert.equal(
+      run(`${advice}; print_data_condition; readlink state/data`).stdout,
+      "gone\n../disk\n",
+    );
   });
 
   it("is given to etcd's user behind a link, without the other files of that disk", function () {
@@ -164,7 +170,7 @@ describe("the condition of etcd's data on a host where the member has never run"
     it(`is ${condition} with "${entry}" in the fstab of ${host}`, () => {
       const newHost = `rm -r state unit; echo '${entry}' >fstab`;
       const { run } = memberAfter(newHost, { mountpoint: "exit 32", ...programs });
-      const printed = run("PRIVATE=/var/lib/private/of-a-test; data_condition").stdout;
+      const printed = run("PRIVATE=/var/lib/private/of-a-test; print_data_condition").stdout;
       assert.equal(printed.split(/\s/)[0], condition);
     });
   }
@@ -173,14 +179,14 @@ describe("the condition of etcd's data on a host where the member has never run"
     const linked = `rm -r state unit; mkdir -p private/data; ln -s private state
       echo "/dev/b $PWD/state/data ext4" >fstab`;
     const { folder, run } = memberAfter(linked, UNMOUNTED);
-    assert.equal(run("data_condition").stdout.trim(), `unmounted ${folder}/state/data`);
+    assert.equal(run("print_data_condition").stdout.trim(), `unmounted ${folder}/state/data`);
   });
 });
 
 describe("the advice for an etcd database at its quota", () => {
   it("names a flag only in a program that has the argument flags", () => {
     const adviceWith = (LAB_RECOVER: string) =>
-      memberAfter(":").run("quota_fix", script("components/etcd-cluster/quorum.sh"), {
+      memberAfter(":").run("print_quota_fix", script("components/etcd-cluster/quorum.sh"), {
         LAB_RECOVER,
       }).stdout;
     assert.match(adviceWith(""), /quota-backend-bytes/);

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { run } from "../../../../components/lib/util/run.ts";
+import { readScript } from "../../../../components/shell/scriptText.ts";
 import { openSession } from "../../../../lab/hosts/sessions.ts";
 import quorum from "../../../../lab/verify/checks/kinds/quorum.ts";
 import type { Check } from "../../../../stacks/checks/kinds.ts";
@@ -32,7 +33,7 @@ describe("an etcd member", () => {
   ] as const) {
     it(`${has ? "has" : "is not known to have"} a quorum if it ${what}`, async () =>
       assert.equal(
-        await run("sh", ["-c", '. "$0"; echo "$1" | quorate', SCRIPT.pathname, said]),
+        await run("sh", ["-c", '. "$0"; list_quorate_urls "$1"', SCRIPT.pathname, said]),
         has ? URL_1 : "",
       ));
   }
@@ -46,12 +47,11 @@ describe("an etcd member", () => {
     ["of unknown role while its cluster does not respond", "", "8e9e05c52164694d", ""],
   ] as const) {
     it(`is ${what}`, async () => {
-      const script = `for each in cluster membership; do . "$0/$each.sh"; done; CLUSTER=
-        rows() { echo "$known"; }
-        member_id() { echo "$id"; }
-        standing`;
-      const folder = new URL(".", SCRIPT).pathname;
-      assert.equal(await run("sh", ["-c", script, folder], { env: { known, id } }), expected);
+      const script = `${readScript(new URL("membership.sh", SCRIPT))}
+        run_etcdctl() { echo "$known"; }
+        print_member_id() { echo "$id"; }
+        print_member_role`;
+      assert.equal(await run("sh", ["-c", script], { env: { known, id } }), expected);
     });
   }
 

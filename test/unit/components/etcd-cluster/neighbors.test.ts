@@ -17,7 +17,7 @@ const PATHS = `STATE=./dockernet-etcd-a PRIVATE=./private/dockernet-etcd-a LEDGE
   UNIT_OVERRIDE=override PACKAGED_SETTINGS=settings PACKAGED_DATA=default`;
 /** A fake systemctl that manages a single unit and keeps the unit's state in files. */
 const SYSTEMCTL = `case $1 in
-  is-active) cat active ;;
+  show) cat active ;;
   is-enabled) if [ -L override ]; then echo masked; else cat enabled; fi ;;
   stop) echo inactive >active ;;
   disable) echo disabled >enabled ;;
@@ -48,7 +48,7 @@ function host(files: Files) {
       etcdScriptText(MEMBER, `cd ${folder}; ${PATHS}\nask() { cat answer; }\n${script}`, VARIABLES),
     );
   const unitAfter = (script: string): string => {
-    const { status, stdout, stderr } = run(`${script}; packaged_state`);
+    const { status, stdout, stderr } = run(`${script}; print_packaged_enablement`);
     assert.equal(status, 0, stderr);
     return `${stdout.trim()} ${readFileSync(path("active"), "utf8").trim()}`;
   };
@@ -88,7 +88,7 @@ describe("the systemd unit of the distribution's etcd package", () => {
     it(`is ${beside} while a member exists and ${after} afterwards, if it was ${what}`, () => {
       const { unitAfter } = host(files);
       assert.deepEqual(
-        [unitAfter("keep_packaged_off"), unitAfter("unmask_packaged")],
+        [unitAfter("keep_packaged_unit_off"), unitAfter("unmask_packaged_unit")],
         [beside, after],
       );
     });
@@ -96,14 +96,14 @@ describe("the systemd unit of the distribution's etcd package", () => {
 
   it("stays masked if the host's owner masked it", () => {
     assert.equal(
-      host({}).unitAfter("systemctl mask; keep_packaged_off; unmask_packaged"),
+      host({}).unitAfter("systemctl mask; keep_packaged_unit_off; unmask_packaged_unit"),
       "masked inactive",
     );
   });
 
   it("is left alone if the member uses other ports", () => {
     assert.equal(
-      host(stray).unitAfter("CLIENT_PORT=12379 PEER_PORT=12380; keep_packaged_off"),
+      host(stray).unitAfter("CLIENT_PORT=12379 PEER_PORT=12380; keep_packaged_unit_off"),
       "enabled active",
     );
   });
@@ -112,7 +112,7 @@ describe("the systemd unit of the distribution's etcd package", () => {
     const keepsData = (answer: string, createdSec: number): boolean => {
       const { path, unitAfter } = host({ ...stray, answer });
       utimesSync(path("default"), createdSec, createdSec);
-      unitAfter("keep_packaged_off");
+      unitAfter("keep_packaged_unit_off");
       return existsSync(path("default"));
     };
     const status = (revision: number, index: number) =>
@@ -127,17 +127,18 @@ describe("the systemd unit of the distribution's etcd package", () => {
   it("is masked during an installation, and unmasked when a failed installation is undone", () => {
     const { run, unitAfter } = host({ unfinished: "" });
     assert.equal(
-      run("need_programs() { packaged_state; exit 1; }; install_package").stdout,
+      run("need_programs() { print_packaged_enablement; exit 1; }; install_package").stdout,
       "masked\n",
     );
-    assert.equal(unitAfter("unmask_packaged"), "disabled inactive");
+    assert.equal(unitAfter("unmask_packaged_unit"), "disabled inactive");
   });
 
   it("is skipped without an error on a host that has no systemctl", () => {
-    const without = "has_program() { false; }; systemctl() { return 127; }; need_programs() { :; }";
+    const without = `has_program() { false; }; is_booted_with_systemd() { false; }
+      systemctl() { return 127; }; need_programs() { :; }`;
     assert.equal(
       host({ unfinished: "" }).run(
-        `${without}; keep_packaged_off; install_package; unmask_packaged`,
+        `${without}; keep_packaged_unit_off; install_package; unmask_packaged_unit`,
       ).status,
       0,
     );
@@ -148,14 +149,15 @@ describe("an etcd member", () => {
   it("counts as running while it waits for a quorum, but not while it is in a crash loop", () => {
     const runs = (pid: string): boolean =>
       host({ active: "activating" }).run(
-        `next=7; sleep() { next=8; }; main_pid() { echo ${pid}; }; running`,
+        `next=7; sleep() { next=8; }; print_main_pid() { echo ${pid}; }; is_etcd_running`,
       ).status === 0;
     assert.deepEqual(["7", "0", "$next"].map(runs), [true, false, false]);
   });
 
   it("counts as drifted if it reports no leader, but not if it does not respond", () => {
     const probe = (answer: string) =>
-      host({ answer }).run("ELECTION_SEC=0; drifted() { exit 7; }; holds_quorum").status;
+      host({ answer }).run("ELECTION_SEC=0; drifted() { exit 7; }; read_own_urls; holds_quorum")
+        .status;
     assert.deepEqual(['"Leader" : 105', '"Leader" : 0', ""].map(probe), [0, 7, 1]);
   });
 

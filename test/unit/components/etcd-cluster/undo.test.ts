@@ -14,10 +14,10 @@ function undo(state: "new" | "existing", cluster: string) {
   const code = `cd ${folder}; set -eu; mkdir -p state/data/member
     STATE=$PWD/state PRIVATE=$PWD/private LOG=$PWD/log CERTIFICATES=$PWD/certificates
     echo "--initial-cluster-state ${state}" >state/bootstrap
-    as_root() { :; }; refuse_data() { :; }; check_claim() { :; }; locked() { :; }
-    stop_systemd() { :; }; stop_nohup() { :; }
-    find_cluster() { CLUSTER=url; }; rows() { printf '%s\\n' '${OTHER}' '${OWN}'; }
-    remove_member() { said=; id_of "$2" >removed; }
+    as_root() { :; }; refuse_if_data() { :; }; is_foreign_member() { false; }; locked() { :; }
+    remove_unit() { :; }; stop_nohup() { :; }
+    find_cluster() { cluster_urls=url; }; list_member_rows() { printf '%s\\n' '${OTHER}' '${OWN}'; }
+    remove_member() { removal_error=; echo "$2" >removed; }
     ${cluster}
     VERB=up LEAVE_SEC=0 TLS=
     down`;
@@ -32,11 +32,22 @@ describe("the undo of an etcd member's first up", () => {
   const IS_WIPED = { status: 0, hasLeft: false, isWiped: true };
   const CASES: [what: string, state: "new" | "existing", cluster: string, result: object][] = [
     ["leaves, and then wipes", "existing", ":", { ...IS_WIPED, hasLeft: true }],
-    ["stays if the removal fails", "existing", "remove_member() { said=; false; }", STAYS],
+    ["stays if the removal fails", "existing", "remove_member() { removal_error=; false; }", STAYS],
     ["stays if the cluster is silent", "existing", "find_cluster() { false; }", STAYS],
-    ["stays if the list of members fails", "existing", "rows() { :; }", STAYS],
-    ["wipes a member that the cluster lacks", "existing", `rows() { echo '${OTHER}'; }`, IS_WIPED],
-    ["wipes the only member", "new", `rows() { echo '${OWN}'; }`, IS_WIPED],
+    ["stays if the list of members fails", "existing", "list_member_rows() { false; }", STAYS],
+    [
+      "wipes a member that the cluster lacks",
+      "existing",
+      `list_member_rows() { echo '${OTHER}'; }`,
+      IS_WIPED,
+    ],
+    [
+      "stays if it cannot read how it has started",
+      "existing",
+      "find_cluster() { false; }; cat() { false; }",
+      STAYS,
+    ],
+    ["wipes the only member", "new", `list_member_rows() { echo '${OWN}'; }`, IS_WIPED],
     ["wipes a founder without a quorum", "new", "find_cluster() { false; }", IS_WIPED],
   ];
   for (const [what, state, cluster, result] of CASES)

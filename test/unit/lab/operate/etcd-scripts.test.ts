@@ -20,7 +20,7 @@ const BACKUP = new URL("../../../../lab/operate/backup/backup.sh", import.meta.u
 const RESTORE = new URL("../../../../lab/operate/backup/restore.sh", import.meta.url);
 
 const PARTIAL_COPY = '/bin/cp "$@"; find "$3" -name 0.wal -delete; exit 1';
-const JOIN_SURVIVOR = "find_cluster() { :; }; enter() { :; }; after_the_loss";
+const JOIN_SURVIVOR = "find_cluster() { :; }; bootstrap_or_join() { :; }; recover_from_lost_quorum";
 const LOG = "member/wal/0.wal";
 
 /**
@@ -30,7 +30,10 @@ const LOG = "member/wal/0.wal";
 function member(script: URL, programs: Readonly<Record<string, string>>) {
   const { program, sh } = fakePrograms();
   const state = scratchFolder();
-  for (const [name, text] of Object.entries({ systemctl: "exit 3", ...programs }))
+  for (const [name, text] of Object.entries({
+    systemctl: '[ "$1" = show ] && echo inactive',
+    ...programs,
+  }))
     program(name, text);
   for (const folder of ["wal", "snap"])
     mkdirSync(join(state, "data/member", folder), { recursive: true });
@@ -76,9 +79,9 @@ describe("the data of an etcd member", () => {
 
   it("is fully copied before a forced new cluster, even after an interrupted copy", () => {
     const { program, run, logIn } = member(MEMBER, { env: "exit 1", cp: PARTIAL_COPY });
-    assert.notEqual(run("rm() { :; }; go_on_alone"), 0);
+    assert.notEqual(run("rm() { :; }; restart_as_only_member"), 0);
     program("cp", 'exec /bin/cp "$@"');
-    run("go_on_alone");
+    run("restart_as_only_member");
     assert.equal(logIn("data.before-lost"), "all writes");
   });
 
@@ -88,14 +91,17 @@ describe("the data of an etcd member", () => {
       "systemctl",
       `case $1 in show) echo 0 ;; start | stop) echo $1 >>${state}/calls ;; esac`,
     );
-    assert.equal(run("UNIT_FILE=$STATE/unit; : >$UNIT_FILE; go_on_alone"), 1);
+    assert.equal(run("UNIT_FILE=$STATE/unit; : >$UNIT_FILE; restart_as_only_member"), 1);
     assert.equal(readFileSync(join(state, "calls"), "utf8"), "stop\nstart\n");
     assert.deepEqual([copies(), logIn("data")], [[], "all writes"]);
   });
 
   it("is served again without systemd if the copy fails", () => {
     const { state, run } = member(MEMBER, { cp: PARTIAL_COPY });
-    assert.equal(run("SUPERVISOR=nohup; start_nohup() { : >$STATE/started; }; go_on_alone"), 1);
+    assert.equal(
+      run("SUPERVISOR=nohup; start_nohup() { : >$STATE/started; }; restart_as_only_member"),
+      1,
+    );
     assert.ok(existsSync(join(state, "started")));
   });
 
@@ -110,7 +116,7 @@ describe("the data of an etcd member", () => {
     it(`gets a real copy if ${folder} is a link`, () => {
       const { run, link, write, logIn } = member(MEMBER, {});
       link(folder);
-      assert.equal(run("stop_and_copy"), 0);
+      assert.equal(run("stop_and_back_up"), 0);
       write("forced");
       assert.equal(logIn("data.before-lost"), "all writes");
     });
@@ -120,14 +126,14 @@ describe("the data of an etcd member", () => {
     const { state, run, link } = member(MEMBER, {});
     const disk = link("data");
     writeFileSync(join(disk, "other"), "");
-    assert.equal(run("wipe"), 0);
+    assert.equal(run("discard_data"), 0);
     assert.deepEqual([readlinkSync(join(state, "data")), readdirSync(disk)], [disk, ["other"]]);
   });
 
   for (const id of ["lost-projects/acm", "../..", "lost-$(a) *'\"\\", `lost-${"a".repeat(300)}`]) {
     it(`is copied into the member's folder for the incident ${id.slice(0, 20)}`, () => {
       const { run, logIn, copies } = member(MEMBER, {});
-      assert.equal(run("stop_and_copy; stop_and_copy", { ALONE: `a ${id}` }), 0);
+      assert.equal(run("stop_and_back_up; stop_and_back_up", { ALONE: `a ${id}` }), 0);
       assert.deepEqual(copies().map(logIn), ["all writes"]);
       assert.match(copies().join(), /^data\.before-[\w.-]+$/);
     });
@@ -136,9 +142,9 @@ describe("the data of an etcd member", () => {
   it("keeps its first copy, named after the incident, when the recovery is tried again", () => {
     const { run, write, logIn, copies } = member(MEMBER, {});
     const incident = { ALONE: "a 2026-01-02T03-04-05Z" };
-    assert.equal(run("stop_and_copy", incident), 0);
+    assert.equal(run("stop_and_back_up", incident), 0);
     write("forced");
-    assert.equal(run("stop_and_copy", incident), 0);
+    assert.equal(run("stop_and_back_up", incident), 0);
     assert.deepEqual(copies(), ["data.before-2026-01-02T03-04-05Z"]);
     assert.deepEqual(copies().map(logIn), ["all writes"]);
   });
@@ -149,17 +155,17 @@ describe("the data of an etcd member", () => {
     const incidents = ["a lost-a_b", "a lost-a/b", "a lost-a:b", "b lost-a_b"];
     for (const ALONE of incidents) {
       write(ALONE);
-      assert.equal(run("stop_and_copy", { ALONE }), 0);
+      assert.equal(run("stop_and_back_up", { ALONE }), 0);
     }
     assert.deepEqual(copies().map(logIn), ["all writes", ...incidents]);
   });
 
   it("is not put through an earlier quorum-loss recovery again during a repair", () => {
     const silent =
-      "own_urls; healthy() { :; }; find_cluster() { false; }; SUPERVISOR=nohup; unchanged_nohup() { :; }";
+      "read_own_urls; is_healthy() { false; }; find_cluster() { false; }; SUPERVISOR=nohup; is_running_as_configured() { :; }";
     const exitCodes = [true, false].map((isRepair) =>
       member(MEMBER, {}).run(
-        `${silent}; after_the_loss() { exit 7; }; repairing() { ${isRepair}; }; resume`,
+        `${silent}; recover_from_lost_quorum() { exit 7; }; repairing() { ${isRepair}; }; resume_member`,
       ),
     );
     assert.deepEqual(exitCodes, [0, 7]);
@@ -167,7 +173,7 @@ describe("the data of an etcd member", () => {
 
   it("is neither copied nor deleted if the member cannot be stopped", () => {
     const { state, run } = member(MEMBER, { systemctl: '[ "$1" != stop ] && echo activating' });
-    for (const verb of ["wipe", "stop_and_copy"]) assert.notEqual(run(verb), 0);
+    for (const verb of ["discard_data", "stop_and_back_up"]) assert.notEqual(run(verb), 0);
     assert.deepEqual(readdirSync(state), ["data"]);
   });
 });
@@ -216,25 +222,29 @@ describe("the restore of an etcd member", () => {
 });
 
 describe("an etcd member that acquires the cluster-wide lock", () => {
-  const FREE_TURN = "since=1 alarm= CLUSTER=any; claim() { :; }; revision() { :; }";
+  const FREE_TURN =
+    "baseline_revision=1 baseline_alarms= cluster_urls=any; try_to_claim_lock() { :; }; print_revision() { :; }";
 
   it("retries if the cluster briefly has no quorum while another member restarts", () => {
     const { state, run } = member(MEMBER, {});
-    const failsOnce = `ctl() { if mkdir ${state}/asked; then return 1; fi; echo "lease 7a granted with TTL(60s)"; }`;
-    assert.equal(run(`${FREE_TURN}; ${failsOnce}; take_turn; [ "$lease" = 7a ]`), 0);
+    const failsOnce = `run_etcdctl() { if mkdir ${state}/asked; then return 1; fi; echo "lease 7a granted with TTL(60s)"; }`;
+    assert.equal(run(`${FREE_TURN}; ${failsOnce}; take_cluster_lock; [ "$lock_lease" = 7a ]`), 0);
   });
 
   it("fails if it cannot read whether another member's change failed", () => {
-    const hasTurn = "since=1 alarm= CLUSTER=any TURN_SEC=1; grant_lease() { :; }; claim() { :; }";
+    const hasTurn =
+      "baseline_revision=1 baseline_alarms= cluster_urls=any TURN_SEC=1; read_lock_lease() { :; }; try_to_claim_lock() { :; }";
     const exitCodes = [0, 1].map((code) =>
-      member(MEMBER, {}).run(`${hasTurn}; ctl() { return ${code}; }; take_turn`),
+      member(MEMBER, {}).run(`${hasTurn}; run_etcdctl() { return ${code}; }; take_cluster_lock`),
     );
     assert.deepEqual(exitCodes, [0, 1]);
   });
 
   it("gives up if the quorum does not return", () => {
     assert.equal(
-      member(MEMBER, {}).run(`${FREE_TURN}; TURN_SEC=1; ctl() { return 1; }; take_turn`),
+      member(MEMBER, {}).run(
+        `${FREE_TURN}; TURN_SEC=1; run_etcdctl() { return 1; }; take_cluster_lock`,
+      ),
       1,
     );
   });
