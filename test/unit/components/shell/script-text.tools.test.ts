@@ -298,7 +298,9 @@ check_unknown() { echo "no lists" >&2; exit 3; }
       candidate() { [ -n "$has_package" ] && echo 3.5.16; }
       has_apt() { :; }; await_cloud_init() { :; }`;
     const onBareHost = script.replaceAll("/usr/bin/etcd", "/absent/etcd");
-    const { stdout } = fakes.sh(`V2=yes\n${onBareHost}\n${host}\ncheck_package; echo "$WANTED"`);
+    const { stdout } = fakes.sh(
+      `V2=yes\n${onBareHost}\n${host}\ncheck_package; echo "$wanted_version"`,
+    );
     assert.equal(stdout, "lock\nupdate\n3.5.16\n");
   });
 
