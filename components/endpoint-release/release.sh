@@ -15,13 +15,25 @@ SUBJECT="containers of network ${NETWORK:?}"
 check() { :; }
 up() { :; }
 
-# Succeeds even if the network is already gone, or if something else disconnects a container first.
+# Succeeds even if the network is already gone.
 down() {
-  engine_says ps --all --quiet --filter "network=$NETWORK" --filter "label=${LABEL:?}"
-  for container in $found; do
-    docker network disconnect --force "$NETWORK" "$container" || {
-      engine_says ps --all --quiet --filter "network=$NETWORK" --filter "id=$container"
-      [ -z "$found" ]
-    }
+  local containers container
+  containers=$(list_connected_containers "label=${LABEL:?}") || exit
+  for container in $containers; do
+    disconnect_container "$container"
   done
+}
+
+# list_connected_containers FILTER: prints the ids of the network's containers that match a filter
+# of `docker ps`, whether or not they run.
+list_connected_containers() {
+  ask_engine ps --all --quiet --filter "network=$NETWORK" --filter "$1"
+}
+
+# disconnect_container ID: succeeds also if something else disconnects the container first.
+disconnect_container() {
+  local still_connected
+  if docker network disconnect --force "$NETWORK" "$1"; then return 0; fi
+  still_connected=$(list_connected_containers "id=$1") || exit
+  [ -z "$still_connected" ]
 }
