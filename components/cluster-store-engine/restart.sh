@@ -1,25 +1,63 @@
 # shellcheck shell=sh
 # Restarts this host's Docker engine while its containers keep running, which needs live-restore.
 # The setting is added to daemon.json for the restart, and the file is then restored byte for byte.
-# The including script must include shown.sh, and define a function `info` that prints a field of
-# `docker info`.
+#
+# Callers test the result of restart_engine, so the functions of this file run without `set -e`.
 # shellcheck source=components/host-script/engineRestart.sh
 . ../host-script/engineRestart.sh
+# shellcheck source=components/host-script/shown.sh
+. ../host-script/shown.sh
+# shellcheck source=components/host-script/text.sh
+. ../host-script/text.sh
 
+# While the file is changed, its backup is $CONFIG.dockernet.
 CONFIG=/etc/docker/daemon.json
 
-# has_settings FILE: succeeds if FILE exists and is neither empty nor an empty JSON object.
-has_settings() {
-  [ -e "$1" ] || return
-  case $(tr -d '[:space:]' <"$1") in '' | '{}') return 1 ;; esac
+containers_before_restart=
+
+# Containers keep running if live-restore can be turned on. Otherwise they are started again.
+restart_engine() {
+  local exit_code=0
+  lock_engine_for_restart || return
+  restore_config || return # An interrupted run may have left its backup.
+  systemctl daemon-reload || return
+  read_running_containers
+  # Turn live-restore on even if no container runs, because an engine with a cluster store cannot
+  # reload the setting later. As a side effect, containers also survive the engine's next shutdown
+  # (see started.sh).
+  enable_live_restore || return
+  if ! restart_docker_service; then
+    restore_config
+    return 1
+  fi
+  revert_live_restore || exit_code=$?
+  start_containers "$containers_before_restart"
+  return "$exit_code"
 }
 
-# settings_with VALUE FILE: prints the JSON settings in FILE with live-restore set to VALUE. Fails
-# if FILE already sets live-restore or cannot be parsed.
-settings_with() {
+# Sets containers_before_restart. A later restart in the same run, such as a rollback, keeps the
+# first list. An engine that does not answer has no list, and must be restarted all the same.
+read_running_containers() {
+  [ -z "$containers_before_restart" ] || return 0
+  containers_before_restart=$(timeout 20 docker ps --quiet --no-trunc 2>/dev/null) || :
+}
+
+# Turns live-restore on if that is possible, and otherwise leaves daemon.json as it was.
+enable_live_restore() {
+  local start_command settings
+  start_command=$(systemctl show -p ExecStart docker.service) || return
+  # dockerd refuses to start when daemon.json repeats a flag.
+  if contains "$start_command" " --live-restore"; then return 0; fi
+  settings=$(print_settings_with_live_restore true "$CONFIG") || return 0
+  apply_temporary_settings "$settings" || restore_config
+}
+
+# print_settings_with_live_restore VALUE FILE: prints the JSON settings in FILE with live-restore
+# set to VALUE. Fails if FILE already sets live-restore, or cannot be read or parsed.
+print_settings_with_live_restore() {
   if ! has_settings "$2"; then
     echo "{ \"live-restore\": $1 }"
-    return
+    return 0
   fi
   python3 -I -c '
 import json, sys
@@ -31,75 +69,89 @@ print(json.dumps(settings))
 ' "$1" <"$2" 2>/dev/null
 }
 
+# has_settings FILE: succeeds if FILE exists and is neither empty nor an empty JSON object. Exits if
+# FILE cannot be read.
+has_settings() {
+  local settings
+  [ -e "$1" ] || return 1
+  settings=$(tr -d '[:space:]' <"$1") || exit
+  [ -n "$settings" ] && [ "$settings" != '{}' ]
+}
+
+# apply_temporary_settings SETTINGS
+apply_temporary_settings() {
+  back_up_config || return
+  write_config "$1" || return
+  is_safe_to_reload || return 0
+  reload_live_restore true
+}
+
+# An empty backup means that there was no daemon.json. Fails and leaves no backup if the copy is
+# incomplete, so that the caller leaves daemon.json unchanged.
+back_up_config() {
+  if [ ! -e "$CONFIG" ]; then
+    printf '' >"$CONFIG.dockernet"
+  elif ! cp -p "$CONFIG" "$CONFIG.dockernet"; then
+    rm -f "$CONFIG.dockernet"
+    return 1
+  fi
+}
+
 # write_config SETTINGS: writes daemon.json and verifies the content, because Docker does not start
 # with a partly written file.
-write_config() { printf '%s\n' "$1" >"$CONFIG" && [ "$(cat "$CONFIG")" = "$1" ]; }
-
-# Backs up daemon.json; an empty backup means that there was no daemon.json. Fails if the backup is
-# incomplete, so that the caller leaves daemon.json unchanged.
-keep_config() {
-  if [ -e "$CONFIG" ]; then cp -p "$CONFIG" "$CONFIG.dockernet"; else printf '' >"$CONFIG.dockernet"; fi && return
-  rm -f "$CONFIG.dockernet"
-  return 1
+write_config() {
+  local written
+  printf '%s\n' "$1" >"$CONFIG" || return
+  written=$(cat "$CONFIG") || return
+  [ "$written" = "$1" ]
 }
 
-# Turns live-restore on temporarily, so that containers keep running when the engine stops. Does
-# nothing if dockerd has the flag --live-restore, because dockerd refuses to start when daemon.json
-# repeats a flag.
-lend_live_restore() {
-  case $(systemctl show -p ExecStart docker.service) in *" --live-restore"*) return ;; esac
-  if ! settings=$(settings_with true "$CONFIG"); then return 0; fi
-  # Never reload (systemctl reload) an engine that has a cluster store: Docker 20.10 then stops
-  # announcing itself to etcd, and hangs at the second reload. Such an engine needs no reload,
-  # because it was started with live-restore on.
-  if keep_config && write_config "$settings" && { ! store=$(print_cluster_store) || [ -n "$store" ] || reload true; }; then return; fi
-  put_config_back
+# Succeeds only if the engine says that it has no cluster store. After a reload (systemctl reload),
+# Docker 20.10 stops announcing itself to etcd, and it hangs at the second reload. An engine with a
+# store needs no reload, because it was started with live-restore on.
+is_safe_to_reload() {
+  local store
+  store=$(print_cluster_store) || return 1
+  [ -z "$store" ]
 }
 
-reload() {
+# reload_live_restore VALUE: makes the engine read daemon.json, and waits until it reports VALUE.
+reload_live_restore() {
+  local reported
   systemctl reload docker.service || return 1
   for _ in $(seq 50); do
-    if [ "$(info '{{.LiveRestoreEnabled}}')" = "$1" ]; then return; fi
+    reported=$(print_engine_info '{{.LiveRestoreEnabled}}') || :
+    if [ "$reported" = "$1" ]; then return 0; fi
     sleep 0.1
   done
   return 1
 }
 
-return_live_restore() {
-  if [ -e "$CONFIG.dockernet" ] && store=$(print_cluster_store) && [ -z "$store" ]; then
-    if settings=$(settings_with false "$CONFIG.dockernet") && write_config "$settings"; then reload false || true; fi
+# print_engine_info FORMAT
+print_engine_info() { timeout "${LOOK_SEC:-20}" docker info --format "$1" 2>/dev/null; }
+
+# Restores daemon.json, even if the running engine has to keep live-restore until its next start.
+revert_live_restore() {
+  if [ -e "$CONFIG.dockernet" ] && is_safe_to_reload; then
+    reload_without_live_restore || :
   fi
-  put_config_back
+  restore_config
 }
 
-# Restores daemon.json from the backup. Copies instead of renaming, because daemon.json may be a
-# symlink or a mount point.
-put_config_back() {
+reload_without_live_restore() {
+  local settings
+  settings=$(print_settings_with_live_restore false "$CONFIG.dockernet") || return
+  write_config "$settings" || return
+  reload_live_restore false
+}
+
+# Restores daemon.json from the backup, if there is a backup. Copies instead of renaming, because
+# daemon.json may be a symlink or a mount point.
+restore_config() {
   if [ -s "$CONFIG.dockernet" ]; then
-    cp -p "$CONFIG.dockernet" "$CONFIG" && rm "$CONFIG.dockernet"
+    cp -p "$CONFIG.dockernet" "$CONFIG" || return
+    rm "$CONFIG.dockernet"
   elif [ -e "$CONFIG.dockernet" ]; then
     rm -f "$CONFIG" "$CONFIG.dockernet"
   fi
-}
-
-# restart: restarts the Docker engine. Containers keep running if live-restore can be turned on;
-# otherwise the containers are started again afterwards. Callers test the result, so `set -e` is off.
-running=
-restart() {
-  lock_engine_for_restart || return
-  put_config_back || return
-  systemctl daemon-reload || return
-  running=${running:-$(timeout 20 docker ps --quiet --no-trunc 2>/dev/null || true)}
-  # Turn live-restore on even if no container runs, because an engine with a cluster store cannot
-  # reload the setting later. As a side effect, containers also survive the engine's next shutdown
-  # (see started.sh).
-  lend_live_restore || return
-  if ! restart_docker_service; then
-    put_config_back
-    return 1
-  fi
-  config_code=0
-  return_live_restore || config_code=$?
-  start_containers "$running"
-  return "$config_code"
 }

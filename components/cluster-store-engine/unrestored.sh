@@ -1,21 +1,22 @@
 # shellcheck shell=sh
-# What the engine says at a start if it lists endpoints whose network namespaces are gone, after a crash. It then attaches no
-# container to such a network. It removes only the first of these endpoints, and fails on the others at every start (see launch.sh).
-
+# Detects that the Docker engine has failed to restore its overlay endpoints. That happens after a
+# crash, when the engine still lists endpoints whose network namespaces are gone. The engine then
+# attaches no container to those networks. It removes only the first of these endpoints, and fails
+# on the others at every start, until launch.sh has made it drop them all.
 # shellcheck source=components/host-script/journal.sh
 . ../host-script/journal.sh
+# shellcheck source=components/host-script/text.sh
+. ../host-script/text.sh
 
-UNRESTORED="Failure during overlay endpoints restore"
-# Exists from such a start until the next.
+UNRESTORED_MESSAGE="Failure during overlay endpoints restore"
+# This file exists from such a start until the next, and tells launch.sh to drop the endpoints.
 UNRESTORED_MARK=/run/dockernet-unrestored
 
-# is_unrestored TEXT: whether it says so there
-is_unrestored() { case $1 in *"$UNRESTORED"*) ;; *) return 1 ;; esac }
-
-# Succeeds if the running engine has said so. It must then be restarted.
+# Creates UNRESTORED_MARK and succeeds if the running engine has logged the failure. The caller must
+# then restart the engine. A log that cannot be read is no reason for a restart.
 mark_if_unrestored() {
-  is_unrestored "$(print_engine_log)" && : >"$UNRESTORED_MARK"
+  local engine_log
+  engine_log=$(print_engine_log) || :
+  contains "$engine_log" "$UNRESTORED_MESSAGE" || return 1
+  : >"$UNRESTORED_MARK"
 }
-
-# How often it has said so in the last five minutes
-unrestored_starts() { journalctl -u docker.service --since -5min -o cat | grep -c "$UNRESTORED"; }

@@ -5,11 +5,15 @@
 # Variable:
 #   JOINED  unused here; its value makes Pulumi delay this script until the engine advertises an
 #           address to the cluster store
-# shellcheck source=components/host-script/shown.sh
-. ../host-script/shown.sh
 # shellcheck source=components/overlay-network/mtu.sh
 . ./mtu.sh
 
 check() { :; }
-up() { host_mtu | grep . || echo unknown; }
+
+up() {
+  local mtu
+  mtu=$(print_host_mtu) || exit
+  echo "${mtu:-unknown}"
+}
+
 down() { :; }

@@ -1,73 +1,109 @@
 # shellcheck shell=sh
-# Creates and removes an overlay network in the cluster store of this host's engine.
+# Creates and removes an overlay network in the cluster store (etcd) of this host's engine, and
+# prints the network's id. This script runs on the first engine. The other engines read the network
+# from the store, and run visible.sh.
 #
 # Variables:
-#   NAME             name of the network
-#   SUBNET           IPv4 subnet of the network
-#   LABELS           labels of the network, one per line
-#   STORE            the cluster store URL that the engine must report
-#   CLUSTER          token of the etcd cluster that serves as the store
-#   ADDRESS          the address that this engine advertises (the cluster store's endpoints.sh)
-#   ADDRESSES        the addresses of all live engines (the cluster store's endpoints.sh)
-#   MTU, OTHER_MTUS  the configured MTU and the other hosts' MTUs (mtu.sh)
+#   NAME        name of the network
+#   SUBNET      IPv4 subnet of the network
+#   LABELS      labels of the network, one per line; they name the environment that owns it
+#   STORE       the cluster store URL that the engine must report
+#   CLUSTER     token of the etcd cluster; unused here, but a new token replaces the network
+#   ADDRESS     the address that this engine advertises; if empty, no endpoints are released
+#   ADDRESSES   the addresses of all live engines; if empty, no host counts as gone or moved
+#   MTU         the MTU that the user configured; if empty, the smallest MTU of the hosts is used
+#   OTHER_MTUS  the MTUs of the other hosts; may be empty
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
-# shellcheck source=components/overlay-network/named.sh
-. ./named.sh
+# shellcheck source=components/host-script/shown.sh
+. ../host-script/shown.sh
+# shellcheck source=components/host-script/text.sh
+. ../host-script/text.sh
 # shellcheck source=components/cluster-store-engine/endpoints.sh
 . ../cluster-store-engine/endpoints.sh
+# shellcheck source=components/overlay-network/named.sh
+. ./named.sh
 # shellcheck source=components/overlay-network/settled.sh
 . ./settled.sh
 # shellcheck source=components/overlay-network/moved.sh
 . ./moved.sh
-# shellcheck source=components/overlay-network/mtu.sh
-. ./mtu.sh
 
 SUBJECT="overlay network ${NAME:?}"
 
-ours() {
-  network '{{.Driver}} {{.Scope}}{{range .IPAM.Config}} {{.Subnet}}{{end}}' && [ "$found" = "overlay global ${SUBNET:?}" ] && has_labels
-}
-
 check() {
-  store=$(print_cluster_store) || refuse "the engine does not answer"
-  [ "${store% *}" = "${STORE:?}" ] || refuse "the engine has ${store:-no cluster store}, expected $STORE"
-  if network '{{.Id}}' && ! ours; then refuse_foreign_object network "$NAME"; fi
+  local network_id
+  check_cluster_store
+  network_id=$(print_network_id) || exit # Empty if the engine says "not found".
+  if [ -n "$network_id" ]; then check_network_is_ours; fi
 }
 
 up() {
-  settle
-  if network '{{.Id}}'; then
-    id=$found
-    release_endpoints "$id"
-    follow_moves "$id"
-    echo "$id"
-  else
-    # shellcheck disable=SC2046 # one word a label, which has no spaces
-    engine network create --driver overlay --subnet "$SUBNET" $(mtu_options) $(label_options) "$NAME"
-  fi
-}
-
-holds() {
-  if network '{{.Id}}'; then
-    if [ "$found" != "$PULUMI_COMMAND_STDOUT" ]; then
-      ours || refuse_foreign_object network "$NAME"
-      lost "it was recreated"
-    fi
-    settled_holds
+  local network_id
+  # Before 23.0, a dockerd thread can get stuck when this host's last container leaves the network.
+  # The restart happens only while no container of this host is on the network.
+  restart_engine_if_thread_is_stuck
+  network_id=$(print_network_id) || exit
+  if [ -z "$network_id" ]; then
+    create_overlay_network --subnet "$SUBNET" # Adds LABELS and the MTU, and prints the new id.
     return
   fi
-  # Ask etcd directly before reporting the network as missing: Docker also reports "not found" when
-  # the engine runs without its store, or when etcd has no quorum.
-  networks=$(store ls --quorum --recursive /) || refuse "the engine does not show it, and its store does not answer"
-  case $networks in *"/network/$PULUMI_COMMAND_STDOUT"*) ;; *) lost "it is missing" ;; esac
-  settled_holds
-  refuse "its store has it, and the engine does not show it"
+  # A crash or a lost host leaves endpoints in the store, which block their containers' names.
+  release_stale_endpoints "$network_id"
+  # This restarts the network's containers, and if necessary the engine, if a host has moved.
+  repair_after_address_change "$network_id"
+  echo "$network_id"
 }
 
-down() {
-  if ours && network '{{.Id}}'; then
-    release_endpoints "$found"
-    engine network rm "$NAME" >/dev/null
+# `lost` and `drifted` end the probe. After `lost`, the next up prints a different id.
+holds() {
+  local recorded_id="$PULUMI_COMMAND_STDOUT" # The output of the last up.
+  local network_id
+  network_id=$(print_network_id) || exit
+  if [ -z "$network_id" ]; then
+    # Docker also says "not found" while it runs without its store, or while etcd has no quorum.
+    is_network_in_store "$recorded_id" || lost "it is missing"
+  elif [ "$network_id" != "$recorded_id" ]; then
+    check_network_is_ours
+    lost "it was recreated"
   fi
+  # A stuck thread can also hide the network, and up repairs that. So this comes before the error.
+  report_drift_if_thread_is_stuck
+  [ -n "$network_id" ] || refuse "its store has it, and the engine does not show it"
+}
+
+# Succeeds without a change if the network is gone or belongs to someone else.
+down() {
+  local network_id
+  network_id=$(print_network_id) || exit
+  [ -n "$network_id" ] || return 0
+  is_our_network || return 0
+  release_stale_endpoints "$network_id" # Docker cannot remove a network that has endpoints.
+  remove_network >/dev/null
+}
+
+check_cluster_store() {
+  local store_and_address
+  # The answer is "URL ADDRESS:PORT", or empty for an engine without a store.
+  store_and_address=$(print_cluster_store) || refuse "the engine does not answer"
+  [ "${store_and_address% *}" = "${STORE:?}" ] ||
+    refuse "the engine has ${store_and_address:-no cluster store}, expected $STORE"
+}
+
+check_network_is_ours() { is_our_network || refuse_foreign_object network "$NAME"; }
+
+# Succeeds if the network is an overlay network in a cluster store (scope global), with exactly
+# SUBNET and LABELS. Exits if the engine cannot tell.
+is_our_network() {
+  local summary
+  summary=$(inspect_network '{{.Driver}} {{.Scope}}{{range .IPAM.Config}} {{.Subnet}}{{end}}') ||
+    exit
+  [ "$summary" = "overlay global ${SUBNET:?}" ] && has_our_labels
+}
+
+# is_network_in_store NETWORK_ID: asks etcd itself, with etcdctl. Exits if etcd has no quorum.
+is_network_in_store() {
+  local keys
+  keys=$(ask_store ls --quorum --recursive /) ||
+    refuse "the engine does not show it, and its store does not answer"
+  contains "$keys" "/network/$1"
 }

@@ -9,7 +9,9 @@
 # require_encryption: exits with an error if the network is encrypted and the kernel lacks ESP.
 # Docker itself would create the network on any kernel, and the network would carry no packets.
 require_encryption() {
-  if [ "${ENCRYPTED:?}" = false ]; then return; fi
-  [ "$(module_state esp4)" != missing ] ||
+  local esp_state
+  if [ "${ENCRYPTED:?}" = false ]; then return 0; fi
+  esp_state=$(module_state esp4) || exit
+  [ "$esp_state" != missing ] ||
     refuse "the kernel of $(hostname) has no ESP (esp4), or modprobe.d disables that module. An encrypted network needs ESP: provide the module, or remove the option encrypted"
 }

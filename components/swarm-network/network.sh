@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Creates an overlay network in a swarm. The script runs on a manager.
+# Creates an overlay network in a swarm, and prints its id. The script runs on a manager.
 #
 # Variables:
 #   NAME        the network's name
@@ -15,10 +15,6 @@
 . ../host-script/prelude.sh
 # shellcheck source=components/overlay-network/named.sh
 . ../overlay-network/named.sh
-# shellcheck source=components/host-script/shown.sh
-. ../host-script/shown.sh
-# shellcheck source=components/overlay-network/mtu.sh
-. ../overlay-network/mtu.sh
 # shellcheck source=components/swarm-network/encryption.sh
 . ./encryption.sh
 # shellcheck source=components/swarm-cluster/manager.sh
@@ -26,47 +22,64 @@
 
 SUBJECT="swarm network ${NAME:?}"
 
-ours() {
-  network '{{.Driver}} {{.Scope}}' && [ "$found" = "overlay swarm" ] && has_labels
-}
-
 check() {
+  local network_id
   : "${CLUSTER:?}"
-  require_encryption
+  require_encryption # An encrypted network needs the kernel module esp4.
   require_manager
-  if network '{{.Id}}' && ! ours; then refuse_foreign_object network "$NAME"; fi
+  network_id=$(print_network_id) || exit # Empty if the engine says "not found".
+  if [ -n "$network_id" ]; then check_network_is_ours; fi
 }
 
 up() {
-  if network '{{.Id}}'; then
-    echo "$found"
-    return
+  local network_id
+  network_id=$(print_network_id) || exit
+  if [ -n "$network_id" ]; then
+    echo "$network_id"
+  else
+    create_swarm_network
   fi
-  set -- --driver overlay
+}
+
+holds() {
+  local recorded_id="$PULUMI_COMMAND_STDOUT" # The output of the last up.
+  local network_id
+  require_manager # A manager without a quorum would report the network as missing.
+  network_id=$(print_network_id) || exit
+  [ -n "$network_id" ] || lost "it is missing"
+  if [ "$network_id" != "$recorded_id" ]; then
+    check_network_is_ours
+    lost "it was recreated"
+  fi
+}
+
+# Tries again and again, because the tasks of a removed service keep the network in use for a while.
+down() {
+  local output=
+  in_swarm || return 0 # Exits if the managers do not answer.
+  for _ in $(seq 60); do
+    is_our_network || return 0
+    output=$(remove_network 2>&1) || :
+    sleep 0.5
+  done
+  if is_our_network; then refuse "it is still in use: $(echo "$output" | tail -n 1)"; fi
+}
+
+check_network_is_ours() { is_our_network || refuse_foreign_object network "$NAME"; }
+
+# Succeeds if the network exists, is a swarm's overlay network, and has exactly LABELS. Exits if the
+# engine cannot tell.
+is_our_network() {
+  local summary
+  summary=$(inspect_network '{{.Driver}} {{.Scope}}') || exit
+  [ "$summary" = "overlay swarm" ] && has_our_labels
+}
+
+create_swarm_network() {
+  set --
   if [ -n "${SUBNET-}" ]; then set -- "$@" --subnet "$SUBNET"; fi
   if [ "${ATTACHABLE:?}" = true ]; then set -- "$@" --attachable; fi
   if [ -n "${INTERNAL-}" ]; then set -- "$@" --internal; fi
   if [ "${ENCRYPTED:?}" = true ]; then set -- "$@" --opt encrypted; fi
-  # shellcheck disable=SC2046 # one word a label, which has no spaces
-  engine network create "$@" $(mtu_options) $(label_options) "$NAME"
-}
-
-holds() {
-  require_manager
-  network '{{.Id}}' || lost "it is missing"
-  [ "$found" != "$PULUMI_COMMAND_STDOUT" ] || return 0
-  ours || refuse_foreign_object network "$NAME"
-  lost "it was recreated"
-}
-
-# down: removes the network, retrying because the tasks of a removed service keep the network in use
-# for a while.
-down() {
-  if ! in_swarm; then return; fi
-  for _ in $(seq 60); do
-    if ! ours; then return; fi
-    said=$(engine network rm "$NAME" 2>&1) || :
-    sleep 0.5
-  done
-  if ours; then refuse "it is still in use: $(echo "$said" | tail -n 1)"; fi
+  create_overlay_network "$@" # Adds LABELS and the MTU, and prints the new id.
 }

@@ -15,15 +15,23 @@
 SUBJECT="swarm network ${NAME:?}"
 
 check() { require_encryption; }
-down() { :; }
 
 up() {
+  if [ -n "${IMAGE-}" ]; then await_test_container; fi
+  echo "${ID:?}"
+}
+
+down() { :; }
+
+await_test_container() {
+  local output=
   for _ in $(seq 20); do
-    if [ -z "${IMAGE-}" ] || said=$(timeout 30 docker run --rm --network "$NAME" --entrypoint true "$IMAGE" </dev/null 2>&1); then
-      echo "${ID:?}"
-      return
-    fi
+    if output=$(run_test_container 2>&1); then return 0; fi
     sleep 1
   done
-  refuse "no container of $(hostname) can join it: $(echo "$said" | tail -n 1)"
+  refuse "no container of $(hostname) can join it: $(echo "$output" | tail -n 1)"
+}
+
+run_test_container() {
+  timeout 30 docker run --rm --network "$NAME" --entrypoint true "$IMAGE" </dev/null
 }

@@ -15,8 +15,8 @@ settings() {
   pid=$(cat /var/run/docker.pid 2>/dev/null)
   if [ -n "$pid" ] && [ -r "/proc/$pid/cmdline" ]; then
     echo "dockerd $pid $(tr '\0' ' ' <"/proc/$pid/cmdline")"
-    strays=$(strays "$pid")
-    [ "$strays" -eq 0 ] || echo "dockerd.strays $strays"
+    stray_count=$(print_stray_thread_count "$pid") || stray_count=0
+    [ "$stray_count" -eq 0 ] || echo "dockerd.strays $stray_count"
   fi
   file=$(tr '\0' '\n' <"/proc/${pid:-none}/cmdline" 2>/dev/null | sed -n '/^--config-file$/{n;p;}; s/^--config-file=//p')
   file=${file:-/etc/docker/daemon.json}
@@ -33,7 +33,7 @@ settings() {
   # shellcheck disable=SC2086 # ids are words of hexadecimal digits
   if [ -z "$ids" ]; then
     echo "networks []"
-  elif found=$(timeout "$((8 * ${SLOWNESS:-1}))" docker network inspect $ids 2>/dev/null); then
-    echo "networks $(printf %s "$found" | tr -d '\n')"
+  elif networks=$(timeout "$((8 * ${SLOWNESS:-1}))" docker network inspect $ids 2>/dev/null); then
+    echo "networks $(printf %s "$networks" | tr -d '\n')"
   fi
 }

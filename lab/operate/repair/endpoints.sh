@@ -17,8 +17,10 @@
 . ../../../components/cluster-store-engine/unrestored.sh
 
 stale() {
-  of_this_engine
-  stale_endpoints "" | sed 's/^[^ ]*/endpoint/'
+  local stale_endpoints
+  read_store_and_address
+  stale_endpoints=$(list_stale_endpoints "") || return
+  [ -z "$stale_endpoints" ] || echo "$stale_endpoints" | sed 's/^[^ ]*/endpoint/'
 }
 
 # idle: waits until systemd has no pending job for docker.service. After a crash, the cluster
@@ -33,8 +35,8 @@ idle() {
 
 release() {
   idle
-  of_this_engine
-  release_endpoints "" || return
+  read_store_and_address
+  release_stale_endpoints "" || return
   if mark_if_unrestored; then
     systemctl restart docker.service || return
     idle

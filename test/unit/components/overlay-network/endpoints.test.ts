@@ -19,7 +19,7 @@ describe("releasing stale endpoints in a cluster store", () => {
   const { folder, program, sh } = fakePrograms();
 
   /**
-   * Runs `release_endpoints` against a fake store that holds `endpoints`, and returns the changes
+   * Runs `release_stale_endpoints` against a fake store that holds `endpoints`, and returns the changes
    * that the script requested from docker and etcdctl. `running` names the containers on the
    * network, `later` the containers that have joined by the script's second listing, and `stopped`
    * the containers that exist but do not run.
@@ -64,7 +64,7 @@ describe("releasing stale endpoints in a cluster store", () => {
     );
     const variables = { STORE: `etcd://${HERE}:2379`, ADDRESS: HERE, ADDRESSES: addresses };
     const { status, stderr } = sh(
-      `set -eu\n${assignments(variables)}\n${readScript(SCRIPT)}\nrelease_endpoints n1\n`,
+      `set -eu\n${assignments(variables)}\n${readScript(SCRIPT)}\nrelease_stale_endpoints n1\n`,
     );
     assert.deepEqual([status, stderr !== ""], [0, warns], stderr);
     return readFileSync(log, "utf8").trim().split("\n").filter(Boolean);
@@ -111,24 +111,25 @@ describe("releasing stale endpoints in a cluster store", () => {
 });
 
 describe("repairing an engine that sends packets to another host's old address", () => {
-  function followMoves(restart: string) {
+  function repair(restart: string) {
     const { folder, program, sh } = fakePrograms();
     program("docker", 'if [ "$1" = ps ]; then echo web; else echo "$*" >>"$0.log"; fi');
     const script = readScript(
       new URL("../../../../components/overlay-network/moved.sh", import.meta.url),
     );
-    const fakes = `forwards_to_lost() { :; }; restart() { ${restart}; }; await_gossip() { docker gossips; }`;
+    const fakes = `is_forwarding_to_former_address() { :; }
+      restart_engine() { ${restart}; }; await_gossip() { docker gossips; }`;
     const { status } = sh(
-      `set -eu\nNAME=demo ADDRESSES=${HERE}\n${script}\n${fakes}\nfollow_moves n1`,
+      `set -eu\nNAME=demo ADDRESSES=${HERE}\n${script}\n${fakes}\nrepair_after_address_change n1`,
     );
     return { status, log: readFileSync(join(folder, "docker.log"), "utf8") };
   }
 
   it("starts the containers only after the restarted engine gossips", () => {
-    assert.deepEqual(followMoves(":"), { status: 0, log: "stop web\ngossips\nstart web\n" });
+    assert.deepEqual(repair(":"), { status: 0, log: "stop web\ngossips\nstart web\n" });
   });
 
   it("starts the stopped containers again even if the engine's restart fails", () => {
-    assert.deepEqual(followMoves("return 1"), { status: 1, log: "stop web\nstart web\n" });
+    assert.deepEqual(repair("return 1"), { status: 1, log: "stop web\nstart web\n" });
   });
 });
