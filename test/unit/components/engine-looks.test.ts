@@ -370,7 +370,7 @@ describe("host scripts that query a Docker engine", () => {
       `case "$*" in *ls*) cat ${folder}/ids ;; *inspect*) cat ${folder}/bridge ;; *) echo "$*" >>${log} ;; esac`,
     );
     const script = `cd ${PROJECT}/components/cluster-store-engine; . ./gwbridge.sh
-      LEFT=${folder}/left STATE=${folder}/gwbridge
+      LEFTOVER_GWBRIDGE=${folder}/left STATE=${folder}/gwbridge
       has() { echo "$1" | tr ' ' '\\n' >${folder}/ids; echo "$2" >${folder}/bridge; }
       begin() { mkdir $STATE; note_networks; }
       end() { remove_gwbridge; rm -r $STATE; }

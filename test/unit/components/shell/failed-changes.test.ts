@@ -92,7 +92,7 @@ describe("the recovery of a swarm", () => {
 
 describe("a change that runs without set -e", () => {
   const RESTART = "components/cluster-store-engine/restart.sh";
-  const restart = "set -e; CONFIG=$PWD/daemon.json; unused=yes; restart || exit 9";
+  const restart = "set -e; CONFIG=$PWD/daemon.json; unused=yes; restart_engine || exit 9";
 
   it("fails if systemd does not read the engine's new unit", () =>
     assert.rejects(host({ systemctl: '[ "$1" != daemon-reload ]' }).call(RESTART, restart), {
@@ -103,7 +103,7 @@ describe("a change that runs without set -e", () => {
     const { call, read } = host({
       docker: 'case $1 in ps) echo db ;; *) echo "$*" >asked ;; esac',
     });
-    const stubs = "lend_live_restore() { :; }; return_live_restore() { false; }";
+    const stubs = "enable_live_restore() { :; }; revert_live_restore() { false; }";
     await assert.rejects(call(RESTART, `${stubs}; ${restart}`), { code: 9 });
     assert.equal(read("asked"), "start db\n");
   });
@@ -121,7 +121,7 @@ describe("a change that runs without set -e", () => {
 
   it("fails if a container does not get its name back after the release of its endpoint", () => {
     const docker = `case "$*" in "container inspect"*" db") echo /db false ;; "rename db.released"*) exit 1 ;; esac`;
-    const stubs = `stale_endpoints() { printf 'n db\\nn web\\n'; }; mark_if_unrestored() { false; }`;
+    const stubs = `list_stale_endpoints() { printf 'n db\\nn web\\n'; }; mark_if_unrestored() { false; }`;
     return assert.rejects(host({ docker }).call(RELEASE, `${stubs}; release`), ScriptError);
   });
 

@@ -324,7 +324,10 @@ check_unknown() { echo "no lists" >&2; exit 3; }
       const ofThreads = `for each in ${threads}; do echo "net:[$each]"; done`;
       const host = `stat() { case $4 in /proc/*) ${ofThreads} ;; *) echo 'net:[2]' ;; esac; }`;
       assert.equal(
-        run(urlOf("components/cluster-store-engine/strays.sh"), `${host}; strays 1`).stdout,
+        run(
+          urlOf("components/cluster-store-engine/strays.sh"),
+          `${host}; print_stray_thread_count 1`,
+        ).stdout,
         `${count}\n`,
       );
     }
@@ -334,7 +337,7 @@ check_unknown() { echo "no lists" >&2; exit 3; }
     program("stat", 'readlink "/proc/$PPID/ns/net"; exit 1');
     const strays = run(
       urlOf("components/cluster-store-engine/strays.sh"),
-      'set -e; found=$(strays $$); echo "$found"',
+      'set -e; count=$(print_stray_thread_count $$); echo "$count"',
     );
     rmSync(join(folder, "stat"));
     assert.deepEqual([strays.status, strays.stdout], [0, "0\n"]);
@@ -345,10 +348,14 @@ check_unknown() { echo "no lists" >&2; exit 3; }
       const host = `slept=0
         sleep() { slept=$((slept + 1)); }
         ss() { [ "$slept" -lt ${gossipsAfterSleeps} ] || echo LISTEN; }
-        is_unsettled() { :; }
-        restart() { :; }`;
+        is_restart_due() { :; }
+        restart_engine() { :; }`;
       const script = urlOf("components/overlay-network/settled.sh");
-      const { status, stdout } = run(script, `${host}; settle && echo "$slept"`, { NAME: "demo" });
+      const { status, stdout } = run(
+        script,
+        `${host}; restart_engine_if_thread_is_stuck && echo "$slept"`,
+        { NAME: "demo" },
+      );
       return [status, stdout];
     };
     assert.deepEqual(settle(3), [0, "3\n"]);
@@ -375,7 +382,7 @@ check_unknown() { echo "no lists" >&2; exit 3; }
       const path = join(folder, "daemon.json");
       rmSync(path, { force: true });
       if (text !== undefined) writeFileSync(path, text);
-      const { status, stdout } = run(restart, `settings_with ${value} ${path}`);
+      const { status, stdout } = run(restart, `print_settings_with_live_restore ${value} ${path}`);
       return status === 0 ? JSON.parse(stdout) : undefined;
     };
 
@@ -407,10 +414,10 @@ check_unknown() { echo "no lists" >&2; exit 3; }
           writeFileSync(path, text, { mode: 0o640 });
           symlinkSync(path, link);
         }
-        const engine = `info() { echo etcd://store; }; systemctl() { :; }; CONFIG=${link}`;
+        const engine = `print_cluster_store() { echo etcd://store; }; systemctl() { :; }; CONFIG=${link}`;
         const { stdout } = run(
           restart,
-          `${engine}; lend_live_restore; cat "$CONFIG"; put_config_back`,
+          `${engine}; enable_live_restore; cat "$CONFIG"; restore_config`,
         );
         assert.deepEqual(JSON.parse(stdout), { ...JSON.parse(text ?? "{}"), "live-restore": true });
         assert.equal(existsSync(`${link}.dockernet`), false);
@@ -421,7 +428,7 @@ check_unknown() { echo "no lists" >&2; exit 3; }
 
     it("does not add live-restore if dockerd has the flag, because dockerd would then not start", () => {
       const engine = `systemctl() { echo "ExecStart={ argv[]=/usr/bin/dockerd --live-restore ; }"; }; CONFIG=${folder}/none.json`;
-      assert.equal(run(restart, `${engine}; lend_live_restore`).status, 0);
+      assert.equal(run(restart, `${engine}; enable_live_restore`).status, 0);
       assert.equal(existsSync(join(folder, "none.json")), false);
     });
 
