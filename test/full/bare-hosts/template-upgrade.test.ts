@@ -8,6 +8,7 @@ import { eventually, naming } from "../../support/assertions.ts";
 import { visit } from "../../support/hosts/application.ts";
 import { bareHostsOfSuite } from "../../support/hosts/bareHosts.ts";
 import { authorizeKeysScript, makeTeam } from "../../support/hosts/colleague.ts";
+import { PROCESS_IDS } from "../../support/hosts/processes.ts";
 import { PINGS, pingsFromStranger } from "../../support/hosts/stranger.ts";
 import {
   createShop,
@@ -27,15 +28,7 @@ describe("a project from the template of 1.2.0, on hosts with a public and a pri
   let visits: number;
 
   const url = () => `http://${hosts().sshAddress("h1")}/`;
-  const processes = () =>
-    Promise.all(
-      ["h1", "h2"].map((host) =>
-        hosts().on(
-          host,
-          "pidof dockerd; docker inspect --format {{.State.StartedAt}} $(docker ps -q)",
-        ),
-      ),
-    );
+  const processes = () => Promise.all(["h1", "h2"].map((host) => hosts().on(host, PROCESS_IDS)));
   const edit = (script: string) => owner.runs(`sed -i ${quote(script)} index.ts`);
 
   /** Gives a host a second private address, and returns that address. */

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { defaultPort, defaultSubnet } from "../../../components/lib/util/identity.ts";
 import { nameIn } from "../../../components/lib/util/urn.ts";
+import { PROCESS_IDS } from "../hosts/processes.ts";
 import { conclusivePreview } from "../stacks/previews.ts";
 import { type Checkout, checkOut } from "./checkout.ts";
 import { jsonKeys } from "./jsonKeys.ts";
@@ -70,6 +71,13 @@ export function describeUpgrade({
       onManager(`docker info --format {{.Swarm.Cluster.ID}}; docker node ls --quiet | sort
       docker network inspect --format {{.Id}} demo; docker secret ls --quiet --filter name=mine`);
     const visit = onManager("curl -fsS http://127.0.0.1:5000/");
+    /** Returns the ids of an environment's containers and processes, also inside its nodes. */
+    const processIds = (environment: string) =>
+      clone.shell(`docker ps --quiet --filter label=dockernet.stack=${environment} |
+          xargs docker inspect --format '{{.Name}} {{.Id}} {{.State.Pid}}' | sort
+        for number in 1 2; do
+          docker exec dockernet-${environment}-docker-node$number sh -euc '${PROCESS_IDS}'
+        done`);
     let clone: Checkout;
     let swarmHeld: string;
     let keys: readonly string[];
@@ -132,7 +140,7 @@ export function describeUpgrade({
 
     /**
      * Runs a preview and then `npm start`, and asserts that the update replaces exactly the
-     * resources that the preview announced.
+     * resources that the preview announced. From the newest release, no process may restart.
      */
     const startsAsPreviewed = async (environment: string) => {
       await clone.shell("npm run setup");
@@ -140,7 +148,11 @@ export function describeUpgrade({
         await clone.shell(`npx pulumi preview --refresh --json -s ${environment}`),
       );
       const announced = steps.filter(({ op }) => op === "replace");
+      // Only older releases have images that an upgrade replaces.
+      const restartsNothing = commit === NEWEST.commit;
+      const processes = restartsNothing && (await processIds(environment));
       const printed = await clone.shell(`npm start -- ${environment}`);
+      if (restartsNothing) assert.equal(await processIds(environment), processes);
       assert.match(printed, /^[1-9]\d* passed, 0 failed$/m);
       const made = [...printed.matchAll(/^ \+- \S+:(\w+ \S+) replaced/gm)].map(([, each]) => each);
       const label = ({ urn }: Step) => `${/(\w+)::[^:]+$/.exec(urn)?.[1]} ${nameIn(urn)}`;
