@@ -112,7 +112,7 @@ check_etcd() (
   umask 077
   temporary_folder=$(mktemp -d) || exit
   if [ -n "$CERTIFICATE" ]; then
-    keep_certificates "$temporary_folder" "$CA" "$CERTIFICATE" "$KEY" # Sets TLS.
+    write_certificates "$temporary_folder" "$CA" "$CERTIFICATE" "$KEY" # Sets tls_folder.
   fi
   check_etcd_version
   ask_etcd 2 ls / >/dev/null ||
@@ -134,6 +134,6 @@ check_etcd_version() {
 
 refuse_unreachable_etcd() {
   local cause
-  cause=$(tls_problem etcdctl "$ENDPOINT") || : # Empty unless the certificates are the cause.
+  cause=$(print_tls_problem etcdctl "$ENDPOINT") || : # Empty unless the certificates are the cause.
   refuse "etcd does not answer at $ENDPOINT${cause:+: $cause}"
 }

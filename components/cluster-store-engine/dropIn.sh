@@ -59,10 +59,10 @@ print_start_command() {
   for socket in ${LISTEN?}; do command="$command -H $socket"; done
   store_url=$(print_store_url) || return
   command="$command --cluster-store=$store_url --cluster-advertise=$ADDRESS:${PORT:?}"
-  if [ -n "$TLS" ]; then
-    command="$command --cluster-store-opt=kv.cacertfile=$TLS/ca.pem"
-    command="$command --cluster-store-opt=kv.certfile=$TLS/cert.pem"
-    command="$command --cluster-store-opt=kv.keyfile=$TLS/key.pem"
+  if [ -n "$tls_folder" ]; then
+    command="$command --cluster-store-opt=kv.cacertfile=$tls_folder/ca.pem"
+    command="$command --cluster-store-opt=kv.certfile=$tls_folder/cert.pem"
+    command="$command --cluster-store-opt=kv.keyfile=$tls_folder/key.pem"
   fi
   echo "$command"
 }
@@ -120,7 +120,7 @@ print_no_proxy_prefix() {
 print_wait_command() {
   local delay_sec="$((${ADDRESS##*.} % 4 * 4))"
   local tls_flags
-  tls_flags=$(credentials 3) || return
+  tls_flags=$(print_etcdctl_tls_flags 3) || return
   printf 'until no_proxy=* NO_PROXY=* ETCDCTL_API=3 '
   printf 'etcdctl %s --endpoints=%s endpoint health; ' "$tls_flags" "${ENDPOINT:?}"
   printf 'do waited=yes; sleep 0.3; done; '

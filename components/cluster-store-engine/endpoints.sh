@@ -83,10 +83,10 @@ list_unused_endpoints() {
 # ask_store ARGUMENT...: runs etcdctl with the v2 API against STORE, with the certificates that
 # engine.sh has installed for this host's engine.
 ask_store() {
-  local TLS url_scheme
-  TLS=$(certificates_of /var/lib/dockernet-cluster-store/certificates) || return
-  url_scheme=$(scheme) || return
-  ask 10 etcdctl 2 "$url_scheme://${STORE#etcd://}" "$@" </dev/null 2>/dev/null
+  local tls_folder url_scheme
+  tls_folder=$(print_active_certificates /var/lib/dockernet-cluster-store/certificates) || return
+  url_scheme=$(print_scheme) || return
+  call_etcdctl 10 etcdctl 2 "$url_scheme://${STORE#etcd://}" "$@" </dev/null 2>/dev/null
 }
 
 # print_json_string JSON FIELD

@@ -71,7 +71,7 @@ up() {
   mkdir -p "$STATE" "$DROP_INS"
   echo "$OWNER" >"$STATE/owner"
   note_networks     # Lets down tell whether docker_gwbridge was there before.
-  save_certificates # Sets TLS.
+  save_certificates # Sets tls_folder.
   read_etcd_hosts   # Sets PEERS.
   place_gwbridge    # Keeps the subnet of docker_gwbridge clear of PEERS.
   install_unit_scripts
@@ -136,11 +136,12 @@ start_engine() {
   refuse "it does not start; journalctl -u docker.service says why"
 }
 
-# Sets TLS to the folder of the saved certificates, or to nothing for an endpoint without TLS.
+# Sets tls_folder to the folder of the saved certificates, or to nothing for an endpoint without
+# TLS.
 save_certificates() {
-  TLS=
+  tls_folder=
   [ -n "${CERTIFICATE?}" ] || return 0
-  keep_certificates "$CERTIFICATES" "${CA:?}" "$CERTIFICATE" "${KEY:?}"
+  write_certificates "$CERTIFICATES" "${CA:?}" "$CERTIFICATE" "${KEY:?}"
 }
 
 # Sets PEERS to the hosts in the URLs of etcd's members, separated by spaces.
@@ -189,8 +190,8 @@ roll_back_drop_in() {
 }
 
 remove_unused_certificates() {
-  if [ -n "$TLS" ]; then
-    use_certificates "$CERTIFICATES" # Links `now` to the folder TLS, and removes the others.
+  if [ -n "$tls_folder" ]; then
+    activate_certificates "$CERTIFICATES" # Links `now` to $tls_folder, and removes the others.
   else
     rm -rf "$CERTIFICATES"
   fi

@@ -31,12 +31,12 @@ note_networks() {
 # host off from a peer. Does nothing if the engine has custom address pools.
 place_gwbridge() {
   local endangered_peer engine_info subnets
-  endangered_peer=$(endangered_address) || exit
+  endangered_peer=$(print_endangered_address) || exit
   [ -n "$endangered_peer" ] || return 0
   if object_exists network docker_gwbridge; then return 0; fi
   engine_info=$(ask_engine info --format '{{json .}}') || exit
   if contains "$engine_info" '"DefaultAddressPools":[{'; then return 0; fi
-  subnets=$(free_subnets) || exit
+  subnets=$(list_free_subnets) || exit
   [ -n "$subnets" ] ||
     refuse "its network docker_gwbridge would cut this host off from $endangered_peer; set default-address-pools in daemon.json to unused subnets"
   create_gwbridge "${subnets%%"$NEWLINE"*}"

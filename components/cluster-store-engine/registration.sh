@@ -14,7 +14,7 @@ print_store_url() { echo "etcd://${ENDPOINT#*://}"; }
 ask_etcd() {
   local api="$1"
   shift
-  ask 10 etcdctl "$api" "${ENDPOINT:?}" "$@" </dev/null 2>/dev/null
+  call_etcdctl 10 etcdctl "$api" "${ENDPOINT:?}" "$@" </dev/null 2>/dev/null
 }
 
 # Succeeds if the engine reports the expected cluster store, and etcd lists the engine. Exits if
@@ -31,7 +31,7 @@ is_registered_in_store() {
 # Prints a line ADDRESS:PORT for each engine. Fails if etcd does not answer.
 list_registered_engines() {
   local answer
-  if answer=$(ask 10 etcdctl 2 "$ENDPOINT" ls /docker/nodes </dev/null 2>&1); then
+  if answer=$(call_etcdctl 10 etcdctl 2 "$ENDPOINT" ls /docker/nodes </dev/null 2>&1); then
     echo "$answer" | sed -n 's|^/docker/nodes/||p'
   else
     contains "$answer" "Key not found" # No engine has registered yet.
@@ -51,8 +51,9 @@ await_registration() {
 # if that member answers. The registration would take a minute to expire, and another engine that
 # starts in that time could try to join the stale address and end up isolated.
 deregister_engine() {
-  local TLS url_scheme
-  TLS=$(certificates_of "$CERTIFICATES") || return 0
-  url_scheme=$(scheme) || return 0
-  ask 5 etcdctl 2 "$url_scheme://${1#*://}" rm "/docker/nodes/$2" </dev/null >/dev/null 2>&1 || :
+  local tls_folder url_scheme
+  tls_folder=$(print_active_certificates "$CERTIFICATES") || return 0
+  url_scheme=$(print_scheme) || return 0
+  call_etcdctl 5 etcdctl 2 "$url_scheme://${1#*://}" rm "/docker/nodes/$2" \
+    </dev/null >/dev/null 2>&1 || :
 }

@@ -52,7 +52,7 @@ up() {
   if is_our_engine && is_installation_complete; then
     existed
   elif ! has_foreign_engine; then
-    locked install_engine # Only one script at a time installs programs.
+    with_install_lock install_engine # Only one script at a time installs programs.
   fi
   if is_our_engine; then
     start_engine
@@ -149,8 +149,8 @@ install_engine() {
   has_our_mark || record_new_installation
   programs=$(list_engine_programs)
   # shellcheck disable=SC2086 # one word a program
-  need_programs engine $programs # Installs the package of each missing program.
-  write_settings                 # Writes daemon.json, unless the host has that file.
+  ensure_programs engine $programs # Installs the package of each missing program.
+  write_settings                   # Writes daemon.json, unless the host has that file.
   source=$(cat "$STATE/source")
   case $source in
   package) install_package ;;
@@ -217,12 +217,12 @@ remove_engine_unless_used() {
   if [ -n "$engine_users" ]; then
     hand_over_engine "it is in use ($engine_users)"
   else
-    locked remove_engine
+    with_install_lock remove_engine
   fi
 }
 
 # hand_over_engine REASON: leaves the engine and its packages to the host's administrator.
 hand_over_engine() {
   echo "$SUBJECT: $1, so it stays installed; this stack no longer manages it" >&2
-  locked hand_over_packages engine
+  with_install_lock hand_over_packages engine
 }

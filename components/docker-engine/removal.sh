@@ -127,7 +127,7 @@ remove_archive() {
 adopt_split_off_command() {
   local automatic_package
   automatic_package=$(apt-mark showauto docker-cli) || exit
-  if [ "$automatic_package" = docker-cli ]; then add_to installed docker-cli; fi
+  if [ "$automatic_package" = docker-cli ]; then add_to_ledger installed docker-cli; fi
 }
 
 # Deletes the cleanup script that Debian's package runs when purged. That script would also delete

@@ -24,11 +24,11 @@ check_pools() {
   local address subnets
   address=$(print_address_needing_pools) || exit
   [ -n "$address" ] || return 0
-  subnets=$(free_subnets) || exit
+  subnets=$(list_free_subnets) || exit
   if has_config || [ -z "$subnets" ]; then
     refuse "its default subnets would cut this host off from $address, so it was not installed; set default-address-pools in $CONFIG to unused ones"
   fi
-  if is_for_cluster_store; then can_have python3:python3; fi
+  if is_for_cluster_store; then check_installable python3:python3; fi
 }
 
 write_settings() {
@@ -58,7 +58,7 @@ remove_settings() {
 # there is no such address, or if the host's administrator has already chosen subnets.
 print_address_needing_pools() {
   local address
-  address=$(endangered_address) || return
+  address=$(print_endangered_address) || return
   if [ -z "$address" ] || has_setting '"(bip|bridge|default-address-pools)"'; then return; fi
   echo "$address"
 }
@@ -80,8 +80,8 @@ is_config_editable() { ! is_for_cluster_store || has_program python3; }
 
 write_config_with_pools() {
   local subnets subnet pools=
-  if is_for_cluster_store; then need_programs engine python3:python3; fi
-  subnets=$(free_subnets) || exit
+  if is_for_cluster_store; then ensure_programs engine python3:python3; fi
+  subnets=$(list_free_subnets) || exit
   for subnet in $subnets; do
     pools="${pools:+$pools,}{\"base\": \"$subnet\", \"size\": 22}"
   done

@@ -45,9 +45,9 @@ check_no_earlier_data() {
 check_programs() {
   local for_engine for_archive
   for_engine=$(list_engine_programs) || exit
-  for_archive=$(archive_programs) || exit
+  for_archive=$(list_archive_programs) || exit
   # shellcheck disable=SC2086 # one word a program
-  can_have $for_engine $for_archive
+  check_installable $for_engine $for_archive
 }
 
 # Prints the programs that Docker and the setup scripts need, as PROGRAM:PACKAGE.
@@ -61,7 +61,7 @@ list_engine_programs() {
 
 check_kernel() {
   local availability
-  availability=$(module_state xt_addrtype) || exit
+  availability=$(print_module_state xt_addrtype) || exit
   [ "$availability" != missing ] ||
     refuse "it cannot start without the kernel module xt_addrtype; install it (Enterprise Linux: dnf install kernel-modules-extra-$(uname -r))"
 }
@@ -79,7 +79,7 @@ choose_source() {
 has_acceptable_package() {
   local version major
   has_apt || return 1
-  fetch_lists
+  update_apt_lists
   version=$(print_apt_candidate docker.io) || exit
   [ -n "$version" ] || return 1
   major=${version%%.*}
@@ -91,14 +91,14 @@ install_package() {
   # From Debian 13 on, the docker command is in the separate package docker-cli.
   cli_version=$(print_apt_candidate docker-cli) || exit
   if [ -n "$cli_version" ]; then cli_package=docker-cli; fi
-  need_programs engine dockerd:docker.io "docker:$cli_package"
+  ensure_programs engine dockerd:docker.io "docker:$cli_package"
 }
 
 install_archive() {
   local programs link
-  programs=$(archive_programs) || exit
+  programs=$(list_archive_programs) || exit
   # shellcheck disable=SC2086 # one word a program
-  need_programs engine $programs
+  ensure_programs engine $programs
   unpack_archive docker "$ARCHIVE_HOME"
   check_unpacked_version
   for link in $LINKS; do ln -sfn "$ARCHIVE_HOME/${link##*/}" "$link"; done
@@ -106,7 +106,7 @@ install_archive() {
 }
 
 # archives.sh calls this function.
-archive_url() {
+print_archive_url() {
   local machine
   machine=$(uname -m) || return
   echo "${URL:?}" | sed "s/{arch}/$machine/g"
@@ -115,10 +115,10 @@ archive_url() {
 check_unpacked_version() {
   local banner
   banner=$("$ARCHIVE_HOME/dockerd" --version 2>&1) ||
-    refuse "the engine of $(shown_url) does not run here: $banner"
+    refuse "the engine of $(print_masked_url) does not run here: $banner"
   case $banner in
   "Docker version ${VERSION:?}"[!0-9]*) ;;
-  *) refuse "$(shown_url) has $banner, expected $VERSION" ;;
+  *) refuse "$(print_masked_url) has $banner, expected $VERSION" ;;
   esac
 }
 
@@ -155,7 +155,7 @@ is_from_package() {
   local daemon status
   daemon=$(command -v dockerd) || return 0
   case $daemon in /usr/local/* | /snap/*) return 1 ;; esac
-  status=$(status_of docker.io) || exit
+  status=$(print_package_status docker.io) || exit
   case $status in '' | config-files) return 1 ;; esac
   has_ledger_entry installed docker.io
 }

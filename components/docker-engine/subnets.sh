@@ -36,7 +36,7 @@ READ_ROUTES='
 # Prints a peer or SSH client address that docker0 or docker_gwbridge might cover. An address counts
 # as safe once four free subnets come before it: Docker needs two, and may skip subnets that contain
 # name servers.
-endangered_address() {
+print_endangered_address() {
   local subnets
   subnets=$(list_default_subnets) || return
   echo "$subnets" | awk '
@@ -45,7 +45,7 @@ endangered_address() {
 }
 
 # Prints the default subnets that overlap no route, and contain no peer or SSH client.
-free_subnets() {
+list_free_subnets() {
   local subnets
   subnets=$(list_default_subnets) || return
   echo "$subnets" | sed -n 's/ free$//p'

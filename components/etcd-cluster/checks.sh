@@ -11,7 +11,7 @@
 SCHEME_FIX="TLS cannot be turned on or off in a running cluster: set tls as it was, or replace the token, which makes an empty cluster (pulumi up --replace, with the resource that ends in -creation)"
 
 check_programs() {
-  can_have ip:iproute2 ss:iproute2
+  check_installable ip:iproute2 ss:iproute2
   require_program flock util-linux
 }
 

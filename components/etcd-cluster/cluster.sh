@@ -26,7 +26,7 @@ run_etcdctl() {
   local etcdctl
   shift 2
   etcdctl=$(print_etcdctl_path) || return
-  ask "$((limit_sec + 2))" "$etcdctl" 3 "$urls" \
+  call_etcdctl "$((limit_sec + 2))" "$etcdctl" 3 "$urls" \
     --dial-timeout 1s --command-timeout "${limit_sec}s" "$@" </dev/null 2>&1
 }
 

@@ -25,7 +25,7 @@ MAY_BE_EMPTY=$STATE/may-be-empty
 # The certificates are stored outside the data folder, so that a member whose data folder is lost
 # can still be restored.
 CERTIFICATES=/etc/$UNIT
-TLS=$(certificates_of "$CERTIFICATES")
+tls_folder=$(print_active_certificates "$CERTIFICATES")
 
 # print_printable TEXT: prints TEXT on one line, without control characters.
 print_printable() {
@@ -135,7 +135,8 @@ restore_bootstrap_flags() {
 # read. The command is printed instead of run, because the systemd unit also uses it in
 # ExecStartPre.
 print_certificate_copy_command() {
-  echo "rm -rf $STATE/tls && cp -R $TLS/. $STATE/tls && chown -R --reference=$STATE/. $STATE/tls"
+  echo "rm -rf $STATE/tls && cp -R $tls_folder/. $STATE/tls &&" \
+    "chown -R --reference=$STATE/. $STATE/tls"
 }
 
-copy_certificates_for_etcd() { [ -z "$TLS" ] || sh -c "$(print_certificate_copy_command)"; }
+copy_certificates_for_etcd() { [ -z "$tls_folder" ] || sh -c "$(print_certificate_copy_command)"; }

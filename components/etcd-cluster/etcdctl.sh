@@ -2,17 +2,18 @@
 # Runs etcdctl on a host, reads its output, and stores the certificates that it needs.
 #
 # Variable:
-#   TLS  the folder with the script's certificates (ca.pem, cert.pem and key.pem); empty for a
-#        cluster without TLS
+#   tls_folder  the folder with the script's certificates (ca.pem, cert.pem and key.pem); empty
+#               for a cluster without TLS
 
-# ask SEC PROGRAM API URLS ARGUMENT...: runs the etcdctl PROGRAM against URLS for at most SEC
-# seconds, with the API version 2 or 3. The host's proxy must not be used for the cluster's members.
-ask() {
+# call_etcdctl SEC PROGRAM API URLS ARGUMENT...: runs the etcdctl PROGRAM against URLS for at most
+# SEC seconds, with the API version 2 or 3. The host's proxy must not be used for the cluster's
+# members.
+call_etcdctl() {
   local limit_sec="$1" program="$2" api="$3" urls="$4"
   local api_variable tls_flags
   shift 4
   api_variable=$(print_api_variable "$program" "$api")
-  tls_flags=$(credentials "$api")
+  tls_flags=$(print_etcdctl_tls_flags "$api")
   # shellcheck disable=SC2086 # one word a flag
   timeout "$limit_sec" env -u ETCDCTL_API no_proxy='*' NO_PROXY='*' $api_variable \
     "$program" $tls_flags --endpoints "$urls" "$@"
@@ -36,25 +37,26 @@ print_api_variable() {
   fi
 }
 
-# read_api_variable PROGRAM: sets known_etcdctl and known_api_variable, which save `ask` a call of
-# PROGRAM in this shell and its subshells.
+# read_api_variable PROGRAM: sets known_etcdctl and known_api_variable, which save call_etcdctl a
+# call of PROGRAM in this shell and its subshells.
 read_api_variable() {
   known_api_variable=$(print_api_variable "$1" 3)
   known_etcdctl=$1
 }
 
-# credentials API: prints etcdctl's TLS flags.
-credentials() {
-  [ -n "${TLS-}" ] || return 0
+# print_etcdctl_tls_flags API: prints etcdctl's TLS flags.
+print_etcdctl_tls_flags() {
+  local folder="${tls_folder-}"
+  [ -n "$folder" ] || return 0
   case $1 in
-  2) echo "--ca-file $TLS/ca.pem --cert-file $TLS/cert.pem --key-file $TLS/key.pem" ;;
-  *) echo "--cacert $TLS/ca.pem --cert $TLS/cert.pem --key $TLS/key.pem" ;;
+  2) echo "--ca-file $folder/ca.pem --cert-file $folder/cert.pem --key-file $folder/key.pem" ;;
+  *) echo "--cacert $folder/ca.pem --cert $folder/cert.pem --key $folder/key.pem" ;;
   esac
 }
 
 # Prints the scheme of the cluster's URLs.
-scheme() {
-  if [ -n "${TLS-}" ]; then
+print_scheme() {
+  if [ -n "${tls_folder-}" ]; then
     echo https
   else
     echo http
@@ -76,13 +78,13 @@ list_alarm_names() {
   [ -z "$names" ] || echo "$names" | sort -u
 }
 
-# tls_problem PROGRAM URL: prints in one sentence what is wrong with the certificates of a member
-# that does not answer, or nothing if the certificates are not the reason.
+# print_tls_problem PROGRAM URL: prints in one sentence what is wrong with the certificates of a
+# member that does not answer, or nothing if the certificates are not the reason.
 #
 # A member that refuses a certificate says so and closes the connection. In TLS 1.3, the client
 # sends its request before it learns of the refusal (RFC 8446, 4.4.2.4), so the client may only see
 # the closed connection. In that case, ask again.
-tls_problem() {
+print_tls_problem() {
   local error problem
   for _ in 1 2 3 4 5; do
     error=$(print_etcdctl_error "$1" "$2")
@@ -104,10 +106,10 @@ tls_problem() {
 # a TLS error at once. etcdctl 3.6 has no v2 API, and writes the error into its log.
 print_etcdctl_error() {
   local output
-  output=$(ask 5 "$1" 2 "$2" ls / 2>&1 </dev/null) || :
+  output=$(call_etcdctl 5 "$1" 2 "$2" ls / 2>&1 </dev/null) || :
   case $output in
   *"unknown command"* | *"unknown flag"*)
-    output=$(ask 5 "$1" 3 "$2" --command-timeout 3s get / 2>&1 </dev/null) || :
+    output=$(call_etcdctl 5 "$1" 3 "$2" --command-timeout 3s get / 2>&1 </dev/null) || :
     ;;
   esac
   printf '%s\n' "$output"
@@ -133,23 +135,23 @@ print_tls_explanation() {
   *"bad certificate"* | *"unknown certificate authority"*)
     echo "it refuses the certificate of this host, which is signed by another CA or has expired"
     ;;
-  *": EOF"*) echo "it does not talk $(scheme)" ;;
+  *": EOF"*) echo "it does not talk $(print_scheme)" ;;
   esac
 }
 
-# keep_certificates FOLDER CA CERTIFICATE KEY: writes the three files into a subfolder of FOLDER
-# that only root can read, and sets TLS to that subfolder. The subfolder is named after the hash of
-# the files, so that a configuration that is rolled back still finds its own certificates.
-keep_certificates() {
+# write_certificates FOLDER CA CERTIFICATE KEY: writes the three files into a subfolder of FOLDER
+# that only root can read, and sets tls_folder to that subfolder. The subfolder is named after the
+# hash of the files, so that a configuration that is rolled back still finds its own certificates.
+write_certificates() {
   local hash
   hash=$(print_hash_of_lines "$2" "$3" "$4") || exit
-  TLS=$1/$hash
+  tls_folder=$1/$hash
   (
     umask 077
-    mkdir -p "$TLS" || exit
-    printf '%s\n' "$2" >"$TLS/ca.pem" || exit
-    printf '%s\n' "$3" >"$TLS/cert.pem" || exit
-    printf '%s\n' "$4" >"$TLS/key.pem"
+    mkdir -p "$tls_folder" || exit
+    printf '%s\n' "$2" >"$tls_folder/ca.pem" || exit
+    printf '%s\n' "$3" >"$tls_folder/cert.pem" || exit
+    printf '%s\n' "$4" >"$tls_folder/key.pem"
   )
 }
 
@@ -160,17 +162,19 @@ print_hash_of_lines() {
   printf '%.12s\n' "$sum"
 }
 
-# use_certificates FOLDER: points the symlink FOLDER/now to $TLS, and removes the other subfolders.
-use_certificates() {
+# activate_certificates FOLDER: points the symlink FOLDER/now to $tls_folder, and removes the other
+# subfolders.
+activate_certificates() {
   local subfolder
-  ln -sfn "${TLS##*/}" "$1/now" || return
+  ln -sfn "${tls_folder##*/}" "$1/now" || return
   for subfolder in "$1"/*/; do
     case ${subfolder%/} in
-    "$TLS" | "$1/now") ;;
+    "$tls_folder" | "$1/now") ;;
     *) rm -rf "$subfolder" ;;
     esac
   done
 }
 
-# certificates_of FOLDER: prints the subfolder with the certificates in use, if there is any.
-certificates_of() { [ ! -e "$1/now" ] || echo "$1/now"; }
+# print_active_certificates FOLDER: prints the subfolder with the certificates in use, if there is
+# any.
+print_active_certificates() { [ ! -e "$1/now" ] || echo "$1/now"; }

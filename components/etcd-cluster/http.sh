@@ -2,15 +2,16 @@
 # Requests to etcd's HTTP API.
 #
 # Variable:
-#   TLS  folder with the client certificates; empty without TLS (etcdctl.sh)
+#   tls_folder  folder with the client certificates; empty without TLS (etcdctl.sh)
 
-# run_curl SEC ARGUMENT...: runs curl with the etcd client certificate from the folder $TLS (if
-# set), no proxy, and a timeout of SEC seconds.
+# run_curl SEC ARGUMENT...: runs curl with the etcd client certificate from the folder $tls_folder
+# (if set), no proxy, and a timeout of SEC seconds.
 run_curl() {
   local limit_sec="$1"
   shift
-  if [ -n "$TLS" ]; then
-    set -- --cacert "$TLS/ca.pem" --cert "$TLS/cert.pem" --key "$TLS/key.pem" "$@"
+  if [ -n "$tls_folder" ]; then
+    set -- --cacert "$tls_folder/ca.pem" --cert "$tls_folder/cert.pem" \
+      --key "$tls_folder/key.pem" "$@"
   fi
   curl --noproxy '*' -sS -m "$limit_sec" "$@"
 }

@@ -32,8 +32,12 @@ check_package() {
     has_apt || refuse "no package etcd-server is installed, and there is no apt to install it"
     # Another script may be installing Docker, and an update of apt's lists deletes the cache file
     # that any other apt is writing.
-    candidate etcd-server >/dev/null || locked fetch_lists
-    wanted_version=$(candidate etcd-server) || refuse "the distribution has no package etcd-server"
+    wanted_version=$(print_apt_candidate etcd-server) || wanted_version=
+    if [ -z "$wanted_version" ]; then
+      with_install_lock update_apt_lists
+      wanted_version=$(print_apt_candidate etcd-server) || exit
+    fi
+    [ -n "$wanted_version" ] || refuse "the distribution has no package etcd-server"
   fi
   check_etcd_version "$wanted_version" "the package etcd-server"
 }
@@ -44,9 +48,9 @@ check_archive() {
   wanted_version=${VERSION:?}
   check_etcd_version "$wanted_version" "the archive"
   check_checksum
-  programs=$(archive_programs)
+  programs=$(list_archive_programs)
   # shellcheck disable=SC2086 # one word a program
-  can_have $programs
+  check_installable $programs
   folder=$(print_archive_folder)
   if [ -e "$folder" ] && [ ! -e "$folder/.dockernet" ]; then
     refuse "$folder exists already and was not installed by dockernet"
@@ -81,7 +85,7 @@ is_free_for_link() {
 # The member's scripts and the labs' checks need ip, ss and curl.
 install_tools() {
   adopt_old_package_list
-  if has_apt; then need_programs etcd ip:iproute2 ss:iproute2 curl:curl; fi
+  if has_apt; then ensure_programs etcd ip:iproute2 ss:iproute2 curl:curl; fi
 }
 
 # Earlier dockernet releases listed the packages that they installed for etcd in a separate file.
@@ -94,9 +98,9 @@ adopt_old_package_list() {
   mkdir -p "$LEDGER"
   # shellcheck disable=SC2086 # one word a package
   set -- $old_packages
-  add_to installed "$@"
-  add_to needs.etcd "$@"
-  if [ -e "$old_list.shared" ]; then add_to shared "$@"; fi
+  add_to_ledger installed "$@"
+  add_to_ledger needs.etcd "$@"
+  if [ -e "$old_list.shared" ]; then add_to_ledger shared "$@"; fi
   rm -f "$old_list" "$old_list.shared"
 }
 
@@ -104,17 +108,17 @@ adopt_old_package_list() {
 install_archive() {
   local archive_folder wanted_checksum installed_checksum programs unpacked_version
   archive_folder=$(print_archive_folder)
-  wanted_checksum=$(checksum)
+  wanted_checksum=$(print_pinned_checksum)
   installed_checksum=$(print_file_if_present "$archive_folder/.dockernet")
   [ "$installed_checksum" != "${wanted_checksum:?}" ] || return 0
-  programs=$(archive_programs)
+  programs=$(list_archive_programs)
   # shellcheck disable=SC2086 # one word a program
-  need_programs etcd $programs
-  unpack_archive etcd "$archive_folder.new" # Downloads archive_url, and verifies the checksum.
+  ensure_programs etcd $programs
+  unpack_archive etcd "$archive_folder.new" # Downloads the archive, and verifies the checksum.
   unpacked_version=$(print_etcd_version "$archive_folder.new/etcd") || unpacked_version=
   if [ "$unpacked_version" != "$VERSION" ]; then
     rm -rf "$archive_folder.new"
-    refuse "$(shown_url) has etcd $unpacked_version, expected $VERSION"
+    refuse "$(print_masked_url) has etcd $unpacked_version, expected $VERSION"
   fi
   echo "$wanted_checksum" >"$archive_folder.new/.dockernet"
   rm -rf "$archive_folder"
@@ -122,7 +126,7 @@ install_archive() {
 }
 
 # Prints the URL that archives.sh downloads.
-archive_url() {
+print_archive_url() {
   local architecture
   architecture=$(print_architecture) || return
   echo "${URL:?}" | sed "s/{arch}/$architecture/g"
@@ -142,16 +146,18 @@ install_package() {
   mkdir -p "$LEDGER"
   # Purging etcd-server deletes the user etcd and /etc/default/etcd. If either predates the package,
   # mark the package as shared, so that it is never purged.
-  package_status=$(status_of etcd-server) || exit
+  package_status=$(print_package_status etcd-server) || exit
   if [ -z "$package_status" ]; then
-    if has_etcd_account passwd || [ -e "$PACKAGED_SETTINGS" ]; then add_to shared etcd-server; fi
+    if has_etcd_account passwd || [ -e "$PACKAGED_SETTINGS" ]; then
+      add_to_ledger shared etcd-server
+    fi
   fi
   # Installing Debian's package enables and starts etcd.service, so mask the unit first. A unit that
   # the host's administrator wrote cannot be masked, so a unit that was disabled is disabled again
   # afterwards.
   if is_packaged_unit_maskable; then mask_packaged_unit; fi
   former_enablement=$(print_packaged_enablement) || exit
-  need_programs etcd /usr/bin/etcd:etcd-server /usr/bin/etcdctl:etcd-client
+  ensure_programs etcd /usr/bin/etcd:etcd-server /usr/bin/etcdctl:etcd-client
   if [ "$former_enablement" = disabled ]; then systemctl disable --quiet etcd.service; fi
 }
 
@@ -197,7 +203,7 @@ uninstall_failed_version() {
   [ -e "$UNIT_FILE" ] || return 0
   last_command=$(print_last_command)
   echo "${last_command%%/etcd *}" >"$STATE/program"
-  locked uninstall_unused_versions
+  with_install_lock uninstall_unused_versions
 }
 
 # Removes the etcd archives, packages and unit mask that no member on this host needs any more.
@@ -247,7 +253,7 @@ uninstall_etcd_packages() {
   # content belongs to someone else. In that case, add the package to the `shared` list of
   # packages.sh, whose packages are never purged.
   if is_etcd_package_ours && [ -e /var/lib/etcd ]; then
-    rmdir /var/lib/etcd 2>/dev/null || add_to shared etcd-server
+    rmdir /var/lib/etcd 2>/dev/null || add_to_ledger shared etcd-server
   fi
   if is_etcd_package_only_ours; then has_created_user=yes; fi
   if has_members; then
@@ -261,7 +267,7 @@ uninstall_etcd_packages() {
 # In releases after Debian 13, purging the package leaves the user etcd behind.
 remove_etcd_user() {
   local package_status
-  package_status=$(status_of etcd-server) || exit
+  package_status=$(print_package_status etcd-server) || exit
   [ -z "$package_status" ] || return 0
   has_etcd_account passwd || return 0
   userdel etcd

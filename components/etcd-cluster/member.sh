@@ -113,7 +113,7 @@ down() {
   remove_unit # Also stops etcd.
   stop_nohup
   rm -rf "$STATE" "$PRIVATE" "$LOG" "$CERTIFICATES"
-  locked uninstall_unused_versions
+  with_install_lock uninstall_unused_versions
 }
 
 # systemd keeps the folder under /var/lib/private ($PRIVATE), so create it there if that exists.
@@ -129,11 +129,11 @@ create_state_folder() (
   fi
 )
 
-# Sets TLS to a folder under $CERTIFICATES that has the member's certificates, or to nothing.
+# Sets tls_folder to a folder under $CERTIFICATES that has the member's certificates, or to nothing.
 save_certificates() {
-  TLS=
+  tls_folder=
   [ -n "${CERTIFICATE?}" ] || return 0
-  keep_certificates "$CERTIFICATES" "${CA:?}" "$CERTIFICATE" "${KEY:?}"
+  write_certificates "$CERTIFICATES" "${CA:?}" "$CERTIFICATE" "${KEY:?}"
   echo "${OWNER-}" >"$CERTIFICATES/owner"
 }
 
@@ -144,10 +144,10 @@ save_owner_marks() {
   echo "${dockernet_machine-}" >"$STATE/machine"
 }
 
-# `locked` runs a function while no other script on this host installs or removes programs.
+# with_install_lock runs a function while no other script on this host installs or removes programs.
 prepare_host() {
-  locked install_tools          # ip, ss and curl
-  locked keep_packaged_unit_off # The distribution's etcd.service would take etcd's ports.
+  with_install_lock install_tools          # ip, ss and curl
+  with_install_lock keep_packaged_unit_off # The package's etcd.service would take the ports.
   check_ports
   repair_data_ownership # Gives the data to etcd's user, for example after a copy by root.
 }
@@ -162,9 +162,9 @@ prepare_change() {
 
 install_etcd() {
   if [ "$SOURCE" = archive ]; then
-    locked install_archive # Downloads etcd's tar file, and unpacks it under /usr/local.
+    with_install_lock install_archive # Downloads etcd's tar file, and unpacks it under /usr/local.
   else
-    locked install_package # Installs etcd-server and etcd-client with apt.
+    with_install_lock install_package # Installs etcd-server and etcd-client with apt.
   fi
   add_version_in_use # The previous version stays installed too, for a rollback.
   read_etcdctl_api   # Finds out once how this etcdctl selects the v3 API.
@@ -192,7 +192,7 @@ print_etcd_arguments() {
   echo "--name $NAME" \
     "--initial-advertise-peer-urls $own_peer_url" \
     "--listen-peer-urls $own_peer_url" \
-    "--listen-client-urls $own_client_url,$(scheme)://127.0.0.1:$CLIENT_PORT" \
+    "--listen-client-urls $own_client_url,$(print_scheme)://127.0.0.1:$CLIENT_PORT" \
     "--advertise-client-urls $own_client_url" \
     "$bootstrap_flags" \
     "--data-dir $STATE/data${v2_flag:+ $v2_flag}${tls_flags:+ $tls_flags}${FLAGS:+ $FLAGS}"
@@ -201,7 +201,7 @@ print_etcd_arguments() {
 # The flags point to a copy of the certificates, because only root can read the originals.
 print_tls_flags() {
   local copy="$STATE/tls"
-  [ -n "$TLS" ] || return 0
+  [ -n "$tls_folder" ] || return 0
   echo "--cert-file $copy/cert.pem --key-file $copy/key.pem" \
     "--trusted-ca-file $copy/ca.pem --client-cert-auth" \
     "--peer-cert-file $copy/cert.pem --peer-key-file $copy/key.pem" \
@@ -213,33 +213,34 @@ print_tls_flags() {
 finish_change() {
   local folder
   rm -f "$UNIT_FILE.old"
-  if [ -n "$TLS" ]; then
-    use_certificates "$CERTIFICATES" # Points the symlink `now` to $TLS, and deletes the others.
+  if [ -n "$tls_folder" ]; then
+    # Points the symlink `now` to $tls_folder, and deletes the other certificates.
+    activate_certificates "$CERTIFICATES"
   fi
   echo "${ALONE-}" >"$STATE/alone" # The member takes part in each recovery only once.
   folder=$(print_program_folder)
   echo "$folder" >"$STATE/program" # This file lists the etcd versions that the member needs.
-  locked link_programs             # Puts an archive's programs on PATH.
-  locked uninstall_unused_versions
+  with_install_lock link_programs  # Puts an archive's programs on PATH.
+  with_install_lock uninstall_unused_versions
 }
 
-# A changed summary makes Pulumi run quorum.sh again. The name of the folder $TLS is a hash of the
-# certificates.
+# A changed summary makes Pulumi run quorum.sh again. The name of the folder $tls_folder is a hash
+# of the certificates.
 print_summary() {
   local folder version arguments hash
   folder=$(print_program_folder)
   version=$(print_etcd_version "$folder/etcd")
   arguments=$(print_etcd_arguments)
-  hash=$(print_hash_of_lines "$arguments" ${TLS:+"${TLS##*/}"})
+  hash=$(print_hash_of_lines "$arguments" ${tls_folder:+"${tls_folder##*/}"})
   echo "$NAME: etcd $version, configuration $hash"
 }
 
-# Sets TLS to the folder with the certificates in use, or to nothing.
+# Sets tls_folder to the folder with the certificates in use, or to nothing.
 holds_certificates() {
   local folder_name
-  TLS=
+  tls_folder=
   [ -n "${CERTIFICATE?}" ] || return 0
   [ -s "$CERTIFICATES/now/key.pem" ] || drifted "its certificates are missing"
   folder_name=$(readlink "$CERTIFICATES/now")
-  TLS=$CERTIFICATES/$folder_name
+  tls_folder=$CERTIFICATES/$folder_name
 }

@@ -18,11 +18,11 @@ HEALTH_SEC=60
 # to 2 s.
 ELECTION_SEC=3
 
-# Sets own_peer_url and own_client_url. Set TLS first, because TLS selects http or https.
+# Sets own_peer_url and own_client_url. Set tls_folder first, which selects http or https.
 read_own_urls() {
   # shellcheck disable=SC2034 # used by the including scripts
-  own_peer_url=$(scheme)://${ADDRESS-}:${PEER_PORT-}
-  own_client_url=$(scheme)://${ADDRESS-}:${CLIENT_PORT-}
+  own_peer_url=$(print_scheme)://${ADDRESS-}:${PEER_PORT-}
+  own_client_url=$(print_scheme)://${ADDRESS-}:${CLIENT_PORT-}
 }
 
 # Prints the id of the member that this host's data belongs to, or nothing if there is no data. The

@@ -3,7 +3,7 @@
 # includes this file.
 #
 # Variable:
-#   TLS  folder with the certificates (etcdctl.sh); empty without TLS
+#   tls_folder  folder with the certificates (etcdctl.sh); empty without TLS
 # shellcheck source=components/etcd-cluster/common.sh
 . ./common.sh
 
@@ -69,9 +69,9 @@ has_wanted_arguments() {
 # Succeeds if etcd's copy of the certificates is up to date.
 has_wanted_certificates() {
   local file wanted copied
-  [ -n "$TLS" ] || return 0
+  [ -n "$tls_folder" ] || return 0
   for file in ca.pem cert.pem key.pem; do
-    wanted=$(cat "$TLS/$file") || exit
+    wanted=$(cat "$tls_folder/$file") || exit
     copied=$(print_file_if_present "$STATE/tls/$file") || exit
     [ "$copied" = "$wanted" ] || return 1
   done

@@ -67,9 +67,10 @@ stop_stray_unit() {
 }
 
 print_stray_status() {
-  # shellcheck disable=SC2034 # used by ask
-  local TLS=
-  ask 5 /usr/bin/etcdctl 3 http://127.0.0.1:2379 endpoint status -w fields 2>/dev/null </dev/null
+  # shellcheck disable=SC2034 # used by call_etcdctl
+  local tls_folder=
+  call_etcdctl 5 /usr/bin/etcdctl 3 http://127.0.0.1:2379 endpoint status -w fields \
+    2>/dev/null </dev/null
 }
 
 # is_stray_data_disposable STATUS: STATUS has the fields of `endpoint status`. The revision counts

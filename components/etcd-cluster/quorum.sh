@@ -82,7 +82,7 @@ list_unhealthy_members() {
 print_health_problem() {
   local etcdctl problem
   etcdctl=$(print_etcdctl_path) || return
-  problem=$(tls_problem "$etcdctl" "$1") || problem=
+  problem=$(print_tls_problem "$etcdctl" "$1") || problem=
   [ -n "$problem" ] || problem=$(echo "$2" | sed -n "s|^$1 is unhealthy: *||p")
   echo "${problem:-no answer}"
 }

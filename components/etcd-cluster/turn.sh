@@ -138,7 +138,7 @@ try_to_claim_lock() {
   local etcdctl result
   etcdctl=$(print_etcdctl_path) || return
   result=$(print_lock_transaction |
-    ask 5 "$etcdctl" 3 "$cluster_urls" --command-timeout 3s txn 2>/dev/null) || :
+    call_etcdctl 5 "$etcdctl" 3 "$cluster_urls" --command-timeout 3s txn 2>/dev/null) || :
   case $result in SUCCESS*) return 0 ;; esac
   lock_holder=$(print_key "$cluster_urls" "$LOCK_KEY") || lock_holder=
   [ "$lock_holder" = "$NAME" ] || return 1

@@ -2,8 +2,8 @@
 # Runs the etcd member NAME as a systemd unit. process.sh includes this file.
 #
 # Variables:
-#   TLS    folder with the certificates (etcdctl.sh); empty without TLS
-#   OWNER  project/stack; may be empty
+#   tls_folder  folder with the certificates (etcdctl.sh); empty without TLS
+#   OWNER       project/stack; may be empty
 # shellcheck source=components/etcd-cluster/common.sh
 . ./common.sh
 # shellcheck source=components/etcd-cluster/systemctl.sh
@@ -73,7 +73,9 @@ EOF
 # member could lose committed writes.
 print_start_preparations() {
   local may_start="[ -d $STATE/data/member ] || [ -e $MAY_BE_EMPTY ]"
-  if [ -n "$TLS" ]; then echo "ExecStartPre=+/bin/sh -c \"$(print_certificate_copy_command)\""; fi
+  if [ -n "$tls_folder" ]; then
+    echo "ExecStartPre=+/bin/sh -c \"$(print_certificate_copy_command)\""
+  fi
   echo "ExecStartPre=/bin/sh -c \"$may_start || { echo $NO_DATA_ADVICE; exit 1; }\""
 }
 

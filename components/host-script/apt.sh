@@ -38,7 +38,7 @@ has_fresh_apt_lists=
 
 # Updates apt's package lists once per run, because the lists in a machine's image refer to files
 # that the mirror no longer has.
-fetch_lists() {
+update_apt_lists() {
   [ -z "${LOOK_SEC-}" ] ||
     refuse "cannot tell which version apt would install; run apt-get update there" 3
   [ -z "$has_fresh_apt_lists" ] || return 0
@@ -65,14 +65,6 @@ print_apt_candidate() {
   echo "$policy" | sed -n 's/^ *Candidate: *\([0-9]*:\)\{0,1\}\([0-9][0-9.]*\).*/\2/p'
 }
 
-# candidate PACKAGE: like print_apt_candidate, but also fails if apt has no such package.
-candidate() {
-  local version
-  version=$(print_apt_candidate "$1") || return
-  [ -n "$version" ] || return 1
-  echo "$version"
-}
-
 # list_affected_packages install|purge PACKAGE...: prints the packages that apt-get would newly
 # install, or would remove.
 list_affected_packages() {
@@ -85,9 +77,9 @@ list_affected_packages() {
   esac
 }
 
-# status_of PACKAGE: prints the package's dpkg status, such as installed or config-files. Prints
-# nothing if the host has no trace of the package.
-status_of() {
+# print_package_status PACKAGE: prints the package's dpkg status, such as installed or config-files.
+# Prints nothing if the host has no trace of the package.
+print_package_status() {
   local status exit_code=0
   has_apt || return 0
   status=$(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null) || exit_code=$?

@@ -1,9 +1,9 @@
 # shellcheck shell=sh
 # Downloads an archive and verifies it against a pinned checksum. A script must include this file
-# after prelude.sh and architecture.sh, and must define the function archive_url.
+# after prelude.sh and architecture.sh, and must define the function print_archive_url.
 #
 # The URL may contain a password. For that reason the URL is never passed to a program as an
-# argument, and messages print the masked URL from shown_url.
+# argument, and messages print the masked URL from print_masked_url.
 #
 # Variables:
 #   URL           the URL of the archive
@@ -15,13 +15,13 @@ DOWNLOADS=/var/cache
 
 check_checksum() {
   local pinned_sum
-  pinned_sum=$(checksum) || exit
+  pinned_sum=$(print_pinned_checksum) || exit
   [ -n "$pinned_sum" ] ||
     refuse "there is no SHA-256 of an archive for this host's architecture ($(uname -m))"
 }
 
 # Prints the pinned SHA-256 for this host's architecture, or nothing if there is none.
-checksum() {
+print_pinned_checksum() {
   local architecture
   architecture=$(print_architecture) || return
   case $architecture in
@@ -30,9 +30,9 @@ checksum() {
   esac
 }
 
-# Prints the programs that unpack_archive needs, as PROGRAM:PACKAGE pairs for need_programs in
+# Prints the programs that unpack_archive needs, as PROGRAM:PACKAGE pairs for ensure_programs in
 # packages.sh.
-archive_programs() {
+list_archive_programs() {
   echo curl:curl tar:tar
   command -v apt-get >/dev/null || return 0
   case ${URL:?} in https:*) echo update-ca-certificates:ca-certificates ;; esac
@@ -43,7 +43,7 @@ archive_programs() {
 unpack_archive() {
   local download_folder="$DOWNLOADS/dockernet-download-$1" target_folder="$2"
   local pinned_sum actual_sum file
-  pinned_sum=$(checksum) || exit
+  pinned_sum=$(print_pinned_checksum) || exit
   file=$download_folder/$pinned_sum
   (umask 077 && mkdir -p "$download_folder")
   actual_sum=$(print_download_sum "$file") || exit
@@ -53,7 +53,7 @@ unpack_archive() {
   fi
   if [ "$actual_sum" != "$pinned_sum" ]; then
     rm -r "$download_folder"
-    refuse "$(shown_url) has the SHA-256 $actual_sum, expected $pinned_sum"
+    refuse "$(print_masked_url) has the SHA-256 $actual_sum, expected $pinned_sum"
   fi
   rm -rf "$target_folder"
   mkdir -p "$target_folder"
@@ -87,14 +87,14 @@ download_archive() {
     esac
   done
   rmdir --ignore-fail-on-non-empty "${file%/*}"
-  refuse "$(shown_url) could not be downloaded: $(print_download_error "$exit_code" "$curl_output")"
+  refuse "$(print_masked_url) could not be downloaded: $(print_download_error "$exit_code" "$curl_output")"
 }
 
 # resume_download FILE: without --globoff, curl would print a URL that contains a bracket, including
 # any password.
 resume_download() {
   local url curl_config
-  url=$(archive_url) || return
+  url=$(print_archive_url) || return
   curl_config=$(echo "$url" | sed 's/[\\"]/\\&/g; s/.*/url = "&"/') || return
   echo "$curl_config" | curl -fsSL --globoff --connect-timeout 15 \
     --speed-limit 1000 --speed-time 30 -C - -o "$1" --config -
@@ -114,4 +114,6 @@ print_download_error() {
 
 # Prints the archive's URL with the user, password and query masked. The masking also handles a
 # password with special characters that should have been percent-encoded.
-shown_url() { archive_url | sed 's|://.*[?#].*@.*|://***|; s|://.*@|://***@|; s|[?#].*|?***|'; }
+print_masked_url() {
+  print_archive_url | sed 's|://.*[?#].*@.*|://***|; s|://.*@|://***@|; s|[?#].*|?***|'
+}

@@ -1,9 +1,9 @@
 # shellcheck shell=sh
 # Finds out whether this host's kernel has a module, without loading the module.
 
-# module_state NAME: prints `there` if the kernel module is available, `missing` if the module is
-# absent or disabled, and `unknown` if the host gives no way to find out.
-module_state() {
+# print_module_state NAME: prints `there` if the kernel module is available, `missing` if the module
+# is absent or disabled, and `unknown` if the host gives no way to find out.
+print_module_state() {
   local module="$1" release modules_folder
   release=$(uname -r) || return
   modules_folder=/lib/modules/$release
@@ -18,8 +18,9 @@ module_state() {
   fi
 }
 
-# print_configured_module_state NAME KERNEL_RELEASE: like module_state, but judges by the kernel's
-# build configuration. A host may have that configuration in either of two places, or in neither.
+# print_configured_module_state NAME KERNEL_RELEASE: like print_module_state, but judges by the
+# kernel's build configuration. A host may have that configuration in either of two places, or in
+# neither.
 print_configured_module_state() {
   local option setting
   case $1 in

@@ -16,9 +16,9 @@ LEDGER=/var/lib/dockernet-packages
 
 has_install_lock=
 
-# locked COMMAND...: runs the command under a host-wide lock, so that only one script at a time
-# installs or removes programs.
-locked() {
+# with_install_lock COMMAND...: runs the command under a host-wide lock, so that only one script at
+# a time installs or removes programs.
+with_install_lock() {
   # If up fails under the lock, down runs in a subshell of the shell that still holds the lock.
   if [ -n "$has_install_lock" ]; then
     "$@"
@@ -33,18 +33,18 @@ locked() {
   exec 9>&-
 }
 
-# can_have PROGRAM:PACKAGE...: exits with an error if a program is missing and the host has no apt
-# to install it with.
-can_have() {
+# check_installable PROGRAM:PACKAGE...: exits with an error if a program is missing and the host has
+# no apt to install it with.
+check_installable() {
   local pair
   if has_apt; then return; fi
   for pair; do require_program "${pair%:*}" "${pair#*:}"; done
 }
 
-# need_programs USER PROGRAM:PACKAGE...: records in the package ledger that the script named USER
+# ensure_programs USER PROGRAM:PACKAGE...: records in the package ledger that the script named USER
 # (such as etcd) needs these packages, and installs the package of each missing program.
 # shellcheck disable=SC2086 # one word a package
-need_programs() {
+ensure_programs() {
   local user="$1" pair needed='' missing=''
   shift
   for pair; do
@@ -53,7 +53,7 @@ need_programs() {
   done
   if [ -z "$missing" ] && [ ! -d "$LEDGER" ]; then return; fi
   mkdir -p "$LEDGER"
-  add_to "needs.$user" $needed
+  add_to_ledger "needs.$user" $needed
   resume_unfinished_packages
   [ -z "$missing" ] || install_packages $missing
 }
@@ -65,7 +65,7 @@ resume_unfinished_packages() {
   local unfinished needed package still_needed=
   [ -e "$LEDGER/unfinished" ] || return 0
   configure_pending_packages
-  fetch_lists
+  update_apt_lists
   apt_get install --fix-broken --no-install-recommends --no-remove
   unfinished=$(cat "$LEDGER/unfinished") || exit
   needed=$(list_needed_packages) || exit
@@ -84,12 +84,12 @@ resume_unfinished_packages() {
 # installation can be resumed or undone.
 install_packages() {
   local new_packages package status
-  fetch_lists
+  update_apt_lists
   new_packages=$(list_affected_packages install "$@") || exit
   for package in $new_packages; do
-    status=$(status_of "$package") || exit
-    if [ "$status" = config-files ]; then add_to shared "$package"; fi
-    add_to installed "$package"
+    status=$(print_package_status "$package") || exit
+    if [ "$status" = config-files ]; then add_to_ledger shared "$package"; fi
+    add_to_ledger installed "$package"
   done
   echo "$*" >"$LEDGER/unfinished"
   sync "$LEDGER"/*
@@ -162,7 +162,7 @@ list_unneeded_packages() {
   dependencies=$(list_package_dependencies "$needed") || exit
   for package in $installed; do
     if has_word "$needed $dependencies" "$package"; then continue; fi
-    status=$(status_of "$package") || exit
+    status=$(print_package_status "$package") || exit
     [ -z "$status" ] || echo "$package"
   done
 }
@@ -213,8 +213,8 @@ has_ledger_entry() {
   has_line "$listed" "$2"
 }
 
-# add_to LIST PACKAGE...: adds the packages to a list of the ledger, skipping duplicates.
-add_to() {
+# add_to_ledger LIST PACKAGE...: adds the packages to a list of the ledger, skipping duplicates.
+add_to_ledger() {
   local list="$1" package
   shift
   for package; do

@@ -11,7 +11,7 @@
 require_encryption() {
   local esp_state
   if [ "${ENCRYPTED:?}" = false ]; then return 0; fi
-  esp_state=$(module_state esp4) || exit
+  esp_state=$(print_module_state esp4) || exit
   [ "$esp_state" != missing ] ||
     refuse "the kernel of $(hostname) has no ESP (esp4), or modprobe.d disables that module. An encrypted network needs ESP: provide the module, or remove the option encrypted"
 }

@@ -14,13 +14,13 @@
 . ../../../components/etcd-cluster/http.sh
 
 ask_member() {
-  TLS=
+  tls_folder=
   for folder in /etc/dockernet-etcd-*/now; do
-    if [ -e "$folder" ]; then TLS=$folder; fi
+    if [ -e "$folder" ]; then tls_folder=$folder; fi
   done
   sec=$(($1 * ${SLOWNESS:-1}))
   case $2 in
-  /*) run_curl "$sec" "$(scheme)://127.0.0.1:2379$2" ;;
+  /*) run_curl "$sec" "$(print_scheme)://127.0.0.1:2379$2" ;;
   *) run_curl "$sec" "$2" ;;
   esac
 }

@@ -16,7 +16,7 @@ SUPERVISOR=$([ -e "$UNIT_FILE" ] && echo systemd || echo nohup)
 # shellcheck disable=SC2034 # used by common.sh
 V2=yes
 # shellcheck disable=SC2034 # used by the including scripts
-OWN_MEMBER=$(scheme)://127.0.0.1:2379
+OWN_MEMBER=$(print_scheme)://127.0.0.1:2379
 
 refuse() {
   echo "$SUBJECT: $1" >&2
@@ -34,7 +34,7 @@ version() { print_etcd_version "$(program_folder)/etcd"; }
 ctl() {
   endpoint=$1
   shift
-  ask 120 "$(program_folder)/etcdctl" 3 "$endpoint" --dial-timeout "$((2 * ${SLOWNESS:-1}))s" \
+  call_etcdctl 120 "$(program_folder)/etcdctl" 3 "$endpoint" --dial-timeout "$((2 * ${SLOWNESS:-1}))s" \
     --command-timeout "$((${PATIENCE:-20} * ${SLOWNESS:-1}))s" "$@" </dev/null
 }
 

@@ -132,7 +132,7 @@ start_member() {
 }
 
 restore_certificates() {
-  [ -n "$TLS" ] || return 0
+  [ -n "$tls_folder" ] || return 0
   make_folder
   copy_certificates_for_etcd
 }

@@ -6,15 +6,15 @@
 # shellcheck source=lab/hosts/etcd/client.sh
 . ../../hosts/etcd/client.sh
 
-SCRATCH_URL=$(scheme)://127.0.0.1:12379
+SCRATCH_URL=$(print_scheme)://127.0.0.1:12379
 
 # scratch FOLDER FLAG...: starts a scratch member (a temporary, isolated etcd) on the data in
 # FOLDER, stores its process id in SCRATCH_PID, and waits until the member responds.
 scratch() {
   folder=$1
   shift
-  if [ -n "$TLS" ]; then
-    set -- "$@" --cert-file "$TLS/cert.pem" --key-file "$TLS/key.pem" --trusted-ca-file "$TLS/ca.pem" --client-cert-auth
+  if [ -n "$tls_folder" ]; then
+    set -- "$@" --cert-file "$tls_folder/cert.pem" --key-file "$tls_folder/key.pem" --trusted-ca-file "$tls_folder/ca.pem" --client-cert-auth
   fi
   # The temporary etcd has no peers to wait for, so a short election timeout speeds up its start.
   # shellcheck disable=SC2046 # no word or more

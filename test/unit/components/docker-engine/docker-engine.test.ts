@@ -67,7 +67,7 @@ describe("installing a missing Docker engine", () => {
     const { run, aptCalls } = host({
       "cloud-init": 'echo "cloud-init $*" >>"$(dirname "$0")/apt-get.log"; exit 2',
     });
-    assert.equal(run("fetch_lists").status, 0);
+    assert.equal(run("update_apt_lists").status, 0);
     assert.deepEqual(aptCalls(), ["cloud-init status --wait", "-qq update"]);
   });
 
@@ -184,7 +184,7 @@ describe("a Docker engine that this stack has installed", () => {
       "dpkg-query": "echo installed",
     });
     begin("package");
-    run('mkdir "$LEDGER"; add_to installed docker.io');
+    run('mkdir "$LEDGER"; add_to_ledger installed docker.io');
     writeFileSync(join(state, "complete"), "");
     assert.equal(run("remove_engine() { echo removed; }; down").stdout, "");
     assert.deepEqual([aptCalls(), existsSync(join(state, "owner"))], [[], true]);

@@ -33,7 +33,7 @@ describe("choosing the default subnets of a Docker engine", () => {
   it("flags the SSH client's address only if one of Docker's next bridges would cover it", () => {
     const endangered = (...of: Parameters<typeof host>) =>
       host(...of)
-        .run("endangered_address")
+        .run("print_endangered_address")
         .stdout.trim();
     for (const address of ["172.17.0.2", "172.18.255.254"])
       assert.equal(endangered(address), address);

@@ -127,7 +127,7 @@ describe("the systemd unit of the distribution's etcd package", () => {
   it("is masked during an installation, and unmasked when a failed installation is undone", () => {
     const { run, unitAfter } = host({ unfinished: "" });
     assert.equal(
-      run("need_programs() { print_packaged_enablement; exit 1; }; install_package").stdout,
+      run("ensure_programs() { print_packaged_enablement; exit 1; }; install_package").stdout,
       "masked\n",
     );
     assert.equal(unitAfter("unmask_packaged_unit"), "disabled inactive");
@@ -135,7 +135,7 @@ describe("the systemd unit of the distribution's etcd package", () => {
 
   it("is skipped without an error on a host that has no systemctl", () => {
     const without = `has_program() { false; }; is_booted_with_systemd() { false; }
-      systemctl() { return 127; }; need_programs() { :; }`;
+      systemctl() { return 127; }; ensure_programs() { :; }`;
     assert.equal(
       host({ unfinished: "" }).run(
         `${without}; keep_packaged_unit_off; install_package; unmask_packaged_unit`,
@@ -190,13 +190,13 @@ describe("an installation of etcd's package that did not finish", () => {
    */
   function installedNext(files: Files): string {
     const fakeApt =
-      'dpkg() { :; }; fetch_lists() { :; }; apt_get() { :; }; install_packages() { echo "$*"; }';
+      'dpkg() { :; }; update_apt_lists() { :; }; apt_get() { :; }; install_packages() { echo "$*"; }';
     const { run } = host({
       unfinished: "etcd-server etcd-client",
       "needs.engine": "docker.io",
       ...files,
     });
-    const { status, stdout, stderr } = run(`${fakeApt}; need_programs etcd sh:dash`);
+    const { status, stdout, stderr } = run(`${fakeApt}; ensure_programs etcd sh:dash`);
     assert.equal(status, 0, stderr);
     return stdout.trim();
   }

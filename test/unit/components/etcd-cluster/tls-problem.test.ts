@@ -14,7 +14,7 @@ describe("diagnosing an etcd member that does not respond over TLS", () => {
   const { folder, program, sh } = fakePrograms();
 
   /**
-   * Runs tls_problem with a fake etcdctl that fails with the next of `texts` on each call. Returns
+   * Runs print_tls_problem with a fake etcdctl that fails with the next of `texts` on each call. Returns
    * the function's output and the number of etcdctl calls.
    */
   const diagnose = (...texts: string[]) => {

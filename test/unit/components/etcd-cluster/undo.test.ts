@@ -14,12 +14,12 @@ function undo(state: "new" | "existing", cluster: string) {
   const code = `cd ${folder}; set -eu; mkdir -p state/data/member
     STATE=$PWD/state PRIVATE=$PWD/private LOG=$PWD/log CERTIFICATES=$PWD/certificates
     echo "--initial-cluster-state ${state}" >state/bootstrap
-    as_root() { :; }; refuse_if_data() { :; }; is_foreign_member() { false; }; locked() { :; }
+    as_root() { :; }; refuse_if_data() { :; }; is_foreign_member() { false; }; with_install_lock() { :; }
     remove_unit() { :; }; stop_nohup() { :; }
     find_cluster() { cluster_urls=url; }; list_member_rows() { printf '%s\\n' '${OTHER}' '${OWN}'; }
     remove_member() { removal_error=; echo "$2" >removed; }
     ${cluster}
-    VERB=up LEAVE_SEC=0 TLS=
+    VERB=up LEAVE_SEC=0 tls_folder=
     down`;
   const place = { ADDRESS: "10.0.0.2", PEER_PORT: "2380", CLIENT_PORT: "2379" };
   const { status } = sh(etcdScriptText(MEMBER, code, { NAME: "b", TOKEN: "t", ...place }));

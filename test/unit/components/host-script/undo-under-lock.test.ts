@@ -5,7 +5,7 @@ import { fakePrograms } from "../../fakes.ts";
 
 describe("a first up that fails while it holds a lock", () => {
   for (const [file, withLock] of [
-    ["host-script/packages.sh", "locked"],
+    ["host-script/packages.sh", "with_install_lock"],
     ["host-image/names.sh", "with_name_lock"],
   ]) {
     it(`is undone by a down that needs the same lock: ${withLock}`, () => {

@@ -295,7 +295,7 @@ check_unknown() { echo "no lists" >&2; exit 3; }
     const fakes = fakePrograms();
     const script = readScript(urlOf("components/etcd-cluster/install.sh"));
     const host = `flock() { echo lock; }; apt_get() { echo "$1"; has_package=yes; }
-      candidate() { [ -n "$has_package" ] && echo 3.5.16; }
+      print_apt_candidate() { [ -z "$has_package" ] || echo 3.5.16; }
       has_apt() { :; }; await_cloud_init() { :; }`;
     const onBareHost = script.replaceAll("/usr/bin/etcd", "/absent/etcd");
     const { stdout } = fakes.sh(
