@@ -1,9 +1,14 @@
 # shellcheck shell=sh
 # Finds the cluster that this host's engine is in now, which may differ from the declared cluster.
-# survey_swarm and survey_store only read, and set these variables:
-#   is_running  not empty if the engine is in a cluster
-#   members     the addresses of the cluster's members; empty if the engine cannot list them
-#   doubt       why the cluster may not be the declared cluster; otherwise empty
+# The guard drops the packets of undeclared machines, so guard.sh must know the real members before
+# it closes the ports. Nothing in this file changes the host.
+#
+# A doubt is a reason to leave the ports open, in words for the user. A claim is a file in which a
+# stack has asked for the guard on this host (rules.sh).
+#
+# Variables:
+#   KIND       swarm, or store for engines that find each other through a cluster store (etcd)
+#   ADDRESSES  this host's declared address in the cluster, and in a swarm also its data address
 # shellcheck source=components/host-script/engineObjects.sh
 . ../host-script/engineObjects.sh
 # shellcheck source=components/host-script/gossip.sh
@@ -12,60 +17,122 @@
 . ../host-script/advertised.sh
 # shellcheck source=components/host-script/shown.sh
 . ../host-script/shown.sh
+# shellcheck source=components/port-guard/rules.sh
+. ./rules.sh
 
+# Sets these variables:
+#   is_in_cluster     `no` if the engine is known to be in no cluster of this KIND; otherwise `yes`
+#   member_addresses  the addresses of the cluster's members; empty if the engine cannot list them
+#   cluster_doubt     why the cluster may not be the declared cluster; otherwise empty
 # shellcheck disable=SC2034 # used by the including script
-survey_swarm() {
-  is_running=yes members='' doubt=''
+read_cluster() {
+  is_in_cluster=yes
+  member_addresses=
+  cluster_doubt=
+  case ${KIND:?} in
+  swarm) read_swarm_cluster ;;
+  store) read_store_cluster ;;
+  esac
+}
+
+# The part of read_cluster for a swarm.
+# shellcheck disable=SC2034 # used by the including script
+read_swarm_cluster() {
+  local advertised # "ADDRESS DATA_ADDRESS" of the engine in its swarm; empty without a swarm
   if ! advertised=$(print_swarm_addresses 2>/dev/null); then
-    doubt_unless_claimed "the engine does not answer; start the engine"
+    set_doubt_unless_guarded "the engine does not answer; start the engine"
   elif [ -z "$advertised" ]; then
-    is_running=
-    # Without a cluster store, the gossip is left from a former swarm (swarm-cluster/stuckGossip.sh).
-    if is_gossiping && may_have_store; then doubt="the engine is in a cluster that is no swarm"; fi
-  elif engine_says info --format '{{.DockerRootDir}}' && [ ! -d "${found?}/dockernet-swarm" ]; then
-    doubt="the engine is in a swarm that dockernet did not make"
+    is_in_cluster=no
+    if may_be_in_store_cluster; then
+      cluster_doubt="the engine is in a cluster that is no swarm"
+    fi
+  elif ! is_swarm_made_by_dockernet; then
+    cluster_doubt="the engine is in a swarm that dockernet did not make"
   elif [ "$advertised" != "${ADDRESSES:?}" ]; then
-    doubt="the swarm uses the address ${advertised% *} and the data address ${advertised#* }; declare these addresses"
-  elif ! members=$(swarm_members); then
-    members=
-    doubt_unless_claimed "the engine cannot list the swarm's nodes; docker info says why"
+    cluster_doubt="the swarm uses the address ${advertised% *} and the data address ${advertised#* }; declare these addresses"
+  elif ! member_addresses=$(list_swarm_members); then
+    member_addresses=
+    set_doubt_unless_guarded "the engine cannot list the swarm's nodes; docker info says why"
   fi
 }
 
-may_have_store() {
+# The part of read_cluster for a cluster store. An engine hangs while its store has no quorum, so
+# this function does not ask the engine.
+# shellcheck disable=SC2034 # used by the including script
+read_store_cluster() {
+  # dockernet creates this folder when it gives the engine a cluster store.
+  if [ ! -d /var/lib/dockernet-cluster-store ]; then
+    is_in_cluster=no
+    if is_gossiping; then # True if dockerd listens on port 7946, as every member of a cluster does.
+      cluster_doubt="the engine is in a cluster that dockernet did not make"
+    fi
+  elif is_gossiping; then
+    member_addresses=$(list_gossip_peers) || exit # Reads the live engines from Docker's log.
+  else
+    set_doubt_unless_guarded "the engine has not joined the other engines; start the engine and etcd"
+  fi
+}
+
+# set_doubt_unless_guarded DOUBT: sets cluster_doubt, unless this host already has a claim. A
+# cluster that has worked behind the guard must not lose the guard because its engine is stopped.
+# shellcheck disable=SC2034 # used by the including script
+set_doubt_unless_guarded() {
+  local claims
+  claims=$(print_claims) || exit # The text of all stacks' claims on this host.
+  [ -n "$claims" ] || cluster_doubt=$1
+}
+
+# For an engine outside a swarm: succeeds if the engine gossips, and has a cluster store or does not
+# say whether it has one. Without a store, the gossip is merely left over from a former swarm
+# (swarm-cluster/stuckGossip.sh).
+may_be_in_store_cluster() {
+  local store
+  is_gossiping || return 1 # True if dockerd listens on port 7946.
   store=$(print_cluster_store) || return 0
   [ -n "$store" ]
 }
 
-# Only a manager knows all nodes. A worker knows the managers, and the nodes of its networks.
-swarm_members() {
-  asked info --format '{{.Swarm.LocalNodeState}} {{.Swarm.ControlAvailable}} {{range .Swarm.RemoteManagers}}{{.Addr}} {{end}}' || return
-  echo "${found#* * }" | sed 's/:[0-9]* / /g'
+# Succeeds if the engine's data folder has the folder that dockernet creates for a swarm node. Exits
+# the script if the engine does not answer.
+is_swarm_made_by_dockernet() {
+  local data_folder
+  data_folder=$(ask_engine info --format '{{.DockerRootDir}}') || exit
+  [ -n "$data_folder" ] || refuse_unanswered "" # Some docker commands succeed without an engine.
+  [ -d "$data_folder/dockernet-swarm" ]
+}
+
+# Prints the addresses of the swarm's nodes, as far as this node knows them, possibly with repeats.
+# Only a manager knows all nodes. A worker knows the managers, and the nodes of its networks. Fails
+# unless the node is active, and answers. try_engine runs docker with a time limit.
+list_swarm_members() {
+  local format='{{.Swarm.LocalNodeState}} {{.Swarm.ControlAvailable}}'
+  local answer state is_manager manager_endpoints
+  answer=$(try_engine info --format "$format {{range .Swarm.RemoteManagers}}{{.Addr}} {{end}}") ||
+    return
+  read -r state is_manager manager_endpoints <<EOT
+$answer
+EOT
+  [ "$state" = active ] || return 1
+  echo "$manager_endpoints " | sed 's/:[0-9]* / /g' || return # Drops the port of each endpoint.
+  case $is_manager in
+  true) list_node_addresses ;;
+  false) list_network_peers ;;
+  *) return 1 ;;
+  esac
+}
+
+list_node_addresses() {
+  local node_ids
+  node_ids=$(try_engine node ls --quiet) || return
   # shellcheck disable=SC2086 # one word an id
-  case $found in
-  "active true "*) asked node ls --quiet && asked node inspect --format '{{.Status.Addr}}' $found ;;
-  "active false "*)
-    asked network ls --quiet --filter scope=swarm &&
-      { [ -z "$found" ] || asked network inspect --format '{{range .Peers}}{{.IP}} {{end}}' $found; }
-    ;;
-  *) false ;;
-  esac && echo "$found"
+  try_engine node inspect --format '{{.Status.Addr}}' $node_ids
 }
 
-# An engine hangs while its cluster store has no quorum, so this function does not ask the engine.
-# shellcheck disable=SC2034 # used by the including script
-survey_store() {
-  is_running=yes members='' doubt=''
-  if [ ! -d /var/lib/dockernet-cluster-store ]; then
-    is_running=
-    if is_gossiping; then doubt="the engine is in a cluster that dockernet did not make"; fi
-  elif is_gossiping; then
-    members=$(list_gossip_peers)
-  else
-    doubt_unless_claimed "the engine has not joined the other engines; start the engine and etcd"
-  fi
+# Prints the addresses of the nodes that share a network of the swarm with this node.
+list_network_peers() {
+  local network_ids
+  network_ids=$(try_engine network ls --quiet --filter scope=swarm) || return
+  [ -n "$network_ids" ] || return 0
+  # shellcheck disable=SC2086 # one word an id
+  try_engine network inspect --format '{{range .Peers}}{{.IP}} {{end}}' $network_ids
 }
-
-# A cluster that has worked behind the guard must not lose the guard to a stopped engine.
-# shellcheck disable=SC2034 # used by the including script
-doubt_unless_claimed() { [ -n "$(all_claims)" ] || doubt=$1; }

@@ -5,4 +5,5 @@
 # shellcheck source=components/port-guard/rules.sh
 . ./rules.sh
 
-lock_claims && apply_claims
+lock_claims || exit
+apply_claims

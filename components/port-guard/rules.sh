@@ -5,10 +5,15 @@
 #   admit SOURCE DESTINATION   senders that may use the ports, at an address of this host
 #
 # The chain never accepts a packet, so the host's own firewall still judges the admitted packets.
+# restore.sh runs these functions without `set -e`, so each function checks its commands itself.
+# shellcheck source=components/host-script/text.sh
+. ../host-script/text.sh
 
 STATE=/var/lib/dockernet-guard
 # The removal of an engine deletes the chains whose names begin with DOCKER, so use lower case.
 CHAIN=dockernet-guard
+FIREWALL_PROGRAMS=iptables
+if [ -e /proc/net/if_inet6 ]; then FIREWALL_PROGRAMS="iptables ip6tables"; fi
 
 # Stacks share the chain. The lock is on a folder that outlives the last claim.
 lock_claims() {
@@ -16,64 +21,85 @@ lock_claims() {
   flock 9
 }
 
-firewall_programs() {
-  echo iptables
-  if [ -e /proc/net/if_inet6 ]; then echo ip6tables; fi
+# Writes the chain for all claims. Saves a listing of each chain for the drift probe, because
+# iptables rewords the rules.
+apply_claims() {
+  local claims program admitting_rules dropping_rules listing
+  claims=$(print_claims) || return
+  dropping_rules=$(print_port_rules "$claims" "-j DROP") || return
+  for program in $FIREWALL_PROGRAMS; do
+    admitting_rules=$(print_admitting_rules "$program" "$claims") || return
+    write_chain "$program" $CHAIN "$admitting_rules$NEWLINE$dropping_rules" || return
+    listing=$(print_chain "$program" $CHAIN) || return
+    echo "$listing" >"$STATE/$program" || return
+  done
 }
 
-all_claims() {
-  for claim in "$STATE"/*.claim; do [ ! -e "$claim" ] || cat "$claim" || return; done
+# Prints the lines of all claims on this host.
+print_claims() {
+  local claim_file
+  for claim_file in "$STATE"/*.claim; do
+    print_file_if_present "$claim_file" || return
+  done
 }
 
-# admitting_rules PROGRAM CLAIMS: prints the rules that let the cluster's packets leave the chain.
-admitting_rules() {
+# print_port_rules CLAIMS OPTIONS: prints a rule with the given options for each port.
+print_port_rules() {
+  local distinct_lines
+  distinct_lines=$(echo "$1" | sort -u) || return
+  echo "$distinct_lines" |
+    awk -v options="$2" '$1 == "port" { print "-p", $2, "--dport", $3, options }'
+}
+
+# print_admitting_rules PROGRAM CLAIMS: prints the rules that let the cluster's packets leave the
+# chain.
+print_admitting_rules() {
+  # Linux takes packets for any of its addresses on any interface. --limit-iface-in demands the
+  # interface that has the address, without the interface's name, which may change at a reboot.
+  local options="-m addrtype --dst-type LOCAL --limit-iface-in -j RETURN"
+  local distinct_lines
   echo "-i lo -j RETURN"
   # An outgoing connection may get the number of a closed port as its local port.
   echo "-p tcp -m conntrack --ctdir REPLY -j RETURN"
   [ "$1" = iptables ] || return 0
-  # Linux takes packets for any of its addresses on any interface. --limit-iface-in demands the
-  # interface that has the address, without the interface's name, which may change at a reboot.
-  echo "$2" | sort -u |
-    awk '$1 == "admit" { print "-s", $2, "-d", $3, "-m addrtype --dst-type LOCAL --limit-iface-in -j RETURN" }'
+  distinct_lines=$(echo "$2" | sort -u) || return
+  echo "$distinct_lines" |
+    awk -v options="$options" '$1 == "admit" { print "-s", $2, "-d", $3, options }'
 }
-
-# port_rules CLAIMS OPTIONS: prints a rule with the given options for each port.
-port_rules() { echo "$1" | sort -u | awk -v options="$2" '$1 == "port" { print "-p", $2, "--dport", $3, options }'; }
 
 # write_chain PROGRAM NAME RULES: replaces a chain's rules in one transaction, so that no packet
 # meets half of the rules, and makes INPUT jump to the chain.
 write_chain() {
-  listed=$("$1" --wait -S INPUT) || return
-  {
-    printf '*filter\n:%s - [0:0]\n' "$2"
-    echo "$3" | sed "s/^/-A $2 /"
-    echo "$listed" | grep -Fqx -- "-A INPUT -j $2" || echo "-I INPUT -j $2"
-    echo COMMIT
-  } | "$1-restore" --wait --noflush
+  local program="$1" name="$2" rules="$3"
+  local input_rules commands
+  input_rules=$("$program" --wait -S INPUT) || return
+  commands=$(echo "$rules" | sed "/^\$/d; s/^/-A $name /") || return
+  if ! has_line "$input_rules" "-A INPUT -j $name"; then
+    commands="$commands$NEWLINE-I INPUT -j $name"
+  fi
+  commit_commands "$program" ":$name - [0:0]" "$commands"
 }
 
-# listed_chain PROGRAM NAME: prints a chain and the jump to the chain, as the kernel has them.
-listed_chain() {
-  listed=$("$1" --wait -S) || return
-  echo "$listed" | awk -v name="$2" '$2 == name || $0 == "-A INPUT -j " name'
+# print_chain PROGRAM NAME: prints a chain and the jump to the chain, as the kernel has them.
+print_chain() {
+  local all_rules
+  all_rules=$("$1" --wait -S) || return
+  echo "$all_rules" | awk -v name="$2" '$2 == name || $0 == "-A INPUT -j " name'
 }
 
 # remove_chain PROGRAM NAME
 remove_chain() {
-  chain=$(listed_chain "$1" "$2") || return
-  [ -n "$chain" ] || return 0
-  {
-    echo "*filter"
-    echo "$chain" | sed -n 's/^-A INPUT /-D INPUT /p'
-    printf '%s\n' "-F $2" "-X $2" COMMIT
-  } | "$1-restore" --wait --noflush
+  local program="$1" name="$2"
+  local listing jump_deletions
+  listing=$(print_chain "$program" "$name") || return
+  [ -n "$listing" ] || return 0
+  jump_deletions=$(echo "$listing" | sed -n 's/^-A INPUT /-D INPUT /p') || return
+  commit_commands "$program" ${jump_deletions:+"$jump_deletions"} "-F $name" "-X $name"
 }
 
-# Saves a listing of each chain for the drift probe, because iptables rewords the rules.
-apply_claims() {
-  claims=$(all_claims) || return
-  for program in $(firewall_programs); do
-    write_chain "$program" $CHAIN "$(admitting_rules "$program" "$claims" && port_rules "$claims" "-j DROP")" || return
-    listed_chain "$program" $CHAIN >"$STATE/$program" || return
-  done
+# commit_commands PROGRAM LINE...: changes the table `filter` in one transaction.
+commit_commands() {
+  local program="$1"
+  shift
+  printf '%s\n' '*filter' "$@" COMMIT | "$program-restore" --wait --noflush
 }

@@ -62,7 +62,7 @@ describe("the port guard's script", () => {
       "ip",
       `printf '%s dstport %s ttl\\n' '5: vx-001001-k3j2h:' 4789 '6: vxlan.calico:' 4789 '7: flannel.1:' 8472`,
     );
-    const { stdout } = call("other_software_doubts", { PORTS: "tcp/2377 udp/4789" });
+    const { stdout } = call("list_other_software_doubts 'tcp/2377 udp/4789'");
     assert.deepEqual(stdout.match(/dockerd|sshd|local|vx-|calico|flannel/g), ["sshd", "calico"]);
   });
 
@@ -78,7 +78,7 @@ describe("the port guard's script", () => {
       program("nsenter", "exit 1");
       program("ip", "printf '%s dstport %s ttl\\n' '6: calico:' 4789 '7: flannel.1:' 8472");
       const update = (port: number) =>
-        beside(`has_rules() { :; }; host_doubts() { :; }; lock_claims() { :; }; existed() { :; }
+        beside(`has_rules() { :; }; list_host_doubts() { :; }; lock_claims() { :; }; existed() { :; }
           close_ports() { echo closed; }; ADDRESSES=${PRIVATE} MEMBERS= PORTS=udp/${port}; up`);
       assert.deepEqual([update(4789).stdout, update(4790).stdout], ["closed\n", "closed\n"]);
       assert.deepEqual([update(8472).status, /flannel/.test(update(8472).stderr)], [1, true]);
@@ -86,7 +86,7 @@ describe("the port guard's script", () => {
 
     it("keeps that claim, but lets no boot restore a guard that up has left open", () => {
       program("systemctl", "");
-      const { stdout } = beside(`leave_open "open why"; ls ${folder} | grep -E 'claim|unit'`);
+      const { stdout } = beside(`leave_ports_open "open why"; ls ${folder} | grep -E 'claim|unit'`);
       assert.equal(stdout, "open why\nother.claim\n");
     });
   });
@@ -104,10 +104,31 @@ describe("the port guard's script", () => {
       const { sh, program } = fakePrograms();
       program("ss", `echo 'users:(("dockerd",pid=1,fd=3))'`);
       program("docker", `case $1 in info) echo inactive ;; system) ${answer} ;; esac`);
-      const { stdout } = sh(`${GUARD}\nsurvey_swarm; printf %s "$doubt"`);
+      const { stdout } = sh(`${GUARD}\nKIND=swarm; read_cluster; printf %s "$cluster_doubt"`);
       assert.equal(stdout !== "", doubts);
     });
   }
+
+  for (const [error, status] of [
+    ["RTNETLINK answers: Network is unreachable", 0],
+    ["Cannot open netlink socket: Too many open files", 1],
+  ] as const) {
+    it(`${status ? "fails" : "has no doubt"} if the route to a member gives "${error}"`, () => {
+      const { sh, program } = fakePrograms();
+      program("ip", `[ "$2" = route ] || exit 0; echo '${error}' >&2; exit 2`);
+      const variables = assignments({ ADDRESSES: PUBLIC, ADMITTED: `${MEMBER}/32 ${PUBLIC}` });
+      const result = sh(`${variables}\n${GUARD}\nlist_member_doubts ${MEMBER}`);
+      assert.deepEqual([result.status, result.stdout], [status, ""]);
+    });
+  }
+
+  it("fails instead of doubting a stopped engine if a claim cannot be read", () => {
+    const { folder, sh, program } = fakePrograms();
+    program("docker", "exit 1");
+    const { status, stdout } = sh(`${GUARD}\nSTATE=${folder} KIND=swarm; mkdir $STATE/a.claim
+      read_cluster; echo "$cluster_doubt"`);
+    assert.deepEqual([status, stdout], [1, ""]);
+  });
 
   it("reports no drift if iptables cannot list the rules", () => {
     const { folder, sh, program } = fakePrograms();
