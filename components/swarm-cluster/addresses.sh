@@ -10,7 +10,14 @@
 . ./excluded.sh
 
 dockernet_list_addresses | sort -u | paste -sd ' ' -
+
 advertised=
-if command -v docker >/dev/null; then advertised=$(print_swarm_addresses 2>/dev/null) || advertised=unknown; fi
+if command -v docker >/dev/null; then
+  advertised=$(print_swarm_addresses 2>/dev/null) || advertised=unknown
+fi
 echo "${advertised:-none}"
-[ -n "$advertised" ] || excluding_setting || :
+
+if [ -z "$advertised" ]; then
+  # The host may have no engine yet. node.sh checks the settings again.
+  (print_excluding_setting) || :
+fi

@@ -12,19 +12,26 @@
 . ../host-script/prelude.sh
 # shellcheck source=components/swarm-cluster/await.sh
 . ./await.sh
+# shellcheck source=components/swarm-cluster/info.sh
+. ./info.sh
 
 SUBJECT="Swarm mode of this host's Docker engine"
 
 check() { as_root; }
-down() { :; }
-
-# is_worker: succeeds if the subject of the node's first certificate has the worker role. No Docker
-# API reports the certificate's role, and the host may lack openssl, so grep the decoded
-# certificate.
-is_worker() { sed -n '/-END/q; /-BEGIN/!p' "$data/swarm/certificates/swarm-node.crt" | base64 -d | grep -aq swarm-worker; }
 
 up() {
+  local data_folder
   [ "${ROLE:?}" = worker ] || return 0
-  data=$(timeout 20 docker info --format '{{.DockerRootDir}}' </dev/null | grep '^/') || refuse "it does not answer; start it first"
-  await "${WITHIN:?}" is_worker || refuse "it has no worker certificate after $WITHIN s; keep the managers running, and try again"
+  data_folder=$(print_engine_data_folder) || refuse "it does not answer; start it first"
+  await "${WITHIN:?}" is_worker_certificate "$data_folder/swarm/certificates/swarm-node.crt" ||
+    refuse "it has no worker certificate after $WITHIN s; keep the managers running, and try again"
+}
+
+down() { :; }
+
+# is_worker_certificate FILE: succeeds if the subject of the file's first certificate has the worker
+# role. No Docker API reports the certificate's role, and the host may lack openssl, so grep the
+# decoded certificate. After a failure of any of these programs, up merely tries again.
+is_worker_certificate() {
+  sed -n '/-END/q; /-BEGIN/!p' "$1" | base64 -d | grep -aq swarm-worker
 }

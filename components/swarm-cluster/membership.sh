@@ -1,11 +1,19 @@
 # shellcheck shell=sh
-# Functions with which this host's engine enters and leaves a swarm. node.sh describes the variables.
+# Functions with which this host's engine enters and leaves a swarm. node.sh describes the input
+# variables. `lab recover` calls the function leave_swarm.
+#
+# The variable swarm_state is the engine's state in its swarm: inactive (in no swarm), pending,
+# active, locked or error. The functions that set the variable say so.
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/shown.sh
 . ../host-script/shown.sh
+# shellcheck source=components/host-script/text.sh
+. ../host-script/text.sh
 # shellcheck source=components/cluster-store-engine/gwbridge.sh
 . ../cluster-store-engine/gwbridge.sh
+# shellcheck source=components/swarm-cluster/info.sh
+. ./info.sh
 # shellcheck source=components/swarm-cluster/excluded.sh
 . ./excluded.sh
 # shellcheck source=components/swarm-cluster/manager.sh
@@ -16,24 +24,41 @@
 SUBJECT="Swarm mode of this host's Docker engine"
 MANAGER_PORT=2377
 
-engine() { timeout 90 docker "$@" </dev/null; }
-ENGINE_DATA=$(info '{{.DockerRootDir}}' | grep '^/') || ENGINE_DATA=
+# Empty if the engine does not answer. Only the verb `owned` may then use the default folder.
+ENGINE_DATA=$(print_engine_data_folder) || ENGINE_DATA=
 # Keep dockernet's own files about this swarm node, such as the owner mark, in the engine's data
 # folder. The node's swarm membership is stored there too, so both are kept or deleted together.
 STATE=${ENGINE_DATA:-/var/lib/docker}/dockernet-swarm
 # shellcheck disable=SC2034 # used by the including script
 SWARM_DATA=${ENGINE_DATA:-/var/lib/docker}/swarm
-# node_state: prints the engine's swarm state. Empty output counts as a failure, because newer
-# versions of `docker info` exit with 0 even if the engine does not respond.
-node_state() { info '{{.Swarm.LocalNodeState}}' | grep .; }
 
+run_docker() { timeout 90 docker "$@" </dev/null; }
+
+# Sets swarm_state. Fails if the engine does not answer, or has not told where STATE is.
+read_swarm_state() {
+  [ -n "$ENGINE_DATA" ] || return 1
+  swarm_state=$(print_swarm_state)
+}
+
+# Refuses an engine that cannot be a node of this environment's swarm. Sets swarm_state.
 check_engine() {
   require_program docker docker.io
   require_program curl curl
-  state=$(node_state) || refuse "it does not answer; start it first" 3
+  read_swarm_state || refuse "it does not answer; start it first" 3
+  check_no_cluster_store
+  case $swarm_state in
+  inactive) check_no_excluding_setting ;;
+  locked) refuse_locked ;;
+  error) refuse_failed_node ;;
+  *) check_node_owner ;;
+  esac
+}
+
+check_no_cluster_store() {
+  local store
   # If the query for the engine's cluster store fails, carry on: an engine that has a cluster store
   # refuses to enter Swarm mode anyway.
-  store=$(print_cluster_store || :)
+  store=$(print_cluster_store) || :
   [ -z "$store" ] ||
     refuse "it keeps its networks in the cluster store $store, which excludes Swarm mode; destroy the environment that set it first"
   # An upgraded engine may no longer use the cluster store that is still in its systemd drop-in.
@@ -41,83 +66,121 @@ check_engine() {
   # incompatible with Swarm mode.
   [ ! -e /etc/systemd/system/docker.service.d/zz-dockernet-cluster-store.conf ] ||
     refuse "it is still configured for a cluster store; remove the overlay in an update of its own first"
-  case $state in
-  inactive)
-    excluded=$(excluding_setting) || refuse "it does not answer; start it first" 3
-    [ -z "$excluded" ] || refuse "$excluded"
-    ;;
-  locked | error) stuck ;;
-  *)
-    [ -e "$STATE/owner" ] ||
-      refuse "it is in a swarm that was not made here; leave that one first (docker swarm leave)"
-    is_own || refuse "it is in the swarm of environment $(cat "$STATE/owner"); destroy that one first"
-    ;;
-  esac
 }
 
-# is_own: succeeds if this swarm node's owner mark (the project/stack that set the node up) equals
-# OWNER, the current project/stack, or if either of the two is empty.
-is_own() {
-  mark=$(cat "$STATE/owner" 2>/dev/null) || return 0
-  [ -z "${OWNER-}" ] || [ -z "$mark" ] || [ "$mark" = "$OWNER" ]
+check_no_excluding_setting() {
+  local problem
+  problem=$(print_excluding_setting) || refuse "it does not answer; start it first" 3
+  [ -z "$problem" ] || refuse "$problem"
 }
 
-# stuck: exits with advice for an engine whose swarm state is `locked` or `error`. Such an engine is
-# left unchanged, because it is still a swarm member and may hold the last copy of the swarm's data.
-stuck() {
-  if [ "$state" = locked ]; then refuse_locked; fi
-  said=$(info '{{.Swarm.Error}}' | sed 's/[: ]*$//')
-  case $said in
+# Exits with advice for an engine whose swarm state is `error`. Like a locked engine, such an engine
+# is left unchanged, because it is still a swarm member and may hold the last copy of the swarm's
+# data.
+refuse_failed_node() {
+  local error remedy
+  error=$(print_docker_info '{{.Swarm.Error}}' | sed 's/[: ]*$//')
+  case $error in
   # An engine cannot renew a swarm certificate that has already expired, so the suggested fix sets
   # the host's clock back to before the expiry.
   *expired*) remedy="set this host's clock to a minute before that date, restart the engine, run docker swarm ca --rotate --cert-expiry 8760h, and set the clock right" ;;
   *) remedy="correct that and restart the engine" ;;
   esac
-  refuse "it cannot take part in its swarm, and was left unchanged: $said. To keep the swarm, $remedy. If nothing of it is needed: docker swarm leave --force"
+  refuse "it cannot take part in its swarm, and was left unchanged: $error. To keep the swarm, $remedy. If nothing of it is needed: docker swarm leave --force"
+}
+
+check_node_owner() {
+  [ -e "$STATE/owner" ] ||
+    refuse "it is in a swarm that was not made here; leave that one first (docker swarm leave)"
+  is_our_node ||
+    refuse "it is in the swarm of environment $(cat "$STATE/owner"); destroy that one first"
+}
+
+# Succeeds if this swarm node's owner mark (the project/stack that set the node up) equals OWNER,
+# the current project/stack, or if either of the two is empty. Exits the script if the mark cannot
+# be read.
+is_our_node() {
+  local mark
+  mark=$(print_file_if_present "$STATE/owner") || exit
+  [ -z "${OWNER-}" ] || [ -z "$mark" ] || [ "$mark" = "$OWNER" ]
 }
 
 check_address() {
-  for each in "${ADDRESS:?}" "${DATA_ADDRESS:?}"; do
-    has_address "$each" || refuse "no interface of this host has the address $each, which would be advertised to the other nodes"
+  local address
+  for address in "${ADDRESS:?}" "${DATA_ADDRESS:?}"; do
+    has_address "$address" ||
+      refuse "no interface of this host has the address $address, which would be advertised to the other nodes"
   done
 }
 
-# join: joins the swarm through the Docker API, with the token in the request body.
-# `docker swarm join` takes the token as an argument, which every user on the host can see.
-join() {
-  said=$(printf '{"ListenAddr":"0.0.0.0:%s","AdvertiseAddr":"%s","DataPathAddr":"%s","RemoteAddrs":["%s:%s"],"JoinToken":"%s"}' \
-    "$MANAGER_PORT" "$ADDRESS" "$DATA_ADDRESS" "$JOIN" "$MANAGER_PORT" "${TOKEN:?}" |
-    request 90 swarm/join) || :
-  [ "$(echo "$said" | tail -n 1)" != "status 200" ] || return 0
-  case $said in
-  *Timeout* | *"connection error"*) advice=". Every firewall must allow tcp/$MANAGER_PORT from $ADDRESS to $JOIN" ;;
-  *) advice= ;;
-  esac
-  refuse "it could not join the swarm of $JOIN: $(echo "$said" | head -n 1 | cut -c 1-300)$advice"
+# Writes the owner mark, and records which networks the engine had before it entered a swarm.
+mark_node_as_ours() {
+  mkdir -p "$STATE"
+  note_networks
+  echo "${OWNER-}" >"$STATE/owner"
 }
 
-is_out() { state=$(node_state || :) && [ "$state" = inactive ]; }
+# Joins the swarm through the Docker API, with the token in the request body. `docker swarm join`
+# takes the token as an argument, which every user on the host can see.
+join_swarm() {
+  local response reason advice=
+  response=$(print_join_request | request 90 swarm/join) || :
+  [ "${response##*"$NEWLINE"}" != "status 200" ] || return 0
+  case $response in
+  *Timeout* | *"connection error"*)
+    advice=". Every firewall must allow tcp/$MANAGER_PORT from $ADDRESS to $JOIN"
+    ;;
+  esac
+  reason=$(printf %.300s "${response%%"$NEWLINE"*}")
+  refuse "it could not join the swarm of $JOIN: $reason$advice"
+}
 
-# finish_leaving NODE: completes a `docker swarm leave` that timed out. The engine waits 15 s for
+print_join_request() {
+  printf '{"ListenAddr":"0.0.0.0:%s",' "$MANAGER_PORT"
+  printf '"AdvertiseAddr":"%s","DataPathAddr":"%s",' "$ADDRESS" "$DATA_ADDRESS"
+  printf '"RemoteAddrs":["%s:%s"],"JoinToken":"%s"}' "$JOIN" "$MANAGER_PORT" "${TOKEN:?}"
+}
+
+# Sets swarm_state to inactive.
+leave_swarm() {
+  local node_id messages
+  # An engine must be able to leave even if it is too broken to tell its node's id.
+  node_id=$(print_node_id) || node_id=
+  messages=$(run_docker swarm leave --force 2>&1) || :
+  if contains "$messages" "context deadline exceeded"; then finish_leaving "$node_id"; fi
+  await 30 has_left_swarm ||
+    refuse "it did not leave its swarm (docker swarm leave --force): ${messages##*"$NEWLINE"}"
+  swarm_state=inactive
+  remove_leftover_networks
+}
+
+# finish_leaving NODE_ID: completes a `docker swarm leave` that timed out. The engine waits 15 s for
 # tasks that are starting or stopping, then stops its swarm node but keeps the swarm's data and
 # stays active. A second leave has no node to wait for and succeeds. By then the engine has
 # forgotten the node id, so this function removes the containers of the node's tasks.
 finish_leaving() {
-  said=$(engine swarm leave --force 2>&1) || return 0
+  local containers container
+  run_docker swarm leave --force >/dev/null 2>&1 || return 0 # The caller checks the state.
   [ -n "$1" ] || return 0
-  engine_says ps --all --quiet --filter "label=com.docker.swarm.node.id=$1"
-  # Ignore a failed `docker rm`, because the engine may be removing the same swarm task's container
-  # at the same time.
-  for task in $found; do engine rm --force "$task" >/dev/null 2>&1 || :; done
+  containers=$(ask_engine ps --all --quiet --filter "label=com.docker.swarm.node.id=$1") || exit
+  for container in $containers; do
+    # The engine may be removing the same container at the same time, so ignore a failure.
+    run_docker rm --force "$container" >/dev/null 2>&1 || :
+  done
 }
 
-leave() {
-  node=$(info '{{.Swarm.NodeID}}') || node=
-  said=$(engine swarm leave --force 2>&1) || :
-  case $said in *"context deadline exceeded"*) finish_leaving "$node" ;; esac
-  await 30 is_out || refuse "it did not leave its swarm (docker swarm leave --force): $(echo "$said" | tail -n 1)"
-  # Remove leftover swarm networks, because the engine keeps each swarm network that it has used
-  # until the engine restarts.
-  engine_says network ls --quiet --filter scope=swarm
-  for network in $found; do engine network rm "$network" >/dev/null 2>&1 || :; done
+# False also if the engine does not answer.
+has_left_swarm() {
+  local state
+  state=$(print_swarm_state) || return 1
+  [ "$state" = inactive ]
+}
+
+# The engine keeps each swarm network that it has used until the engine restarts.
+remove_leftover_networks() {
+  local networks network
+  networks=$(ask_engine network ls --quiet --filter scope=swarm) || exit
+  for network in $networks; do
+    run_docker network rm "$network" >/dev/null 2>&1 || :
+  done
 }

@@ -1,5 +1,7 @@
 # shellcheck shell=sh
-# Makes this host's Docker engine a node of a swarm.
+# Makes this host's Docker engine a node of a swarm. The first manager creates the swarm, and the
+# other nodes join that manager. `up` prints the line `node ID`, and on the first manager also the
+# lines `cluster ID` and `token TOKEN`.
 #
 # Verbs, in addition to the verbs of verbs.sh:
 #   look NAME...  runs the read-only checks `engine` and `address` (see look.sh). Needs ADDRESS and
@@ -28,6 +30,8 @@
 #   REMOVED       the id of this engine's node, if the managers have removed that node; may be empty
 # shellcheck source=components/swarm-cluster/membership.sh
 . ./membership.sh
+# shellcheck source=components/swarm-cluster/create.sh
+. ./create.sh
 # shellcheck source=components/host-script/look.sh
 . ../host-script/look.sh
 # shellcheck source=components/host-script/owned.sh
@@ -39,169 +43,190 @@
 
 check() {
   as_root
-  check_engine
+  check_engine # Sets swarm_state, which is `inactive` if the engine is in no swarm.
   check_address
   check_kept_settings
 }
 
-# is_member: succeeds if the engine is an active member of the intended swarm.
-is_member() {
-  [ "$state" = active ] || return 1
-  [ -z "${JOIN-}" ] || [ "$(cluster)" = "${CLUSTER:?}" ]
-}
-
-# cluster: prints the id of the engine's swarm. Only managers report the id, so a worker reads the
-# id that this script saved.
-cluster() { info '{{with .Swarm.Cluster}}{{.ID}}{{end}}' | grep . || cat "$STATE/cluster" 2>/dev/null; }
-
-# has_swarm ADDRESS: succeeds if anything responds on the swarm manager port at ADDRESS. curl exits
-# with 7 if it cannot connect and with 28 on a timeout. A host that is silent may still hold the
-# swarm, so the script exits with an error. The exception is the first up of a swarm whose other
-# managers the state does not record, because that host may not exist yet.
-has_swarm() {
-  failure=0
-  said=$(curl -sv -k -m 3 --noproxy '*' -o /dev/null "https://$1:$MANAGER_PORT/" 2>&1) || failure=$?
-  case $failure in 7 | 28) ;; *) return 0 ;; esac
-  case $said in *"Connection refused"*) return 1 ;; esac
-  if [ "$VERB" = up ] && ! repairing; then return 1; fi
-  refuse "this engine is not in a swarm, and the manager $1, which may still have the swarm, does not answer; start that host, and allow tcp/$MANAGER_PORT"
-}
-
-create() {
-  for other in ${OTHERS-}; do
-    if has_swarm "$other"; then
-      refuse "the manager $other has a swarm, and this engine is in none; put that manager first, so that this one joins it"
-    fi
-  done
-  set -- --advertise-addr "$ADDRESS" --data-path-addr "$DATA_ADDRESS" --data-path-port "${DATA_PORT:?}"
-  for pool in ${POOLS-}; do set -- "$@" --default-addr-pool "$pool"; done
-  if [ -n "${POOLS-}" ]; then set -- "$@" --default-addr-pool-mask-length "${POOL_PREFIX:?}"; fi
-  # Do not print the output of a successful `docker swarm init`, because it contains a join token.
-  said=$(engine swarm init "$@" 2>&1) || refuse "no swarm could be created: $(echo "$said" | tail -n 1)"
-}
-
-is_elsewhere() { [ -n "${JOIN-}" ] && [ -e "$STATE/cluster" ] && [ "$(cat "$STATE/cluster")" != "${CLUSTER:?}" ]; }
-
-no_majority() {
-  refuse "it finds no majority of the managers of its swarm; $REVIVE_MANAGERS. If they lost their data, let one go on alone (docker swarm init --force-new-cluster)"
-}
-
-# await_swarm: waits for a restarted engine to find its swarm's managers and become active. The
-# engine must not leave the swarm in the meantime, because leaving deletes the engine's swarm data.
-await_swarm() {
-  for _ in $(seq 60); do
-    state=$(node_state || :)
-    case $state in
-    active | inactive) return ;;
-    locked | error) stuck ;;
-    pending) if is_elsewhere; then return; fi ;;
-    esac
-    sleep 1
-  done
-  is_elsewhere || no_majority
-}
-
-# await_token: prints the join token for workers, waiting if the managers must first elect a leader.
-await_token() {
-  # While the swarm has no leader, one request for the join token may take 20 s, so limit the total
-  # time as well as the number of attempts.
-  election_end=$(($(date +%s) + 90))
-  for _ in $(seq 30); do
-    [ "$(date +%s)" -lt "$election_end" ] || break
-    if said=$(engine swarm join-token --quiet worker 2>&1); then
-      echo "$said"
-      return
-    fi
-    case $said in
-    *leader* | *deadline*) sleep 1 ;;
-    *) refuse "it is not a manager of its swarm; promote it on a manager (docker node promote). If all managers are gone, the next update after docker swarm leave --force creates a new swarm" ;;
-    esac
-  done
-  no_majority
-}
-
-# Until an engine restarts, its containers stay attached to the overlays as the former node's.
-leave_if_removed() {
-  [ -n "${REMOVED-}" ] && [ "$state" != inactive ] || return 0
-  own_node=$(info '{{.Swarm.NodeID}}')
-  [ "$own_node" = "$REMOVED" ] || return 0
-  leave
-  restart_with_containers "the managers have removed this node"
-}
-
 up() {
-  [ "$state" = inactive ] || existed
-  mkdir -p "$STATE"
-  note_networks
-  echo "${OWNER-}" >"$STATE/owner"
+  if [ "$swarm_state" != inactive ]; then existed; fi
+  mark_node_as_ours
   leave_if_removed
   await_swarm
-  [ "$state" != inactive ] || place_gwbridge
-  if [ "$state" != inactive ] && ! is_member; then
-    [ ! -d "$SWARM_DATA/raft" ] ||
-      refuse "it manages a different swarm than $JOIN does; if nothing there is needed: docker swarm leave --force"
-    leave
+  if [ "$swarm_state" = inactive ]; then
+    place_gwbridge # Keeps Docker's bridge for the swarm from hiding the PEERS.
+  elif ! is_in_declared_swarm; then
+    leave_other_swarm
   fi
-  restart_if_gossip_is_stuck
-  if [ "$state" != inactive ]; then :; elif [ -n "${JOIN-}" ]; then join; else create; fi
-  add_reattach_unit
-  if [ -n "${JOIN-}" ]; then
-    echo "$CLUSTER" >"$STATE/cluster"
+  restart_if_gossip_is_stuck "$swarm_state"
+  if [ "$swarm_state" = inactive ]; then create_or_join_swarm; fi
+  add_reattach_unit # Starts the containers that miss their swarm network after a reboot.
+  if is_first_manager; then
+    print_join_details
   else
-    token=$(await_token)
-    echo "cluster $(info '{{.Swarm.Cluster.ID}}')"
-    echo "token $token"
+    echo "$CLUSTER" >"$STATE/cluster"
   fi
-  echo "node $(info '{{.Swarm.NodeID}}')"
+  print_node_line
 }
 
-recorded() { echo "$PULUMI_COMMAND_STDOUT" | sed -n "s/^$1 //p"; }
-
-# holds: probes the swarm node for drift. If the first manager (the node that created the swarm) has
-# left, the probe fails instead of reporting drift. Repairing that drift would create a new swarm,
-# while the old swarm may still run all services.
 holds() {
   as_root
-  told=$(info '{{.Swarm.LocalNodeState}} {{.Swarm.NodeID}} {{with .Swarm.Cluster}}{{.ID}}{{end}}' | grep '^[a-z]') || refuse "it does not answer"
-  read -r state node swarm <<EOT
-$told
-EOT
-  case $state-${JOIN:+joins} in
-  active-*) ;;
-  inactive-joins) lost "it has left its swarm" ;;
-  inactive-) refuse "the first manager has left its swarm: put another manager first, or for a new swarm run pulumi up --replace with this resource" ;;
-  locked-*) refuse_locked ;;
-  *) refuse "its state in the swarm is $state; docker info says why" ;;
-  esac
-  if [ -n "${JOIN-}" ]; then
-    is_member || refuse "it is in another swarm"
-    [ "$node" = "$(recorded node)" ] || lost "it has joined its swarm again, as another node"
-    return
+  read_membership # Sets swarm_state, own_node_id and managed_cluster_id.
+  probe_swarm_state
+  if is_first_manager; then
+    probe_first_manager
+  else
+    probe_joined_node
   fi
-  [ -n "$swarm" ] || refuse "it is no longer a manager, or has no quorum; a manager can promote it (docker node promote)"
-  [ "$swarm" = "$(recorded cluster)" ] || refuse "it is in another swarm"
-  [ "$node" = "$(recorded node)" ] || drifted "it has joined its swarm again, as another node"
-  token=$(engine swarm join-token --quiet worker)
-  [ "$token" = "$(recorded token)" ] || drifted "the join token was rotated"
 }
 
 down() {
+  local other_users
   as_root
-  if [ -z "$ENGINE_DATA" ] || ! state=$(node_state); then refuse "it does not answer, so it cannot leave its swarm; start it first"; fi
-  if [ ! -d "$STATE" ] || ! is_own; then return; fi
+  read_swarm_state || refuse "it does not answer, so it cannot leave its swarm; start it first"
+  [ -d "$STATE" ] || return 0
+  is_our_node || return 0
   # A locked manager cannot list the services and networks that others still need.
-  if [ "$state" = locked ]; then refuse_locked; fi
-  if [ "$state" != inactive ]; then
-    users=$(other_users)
-    if [ -n "$users" ]; then
-      keep_for "$users"
+  if [ "$swarm_state" = locked ]; then refuse_locked; fi
+  if [ "$swarm_state" != inactive ]; then
+    other_users=$(list_other_users) || exit # The containers, services and networks of others.
+    if [ -n "$other_users" ]; then
+      keep_node_for "$other_users"
       return
     fi
-    leave
+    leave_swarm
   fi
   remove_reattach_unit
   remove_gwbridge
   rm -rf "$STATE"
 }
 
-owned() { [ ! -d "$STATE" ] || print_owned_object "swarm node" docker.service "$(print_folder_owner "$STATE")"; }
+owned() {
+  local owner
+  [ -d "$STATE" ] || return 0
+  owner=$(print_folder_owner "$STATE") || exit
+  print_owned_object "swarm node" docker.service "$owner"
+}
+
+is_first_manager() { [ -z "${JOIN-}" ]; }
+
+# Until an engine restarts, its containers stay attached to the overlays as the former node's.
+leave_if_removed() {
+  local node_id
+  [ -n "${REMOVED-}" ] || return 0
+  [ "$swarm_state" != inactive ] || return 0
+  node_id=$(print_node_id) || refuse "it does not answer"
+  [ "$node_id" = "$REMOVED" ] || return 0
+  leave_swarm
+  restart_with_containers "the managers have removed this node"
+}
+
+# Waits for a restarted engine to find its swarm's managers and become active. The engine must not
+# leave the swarm in the meantime, because leaving deletes the engine's swarm data. Sets
+# swarm_state, which is active or inactive unless the node had joined another swarm.
+await_swarm() {
+  local attempts=0
+  while [ "$attempts" -lt 60 ]; do
+    read_swarm_state || swarm_state=unknown
+    case $swarm_state in
+    active | inactive) return ;;
+    locked) refuse_locked ;;
+    error) refuse_failed_node ;;
+    pending) if has_joined_other_swarm; then return; fi ;;
+    esac
+    attempts=$((attempts + 1))
+    sleep 1
+  done
+  has_joined_other_swarm || refuse_without_majority
+}
+
+# Succeeds if the id that an earlier up has saved is not the declared swarm's.
+has_joined_other_swarm() {
+  local saved_id
+  if is_first_manager; then return 1; fi
+  [ -e "$STATE/cluster" ] || return 1
+  saved_id=$(cat "$STATE/cluster") || exit
+  [ "$saved_id" != "${CLUSTER:?}" ]
+}
+
+# Succeeds if the engine is an active member of the declared swarm. Exits the script if the swarm's
+# id cannot be read.
+is_in_declared_swarm() {
+  local cluster_id
+  [ "$swarm_state" = active ] || return 1
+  if is_first_manager; then return 0; fi
+  cluster_id=$(print_managed_cluster_id) || refuse "it does not answer"
+  # Only managers report the id, so a worker reads the id that up has saved.
+  [ -n "$cluster_id" ] || cluster_id=$(print_file_if_present "$STATE/cluster") || exit
+  [ "$cluster_id" = "${CLUSTER:?}" ]
+}
+
+# Only a worker leaves, because a manager may have the last copy of its swarm's data. Sets
+# swarm_state to inactive.
+leave_other_swarm() {
+  [ ! -d "$SWARM_DATA/raft" ] ||
+    refuse "it manages a different swarm than $JOIN does; if nothing there is needed: docker swarm leave --force"
+  leave_swarm
+}
+
+create_or_join_swarm() {
+  if is_first_manager; then
+    create_swarm
+  else
+    join_swarm
+  fi
+}
+
+print_node_line() {
+  local node_id
+  node_id=$(print_node_id) || refuse "it does not answer"
+  echo "node $node_id"
+}
+
+# Sets swarm_state, own_node_id and managed_cluster_id, which is empty unless the engine is a
+# manager with a quorum.
+read_membership() {
+  local format='{{.Swarm.LocalNodeState}} {{.Swarm.NodeID}} {{with .Swarm.Cluster}}{{.ID}}{{end}}'
+  local answer
+  [ -n "$ENGINE_DATA" ] || refuse "it does not answer"
+  answer=$(print_docker_info "$format") || refuse "it does not answer"
+  case $answer in
+  [a-z]*) ;;
+  *) refuse "it does not answer" ;;
+  esac
+  read -r swarm_state own_node_id managed_cluster_id <<EOT
+$answer
+EOT
+}
+
+# If the first manager has left, the probe fails instead of reporting drift. Repairing that drift
+# would create a new swarm, while the old swarm may still run all services.
+probe_swarm_state() {
+  case $swarm_state in
+  active) ;;
+  inactive)
+    is_first_manager || lost "it has left its swarm"
+    refuse "the first manager has left its swarm: put another manager first, or for a new swarm run pulumi up --replace with this resource"
+    ;;
+  locked) refuse_locked ;;
+  *) refuse "its state in the swarm is $swarm_state; docker info says why" ;;
+  esac
+}
+
+probe_first_manager() {
+  local token
+  [ -n "$managed_cluster_id" ] ||
+    refuse "it is no longer a manager, or has no quorum; a manager can promote it (docker node promote)"
+  has_up_printed "cluster $managed_cluster_id" || refuse "it is in another swarm"
+  has_up_printed "node $own_node_id" || drifted "it has joined its swarm again, as another node"
+  token=$(run_docker swarm join-token --quiet worker) || exit
+  has_up_printed "token $token" || drifted "the join token was rotated"
+}
+
+probe_joined_node() {
+  is_in_declared_swarm || refuse "it is in another swarm"
+  has_up_printed "node $own_node_id" || lost "it has joined its swarm again, as another node"
+}
+
+# has_up_printed LINE
+has_up_printed() { has_line "$PULUMI_COMMAND_STDOUT" "$1"; }

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Lets the engine of a swarm's first manager join through another manager. node.sh then finds the
 # engine in the swarm, and creates no swarm. An engine that is in a swarm stays as it is.
-# `lab recover` calls the function rejoin.
+# `lab recover` calls the function rejoin_swarm.
 #
 # Variables:
 #   JOIN    the address of the other manager
@@ -17,23 +17,24 @@ check() {
   check_address
 }
 
-# A later update, as for a new SSH key, would find JOIN and TOKEN outdated.
-up() { [ "${VERB:?}" = update ] || rejoin; }
-
-rejoin() {
-  as_root
-  state=$(node_state) || refuse "the engine does not answer; start the engine first"
-  [ "$state" = inactive ] || return 0
-  mkdir -p "$STATE"
-  note_networks
-  echo "${OWNER-}" >"$STATE/owner"
-  place_gwbridge
-  restart_if_gossip_is_stuck
-  if (join); then return; fi
-  # After a timeout the engine goes on trying, and the next run would take the engine for a member.
-  is_out || leave
-  exit 1
+up() {
+  # A later update, as for a new SSH key, would find JOIN and TOKEN outdated.
+  if [ "${VERB:?}" != update ]; then rejoin_swarm; fi
 }
 
 # The node belongs to the step of node.sh.
 down() { :; }
+
+rejoin_swarm() {
+  as_root
+  read_swarm_state || refuse "the engine does not answer; start the engine first"
+  [ "$swarm_state" = inactive ] || return 0
+  mark_node_as_ours
+  place_gwbridge # Keeps Docker's bridge for the swarm from hiding the PEERS.
+  restart_if_gossip_is_stuck "$swarm_state"
+  # A failed join prints its error, and exits only the subshell.
+  if (join_swarm); then return; fi
+  # After a timeout the engine goes on trying, and the next run would take the engine for a member.
+  has_left_swarm || leave_swarm
+  exit 1
+}

@@ -1,66 +1,92 @@
 # shellcheck shell=sh
-# Keeps a node in its swarm while others use the swarm. node.sh includes this file.
+# Keeps a node in its swarm while others use the swarm. node.sh includes this file, and describes
+# the variables.
 
-# other_users: prints what would lose its swarm if this node left. Pulumi has already deleted the
-# stack's own containers.
-other_users() {
-  own=${STACK:-${OWNER-}}
-  attached_containers
-  # Only a manager with a quorum can list services. Any other node knows only what runs on its host.
-  if asked service ls --format '{{.Name}}'; then
-    other_services "${found?}"
-    other_networks
-  else
-    managed_cluster=$(info '{{with .Swarm.Cluster}}{{.ID}}{{end}}') || unanswered
-    [ -z "$managed_cluster" ] || unanswered
-    other_networks --filter label=dockernet.stack
-  fi
-}
-
-attached_containers() {
-  engine_says ps --all --quiet --filter is-task=false
-  if [ -n "${found?}" ]; then
-    # A worker does not list the network of a stopped container, but the form of the network's id
-    # shows that the network is a swarm's.
-    # shellcheck disable=SC2086 # one word a container
-    engine_says container inspect --format '{{.Name}}{{range .NetworkSettings.Networks}} {{.NetworkID}}{{end}} ' $found
-    echo "$found" | sed -En 's|^/([^ ]*).* [a-z0-9]{25} .*|the container \1|p'
-  fi
-}
-
-# other_services NAMES: prints those of the services that are not this stack's.
-other_services() {
-  [ -n "$1" ] || return 0
-  engine_says service ls --format '{{.Name}}' \
-    --filter "label=dockernet.project=${own%/*}" --filter "label=dockernet.stack=${own#*/}"
-  echo "$1" | grep -Fvx -e "$found" | sed 's/^/the service /'
-}
-
-# other_networks [FILTER...]: prints the swarm's networks that are not this stack's.
-other_networks() {
-  engine_says network ls --filter scope=swarm "$@" \
-    --format '{{.Name}} {{.Label "dockernet.project"}}/{{.Label "dockernet.stack"}}'
-  echo "$found" | awk -v own="$own" 'NF && $1 != "ingress" && $2 != own { print "the network " $1 }'
-}
-
-# keep_for USERS: gives the node up, so that the next stack that declares the node takes it over.
-keep_for() {
-  : >"${STATE:?}/owner"
-  : >"$STATE/kept"
-  echo "${SUBJECT:?}: in use by $(echo "$1" | head -n 1), so this host stays in its swarm; docker swarm leave --force ends that" >&2
-}
-
-# check_kept_settings: refuses to take over a kept swarm with other settings. The replacement of a
-# swarm would otherwise seem to succeed.
-check_kept_settings() {
-  [ -e "$STATE/kept" ] && [ "${VERB-}" = up ] && [ "${state:?}" = active ] || return 0
-  if [ -n "${JOIN-}" ]; then
-    is_member || refuse "others still use its former swarm; destroy their stacks first"
+# Prints what would lose its swarm if this node left, such as `the service web`, one per line.
+# Pulumi has already deleted the stack's own containers.
+list_other_users() {
+  local own_stack="${STACK:-${OWNER-}}"
+  local answer cluster_id
+  list_attached_containers || return
+  if answer=$(try_engine service ls --format '{{.Name}}'); then
+    list_other_services "$own_stack" "$answer" || return
+    list_other_networks "$own_stack"
     return
   fi
-  settings=$(info '{{with .Swarm.Cluster}}{{.DataPathPort}} {{.DefaultAddrPool}} {{.SubnetSize}}{{end}}')
-  # An engine may report its default pool as an empty list.
-  settings=$(echo "$settings" | sed 's|\[\]|[10.0.0.0/8]|')
+  # Only a manager with a quorum can list services. Any other node knows only what runs on its host.
+  cluster_id=$(print_managed_cluster_id) || refuse_unanswered "$answer"
+  [ -z "$cluster_id" ] || refuse_unanswered "$answer"
+  list_other_networks "$own_stack" --filter label=dockernet.stack
+}
+
+# Prints the standalone containers that are on a network of the swarm, running or not.
+list_attached_containers() {
+  local format='{{.Name}}{{range .NetworkSettings.Networks}} {{.NetworkID}}{{end}} '
+  local container_ids descriptions
+  container_ids=$(ask_engine ps --all --quiet --filter is-task=false) || return
+  [ -n "$container_ids" ] || return 0
+  # shellcheck disable=SC2086 # one word a container
+  descriptions=$(ask_engine container inspect --format "$format" $container_ids) || return
+  # A worker does not list the network of a stopped container, but the form of the network's id
+  # shows that the network is a swarm's.
+  echo "$descriptions" | sed -En 's|^/([^ ]*).* [a-z0-9]{25} .*|the container \1|p'
+}
+
+# list_other_services PROJECT/STACK NAMES: prints those of the services that are not the stack's.
+list_other_services() {
+  local own_stack="$1" all_services="$2"
+  local own_services service
+  [ -n "$all_services" ] || return 0
+  own_services=$(ask_engine service ls --format '{{.Name}}' \
+    --filter "label=dockernet.project=${own_stack%/*}" \
+    --filter "label=dockernet.stack=${own_stack#*/}") || return
+  for service in $all_services; do
+    has_line "$own_services" "$service" || echo "the service $service"
+  done
+}
+
+# list_other_networks PROJECT/STACK [FILTER...]: prints the swarm's networks that are not the
+# stack's.
+list_other_networks() {
+  local own_stack="$1"
+  local format='{{.Name}} {{.Label "dockernet.project"}}/{{.Label "dockernet.stack"}}'
+  local networks
+  shift
+  networks=$(ask_engine network ls --filter scope=swarm "$@" --format "$format") || return
+  echo "$networks" | awk -v own_stack="$own_stack" '
+    NF && $1 != "ingress" && $2 != own_stack { print "the network " $1 }'
+}
+
+# keep_node_for USERS: gives the node up, so that the next stack that declares the node takes the
+# node over.
+keep_node_for() {
+  local first_user="${1%%"$NEWLINE"*}"
+  : >"${STATE:?}/owner"
+  : >"$STATE/kept"
+  echo "${SUBJECT:?}: in use by $first_user, so this host stays in its swarm; docker swarm leave --force ends that" >&2
+}
+
+# Refuses to take over a kept swarm with other settings. The replacement of a swarm would otherwise
+# seem to succeed.
+check_kept_settings() {
+  local settings
+  [ -e "$STATE/kept" ] || return 0
+  [ "${VERB-}" = up ] || return 0
+  [ "${swarm_state:?}" = active ] || return 0
+  if ! is_first_manager; then
+    is_in_declared_swarm || refuse "others still use its former swarm; destroy their stacks first"
+    return
+  fi
+  settings=$(print_swarm_settings) || refuse "it does not answer"
   [ "$settings" = "${DATA_PORT:?} [${POOLS:-10.0.0.0/8}] ${POOL_PREFIX:?}" ] ||
     refuse "others still use its swarm, which has another port or other pools ($settings); declare these settings, or destroy the other stacks first"
+}
+
+# Prints the swarm's settings as `DATA_PORT [POOLS] POOL_PREFIX`.
+print_swarm_settings() {
+  local fields='{{.DataPathPort}} {{.DefaultAddrPool}} {{.SubnetSize}}'
+  local settings
+  settings=$(print_docker_info "{{with .Swarm.Cluster}}$fields{{end}}") || return
+  # An engine may report its default pool as an empty list.
+  echo "$settings" | sed 's|\[\]|[10.0.0.0/8]|'
 }

@@ -6,14 +6,20 @@
 # shellcheck source=components/swarm-cluster/await.sh
 . ../../components/swarm-cluster/await.sh
 
-has_no_vote() { vote=$(docker node inspect --format '{{with .ManagerStatus}}votes{{end}}' "${NODE:?}") && [ -z "$vote" ]; }
-
 remove_node() {
-  listed=$(docker node ls --quiet --filter "id=${NODE:?}")
-  [ -n "$listed" ] || return 0
+  local listed_id
+  listed_id=$(docker node ls --quiet --filter "id=${NODE:?}") || exit
+  [ -n "$listed_id" ] || return 0
   if ! has_no_vote; then
     docker node demote "$NODE"
     await 30 has_no_vote || :
   fi
   docker node rm --force "$NODE"
+}
+
+# False also if the managers do not answer.
+has_no_vote() {
+  local vote
+  vote=$(docker node inspect --format '{{with .ManagerStatus}}votes{{end}}' "$NODE") || return 1
+  [ -z "$vote" ]
 }

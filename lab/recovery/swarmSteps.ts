@@ -31,7 +31,7 @@ export const aloneStep = (swarm: string, manager: SurvivingNode): Finding =>
     what: `SwarmCluster "${swarm}" has lost the majority of its managers`,
     caution: `the containers of ${manager.nodeName} on the swarm's networks restart`,
     fix: `copies the swarm's data on ${manager.nodeName}, and makes that node the only manager; networks and services stay`,
-    repair: () => runWithCopy(manager, "go_alone"),
+    repair: () => runWithCopy(manager, "become_only_manager"),
   });
 
 export const stepAsideStep = (node: SurvivingNode, manager: SurvivingNode): Finding =>
@@ -40,10 +40,13 @@ export const stepAsideStep = (node: SurvivingNode, manager: SurvivingNode): Find
     what: `the manager ${node.nodeName} has no quorum, and only ${manager.nodeName} can continue the swarm`,
     caution: `the engine of ${node.nodeName} restarts, and its containers on overlays stop until the next pulumi up`,
     fix: `copies the swarm's data on ${node.nodeName}, which then leaves the swarm until pulumi up`,
-    repair: () => runWithCopy(node, "step_aside"),
+    repair: () => runWithCopy(node, "leave_with_backup"),
   });
 
-async function runWithCopy(node: SurvivingNode, call: "go_alone" | "step_aside"): Promise<void> {
+async function runWithCopy(
+  node: SurvivingNode,
+  call: "become_only_manager" | "leave_with_backup",
+): Promise<void> {
   const variables = { ADDRESS: node.address, DATA_ADDRESS: node.dataAddress };
   const printed = await runOn(node, { script: ALONE, variables, call });
   console.log(`The copy is in ${readFacts(printed).get("copy")}`);

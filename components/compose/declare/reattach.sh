@@ -4,8 +4,6 @@
 # shellcheck source=components/swarm-cluster/reattachUnit.sh
 . ../../swarm-cluster/reattachUnit.sh
 
-is_root() { [ "$(id -u)" -eq 0 ]; }
-
 check() { : "${COMPOSE_PROJECT:?}"; }
 
 up() {
@@ -16,4 +14,13 @@ up() {
   fi
 }
 
-down() { if is_root; then remove_reattach_unit; fi; }
+down() {
+  if is_root; then remove_reattach_unit; fi
+}
+
+# Exits the script if the user's id cannot be read.
+is_root() {
+  local user_id
+  user_id=$(id -u) || exit
+  [ "$user_id" -eq 0 ]
+}

@@ -16,9 +16,9 @@ import { type FoundSwarm, lanAddress, type NodeState } from "./swarmNodes.ts";
 
 /** The script that has each function. */
 const SCRIPTS = {
-  go_alone: new URL("../../../components/swarm-cluster/alone.sh", import.meta.url),
-  rejoin: new URL("../../../components/swarm-cluster/rejoin.sh", import.meta.url),
-  leave: new URL("../../../components/swarm-cluster/membership.sh", import.meta.url),
+  become_only_manager: new URL("../../../components/swarm-cluster/alone.sh", import.meta.url),
+  rejoin_swarm: new URL("../../../components/swarm-cluster/rejoin.sh", import.meta.url),
+  leave_swarm: new URL("../../../components/swarm-cluster/membership.sh", import.meta.url),
 };
 /** The time limit of one call to such a function, before scaling by the host's slowness. */
 const NODE_MS = 240_000;
@@ -159,7 +159,7 @@ async function forceNewCluster(
   others: readonly string[],
 ): Promise<void> {
   const outputs = await readOutputs(environment);
-  const copy = (await onNode(outputs, survivor, "go_alone")).get("copy");
+  const copy = (await onNode(outputs, survivor, "become_only_manager")).get("copy");
   console.log(`${survivor} is the only manager of the swarm; the old data is in ${copy} there`);
   // After `swarm init --force-new-cluster`, the other managers still belong to the old Raft
   // cluster, so they must leave the swarm before they can rejoin.
@@ -168,7 +168,7 @@ async function forceNewCluster(
 
 async function leave(environment: string, names: readonly string[]): Promise<void> {
   const outputs = await readOutputs(environment);
-  for (const name of names) await onNode(outputs, name, "leave");
+  for (const name of names) await onNode(outputs, name, "leave_swarm");
 }
 
 async function recreate(environment: string, name: string): Promise<void> {
@@ -212,7 +212,7 @@ async function rejoin(environment: string, first: string): Promise<void> {
   const outputs = await readOutputs(environment);
   const token = ["docker", "swarm", "join-token", "--quiet", "manager"];
   const { manager, printed: TOKEN } = await onOtherManager(environment, outputs, first, token);
-  await onNode(outputs, first, "rejoin", {
+  await onNode(outputs, first, "rejoin_swarm", {
     TOKEN,
     JOIN: lanAddress(outputs, manager),
     OWNER: environmentOwnerMark(environment),

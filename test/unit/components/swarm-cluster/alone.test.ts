@@ -11,7 +11,7 @@ describe("the copy of a manager's data before a forced new swarm", () => {
     for (const [name, text] of Object.entries({ docker: "exit 1", ...programs }))
       program(name, text);
     const call = `set -e; cd ${folder}; mkdir -p swarm/raft; printf old >swarm/raft/log
-      ${preparation}; SWARM_DATA=$PWD/swarm; copy_data $PWD/copy; printf forced >swarm/raft/log`;
+      ${preparation}; SWARM_DATA=$PWD/swarm; copy_swarm_data $PWD/copy; printf forced >swarm/raft/log`;
     const { status } = sh(shellScript([{ script: ALONE, variables: {}, call }]));
     return { status, copy: `${folder}/copy` };
   }

@@ -49,7 +49,7 @@ function up(file: string, host: Host, variables = {}) {
   program(
     "systemctl",
     `case "$*" in
-      *is-active*) ${hasSystemd} ;;
+      *ActiveState*) echo ${hasSystemd ? "active" : "inactive"} ;;
       restart*) echo restart >>${changes}; ${!failsToRestart} ;; esac`,
   );
   program(
