@@ -20,7 +20,7 @@ describe("host scripts that query a Docker engine", () => {
   before(() => {
     program("id", "echo 0");
     for (const name of ["sleep", "ss", "journalctl"]) program(name, "");
-    program("systemctl", "exit 1");
+    program("systemctl", 'case "$*" in *ActiveState*) echo inactive ;; *) exit 1 ;; esac');
     program("ip", "echo '1: eth0 inet 10.0.0.11/24 brd 10.0.0.255'");
   });
 

@@ -38,7 +38,7 @@ describe("a script that runScript runs", () => {
 
 describe("the recovery of a swarm", () => {
   const ALONE = "components/swarm-cluster/alone.sh";
-  const COPIED = `set -e; copy_without_quorum() { copy=/the-copy; }; force_new_cluster() { :; }; leave() { :; }`;
+  const COPIED = `set -e; back_up_without_quorum() { backup_folder=/the-copy; }; force_new_cluster() { :; }; leave_swarm() { :; }`;
   const engine = (cases = "") => ({
     docker: `case "$*" in ${cases}
       "network ls"*) echo front back ;;
@@ -49,18 +49,18 @@ describe("the recovery of a swarm", () => {
 
   it("restarts each attached container once", async () => {
     const { call, read } = host(engine());
-    await call(ALONE, `${COPIED}; go_alone`);
+    await call(ALONE, `${COPIED}; become_only_manager`);
     assert.equal(read("restarted"), "db\nweb\n");
   });
 
   it("retries a restart that fails to attach", async () => {
     const failsOnce = `"restart db") [ -e failed ] || { : >failed; echo attaching to network failed; exit 1; } ;;`;
-    await host(engine(failsOnce)).call(ALONE, `${COPIED}; go_alone`);
+    await host(engine(failsOnce)).call(ALONE, `${COPIED}; become_only_manager`);
   });
 
   it("names the copy and a container that does not restart, and restarts the others", async () => {
     const { call, read } = host(engine('"restart db") exit 1 ;;'));
-    await assert.rejects(call(ALONE, `${COPIED}; go_alone`), {
+    await assert.rejects(call(ALONE, `${COPIED}; become_only_manager`), {
       stderr: /\/the-copy.*docker restart db$/m,
     });
     assert.equal(read("restarted"), "web\n");
@@ -68,14 +68,20 @@ describe("the recovery of a swarm", () => {
 
   for (const listing of ["network ls", "ps"]) {
     it(`fails if docker ${listing} fails`, () =>
-      assert.rejects(host(engine(`"${listing}"*) exit 1 ;;`)).call(ALONE, `${COPIED}; go_alone`), {
-        stderr: /\/the-copy/,
-      }));
+      assert.rejects(
+        host(engine(`"${listing}"*) exit 1 ;;`)).call(ALONE, `${COPIED}; become_only_manager`),
+        {
+          stderr: /\/the-copy/,
+        },
+      ));
   }
 
   it("fails if the engine of a manager that steps aside does not restart", () =>
     assert.rejects(
-      host({ systemctl: '[ "$1" != restart ]' }).call(ALONE, `${COPIED}; step_aside`),
+      host({ systemctl: 'echo active; [ "$1" != restart ]' }).call(
+        ALONE,
+        `${COPIED}; leave_with_backup`,
+      ),
       {
         stderr: /\/the-copy/,
       },
@@ -129,7 +135,7 @@ describe("a change that runs without set -e", () => {
     const { folder, call } = host({});
     mkdirSync(join(folder, "a.claim"));
     writeFileSync(join(folder, "b.claim"), "port tcp 2377\n");
-    const code = "STATE=$PWD; write_chain() { :; }; listed_chain() { :; }; apply_claims || exit 9";
+    const code = "STATE=$PWD; write_chain() { :; }; print_chain() { :; }; apply_claims || exit 9";
     await assert.rejects(call("components/port-guard/rules.sh", code), { code: 9 });
   });
 });
