@@ -15,10 +15,15 @@ CHAIN=dockernet-guard
 FIREWALL_PROGRAMS=iptables
 if [ -e /proc/net/if_inet6 ]; then FIREWALL_PROGRAMS="iptables ip6tables"; fi
 
+has_claims_lock=
+
 # Stacks share the chain. The lock is on a folder that outlives the last claim.
 lock_claims() {
+  # If up fails, down runs in a subshell of the shell that still holds the lock.
+  [ -z "$has_claims_lock" ] || return 0
   exec 9</var/lib
-  flock 9
+  flock 9 || exit
+  has_claims_lock=yes
 }
 
 # Writes the chain for all claims. Saves a listing of each chain for the drift probe, because

@@ -7,6 +7,7 @@ describe("a first up that fails while it holds a lock", () => {
   for (const [file, withLock] of [
     ["host-script/packages.sh", "with_install_lock"],
     ["host-image/names.sh", "with_name_lock"],
+    ["port-guard/rules.sh", "lock_claims;"],
   ]) {
     it(`is undone by a down that needs the same lock: ${withLock}`, () => {
       const { folder, program, sh } = fakePrograms();
