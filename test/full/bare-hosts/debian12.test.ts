@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { assertSurvivesFailingCalls } from "../../support/hosts/failingCalls.ts";
 import { freshPair } from "../../support/hosts/freshPair.ts";
 import { itOutlives } from "../../support/hosts/goneHost.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
@@ -13,6 +14,17 @@ describe("two Debian 12 hosts that have only systemd, sshd and sudo", function (
     await pair.comesUp(26);
     assert.deepEqual((await pair.lab().outputs()).urls, {});
   });
+
+  it("reports no drift if a program call of a probe fails", () =>
+    assertSurvivesFailingCalls(pair.lab().stack, "holds", [
+      /^engine-h1@/,
+      /^etcd-h1@/,
+      /^h1@/,
+      /^h1-guard@/,
+      /^demo@/,
+      /^demo-engine-2@/,
+      /-image@h1$/,
+    ]));
 
   it("keeps the overlay and its containers when etcd is restored after losing all data", async () => {
     const onBoth = (script: (name: string) => string) =>

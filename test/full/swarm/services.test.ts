@@ -4,6 +4,7 @@ import { PROJECT } from "../../../toolchain/environment.ts";
 import type { Environment } from "../../support/environment/environment.ts";
 import { NODES, runOn } from "../../support/environment/onNode.ts";
 import { sharedEnvironment } from "../../support/environment/swarm.ts";
+import { assertSurvivesFailingCalls } from "../../support/hosts/failingCalls.ts";
 import { makeServiceStack } from "../../support/stacks/serviceStack.ts";
 import { counterOf, killEngine } from "../../support/swarm/disturbances.ts";
 import { assertCounted, underLoad } from "../../support/swarm/load.ts";
@@ -33,6 +34,9 @@ describe("services on the swarm lab", function () {
     const image = await runOn(lab, 1, "docker", "inspect", "--format", "{{.Image}}", "outsider");
     return makeServiceStack(hosts[NODES[0]] ?? assert.fail(), { serviceName, clusterId, image });
   };
+
+  it("report no drift, nor do their nodes and network, if a program call of a probe fails", () =>
+    assertSurvivesFailingCalls(lab.stack, "holds", [/@docker-node1$/, /^swarm.*@docker-node2$/]));
 
   it("fails with the tasks' output when a service or a job exits with an error, and rolls back the failed creation or update", async () => {
     const own = await serviceStack("short");

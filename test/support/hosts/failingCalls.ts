@@ -33,7 +33,7 @@ interface Run {
 }
 
 /** Returns the `HostScript` resources of a stack that can run the verb. */
-export async function recordedScripts(stack: TestStack, verb: Verb): Promise<Recorded[]> {
+async function recordedScripts(stack: TestStack, verb: Verb): Promise<Recorded[]> {
   const { deployment } = await stack.exportStack();
   const resources: Recorded[] = deployment.resources.map(inPlain);
   return resources
@@ -62,7 +62,7 @@ export async function assertSurvivesFailingCalls(
 }
 
 /** Returns a line for each call whose failure has led to a wrong result. */
-export function failEachCall(script: Recorded, verb: Verb): Promise<string[]> {
+function failEachCall(script: Recorded, verb: Verb): Promise<string[]> {
   const machine = machineOf(script);
   const failIn = (shell: ScriptShell) => failEachCallIn(shell, script, verb);
   return machine ? onMachine(machine, failIn) : failIn(LOCAL_SHELL);
