@@ -70,10 +70,10 @@ up() {
   lock_engine_for_restart # This comes before any change, because it may exceed the time limit.
   mkdir -p "$STATE" "$DROP_INS"
   echo "$OWNER" >"$STATE/owner"
-  note_networks     # Lets down tell whether docker_gwbridge was there before.
-  save_certificates # Sets tls_folder.
-  read_etcd_hosts   # Sets PEERS.
-  place_gwbridge    # Keeps the subnet of docker_gwbridge clear of PEERS.
+  record_existing_networks       # Lets down tell whether docker_gwbridge was there before.
+  save_certificates              # Sets tls_folder.
+  read_etcd_hosts                # Sets PEERS.
+  create_gwbridge_clear_of_peers # Keeps the subnet of docker_gwbridge clear of PEERS.
   install_unit_scripts
   write_drop_in "$WANTED_DROP_IN"
   if same_settings "$WANTED_DROP_IN" "$DROP_IN" && is_registered_in_store; then

@@ -18,7 +18,7 @@ LEFTOVER_GWBRIDGE=/run/dockernet-gwbridge
 
 # Records the ids of the networks that already exist, so that remove_gwbridge never removes a
 # docker_gwbridge that predates dockernet's setup.
-note_networks() {
+record_existing_networks() {
   local all_ids leftover_id older_ids
   if [ -e "${STATE:?}/networks" ]; then return 0; fi
   all_ids=$(ask_engine network ls --quiet --no-trunc) || exit
@@ -29,7 +29,7 @@ note_networks() {
 
 # Creates docker_gwbridge on a free subnet if Docker might otherwise pick a subnet that cuts the
 # host off from a peer. Does nothing if the engine has custom address pools.
-place_gwbridge() {
+create_gwbridge_clear_of_peers() {
   local endangered_peer engine_info subnets
   endangered_peer=$(print_endangered_address) || exit
   [ -n "$endangered_peer" ] || return 0

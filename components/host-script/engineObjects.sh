@@ -59,13 +59,3 @@ refuse_unanswered() {
   last_line=$(echo "$1" | tail -n 1)
   refuse "the Docker engine did not answer, so nothing was removed or replaced: $last_line Fix that, then try again" 3
 }
-
-# OLD API: deleted once every caller has moved.
-engine_says() { asked "$@" || unanswered; }
-engine_has() {
-  if asked "$1" inspect --format "$3" "$2"; then return; fi
-  echo "$found" | grep -Fiq -e "no such $1" -e "$1 $2 not found" || unanswered
-  return 1
-}
-asked() { found=$(try_engine "$@"); }
-unanswered() { refuse_unanswered "$found"; }

@@ -116,7 +116,7 @@ check_address() {
 # Writes the owner mark, and records which networks the engine had before it entered a swarm.
 mark_node_as_ours() {
   mkdir -p "$STATE"
-  note_networks
+  record_existing_networks
   echo "${OWNER-}" >"$STATE/owner"
 }
 
@@ -124,7 +124,7 @@ mark_node_as_ours() {
 # takes the token as an argument, which every user on the host can see.
 join_swarm() {
   local response reason advice=
-  response=$(print_join_request | request 90 swarm/join) || :
+  response=$(print_join_request | post_to_engine 90 swarm/join) || :
   [ "${response##*"$NEWLINE"}" != "status 200" ] || return 0
   case $response in
   *Timeout* | *"connection error"*)

@@ -54,7 +54,7 @@ up() {
   leave_if_removed
   await_swarm
   if [ "$swarm_state" = inactive ]; then
-    place_gwbridge # Keeps Docker's bridge for the swarm from hiding the PEERS.
+    create_gwbridge_clear_of_peers # Keeps Docker's bridge for the swarm from hiding the PEERS.
   elif ! is_in_declared_swarm; then
     leave_other_swarm
   fi

@@ -30,7 +30,7 @@ rejoin_swarm() {
   read_swarm_state || refuse "the engine does not answer; start the engine first"
   [ "$swarm_state" = inactive ] || return 0
   mark_node_as_ours
-  place_gwbridge # Keeps Docker's bridge for the swarm from hiding the PEERS.
+  create_gwbridge_clear_of_peers # Keeps Docker's bridge for the swarm from hiding the PEERS.
   restart_if_gossip_is_stuck "$swarm_state"
   # A failed join prints its error, and exits only the subshell.
   if (join_swarm); then return; fi

@@ -43,6 +43,6 @@ export async function compareEngines(
 /** Returns true if the host's kernel cannot encrypt an overlay, or the error of a failed login. */
 export async function lacksEsp(host: Host): Promise<boolean | Error> {
   const functions = readScript(new URL("../host-script/kernelModule.sh", import.meta.url));
-  const answer = await askHost(host, `${functions}\nmodule_state esp4`);
+  const answer = await askHost(host, `${functions}\nprint_module_state esp4`);
   return answer instanceof Error ? answer : answer === "missing";
 }

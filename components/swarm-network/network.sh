@@ -26,7 +26,7 @@ check() {
   local network_id
   : "${CLUSTER:?}"
   require_encryption # An encrypted network needs the kernel module esp4.
-  require_manager
+  check_swarm_managers_answer
   network_id=$(print_network_id) || exit # Empty if the engine says "not found".
   if [ -n "$network_id" ]; then check_network_is_ours; fi
 }
@@ -44,7 +44,7 @@ up() {
 holds() {
   local recorded_id="$PULUMI_COMMAND_STDOUT" # The output of the last up.
   local network_id
-  require_manager # A manager without a quorum would report the network as missing.
+  check_swarm_managers_answer # A manager without a quorum would report the network as missing.
   network_id=$(print_network_id) || exit
   [ -n "$network_id" ] || lost "it is missing"
   if [ "$network_id" != "$recorded_id" ]; then
@@ -56,7 +56,7 @@ holds() {
 # Tries again and again, because the tasks of a removed service keep the network in use for a while.
 down() {
   local output=
-  in_swarm || return 0 # Exits if the managers do not answer.
+  is_in_swarm || return 0 # Exits if the managers do not answer.
   for _ in $(seq 60); do
     is_our_network || return 0
     output=$(remove_network 2>&1) || :

@@ -67,7 +67,8 @@ remove_files_except() {
 # service's name. Most services have none, which the API tells faster than the docker command.
 list_labelled_files() {
   local label="dockernet.service=${NAME:?}" response
-  if response=$(get "${1}s?filters={\"label\":[\"$label\"]}") && [ "$response" = "[]" ]; then
+  if response=$(get_from_engine "${1}s?filters={\"label\":[\"$label\"]}") &&
+    [ "$response" = "[]" ]; then
     return
   fi
   ask_engine "$1" ls --format '{{.Name}}' --filter "label=$label"
@@ -96,7 +97,7 @@ run_docker() { timeout 60 docker "$@" </dev/null; }
 # engine rejects the request.
 post_json() {
   local response
-  response=$(printf '%s' "$2" | request 60 "$1") || : # The last line tells a failure too.
+  response=$(printf '%s' "$2" | post_to_engine 60 "$1") || : # The last line tells a failure too.
   case ${response##*"$NEWLINE"} in
   "status 200" | "status 201") echo "${response%"$NEWLINE"*}" ;;
   *) refuse "the engine refused it: $(echo "$response" | head -n 1 | cut -c 1-500)" ;;

@@ -23,8 +23,8 @@ SUBJECT="swarm service ${NAME:?}"
 
 check() {
   : "${CLUSTER:?}"
-  require_manager # Refuses unless this host is in a swarm whose managers answer.
-  read_service    # up uses the result too.
+  check_swarm_managers_answer
+  read_service # up uses the result too.
   if [ -n "$service_id" ]; then check_service_owner; fi
   for_each_file check_file # Refuses a missing or foreign secret or config.
 }
@@ -56,7 +56,7 @@ holds() {
   local recorded_checksum="${PULUMI_COMMAND_STDOUT##*"$NEWLINE"}"
   local checksum
   if is_job; then return; fi
-  require_manager
+  check_swarm_managers_answer
   read_service
   [ -n "$service_id" ] || lost "it is missing"
   check_service_owner
@@ -66,7 +66,7 @@ holds() {
 }
 
 down() {
-  in_swarm || return 0
+  is_in_swarm || return 0
   read_service
   if [ -n "$service_id" ] && [ "$service_owner" = "$OWNER" ]; then
     run_docker service rm "$NAME" >/dev/null
@@ -122,6 +122,7 @@ print_spec_checksum() {
 
 has_no_container() {
   local label="com.docker.swarm.service.name=$NAME" containers
-  containers=$(get "containers/json?all=true&filters={\"label\":[\"$label\"]}") || return
+  containers=$(get_from_engine "containers/json?all=true&filters={\"label\":[\"$label\"]}") ||
+    return
   [ "$containers" = "[]" ]
 }

@@ -69,7 +69,7 @@ has_all_tasks_running() {
   local counts_pattern='"ServiceStatus":{"RunningTasks":\([0-9]*\),"DesiredTasks":\([0-9]*\)'
   local service update_state running desired
   # A single API request returns both the update status and the task counts.
-  service=$(get "services?status=true&filters={\"id\":[\"$1\"]}") || return
+  service=$(get_from_engine "services?status=true&filters={\"id\":[\"$1\"]}") || return
   update_state=$(echo "$service" | sed -n "s/.*$state_pattern.*/\\1/p") || return
   case $update_state in
   updating | rollback_started) return 1 ;;
@@ -87,7 +87,7 @@ has_all_tasks_running() {
 # service's tasks, on one line. Prints nothing if a program of the pipeline fails.
 list_task_values() {
   local tasks
-  tasks=$(get "tasks?filters={\"service\":[\"$1\"]${3-}}") || return
+  tasks=$(get_from_engine "tasks?filters={\"service\":[\"$1\"]${3-}}") || return
   echo "$tasks" | grep -o "\"$2\":\"[a-z0-9]*\"" | cut -d '"' -f 4 | sort -u | paste -sd ' ' -
 }
 

@@ -144,7 +144,7 @@ describe("a Compose project on machines that its own program creates", function 
 
   it("encrypts a running overlay, or changes nothing if the kernel cannot", async () => {
     const script = new URL("../../../components/host-script/kernelModule.sh", import.meta.url);
-    const esp = await on("node1", `${readFileSync(script, "utf8")}\nmodule_state esp4`);
+    const esp = await on("node1", `${readFileSync(script, "utf8")}\nprint_module_state esp4`);
     files.push(writeProject({ networks: { default: { driver_opts: { encrypted: "" } } } }));
     const update = owner.up(ownerWith({})).finally(() => files.pop());
     if (esp === "missing") await assert.rejects(update, naming("hosts.node1", "hosts.node2"));

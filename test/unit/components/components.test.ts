@@ -298,7 +298,7 @@ describe("components", () => {
     const { stdin, interpreter: _, ...rest } = inputsOf(seen, COMMAND, "thing");
     assert.match(
       String(stdin),
-      /^A='\$\(1\)'\nB='it'\\''s'\nSTEP='\w{16}'\n\S.*^up\(\) \{.*^case "\$\{1:-\}" in$/ms,
+      /^A='\$\(1\)'\nB='it'\\''s'\nSTEP='\w{16}'\n\S.*^up\(\) \{.*^dockernet_main "\$@"$/ms,
     );
     assert.deepEqual(rest, {
       create: "timeout -k 30 9 sh -s -- up",

@@ -372,7 +372,7 @@ describe("host scripts that query a Docker engine", () => {
     const script = `cd ${PROJECT}/components/cluster-store-engine; . ./gwbridge.sh
       LEFTOVER_GWBRIDGE=${folder}/left STATE=${folder}/gwbridge
       has() { echo "$1" | tr ' ' '\\n' >${folder}/ids; echo "$2" >${folder}/bridge; }
-      begin() { mkdir $STATE; note_networks; }
+      begin() { mkdir $STATE; record_existing_networks; }
       end() { remove_gwbridge; rm -r $STATE; }
       has ${older} ""; begin
       has "${older} ${own}" "${own} 1"; end; begin

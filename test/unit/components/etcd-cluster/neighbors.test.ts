@@ -45,7 +45,11 @@ function host(files: Files) {
   program("systemctl", SYSTEMCTL);
   const run = (script: string) =>
     sh(
-      etcdScriptText(MEMBER, `cd ${folder}; ${PATHS}\nask() { cat answer; }\n${script}`, VARIABLES),
+      etcdScriptText(
+        MEMBER,
+        `cd ${folder}; ${PATHS}\ncall_etcdctl() { cat answer; }\n${script}`,
+        VARIABLES,
+      ),
     );
   const unitAfter = (script: string): string => {
     const { status, stdout, stderr } = run(`${script}; print_packaged_enablement`);

@@ -25,7 +25,7 @@ describe("diagnosing an etcd member that does not respond over TLS", () => {
     );
     writeFileSync(join(folder, "n"), "0\n");
     const { status, stdout } = sh(
-      `${readScript(SCRIPT)}\ntls_problem etcdctl https://127.0.0.1:2379`,
+      `${readScript(SCRIPT)}\nprint_tls_problem etcdctl https://127.0.0.1:2379`,
     );
     assert.equal(status, 0);
     return { said: stdout, calls: Number(readFileSync(join(folder, "n"), "utf8")) };

@@ -116,7 +116,7 @@ describe("the components of Swarm mode", () => {
     const says = (encrypted: boolean, state: string) =>
       run("sh", [
         "-c",
-        `ENCRYPTED=${encrypted}\n${script}\nrefuse() { echo "$1"; exit 1; }\nmodule_state() { echo ${state}; }\nrequire_encryption`,
+        `ENCRYPTED=${encrypted}\n${script}\nrefuse() { echo "$1"; exit 1; }\nprint_module_state() { echo ${state}; }\nrequire_encryption`,
       ]).catch(({ stdout }: { readonly stdout: string }) => stdout);
     assert.match(await says(true, "missing"), /^the kernel of \S+ has no ESP \(esp4\)/);
     for (const [encrypted, state] of [
