@@ -4,11 +4,19 @@
 #   the command line  print_etcd_arguments
 #   the start         start_member, which runs that command line with systemd or nohup
 #
-# The member's unit is $UNIT, dockernet-etcd-NAME. Its folder $STATE, in /var/lib, holds etcd's data
-# and this script's records. Its certificates are in $CERTIFICATES, in /etc.
+# Names from common.sh and names.sh:
+#   UNIT, UNIT_FILE  the systemd unit dockernet-etcd-NAME, and its file in /etc/systemd/system
+#   STATE            /var/lib/$UNIT, with etcd's data and this script's records
+#   PRIVATE          /var/lib/private/$UNIT, to which systemd makes $STATE a symlink
+#   CERTIFICATES     /etc/$UNIT, with a subfolder for each set of certificates
+#   LOG              etcd's output under nohup
+#   MEMBER_CN        the common name in the certificates of all members
 #
 # The script runs with `set -e`. check refuses an update that cannot succeed, up creates or updates
-# the member, holds reports drift, and down deletes the member (verbs.sh). There are two more verbs:
+# the member, holds reports drift, and down deletes the member (verbs.sh). If the first up fails,
+# down undoes its work. If a later up fails to restart etcd with a new configuration, the data
+# stays, and under systemd the member rolls back to its previous unit, version and certificates.
+# There are two more verbs:
 #   look NAME...  runs read-only checks (look.sh): programs, supervisor, address, owner, data,
 #                 ports, package, archive
 #   owned         prints the members on this host and their owners (ownership.sh); needs no
@@ -31,8 +39,8 @@
 #   ALONE                   the member to recover a lost quorum from (alone.sh); may be empty
 #   FLAGS                   additional etcd flags; may be empty
 #   OWNER                   project/stack; may be empty
-#   DISK                    not read; the id of the host's disk, which shows in the Pulumi state
-#                           that the member has joined with that disk
+#   DISK                    the id of the host's disk. The script ignores DISK, and Pulumi's state
+#                           records through DISK with which disk the member has joined
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/look.sh
@@ -54,7 +62,7 @@ SUBJECT="etcd member ${NAME-}"
 
 check() {
   : "${NAME:?}" "${TOKEN:?}"
-  as_root
+  as_root # Refuses unless the script runs as root.
   check_programs
   check_supervisor
   check_address # This host has ADDRESS.
@@ -72,7 +80,9 @@ up() {
   save_certificates
   read_own_urls # Sets own_client_url and own_peer_url.
   save_owner_marks
-  if has_data; then existed; fi # A failed up must not delete data that it did not create.
+  if has_data; then
+    existed # Tells verbs.sh not to call down if this up fails, because down deletes the data.
+  fi
   prepare_host
   if has_data; then prepare_change; fi
   install_etcd
@@ -87,8 +97,8 @@ up() {
 
 holds() {
   as_root
-  holds_data # The data is there, and etcd can use it.
-  holds_certificates
+  holds_data         # The data is there, and etcd can use it.
+  holds_certificates # The certificates are there. Sets tls_folder.
   read_own_urls
   holds_ports         # No other process has taken the member's ports.
   "holds_$SUPERVISOR" # holds_systemd or holds_nohup: etcd runs, and its unit is unchanged.
@@ -101,14 +111,17 @@ holds() {
 down() {
   : "${NAME:?}"
   as_root
-  refuse_if_data unmounted unreadable     # Data that is out of reach would be left behind.
+  # Data that is unmounted or unreadable would be left behind.
+  refuse_if_data unmounted unreadable
   if is_foreign_member; then return 0; fi # Another cluster's member of this name stays.
   refuse_if_data read-only
   read_own_urls
   if [ "${VERB-}" = up ]; then
-    leave_cluster_or_refuse # This down undoes a failed first up, and the cluster goes on.
+    # Pulumi has called up, and this down undoes that failed first up. The other members stay, and
+    # could lose their quorum if a member vanished that they still list.
+    leave_cluster_or_refuse
   else
-    try_to_leave_cluster
+    try_to_leave_cluster # Ignores a failure, because in a destroy all members go at once.
   fi
   remove_unit # Also stops etcd.
   stop_nohup
@@ -133,14 +146,15 @@ create_state_folder() (
 save_certificates() {
   tls_folder=
   [ -n "${CERTIFICATE?}" ] || return 0
-  write_certificates "$CERTIFICATES" "${CA:?}" "$CERTIFICATE" "${KEY:?}"
+  write_certificates "$CERTIFICATES" "${CA:?}" "$CERTIFICATE" "${KEY:?}" # Sets tls_folder.
   echo "${OWNER-}" >"$CERTIFICATES/owner"
 }
 
 save_owner_marks() {
   echo "$TOKEN" >"$STATE/token"
   echo "${OWNER-}" >"$STATE/owner"
-  # The down that 1.4.0 has recorded for a replaced VM reads this file, and then spares this member.
+  # Pulumi's state may still have a down of dockernet 1.4.0 for this VM's predecessor. That down
+  # reads the VM's serial from this file, and then spares this member.
   echo "${dockernet_machine-}" >"$STATE/machine"
 }
 
@@ -154,10 +168,12 @@ prepare_host() {
 
 # Notes what a change of an existing member needs to know about the time before the change.
 prepare_change() {
-  cluster_urls=$own_client_url # The next step asks the cluster through this member.
-  read_cluster_baseline        # A change that fails elsewhere from now on cancels this change.
-  record_v2_use                # etcd 3.6 cannot take over a cluster that has served the v2 API.
-  restore_bootstrap_flags      # Recreates $STATE/bootstrap if that file is missing.
+  # The members restart one at a time, and a member whose restart fails notes that in etcd. This
+  # member reads etcd's revision now, and does not restart if such a note appears while it waits.
+  cluster_urls=$own_client_url
+  read_cluster_baseline
+  record_v2_use           # etcd 3.6 cannot take over a cluster that has served the v2 API.
+  restore_bootstrap_flags # Recreates $STATE/bootstrap if that file is missing.
 }
 
 install_etcd() {
@@ -198,7 +214,7 @@ print_etcd_arguments() {
     "--data-dir $STATE/data${v2_flag:+ $v2_flag}${tls_flags:+ $tls_flags}${FLAGS:+ $FLAGS}"
 }
 
-# The flags point to a copy of the certificates, because only root can read the originals.
+# Only root can read $tls_folder, so each start of etcd copies the certificates to $STATE/tls.
 print_tls_flags() {
   local copy="$STATE/tls"
   [ -n "$tls_folder" ] || return 0

@@ -12,8 +12,9 @@
 # shellcheck source=components/overlay-network/settled.sh
 . ./settled.sh
 
-# repair_after_address_change NETWORK_ID
-repair_after_address_change() {
+# restart_containers_if_host_has_moved NETWORK_ID: restarts nothing unless this host sends to a
+# former address, or a container has lost its endpoint in the store.
+restart_containers_if_host_has_moved() {
   local containers
   [ -n "${ADDRESSES:-}" ] || return 0
   containers=$(list_network_containers) || exit

@@ -3,12 +3,16 @@
 # prints the network's id. This script runs on the first engine. The other engines read the network
 # from the store, and run visible.sh.
 #
+# The script runs with `set -e`, and check always runs before up (verbs.sh). `refuse` ends the
+# script with an error.
+#
 # Variables:
 #   NAME        name of the network
 #   SUBNET      IPv4 subnet of the network
 #   LABELS      labels of the network, one per line; they name the environment that owns it
 #   STORE       the cluster store URL that the engine must report
-#   CLUSTER     token of the etcd cluster; unused here, but a new token replaces the network
+#   CLUSTER     token of the etcd cluster. The script ignores CLUSTER, and Pulumi replaces the
+#               network if CLUSTER changes
 #   ADDRESS     the address that this engine advertises; if empty, no endpoints are released
 #   ADDRESSES   the addresses of all live engines; if empty, no host counts as gone or moved
 #   MTU         the MTU that the user configured; if empty, the smallest MTU of the hosts is used
@@ -40,7 +44,7 @@ check() {
 up() {
   local network_id
   # Before 23.0, a dockerd thread can get stuck when this host's last container leaves the network.
-  # The restart happens only while no container of this host is on the network.
+  # Only a restart of the engine helps, and only while no container of this host is on the network.
   restart_engine_if_thread_is_stuck
   network_id=$(print_network_id) || exit
   if [ -z "$network_id" ]; then
@@ -49,12 +53,13 @@ up() {
   fi
   # A crash or a lost host leaves endpoints in the store, which block their containers' names.
   release_stale_endpoints "$network_id"
-  # This restarts the network's containers, and if necessary the engine, if a host has moved.
-  repair_after_address_change "$network_id"
+  # If this engine still sends packets to that host's former address, the engine restarts too.
+  restart_containers_if_host_has_moved "$network_id"
   echo "$network_id"
 }
 
-# `lost` and `drifted` end the probe. After `lost`, the next up prints a different id.
+# Drift ends the probe, and makes Pulumi run up again. `lost` reports drift after which up prints
+# another id, so the network's containers are replaced too.
 holds() {
   local recorded_id="$PULUMI_COMMAND_STDOUT" # The output of the last up.
   local network_id
@@ -66,8 +71,8 @@ holds() {
     check_network_is_ours
     lost "it was recreated"
   fi
-  # A stuck thread can also hide the network, and up repairs that. So this comes before the error.
   report_drift_if_thread_is_stuck
+  # A network that only the store has is an error, unless the cause was a stuck thread.
   [ -n "$network_id" ] || refuse "its store has it, and the engine does not show it"
 }
 
@@ -91,8 +96,8 @@ check_cluster_store() {
 
 check_network_is_ours() { is_our_network || refuse_foreign_object network "$NAME"; }
 
-# Succeeds if the network is an overlay network in a cluster store (scope global), with exactly
-# SUBNET and LABELS. Exits if the engine cannot tell.
+# Succeeds if the network is an overlay network in a cluster store (scope global), with SUBNET,
+# with LABELS and with no other label. Exits if the engine cannot tell.
 is_our_network() {
   local summary
   summary=$(inspect_network '{{.Driver}} {{.Scope}}{{range .IPAM.Config}} {{.Subnet}}{{end}}') ||

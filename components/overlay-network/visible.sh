@@ -23,7 +23,7 @@ up() {
   restart_engine_if_thread_is_stuck
   await_network
   release_stale_endpoints "$ID"
-  repair_after_address_change "$ID"
+  restart_containers_if_host_has_moved "$ID"
   echo "$ID"
 }
 

@@ -21,8 +21,10 @@
 . ./rules.sh
 
 # Sets these variables:
-#   is_in_cluster     `no` if the engine is known to be in no cluster of this KIND; otherwise `yes`
-#   member_addresses  the addresses of the cluster's members; empty if the engine cannot list them
+#   is_in_cluster     `no` if the engine is in no swarm (KIND swarm), or has not got a cluster store
+#                     from dockernet (KIND store). Otherwise `yes`, also if the engine is stopped
+#   member_addresses  the members that this engine knows of; empty if the engine is stopped, is in
+#                     no cluster, or the cluster is in doubt
 #   cluster_doubt     why the cluster may not be the declared cluster; otherwise empty
 # shellcheck disable=SC2034 # used by the including script
 read_cluster() {
@@ -40,7 +42,7 @@ read_cluster() {
 read_swarm_cluster() {
   local advertised # "ADDRESS DATA_ADDRESS" of the engine in its swarm; empty without a swarm
   if ! advertised=$(print_swarm_addresses 2>/dev/null); then
-    set_doubt_unless_guarded "the engine does not answer; start the engine"
+    set_doubt_unless_claimed "the engine does not answer; start the engine"
   elif [ -z "$advertised" ]; then
     is_in_cluster=no
     if may_be_in_store_cluster; then
@@ -52,7 +54,7 @@ read_swarm_cluster() {
     cluster_doubt="the swarm uses the address ${advertised% *} and the data address ${advertised#* }; declare these addresses"
   elif ! member_addresses=$(list_swarm_members); then
     member_addresses=
-    set_doubt_unless_guarded "the engine cannot list the swarm's nodes; docker info says why"
+    set_doubt_unless_claimed "the engine cannot list the swarm's nodes; docker info says why"
   fi
 }
 
@@ -69,14 +71,14 @@ read_store_cluster() {
   elif is_gossiping; then
     member_addresses=$(list_gossip_peers) || exit # Reads the live engines from Docker's log.
   else
-    set_doubt_unless_guarded "the engine has not joined the other engines; start the engine and etcd"
+    set_doubt_unless_claimed "the engine has not joined the other engines; start the engine and etcd"
   fi
 }
 
-# set_doubt_unless_guarded DOUBT: sets cluster_doubt, unless this host already has a claim. A
+# set_doubt_unless_claimed DOUBT: sets cluster_doubt, unless this host already has a claim. A
 # cluster that has worked behind the guard must not lose the guard because its engine is stopped.
 # shellcheck disable=SC2034 # used by the including script
-set_doubt_unless_guarded() {
+set_doubt_unless_claimed() {
   local claims
   claims=$(print_claims) || exit # The text of all stacks' claims on this host.
   [ -n "$claims" ] || cluster_doubt=$1
@@ -97,7 +99,8 @@ may_be_in_store_cluster() {
 is_swarm_made_by_dockernet() {
   local data_folder
   data_folder=$(ask_engine info --format '{{.DockerRootDir}}') || exit
-  [ -n "$data_folder" ] || refuse_unanswered "" # Some docker commands succeed without an engine.
+  # Some versions of docker succeed without an engine, and then print no error either.
+  [ -n "$data_folder" ] || refuse_unanswered ""
   [ -d "$data_folder/dockernet-swarm" ]
 }
 
@@ -106,14 +109,14 @@ is_swarm_made_by_dockernet() {
 # unless the node is active, and answers. try_engine runs docker with a time limit.
 list_swarm_members() {
   local format='{{.Swarm.LocalNodeState}} {{.Swarm.ControlAvailable}}'
-  local answer state is_manager manager_endpoints
+  local answer state is_manager manager_endpoints endpoint
   answer=$(try_engine info --format "$format {{range .Swarm.RemoteManagers}}{{.Addr}} {{end}}") ||
     return
   read -r state is_manager manager_endpoints <<EOT
 $answer
 EOT
   [ "$state" = active ] || return 1
-  echo "$manager_endpoints " | sed 's/:[0-9]* / /g' || return # Drops the port of each endpoint.
+  for endpoint in $manager_endpoints; do echo "${endpoint%:*}"; done
   case $is_manager in
   true) list_node_addresses ;;
   false) list_network_peers ;;

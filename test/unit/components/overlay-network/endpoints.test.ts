@@ -120,7 +120,7 @@ describe("repairing an engine that sends packets to another host's old address",
     const fakes = `is_forwarding_to_former_address() { :; }
       restart_engine() { ${restart}; }; await_gossip() { docker gossips; }`;
     const { status } = sh(
-      `set -eu\nNAME=demo ADDRESSES=${HERE}\n${script}\n${fakes}\nrepair_after_address_change n1`,
+      `set -eu\nNAME=demo ADDRESSES=${HERE}\n${script}\n${fakes}\nrestart_containers_if_host_has_moved n1`,
     );
     return { status, log: readFileSync(join(folder, "docker.log"), "utf8") };
   }
