@@ -89,7 +89,7 @@ join_cluster() {
     sleep 1
     paused_sec=$((paused_sec + 1))
   done
-  refuse "the cluster has refused to add this member for $CATCH_UP_SEC s: $(cat "$STATE/refusal")"
+  refuse "the cluster has refused to add this member for more than $CATCH_UP_SEC s: $(cat "$STATE/refusal")"
 }
 
 try_to_join() {

@@ -23,8 +23,8 @@
 # Sets these variables:
 #   is_in_cluster     `no` if the engine is in no swarm (KIND swarm), or has not got a cluster store
 #                     from dockernet (KIND store). Otherwise `yes`, also if the engine is stopped
-#   member_addresses  the members that this engine knows of; empty if the engine is stopped, is in
-#                     no cluster, or the cluster is in doubt
+#   member_addresses  the members that this engine knows of; empty if they cannot be listed, or if
+#                     the engine is in no cluster, or the cluster is in doubt
 #   cluster_doubt     why the cluster may not be the declared cluster; otherwise empty
 # shellcheck disable=SC2034 # used by the including script
 read_cluster() {
@@ -69,7 +69,8 @@ read_store_cluster() {
       cluster_doubt="the engine is in a cluster that dockernet did not make"
     fi
   elif is_gossiping; then
-    member_addresses=$(list_gossip_peers) || exit # Reads the live engines from Docker's log.
+    # The live engines are in Docker's log. Without the log, the members count as unknown.
+    member_addresses=$(list_gossip_peers) || member_addresses=
   else
     set_doubt_unless_claimed "the engine has not joined the other engines; start the engine and etcd"
   fi

@@ -147,20 +147,21 @@ leave_swarm() {
   # An engine must be able to leave even if it is too broken to tell its node's id.
   node_id=$(print_node_id) || node_id=
   messages=$(run_docker swarm leave --force 2>&1) || :
-  if contains "$messages" "context deadline exceeded"; then finish_leaving "$node_id"; fi
+  # The engine waits 15 s for tasks that are starting or stopping, then stops its swarm node but
+  # keeps the swarm's data and stays active. A second leave has no node to wait for and succeeds.
+  if contains "$messages" "context deadline exceeded"; then
+    if messages=$(run_docker swarm leave --force 2>&1); then remove_task_containers "$node_id"; fi
+  fi
   await 30 has_left_swarm ||
     refuse "it did not leave its swarm (docker swarm leave --force): ${messages##*"$NEWLINE"}"
   swarm_state=inactive
   remove_leftover_networks
 }
 
-# finish_leaving NODE_ID: completes a `docker swarm leave` that timed out. The engine waits 15 s for
-# tasks that are starting or stopping, then stops its swarm node but keeps the swarm's data and
-# stays active. A second leave has no node to wait for and succeeds. By then the engine has
-# forgotten the node id, so this function removes the containers of the node's tasks.
-finish_leaving() {
+# remove_task_containers NODE_ID: at a second leave, the engine has forgotten its node's id, and so
+# keeps the containers of the node's tasks.
+remove_task_containers() {
   local containers container
-  run_docker swarm leave --force >/dev/null 2>&1 || return 0 # The caller checks the state.
   [ -n "$1" ] || return 0
   containers=$(ask_engine ps --all --quiet --filter "label=com.docker.swarm.node.id=$1") || exit
   for container in $containers; do
