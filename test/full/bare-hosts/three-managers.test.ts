@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { eventually } from "../../support/assertions.ts";
 import { authorizeKeysScript } from "../../support/hosts/colleague.ts";
 import {
   GUIDE,
@@ -77,6 +78,8 @@ describe("a project from the template with three managers", function () {
   it("keeps the swarm, the overlay and the rows when two managers are lost", async () => {
     await lose("h1", "rebuild");
     await lose("h3", "replace");
+    // A leader that has lost its quorum goes on answering for up to 20 s.
+    await eventually(() => assert.rejects(onSurvivor("docker node ls")), 60_000, 1_000);
     const refused = await refusal(`host=node1; ${RECOVER}`);
     const printed = await runs(`host=node1; ${RECOVER} ${suggested("--lost", refused)}`);
     await onSurvivor(
