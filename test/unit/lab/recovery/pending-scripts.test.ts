@@ -109,6 +109,7 @@ describe("a pending creation of a script", () => {
     assert.deepEqual(abandonedCreations(operations, new Set()), ["step", "dockern"]);
     const declared = new Set([keyOf(REMOTE_COMMAND, "step")]);
     assert.deepEqual(abandonedCreations(operations, declared), ["dockern"]);
+    assert.deepEqual(abandonedCreations([{ type: "creating", resource: PARENT }], new Set()), []);
   });
 });
 
