@@ -56,7 +56,7 @@ export function abandonedCreations(
   const urns = operations
     .filter(({ type, resource }) => type === "creating" && isOurs(resource))
     .map(({ resource }) => resource.urn)
-    // A component creates no object itself, and the labs' records do not note their declaration.
+    // A component creates no object itself, so a pending component leaves nothing behind.
     .filter((urn) => !typeIn(urn).startsWith("dockernet:"))
     .filter((urn) => !declared.has(keyOf(typeIn(urn), nameIn(urn))));
   return [...new Set(urns.map(nameIn))];

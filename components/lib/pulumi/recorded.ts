@@ -34,7 +34,7 @@ export const recordedState = perRun(async (): Promise<readonly StoredResource[]>
   for (let attempt = 1; ; attempt += 1) {
     const state = await readState().catch((error: Error) => error);
     if (!(state instanceof Error)) return state;
-    // After a failed step, the state is out of reach, and that step's error is the news.
+    // Pass gRPC's error on unchanged, so that it is not printed below the failed step's error.
     if (hasUpdateEnded()) throw state;
     if (attempt === READ_ATTEMPTS || !hasMetWrite(state)) {
       throw refusal(`cannot read the stack's state: ${state.message}`);
