@@ -44,6 +44,8 @@ export interface Arguments {
   readonly lanes: number;
   /** True if the suites run one at a time on this machine's engine, instead of in lanes. */
   readonly isSerial: boolean;
+  /** True for `--gate` and `--release`, which also fail on the findings of an untested linter. */
+  readonly isStrict: boolean;
   readonly savesDurations: boolean;
 }
 
@@ -94,6 +96,7 @@ export function readArguments(args: readonly string[] = process.argv.slice(2)): 
       filter,
       lanes,
       isSerial: values.serial ?? false,
+      isStrict: tier === "gate" || tier === "release",
       savesDurations: values["save-durations"] ?? false,
     };
   } catch (error) {

@@ -1,11 +1,10 @@
-import { globSync, readdirSync } from "node:fs";
-import { join } from "node:path";
+import { globSync } from "node:fs";
 import pMap from "p-map";
 import { errorTail } from "../../components/lib/util/run.ts";
 import { go, goProgramNamed } from "../../offline/build.ts";
-import { PROJECT } from "../../toolchain/environment.ts";
 import { stream, which } from "../../toolchain/run.ts";
-import { type Count, sum, timed } from "./count.ts";
+import { type Count, countCommand, sum, timed } from "./count.ts";
+import { lintScripts, projectScripts } from "./linters.ts";
 import { type Run, runSuite } from "./mocha.ts";
 
 /**
@@ -13,11 +12,10 @@ import { type Run, runSuite } from "./mocha.ts";
  * mocha files.
  */
 export const TOOL_STAGES: Readonly<Record<string, (run: Run) => Promise<Count>>> = {
-  lint: () =>
-    commands([
-      ["biome", "ci", "--error-on-warnings", "."],
-      ["shellcheck", ...scripts()],
-      ["shfmt", "-i", "2", "-d", ...scripts()],
+  lint: async ({ isStrict = false }) =>
+    sum([
+      await commands([["biome", "ci", "--error-on-warnings", "."]]),
+      await lintScripts(projectScripts(), isStrict),
     ]),
   types: () => commands([["tsc", "--noEmit"]]),
   providers: testProviders,
@@ -30,23 +28,6 @@ export async function runToolStages(names: readonly string[], run: Run): Promise
     const result = await timed(name, check(run));
     if (!run.signal.aborted) run.onResult?.(result);
   });
-}
-
-/** Returns the paths of all shell scripts in the project, including the files in .ci. */
-function scripts(): string[] {
-  const foreign = new Set([".git", ".dockernet", "dist", "node_modules"]);
-  const folders = readdirSync(PROJECT, { withFileTypes: true }).filter((entry) =>
-    entry.isDirectory(),
-  );
-  return folders
-    .filter(({ name }) => !foreign.has(name))
-    .flatMap(({ name }) =>
-      readdirSync(join(PROJECT, name), { recursive: true, withFileTypes: true }),
-    )
-    .filter(
-      (entry) => entry.isFile() && (entry.name.endsWith(".sh") || entry.parentPath.endsWith(".ci")),
-    )
-    .map((entry) => join(entry.parentPath, entry.name));
 }
 
 /**
@@ -90,11 +71,7 @@ async function commands(lines: readonly (readonly string[])[]): Promise<Count> {
   for (const [program = "", ...args] of lines) {
     const code = await stream(program, args);
     const title = [program, ...args].join(" ").slice(0, 80);
-    counts.push(
-      code === 0
-        ? { passed: 1, failures: [] }
-        : { passed: 0, failures: [{ title, reason: `ended with the exit code ${code}` }] },
-    );
+    counts.push(countCommand(title, code));
   }
   return sum(counts);
 }

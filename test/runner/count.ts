@@ -17,6 +17,12 @@ export const sum = (counts: readonly Count[]): Count => ({
   failures: counts.flatMap(({ failures }) => failures),
 });
 
+/** Counts a tool's command as one test. */
+export const countCommand = (title: string, exitCode: number): Count =>
+  exitCode === 0
+    ? { passed: 1, failures: [] }
+    : { passed: 0, failures: [{ title, reason: `ended with the exit code ${exitCode}` }] };
+
 export const show = ({ passed, failures }: Count): string =>
   `${passed} passed, ${failures.length} failed`;
 

@@ -12,6 +12,11 @@ export interface Run {
   /** Mocha's options that select tests by their titles. */
   readonly filter: readonly string[];
   /**
+   * True if a linter's findings fail the run, whichever version of the linter is installed.
+   * @default false
+   */
+  readonly isStrict?: boolean;
+  /**
    * Aborting this signal interrupts each suite's current test. Mocha's hooks still run and clean
    * up.
    */

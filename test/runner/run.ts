@@ -44,7 +44,7 @@ const TOOLS: readonly (readonly [RegExp, readonly Tool[]])[] = [
 await main(async () => {
   process.chdir(PROJECT);
   const args = readArguments();
-  const { mode, filter } = args;
+  const { mode, filter, isStrict } = args;
   const source = await sourceFingerprint(PROJECT);
   if (mode === "resume" && source === undefined)
     throw new SetupError("--resume needs a git clone, to notice changes");
@@ -60,7 +60,9 @@ await main(async () => {
       toolchain ??= await setUp(["curl", "nft", "python3", "shfmt", "tcpdump"], [compose]).then(
         toolchainFingerprint,
       );
-    const results = resultsIn(RESULTS, { source, toolchain: toolchain ?? "static" }, mode);
+    // A strict run must not resume from the result of a run that has excused a linter.
+    const checkedWith = toolchain ?? (isStrict ? "static-strict" : "static");
+    const results = resultsIn(RESULTS, { source, toolchain: checkedWith }, mode);
     const due = phase.names.filter(results.isDue);
     shown.push(
       ...phase.names
@@ -81,6 +83,7 @@ await main(async () => {
       console.log(`\n${phase.title}: ${possible.length} to run`);
       await runPhase(phase, possible, expectedDurations(results), args, {
         filter,
+        isStrict,
         signal,
         onResult,
       });

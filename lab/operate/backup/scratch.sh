@@ -41,7 +41,7 @@ scratch_listens() {
 # beside FUNCTION ARGUMENT...: calls a function of client.sh so that its curl and etcdctl run in the
 # temporary etcd's network namespace. This works by overriding `curl` and `timeout`, since client.sh
 # always runs etcdctl under `timeout`.
-# shellcheck disable=SC2317 # called by that function
+# shellcheck disable=SC2317,SC2329 # called by that function
 beside() (
   curl() { enter curl "$@"; }
   timeout() { enter timeout "$@"; }
