@@ -4,8 +4,11 @@ import { errorTail, run } from "../components/lib/util/run.ts";
 import { runOrUndefined, which } from "./run.ts";
 import { SetupError, say } from "./step.ts";
 
-/** How long to wait for another apt process to release apt's locks. */
-const LOCK_TIMEOUT_MS = 300_000;
+/**
+ * How long to wait for another apt process, such as a new machine's first unattended upgrade, to
+ * release apt's locks. Hosts wait as long (components/host-script/apt.sh).
+ */
+const LOCK_TIMEOUT_MIN = 10;
 
 /**
  * Throws a {@link SetupError} unless this process can install Debian packages, which requires root
@@ -40,7 +43,7 @@ function distribution(): string {
  */
 export async function aptInstall(packages: readonly string[]): Promise<void> {
   const install = ["install", "--no-install-recommends", ...packages];
-  const until = Date.now() + LOCK_TIMEOUT_MS;
+  const until = Date.now() + LOCK_TIMEOUT_MIN * 60_000;
   try {
     if ((await runOrUndefined("apt-get", ["-qq", ...install, "--simulate"])) === undefined)
       await aptGet(["update"], until);
@@ -71,7 +74,8 @@ async function aptGet(args: readonly string[], until: number): Promise<void> {
     } catch (error) {
       const lockError = /Could not get lock .*/.exec(errorTail(error))?.[0];
       if (lockError === undefined || Date.now() > until) throw error;
-      if (!isRetry) say(`apt-get ${args[0]} is waiting for another apt process: ${lockError}`);
+      const waits = `waits up to ${LOCK_TIMEOUT_MIN} minutes for another apt process`;
+      if (!isRetry) say(`apt-get ${args[0]} ${waits}: ${lockError}`);
       await setTimeout(2_000);
     }
   }
