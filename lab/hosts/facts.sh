@@ -89,6 +89,7 @@ system() {
   echo "hostname $(hostname 2>/dev/null || cat /proc/sys/kernel/hostname)"
   echo "machine-id $(cat /etc/machine-id 2>/dev/null)"
   for name in ${MODULES-}; do echo "module.$name $(print_module_state "$name")"; done
+  [ -d /proc/sys/net/bridge ] || echo "bridge-filter off"
   echo "forward $(cat /proc/sys/net/ipv4/ip_forward)"
   awk '$1 == "MemAvailable:" { print "memory", $2 }' /proc/meminfo
   for folder in /etc /usr/local /var/lib; do [ -w "$folder" ] || echo "unwritable $folder"; done

@@ -5,6 +5,8 @@ export const UNTIL_BOOT = {
     "the change lasts until the next boot, so also make the change in the file from which the " +
     "host loads its rules, such as /etc/iptables/rules.v4 or /etc/nftables.conf",
   setting: "the setting lasts until the next boot, so also put the setting into /etc/sysctl.d",
+  module:
+    "the module is loaded until the next boot, so also put its name into a file in /etc/modules-load.d",
   network:
     "the change lasts until the next boot, so also make the change in the host's network configuration",
 } as const;

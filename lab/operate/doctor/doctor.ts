@@ -16,7 +16,7 @@ import { lostSettingsProblem } from "../../../stacks/settings/displaced.ts";
 import { clusterSettings } from "../../../stacks/settings/etcdCluster.ts";
 import { usesLocalEngine } from "../../../stacks/settings/hostNeeds.ts";
 import { accessToOwnHost } from "../../../stacks/settings/hosts.ts";
-import { labsOn, usesWorkstation } from "../../../stacks/settings/placement.ts";
+import { hostsOf, labsOn, usesWorkstation } from "../../../stacks/settings/placement.ts";
 import { nodeNames } from "../../../stacks/settings/practiceNodes.ts";
 import { publicAddressWarnings } from "../../../stacks/settings/publicAddresses.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
@@ -57,7 +57,7 @@ import { judgePlacement } from "./placement.ts";
 import { hasHadQuorum, judgeQuorum, memberStatesOf } from "./quorum.ts";
 import { readDeployment, type StackInspection } from "./state.ts";
 import { judgeStoredKeys } from "./storedKeys.ts";
-import { judgeProxies, judgeRoot, judgeSystem } from "./system.ts";
+import { judgeBridgeFilter, judgeProxies, judgeRoot, judgeSystem } from "./system.ts";
 import { judgeMachines, judgeVms, VM_FACTS } from "./vms.ts";
 import { runsClusterStore } from "./wayToSwarm.ts";
 
@@ -193,6 +193,8 @@ export function judgeWorkstation(
   ];
   if (onVms(config)) findings.push(...judgeVms(facts, config.nodes.count));
   if (onContainers(config)) findings.push(...judgeSelinux(facts));
+  const labsOnNodes = labs.filter((lab) => hostsOf(config, lab) !== undefined);
+  if (onContainers(config) && needEngine(labsOnNodes)) findings.push(...judgeBridgeFilter(facts));
   findings.push(...judgeMachines(machinesNow(config, vms, facts), config.identity.stack));
   if (needEngine(labs)) findings.push(...judgeFirewall(facts));
   findings.push(...judgeProxies(facts));

@@ -67,6 +67,26 @@ function withoutModule(name: string): Finding {
   return level("kernel-module", `the kernel has no module ${name}`, fix);
 }
 
+/**
+ * Warns if the kernel has br_netfilter, but has not loaded the module. A current Docker loads the
+ * module only for a network that needs it, and the engine in a container cannot load any module.
+ */
+export function judgeBridgeFilter(facts: Facts): Finding[] {
+  const isLoadable = facts.get("module.br_netfilter") === "there";
+  if (!isLoadable || facts.get("bridge-filter") !== "off") return [];
+  return [
+    warning("bridge-filter", "the kernel module br_netfilter is not loaded", {
+      why:
+        "a practice node cannot load the module, " +
+        "so its containers can reach each other through docker_gwbridge, unlike on a real host",
+      fix: "modprobe br_netfilter",
+      caution:
+        "this machine's iptables rules then also filter the traffic within each of its bridges; " +
+        UNTIL_BOOT.module,
+    }),
+  ];
+}
+
 /** Checks that the current user is root, for each lab whose scripts need root. */
 export function judgeRoot(facts: Facts, labs: readonly LabName[]): Finding[] {
   const [uid, name] = facts.get("user")?.split(" ") ?? [];

@@ -179,6 +179,16 @@ const HOSTS: readonly (readonly [what: string, Facets, ...expected: string[]])[]
   ],
   ["a kernel without veth", { "module.veth": "missing" }, "problem kernel-module"],
   ["a kernel without br_netfilter", { "module.br_netfilter": "missing" }, "warning kernel-module"],
+  [
+    "practice nodes, and br_netfilter not loaded",
+    { "bridge-filter": "off" },
+    "warning bridge-filter",
+  ],
+  [
+    "practice nodes, and no br_netfilter to load",
+    { "bridge-filter": "off", "module.br_netfilter": "missing" },
+    "warning kernel-module",
+  ],
   ["an unknown vxlan module state", { "module.vxlan": undefined }, "skipped kernel-module"],
   ["an engine, but no ping", { ping: "missing" }, "warning ping"],
   ["IP forwarding turned off", { forward: "0" }, "problem ip-forward"],
