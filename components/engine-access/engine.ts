@@ -24,6 +24,8 @@ import {
 } from "./engineShell.ts";
 
 const TIMEOUT_MS = 60_000;
+/** How dash and bash report that the docker command is missing. */
+const DOCKER_NOT_FOUND = /: docker: (command )?not found$/;
 
 /** Nothing changes during a preview, so a preview asks each question once. */
 interface Previewed {
@@ -221,11 +223,21 @@ export class Engine extends EngineReader {
     return runCommand(this.askingShell, words, { timeoutMs }).catch((error: CommandFailure) => {
       // The error's default message begins with the whole command line, so replace the message
       // with just the cause.
-      const lastLine = error.stderr?.trim().split("\n").at(-1);
       const cause =
-        error instanceof TimeoutError ? `no answer within ${timeoutMs / 1000} s` : lastLine;
+        error instanceof TimeoutError
+          ? `no answer within ${timeoutMs / 1000} s`
+          : this.causeIn(error.stderr);
       throw Object.assign(error, cause ? { message: cause.replace(/\p{Cc}/gu, "") } : {});
     });
+  }
+
+  private causeIn(stderr = ""): string | undefined {
+    const lastLine = stderr.trim().split("\n").at(-1) ?? "";
+    if (!DOCKER_NOT_FOUND.test(lastLine)) return lastLine;
+    // On a bare host, a `DockerEngine` of the same update may be about to install Docker.
+    return this.sshAddress === undefined
+      ? "the docker command is not installed on this machine"
+      : "Docker is not installed yet";
   }
 }
 

@@ -6,6 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { Engine } from "../../../../components/engine-access/engine.ts";
 import { engineShellOf } from "../../../../components/engine-access/engineShell.ts";
 import { RemoteEngine } from "../../../../components/RemoteEngine.ts";
+import { messageOf } from "../../../support/assertions.ts";
 import { scratchFolder } from "../../../support/workshop.ts";
 import { fakeProgramsOnPath } from "../../fakes.ts";
 import { recordResources } from "../../mocks.ts";
@@ -29,6 +30,16 @@ describe("Engine, which queries the engine of a Docker provider", () => {
     const engine = await engineWith('echo []; echo "cannot connect to $DOCKER_HOST" >&2; exit 1');
     await assert.rejects(engine.inspect("it"), /none\.sock/);
   });
+
+  for (const said of ["main: line 69: docker: command not found", "sh: 69: docker: not found"]) {
+    it(`says that a host has no Docker yet, instead of "${said}"`, async () => {
+      const local = await engineWith(`echo '${said}' >&2; exit 127`);
+      const shell = { ...local.shell, sshHost: "10.0.8.11:22" };
+      const message = await messageOf(new Engine(shell, process.env).inspect("it"));
+      assert.match(message, /not installed yet/);
+      assert.doesNotMatch(message, /69/);
+    });
+  }
 
   it("ignores ssh warnings, but throws unless Docker reports each absent container as missing", async () => {
     const engine = await engineWith(
