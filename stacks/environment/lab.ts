@@ -7,7 +7,7 @@ import type { NetworkPlace } from "../../components/container/parts.ts";
 import { watchDeclarations } from "../../components/lib/pulumi/abandoned.ts";
 import { isEngineNetwork } from "../../components/lib/util/dockerNames.ts";
 import { objectName, ownerLabels } from "../../components/lib/util/identity.ts";
-import type { RemoteEngine } from "../../components/RemoteEngine.ts";
+import { RemoteEngine } from "../../components/RemoteEngine.ts";
 import { withAliasesOutsideLab } from "../compat/firstRelease.ts";
 import { LAB_TYPE, type LabName } from "../labs/index.ts";
 import {
@@ -163,7 +163,7 @@ export class Lab extends pulumi.ComponentResource {
       {},
       {
         dependsOn: dependencies.reservation,
-        transformations: [formerlyOutside, watchDeclarations()],
+        transformations: [aliasOutsideLab(dependencies), watchDeclarations()],
       },
     );
     this.dependencies = dependencies;
@@ -294,5 +294,14 @@ function lookUpNetwork({ name }: NetworkPlace): Network {
 
 const networkOnHost = ({ name }: Network, host = ""): string => `${host}/${name}`;
 
-const formerlyOutside: pulumi.ResourceTransformation = ({ props, opts }) =>
-  opts.parent instanceof Lab ? { props, opts: withAliasesOutsideLab(opts) } : undefined;
+/**
+ * Gives a lab's children the aliases of the first release. The engine of a single-host lab's host
+ * is declared outside all labs, so the same alias would let a lab's engine claim that resource.
+ */
+const aliasOutsideLab =
+  ({ hostsOfSingleHostLabs }: LabDependencies): pulumi.ResourceTransformation =>
+  ({ resource, name, props, opts }) => {
+    if (!(opts.parent instanceof Lab)) return undefined;
+    if (resource instanceof RemoteEngine && hostsOfSingleHostLabs.includes(name)) return undefined;
+    return { props, opts: withAliasesOutsideLab(opts) };
+  };

@@ -35,6 +35,7 @@ export interface HostImages {
 /** What every lab of an environment depends on. */
 export interface LabDependencies extends HostImages {
   readonly identity: Identity;
+  readonly hostsOfSingleHostLabs: readonly string[];
   /**
    * The resources that reserve subnets and host ports. Every resource that uses a subnet or a host
    * port must depend on the reservation.

@@ -2,6 +2,7 @@ import { EngineIdentity } from "../../components/engine-identity/EngineIdentity.
 import { ServiceImage } from "../../components/ServiceImage.ts";
 import { hasEtcdTls } from "../settings/etcdCluster.ts";
 import { usesLocalEngine } from "../settings/hostNeeds.ts";
+import { hostsOfSingleHostLabs } from "../settings/placement.ts";
 import type { Config } from "../settings/resolved.ts";
 import type { HostName, TopologyPart } from "../topology/parts.ts";
 import { type Directions, directionsTo } from "./directions.ts";
@@ -75,6 +76,7 @@ export function createSharedResources(config: Config): SharedResources {
   const image = (service: ServiceName) => imageResource(service).imageId;
   const dependencies = {
     identity,
+    hostsOfSingleHostLabs: hostsOfSingleHostLabs(config),
     reservation,
     image,
     ...hostImages(config, { image, reservation }),

@@ -26,6 +26,13 @@ export function primaryHostOf(config: Labs, lab: LabName): HostName {
   return hosts === "all" ? undefined : hosts?.[0];
 }
 
+/** Returns the hosts that the settings of labs name, as `ports.host` does. */
+export const hostsOfSingleHostLabs = (config: Labs): string[] =>
+  config.labs.flatMap((lab) => {
+    const hosts = hostsOf(config, lab);
+    return hosts === "all" ? [] : (hosts ?? []);
+  });
+
 /** Returns the labs that create objects on the given host. */
 export const labsOn = (config: Labs, on: HostName): LabName[] =>
   config.labs.filter((lab) => {

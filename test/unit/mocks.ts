@@ -135,7 +135,9 @@ export interface Request {
   readonly getProtect: () => boolean;
   readonly getIgnorechangesList: () => string[];
   readonly getAliasesList: () => {
-    readonly getSpec: () => { readonly getName: () => string } | undefined;
+    readonly getSpec: () =>
+      | { readonly getName: () => string; readonly getParenturn: () => string }
+      | undefined;
   }[];
 }
 

@@ -9,7 +9,14 @@ import { parseConfig } from "../../../stacks/settings/config.ts";
 import { reservationsOn } from "../../../stacks/settings/reservations.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { ALL_LABS, buildWithMocks } from "../built.ts";
-import { type Registered, recordResources, resolved, settled, textOf } from "../mocks.ts";
+import {
+  type Registered,
+  type Request,
+  recordResources,
+  resolved,
+  settled,
+  textOf,
+} from "../mocks.ts";
 import { COMPATIBLE_LABS } from "../together.ts";
 
 const BASICS = { project: "dockernet", stack: "basics" };
@@ -37,6 +44,26 @@ describe("the Pulumi program", () => {
       assert.doesNotMatch(JSON.stringify(seen), /Calling \[toString\]/);
     });
   }
+
+  it("gives no resource an alias that is the URN of another resource", async () => {
+    for (const lab of ["overlay", "swarm"]) {
+      const raw = { labs: JSON.stringify([lab, "ports"]), ports: '{"host": "docker-node1"}' };
+      const { requests } = await buildWithMocks("mine", raw);
+      const isOutsideLabs = (parent = "") => /::pulumi:pulumi:Stack::|^$/.test(parent);
+      const outside = requests.filter((each) => isOutsideLabs(each.getParent()));
+      const claiming = requests
+        .filter((each) => !outside.includes(each))
+        .filter((each) =>
+          each.getAliasesList().some((alias) => isOutsideLabs(alias.getSpec()?.getParenturn())),
+        );
+      const keyOf = (request: Request) => `${request.getType()} ${request.getName()}`;
+      assert.ok(claiming.length > 0);
+      assert.deepEqual(
+        claiming.map(keyOf).filter((key) => outside.map(keyOf).includes(key)),
+        [],
+      );
+    }
+  });
 
   it("pins official images by tag and digest, and builds the box and web images", async () => {
     const { seen } = await buildWithMocks("practice", {}, "official");
