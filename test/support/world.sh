@@ -12,6 +12,7 @@
 #   ENGINE_SETTINGS  the engine's daemon.json (default: this machine's daemon.json)
 #   SEED             the data folder of an engine of the same kind, from which the world takes its
 #                    initial images and build cache
+#   SEED_CONTAINERD  the data folder of that engine's containerd, if containerd stores the images
 #   SERVERS          the name servers and package servers that the world may reach, each as
 #                    PROTOCOL:ADDRESS:PORT. Apart from these, only HTTP and HTTPS to public
 #                    addresses leave the machine.
@@ -55,20 +56,51 @@ filter_uplink() {
   iptables -A "$name" -j DROP
 }
 
-# seed: copies the images and the build cache from SEED. Image layers never change, so both engines
-# can share the layer files through hard links. Hard links cannot cross mounts, and an engine
-# bind-mounts its data folder onto itself, so the links are created through a second mount of /. If
-# linking fails, the layers are copied.
+# Gives the world's engine the images and the build cache of SEED.
 seed() {
-  mkdir "$folder/root"
-  # shellcheck disable=SC2016 # the inner shell expands it
-  if ! unshare --mount sh -euc 'mount --bind / "$2/root"; [ "$1" -ef "$2/root$1" ]; cp -al "$2/root$1/overlay2" "$2/root$2/docker/"' \
-    sh "$SEED" "$folder" 2>/dev/null; then
-    rm -rf "$folder/docker/overlay2"
-    # The folder also has a mount of each running container's whole file system.
-    cp -a --one-file-system "$SEED/overlay2" "$folder/docker/"
+  if [ -n "${SEED_CONTAINERD:-}" ]; then
+    seed_containerd_store
+  else
+    share_files "$SEED/overlay2" "$folder/docker"
+    cp -a "$SEED/image" "$folder/docker/"
   fi
-  for part in image buildkit; do [ ! -d "$SEED/$part" ] || cp -a "$SEED/$part" "$folder/docker/"; done
+  [ ! -d "$SEED/buildkit" ] || cp -a "$SEED/buildkit" "$folder/docker/"
+}
+
+# The world's engine starts a containerd of its own, which keeps its data in the engine's folder.
+# containerd writes to its databases in place, so these are copied instead of shared.
+seed_containerd_store() {
+  local store="$folder/docker/containerd/daemon"
+  local content=io.containerd.content.v1.content
+  local snapshotter=io.containerd.snapshotter.v1.overlayfs
+  mkdir -p "$store/$content" "$store/$snapshotter"
+  cp -a "$SEED_CONTAINERD/io.containerd.metadata.v1.bolt" "$store/"
+  # An engine that has never had an image lacks the other files.
+  [ -d "$SEED_CONTAINERD/$content/blobs" ] || return 0
+  share_files "$SEED_CONTAINERD/$content/blobs" "$store/$content"
+  [ -f "$SEED_CONTAINERD/$snapshotter/metadata.db" ] || return 0
+  cp -a "$SEED_CONTAINERD/$snapshotter/metadata.db" "$store/$snapshotter/"
+  share_files "$SEED_CONTAINERD/$snapshotter/snapshots" "$store/$snapshotter"
+}
+
+# share_files SOURCE PARENT: puts the folder SOURCE into PARENT. Image layers never change, so two
+# engines can share their files through hard links. If linking fails, the files are copied.
+share_files() {
+  if link_files "$1" "$2" 2>/dev/null; then return; fi
+  rm -rf "${2:?}/${1##*/}"
+  # The folder of overlay2 also has a mount of each running container's whole file system.
+  cp -a --one-file-system "$1" "$2/"
+}
+
+# link_files SOURCE PARENT: hard links cannot cross mounts, and an engine bind-mounts its data folder
+# onto itself, so the links are created through a second mount of /.
+link_files() {
+  mkdir -p "$folder/root"
+  # shellcheck disable=SC2016 # the inner shell expands it
+  unshare --mount sh -euc '
+    mount --bind / "$3"
+    [ "$1" -ef "$3$1" ]
+    cp -al "$3$1" "$3$2/"' sh "$1" "$2" "$folder/root"
 }
 
 up() {

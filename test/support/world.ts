@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { DEFAULT_ENGINE } from "../../components/lib/util/dockerNames.ts";
 import { run } from "../../components/lib/util/run.ts";
@@ -51,9 +51,9 @@ export async function makeWorld(env: NodeJS.ProcessEnv = {}): Promise<World> {
   };
   process.on("exit", remove);
   try {
-    const seed = env.ENGINE === undefined ? await dataOfEngine() : undefined;
+    const seed = env.ENGINE === undefined ? await seedOfEngine() : undefined;
     const SERVERS = (await outsideServers({ ...process.env, ...env })).join(" ");
-    await run("sh", [WORLD, "up", folder], { env: { ...env, SERVERS, SEED: seed ?? "" } });
+    await run("sh", [WORLD, "up", folder], { env: { ...env, SERVERS, ...NO_SEED, ...seed } });
     if (seed === undefined) await handImages(folder);
   } catch (error) {
     remove();
@@ -62,17 +62,34 @@ export async function makeWorld(env: NodeJS.ProcessEnv = {}): Promise<World> {
   return { scratch, inside: ["sh", WORLD, "run", folder], remove };
 }
 
+/** The variables that tell world.sh where an engine keeps its images and its build cache. */
+interface Seed {
+  readonly SEED: string;
+  readonly SEED_CONTAINERD: string;
+}
+
+const NO_SEED: Seed = { SEED: "", SEED_CONTAINERD: "" };
+
+/** Exists if dockerd has started a containerd of its own, instead of using the machine's service. */
+const OWN_CONTAINERD_SOCKET = "/run/docker/containerd/containerd.sock";
+
 /**
- * Returns the data folder of this machine's engine. Returns undefined unless the storage driver is
- * overlay2, because a second engine can reuse only overlay2 layers.
+ * Returns the data folders of this machine's engine, or undefined if a second engine cannot share
+ * the layers of the storage driver.
  */
-async function dataOfEngine(): Promise<string | undefined> {
-  const [driver, folder] = (
-    await run("docker", ["info", "--format", "{{.Driver}} {{.DockerRootDir}}"])
-  ).split(" ");
-  if (driver !== "overlay2") return undefined;
+async function seedOfEngine(): Promise<Seed | undefined> {
+  const info = await run("docker", ["info", "--format", "{{.Driver}}\n{{.DockerRootDir}}"]);
+  const [driver, rootFolder = ""] = info.split("\n");
   // In a world, the engine's folder is a bind mount of ENGINE_DATA. Hard links need that real path.
-  return process.env.ENGINE_DATA ?? folder;
+  const SEED = process.env.ENGINE_DATA ?? rootFolder;
+  if (driver === "overlay2") return { SEED, SEED_CONTAINERD: "" };
+  // With containerd's image store, the default since Docker 29, the driver is a snapshotter.
+  if (driver !== "overlayfs") return undefined;
+  if (existsSync(OWN_CONTAINERD_SOCKET))
+    return { SEED, SEED_CONTAINERD: join(SEED, "containerd", "daemon") };
+  const settings = await run("containerd", ["config", "dump"]);
+  const [, SEED_CONTAINERD] = /^root = ["'](.+)["']$/m.exec(settings) ?? [];
+  return SEED_CONTAINERD === undefined ? undefined : { SEED, SEED_CONTAINERD };
 }
 
 /**

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { hostAddress } from "../../../components/lib/cidr.ts";
 import { run } from "../../../components/lib/util/run.ts";
+import { debianImage } from "../../../stacks/environment/images.ts";
+import { imagesFrom } from "../../support/images/origin.ts";
 import { workshop } from "../../support/workshop.ts";
 import { makeWorld, type World } from "../../support/world.ts";
 
@@ -12,7 +14,7 @@ const NEIGHBOUR = `ip netns add "$NAME"
   ip -n "$NAME" link set eth0 up
   ip netns exec "$NAME" iptables -A INPUT -i eth0`;
 
-describe("the uplink of a test's world", function () {
+describe("a test's world", function () {
   this.timeout(120_000);
   const { name, subnet } = workshop("lan");
   const env = { NAME: name, NEAR: hostAddress(subnet, 1), FAR: hostAddress(subnet, 2) };
@@ -50,6 +52,15 @@ describe("the uplink of a test's world", function () {
 
   it("lets a connection to the proxy for downloads out", async () => {
     assert.equal(await arrives(world.inside, "echo >/dev/tcp/$FAR/3128"), true);
+  });
+
+  it("has this machine's images, and can run them", async () => {
+    const list = "docker image ls --quiet --no-trunc --filter 'reference=dockernet/*' | sort";
+    const inWorld = (script: string) => run("env", [...world.inside, "sh", "-c", script]);
+    const here = (await run("sh", ["-c", list])).split("\n");
+    assert.deepEqual((await inWorld(list)).split("\n"), here);
+    const image = debianImage(imagesFrom());
+    assert.equal(await inWorld(`docker run --rm --network none ${image} id -u`), "0");
   });
 
   it("leaves no firewall rule or chain when the world is removed", async () => {
