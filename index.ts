@@ -1,6 +1,6 @@
 import { type Builds, buildLabs } from "./stacks/environment/buildLabs.ts";
 import { collectResources, publishOutputs } from "./stacks/environment/outputs.ts";
-import { showDirections } from "./stacks/environment/showDirections.ts";
+import { showSummary } from "./stacks/environment/summary.ts";
 import { withState } from "./stacks/environment/withState.ts";
 import { buildApp } from "./stacks/labs/app/build.ts";
 import { buildBridge } from "./stacks/labs/bridge/build.ts";
@@ -13,8 +13,7 @@ import { buildNamespaces } from "./stacks/labs/namespaces/build.ts";
 import { buildOverlay } from "./stacks/labs/overlay/build.ts";
 import { buildPorts } from "./stacks/labs/ports/build.ts";
 import { buildSwarm } from "./stacks/labs/swarm/build.ts";
-import { hostRecordOf } from "./stacks/settings/hostRecord.ts";
-import { hidesOutputs, readConfig } from "./stacks/settings/readConfig.ts";
+import { readConfig } from "./stacks/settings/readConfig.ts";
 
 /** What each lab declares, in the tutorial's order. The setting `labs` chooses among the labs. */
 export const BUILDS: Builds = {
@@ -36,7 +35,7 @@ export default async () => {
   const config = await withState(readConfig());
   const resources = collectResources();
   const outputs = buildLabs(BUILDS, config);
-  const published = await publishOutputs(outputs, hostRecordOf(config), resources);
-  if (hidesOutputs()) showDirections(outputs);
+  const published = await publishOutputs(outputs, config, resources);
+  await showSummary(outputs, config.shortOutputs);
   return published;
 };

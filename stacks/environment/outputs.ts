@@ -1,20 +1,32 @@
 import * as pulumi from "@pulumi/pulumi";
 import { recordedState } from "../../components/lib/pulumi/recorded.ts";
 import { unknown, valueIfKnown } from "../../components/lib/pulumi/sdk.ts";
-import type { HostRecord } from "../settings/hostRecord.ts";
+import { type HostRecord, hostRecordOf } from "../settings/hostRecord.ts";
 import { RECORD_TYPE, stackOutputs } from "../settings/lastOutputs.ts";
+import type { Config } from "../settings/resolved.ts";
 import type { Outputs } from "./buildLabs.ts";
 
 // Pulumi prints the stack's outputs after every preview and update, below any error message. The
-// outputs `checks` and `topology` have over 1000 lines and would push the error off the screen, so
+// outputs `checks` and `topology` have hundreds of lines and would push the error off the screen, so
 // this file limits what Pulumi prints.
 
 /**
  * The stack's outputs as returned to Pulumi. In a preview, some are replaced with unknown values.
  */
 export type ShownOutputs = {
-  readonly [Name in keyof Outputs]: Outputs[Name] | pulumi.Output<unknown>;
+  readonly [Name in keyof Outputs]?: Outputs[Name] | pulumi.Output<unknown>;
 };
+
+const LONG_OUTPUTS = ["checks", "topology"];
+
+/**
+ * Returns the outputs for the setting `shortOutputs`. The notes are logged instead (summary.ts),
+ * because Pulumi cuts a long output off, and with it the command in a note.
+ */
+const shortened = ({ urls, quorum }: Outputs): ShownOutputs => ({
+  urls,
+  ...(quorum !== undefined && { quorum }),
+});
 
 /**
  * Stores a copy of the stack's outputs, plus the hosts' order and identities (`HostRecord`), in a
@@ -36,19 +48,23 @@ class OutputRecord extends pulumi.ComponentResource {
  */
 export async function publishOutputs(
   outputs: Outputs,
-  hostRecord: HostRecord,
+  config: Config,
   resources: readonly pulumi.Resource[],
 ): Promise<ShownOutputs> {
-  new OutputRecord("outputs", outputs, hostRecord);
-  const isFirstUp = stackOutputs(await recordedState()) === undefined;
+  new OutputRecord("outputs", outputs, hostRecordOf(config));
+  const shown = config.shortOutputs ? shortened(outputs) : outputs;
+  const previous = stackOutputs(await recordedState());
+  const isFirstUp = previous === undefined;
   if (isFirstUp) await untilReady(resources);
-  if (!pulumi.runtime.isDryRun()) return outputs;
+  if (!pulumi.runtime.isDryRun()) return shown;
   // Hide long outputs from the preview by marking them unknown. Pulumi prints one line for an
   // unknown output, or nothing if the stack already has that output, and an update plan accepts any
   // value for an unknown output.
-  const hidden = isFirstUp ? Object.keys(outputs) : ["checks", "topology"];
+  const hidden = isFirstUp
+    ? Object.keys(shown)
+    : LONG_OUTPUTS.filter((name) => name in shown || name in previous);
   return {
-    ...outputs,
+    ...shown,
     ...Object.fromEntries(hidden.map((name) => [name, pulumi.output(unknown)])),
   };
 }

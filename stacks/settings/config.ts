@@ -24,6 +24,7 @@ const STRUCTURED = new Set<string>([
   "hostImages",
   "probes",
   "guardPorts",
+  "shortOutputs",
   ...LAB_NAMES,
 ]);
 
@@ -62,6 +63,7 @@ export function parseConfig(
     settings,
     publishAddress,
     guardPorts: result.data.guardPorts ?? hosts.length > 0,
+    shortOutputs: result.data.shortOutputs,
     images,
     hostImages,
     copiesImages,

@@ -41,10 +41,10 @@ export function readConfig(): StackConfig {
 }
 
 /**
- * True if the Pulumi CLI is set to suppress the stack's outputs. Suppressing them is useful because
- * the outputs `checks` and `topology` have over 1000 lines.
+ * True if the Pulumi CLI is set to suppress the stack's outputs, as `npx pulumi` does. A program
+ * cannot see the CLI's flag `--suppress-outputs`.
  */
-export const hidesOutputs = (): boolean =>
+export const cliHidesOutputs = (): boolean =>
   /^(true|1)$/i.test(process.env.PULUMI_OPTION_SUPPRESS_OUTPUTS ?? "");
 
 const NO_ORIGIN =

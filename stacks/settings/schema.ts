@@ -59,6 +59,13 @@ export const Settings = z.strictObject({
       "Whether the labs `overlay` and `swarm` close their engines' ports to strangers; " +
         "by default on your hosts, but not on practice nodes",
     ),
+  shortOutputs: z
+    .boolean(expected("true or false"))
+    .default(false)
+    .describe(
+      "Whether the stack's outputs leave out `checks`, `topology` and `hosts`, which `lab` reads from the state. " +
+        "An update then prints `notes` as a message, in full",
+    ),
   ...LAB_SHAPE,
   hosts: z
     .array(host, expected("a list of hosts"))

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { type Environment, makeEnvironment } from "../../support/environment/environment.ts";
-import { plainPulumi } from "../../support/environment/plainPulumi.ts";
+import { linesOf, plainPulumi } from "../../support/environment/plainPulumi.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
 const stackOutputs = async (lab: Environment): Promise<Record<string, unknown>> =>
@@ -9,6 +9,7 @@ const stackOutputs = async (lab: Environment): Promise<Record<string, unknown>> 
 
 describe("stack outputs that are unknown during a preview", function () {
   this.timeout(300_000);
+  const labs = ["namespaces", "ports", "counter"];
   let lab: Environment;
   let outputs: Record<string, unknown>;
 
@@ -20,7 +21,7 @@ describe("stack outputs that are unknown during a preview", function () {
   };
 
   before(async () => {
-    lab = await makeEnvironment({ labs: ["namespaces", "ports", "counter"] });
+    lab = await makeEnvironment({ labs });
   });
   after(() => lab.remove());
 
@@ -43,6 +44,17 @@ describe("stack outputs that are unknown during a preview", function () {
       assert.deepEqual(await lab.outputs(), outputs);
     });
   }
+
+  it("are only the URLs with shortOutputs, and return without the setting, while lab keeps its copy", async () => {
+    lab.settle({ labs, shortOutputs: true });
+    assert.ok(linesOf(await plainPulumi(lab, ["preview"])).length <= 15);
+    await upWithPlan();
+    assert.deepEqual(await stackOutputs(lab), { urls: outputs.urls });
+    assert.deepEqual(await lab.outputs(), outputs);
+    lab.settle({ labs });
+    await upWithPlan();
+    assert.deepEqual(await stackOutputs(lab), outputs);
+  });
 });
 
 describe("a first update that fails after its practice node is ready", function () {

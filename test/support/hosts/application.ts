@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { parse } from "yaml";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { eventually, naming } from "../assertions.ts";
+import { linesOf } from "../environment/plainPulumi.ts";
 import { uniqueName } from "../workshop.ts";
 import { type BareHosts, isAsItWas } from "./bareHosts.ts";
 import {
@@ -115,13 +116,30 @@ export function itRunsTheReadme(hosts: () => BareHosts, changes: object = {}): v
     for (const user of [first, second]) user?.remove();
   });
 
-  it("deploys with npm start alone, and counts visits at the printed URL", async () => {
+  it("previews what a plain CLI will build on each host, in at most 25 lines", async () => {
     first.settle(name, settings());
+    await first.runs(`npm run setup -- ${name}\npulumi stack init ${name}`);
+    const printed = await first.runs(`pulumi preview --stack ${name}`);
+    const [overview = ""] = /^ {4}node1 \(.*?\n\n/ms.exec(printed) ?? assert.fail(printed);
+    const [onFirst = "", onSecond = ""] = overview.split("node2 (");
+    assert.ok(linesOf(overview).length <= 25, overview);
+    assert.match(onFirst, new RegExp(`dockernet-${name}-web .*:\\d+->80/tcp`));
+    assert.match(onSecond, new RegExp(`dockernet-${name}-redis `));
+  });
+
+  it("deploys with npm start alone, and counts visits at the printed URL", async () => {
     url = await startAndVisit(first, name);
     const volumes = await Promise.all(
       BOTH.map((host) => hosts().on(host, "docker volume ls --quiet")),
     );
     assert.deepEqual(volumes, ["", `dockernet-${name}-redis-hits`]);
+  });
+
+  it("prints at most 30 lines for an unchanged up of a plain CLI, with each note in full", async () => {
+    const printed = await first.runs(`pulumi up --yes --stack ${name}`);
+    assert.ok(linesOf(printed).length <= 30, printed);
+    assert.ok(printed.includes(`${url}`), printed);
+    if (settings().labs.includes("etcd")) assert.match(printed, /etcdctl .* member list$/m);
   });
 
   it("keeps the hit count when both hosts reboot", async () => {
