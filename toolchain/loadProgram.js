@@ -1,5 +1,6 @@
 import { register } from "node:module";
 import { RunError } from "@pulumi/pulumi/errors.js";
+import { programNodeProblem } from "./node.js";
 import { packagesProblem } from "./packages.js";
 
 /**
@@ -10,6 +11,8 @@ import { packagesProblem } from "./packages.js";
  * @returns {Promise<Module>}
  */
 export async function loadProgram(load) {
+  const tooOld = programNodeProblem();
+  if (tooOld) throw new RunError(tooOld);
   try {
     if (!process.features.typescript) register("./stripTypes.js", import.meta.url);
     return await load();

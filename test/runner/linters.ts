@@ -20,7 +20,7 @@ const SHELL_LINTERS: readonly ShellLinter[] = [
   { program: "shellcheck", testedVersions: ["0.9", "0.10", "0.11"], check: runShellCheck },
   {
     program: "shfmt",
-    testedVersions: ["3.6", "3.8", "3.12", "3.13"],
+    testedVersions: ["3.6", "3.8", "3.12", "3.13", "3.14"],
     check: (scripts) => stream("shfmt", ["-i", "2", "-d", ...scripts]),
   },
 ];

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { satisfies } from "semver";
 import { run } from "../../components/lib/util/run.ts";
 import manifest from "../../package.json" with { type: "json" };
 import { copyCheckout } from "./clone.ts";
@@ -8,6 +9,8 @@ import { installStock, pathWith, type Stock } from "./stock.ts";
 import { scratchFolder } from "./workshop.ts";
 
 const TARBALL = `${manifest.name}-${manifest.version}.tgz`;
+const LOAD_PROGRAM =
+  "node --input-type=module --eval 'console.log(typeof (await import(process.argv[1])).default)' ./main.js";
 
 /**
  * Defines tests of the first commands that a user runs in a fresh clone, with the given versions of
@@ -35,9 +38,21 @@ export function describeFirstCommands(stock: Stock): void {
       assert.match(await shell("npx --no -- pulumi preview --help"), /--expect-no-changes/);
     });
 
+    if (!satisfies(stock.node, manifest.engines.node)) {
+      it("runs npx dockernet, for which npm starts the prepare script", async () => {
+        assert.match(await shell("npx --no -- dockernet --help"), /\bexplain\b/);
+      });
+
+      it("refuses to load main.js, with a command after which the program loads", async () => {
+        const refusal = await shell(`${LOAD_PROGRAM} 2>&1 || :`);
+        const [advice] = /export PATH=.*:\$PATH/.exec(refusal) ?? assert.fail(refusal);
+        assert.equal(await shell(`${advice}\n${LOAD_PROGRAM}`), "function");
+      });
+      return;
+    }
+
     it("loads main.js with this Node.js, as a user's own Pulumi CLI would", async () => {
-      const load = "console.log(typeof (await import(process.argv[1])).default)";
-      assert.equal(await shell(`node --input-type=module --eval '${load}' ./main.js`), "function");
+      assert.equal(await shell(LOAD_PROGRAM), "function");
     });
 
     it("packs the compiled components with npm run build, and the same files with npm pack", async () => {

@@ -10,6 +10,8 @@ export interface Stock {
 
 /** The oldest Node.js that `engines` in package.json allows, with the bundled version of npm. */
 export const NODE_20: Stock = { node: "20.19.0", npm: "10.8.2" };
+/** Enough for a checkout, which installs a Node.js of its own, but not for the package. */
+export const UBUNTU_24_04: Stock = { node: "18.19.1", npm: "9.2.0" };
 export const DEBIAN_13: Stock = { node: "20.19.2", npm: "9.2.0" };
 export const NEWEST: Stock = { node: "26.15.1", npm: "12.2.3" };
 

@@ -1,8 +1,9 @@
 import { join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
 
 // This file is npm's `prepare` script. npm runs the script on the user's machine when installing
 // dockernet from git, so the file is plain JavaScript that every supported Node.js can run.
-const root = resolve(import.meta.dirname, "..", "..");
+const root = resolve(fileURLToPath(import.meta.url), "..", "..", "..");
 
 // npm also runs `prepare` for `npx dockernet` inside a checkout. Skip the build in that case,
 // because the command then runs from the sources.

@@ -30,9 +30,12 @@ describe("a fresh machine", function () {
   const assertEngineEmpty = async () =>
     assert.equal(await host.shell("root", "docker ps --all --quiet; docker volume ls --quiet"), "");
 
-  it("starts without Docker or Pulumi installed", async () => {
+  it("starts without Node.js, Docker or Pulumi installed", async () => {
     await assert.rejects(
-      host.shell("root", "command -v docker || command -v dockerd || command -v pulumi"),
+      host.shell(
+        "root",
+        "command -v node || command -v docker || command -v dockerd || command -v pulumi",
+      ),
     );
   });
 

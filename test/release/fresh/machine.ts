@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { existsSync, realpathSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { run } from "../../../components/lib/util/run.ts";
 import { CAPABILITIES } from "../../../components/practice-node/PracticeNode.ts";
@@ -11,19 +11,18 @@ import { presentCli } from "../../../toolchain/cli.ts";
 import { composeDownloadPath } from "../../../toolchain/compose.ts";
 import { CHECKOUT_COMPOSE, PROJECT } from "../../../toolchain/environment.ts";
 import { pulumiHome } from "../../../toolchain/plugins.ts";
-import { runOrUndefined, which } from "../../../toolchain/run.ts";
+import { runOrUndefined } from "../../../toolchain/run.ts";
 import { CLI_VERSION, VERSIONS } from "../../../toolchain/versions.ts";
 import { eventually } from "../../support/assertions.ts";
 import { PACK } from "../../support/clone.ts";
-import { isPackageFolder } from "../../support/stock.ts";
 import { uniqueName } from "../../support/workshop.ts";
 
 /** The path of the git repository on the fresh machine from which its users clone the project. */
 export const ORIGIN = "/srv/dockernet";
 
 /**
- * A container that simulates a newly installed machine. It has systemd, git, Node.js and npm, but
- * neither Docker nor Pulumi.
+ * A container that simulates a newly installed machine. It has systemd and git, but no Node.js,
+ * Docker or Pulumi.
  */
 export interface FreshMachine {
   /**
@@ -80,6 +79,9 @@ export async function freshMachine(): Promise<FreshMachine> {
   };
 }
 
+/** The fresh machine trusts the test machine's certificate authorities, such as a mirror's. */
+const CERTIFICATES = "/etc/ssl/certs/ca-certificates.crt";
+
 /**
  * The `docker run` options of the fresh machine. They match a practice node's options, plus volumes
  * for the data of Docker, containerd and the tests' worlds, because overlayfs cannot be nested.
@@ -104,24 +106,9 @@ const OPTIONS = [
   "/var/lib/containerd",
   "--volume",
   "/var/tmp",
-  ...programs().flatMap(([from, to]) => ["--volume", `${from}:${to}:ro`]),
+  "--volume",
+  `${CERTIFICATES}:${CERTIFICATES}:ro`,
 ];
-
-/**
- * Returns the bind mounts that give the fresh machine the test machine's Node.js, npm and CA
- * certificates. The Node.js in the project's node_modules is skipped.
- */
-function programs(): [string, string][] {
-  const node = which("node", isPackageFolder);
-  const npm = which("npm", isPackageFolder);
-  if (!node || !npm)
-    throw new Error("node or npm is not on PATH outside the project's node_modules");
-  return [
-    [realpathSync(node), "/usr/local/bin/node"],
-    [dirname(dirname(realpathSync(npm))), "/usr/local/lib/node_modules/npm"],
-    ["/etc/ssl/certs/ca-certificates.crt", "/etc/ssl/certs/ca-certificates.crt"],
-  ];
-}
 
 async function buildImage(): Promise<string> {
   const machineFolder = join(PROJECT, "test/support/images/machine");
@@ -177,9 +164,7 @@ async function handIn(name: string): Promise<void> {
     await run("docker", ["cp", "--follow-link", from, `${name}:/srv/home/${to}`]);
   }
   const inside = `
-    ln -s ../lib/node_modules/npm/bin/npm-cli.js /usr/local/bin/npm
-    ln -s ../lib/node_modules/npm/bin/npx-cli.js /usr/local/bin/npx
-    printf 'registry=%s\\ncafile=/etc/ssl/certs/ca-certificates.crt\\n' "$1" >/srv/home/.npmrc
+    printf 'registry=%s\\ncafile=${CERTIFICATES}\\n' "$1" >/srv/home/.npmrc
     cd ${ORIGIN} && git init --quiet && git add --all &&
       git -c user.name=test -c user.email=test@localhost commit --quiet --message 'as it is'`;
   await run("docker", ["exec", name, "sh", "-euc", inside, "sh", registry]);

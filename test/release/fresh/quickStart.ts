@@ -8,10 +8,12 @@ import { ORIGIN } from "./machine.ts";
 const CONFIRM = "export PULUMI_SKIP_CONFIRMATIONS=true";
 
 /**
- * Gives the shell what a reader with a plain Pulumi CLI has: the CLI on PATH, the providers, a
- * login and a passphrase. The set-up's CLI serves as that CLI, without the project's wrapper.
+ * Gives the shell what a reader with a plain Pulumi CLI has: the CLI on PATH, a Node.js that the
+ * CLI supports, the providers, a login and a passphrase. The set-up's CLI serves as that CLI,
+ * without the project's wrapper.
  */
 const PLAIN_CLI = `. .dockernet/machine
+root=$PWD . toolchain/commands/node.sh
 export PATH="$(dirname "$DOCKERNET_PULUMI"):$DOCKERNET_PATH:$PATH"
 [ -z "$DOCKERNET_HOME" ] || export PULUMI_HOME="$DOCKERNET_HOME"
 export PULUMI_BACKEND_URL="file://$(mktemp -d)" PULUMI_CONFIG_PASSPHRASE=test`;
