@@ -1,12 +1,45 @@
+import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { PROJECT } from "../../toolchain/environment.ts";
 
-/** Returns the `sh` blocks of a page in docs/guides. */
-export function blocksOfGuide(name: string): string[] {
-  const page = readFileSync(join(PROJECT, "docs/guides", name), "utf8");
-  return [...page.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, text = ""]) => text);
+const textOfGuide = (name: string): string =>
+  readFileSync(join(PROJECT, "docs/guides", name), "utf8");
+
+function blocksIn(text: string, language: string): string[] {
+  const fenced = new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, "gms");
+  return [...text.matchAll(fenced)].map(([, block = ""]) => block);
 }
+
+/** Returns the `sh` blocks of a page in docs/guides. */
+export const blocksOfGuide = (name: string): string[] => blocksIn(textOfGuide(name), "sh");
+
+/** A section of "Operating your application". */
+export interface Recipe {
+  /** The lines of index.ts that the section changes, each with the line that takes its place. */
+  readonly edits: readonly (readonly [before: string, after: string])[];
+  readonly commands: string;
+}
+
+function recipeUnder(heading: string): Recipe {
+  const sections = textOfGuide("operating-application.md").split(/^## /m);
+  const section = sections.find((each) => each.startsWith(heading)) ?? assert.fail(heading);
+  const pairs = blocksIn(section, "diff")
+    .join("")
+    .matchAll(/^-(.*)\n\+(.*)$/gm);
+  return {
+    edits: [...pairs].map(([, before = "", after = ""]) => [before, after]),
+    commands: blocksIn(section, "sh").join(""),
+  };
+}
+
+/** The recipes that change the project's hosts, backend or name. */
+export const RECIPES = {
+  thirdHost: recipeUnder("A third host"),
+  lostHost: recipeUnder("Going on without a lost host"),
+  backend: recipeUnder("Another backend"),
+  rename: recipeUnder("Renaming the stack"),
+};
 
 const [beginning, forProgram, forLabs] = blocksOfGuide("teams.md").slice(-3);
 

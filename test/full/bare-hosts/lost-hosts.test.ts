@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { blocksOfGuide } from "../../support/guides.ts";
 import { visit } from "../../support/hosts/application.ts";
 import { authorizeKeysScript } from "../../support/hosts/colleague.ts";
 import {
+  daily,
   GUIDE,
   QUICK_UP,
   shopOfSuite,
@@ -10,10 +10,6 @@ import {
   variablesOf,
 } from "../../support/hosts/runningShop.ts";
 import { writeSshConfig } from "../../support/hosts/templateProject.ts";
-
-const daily = (text: string) =>
-  blocksOfGuide("operating-application.md").find((each) => each.includes(text)) ??
-  assert.fail(text);
 
 describe("a project from the template that loses its hosts", function () {
   this.timeout(1_800_000);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { startRequests } from "../../../bench/requests.ts";
 import { eventually, naming } from "../../support/assertions.ts";
-import { blocksOfGuide, CI_JOBS } from "../../support/guides.ts";
+import { blocksOfGuide, CI_JOBS, RECIPES } from "../../support/guides.ts";
 import { visit } from "../../support/hosts/application.ts";
 import { type BareHosts, makeBareHosts } from "../../support/hosts/bareHosts.ts";
 import { makeTeam } from "../../support/hosts/colleague.ts";
@@ -23,6 +23,8 @@ const PASSWORD = "a $ecret 'pass' word";
 describe("a project from the template, on two bare hosts behind NAT", function () {
   this.timeout(1_800_000);
   const unusedBlocks = new Set(blocksOfGuide("operating-application.md"));
+  // recipes.test.ts runs these blocks.
+  for (const { commands } of Object.values(RECIPES)) unusedBlocks.delete(commands);
   let hosts: BareHosts;
   let first: ShopOwner;
   let second: ShopOwner;

@@ -13,6 +13,11 @@ assert.deepEqual(untested, []);
 /** The blocks of commands in "When something is lost". */
 export const GUIDE = { forgetHost, rebuild, restore, killedJob, lostState };
 
+/** Returns the first block of commands in "Operating your application" that contains `text`. */
+export const daily = (text: string): string =>
+  blocksOfGuide("operating-application.md").find((each) => each.includes(text)) ??
+  assert.fail(text);
+
 export const QUICK_UP = "pulumi up --yes --skip-preview";
 
 /** Returns the last command in a message that begins with `start`. */
