@@ -128,7 +128,7 @@ const needsTwoUpdatesMessage = ({ name }: RecordedContainer): string =>
   `this replacement could lose the data of the container ${name}, ` +
   "which the state does not protect yet. " +
   "Run pulumi up once without this change, then apply the change " +
-  `(${manualPage("docs/guides/upgrading-from-0.1.md")})`;
+  `(${manualPage("docs/guides/upgrading-old-releases.md")})`;
 
 /**
  * Returns the containers that would lose their anonymous volumes in a replacement: either the

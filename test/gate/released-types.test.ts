@@ -10,7 +10,7 @@ import { compileVersions } from "../support/released/types.ts";
 const REPORT = "docs/reference/api.txt";
 const reportAt = (commit: string) => run("git", ["show", `${commit}:${REPORT}`], { cwd: PROJECT });
 
-/** A program for 1.1.0 after the steps of docs/guides/upgrading.md. It must compile. */
+/** A program for 1.1.0 after the steps of docs/guides/upgrading-old-releases.md. It must compile. */
 const UPGRADED_PROGRAM = `
 const host: Host = { kind: "local" };
 const node: SwarmNode & { address: string } = { nodeName: "a", address: "10.0.0.1", host };

@@ -32,7 +32,7 @@ export function oldCleanUpProblems(
       `services.${name}: this change could delete data in ${data.hostPath}, ` +
       "which the state does not protect yet. " +
       "Run pulumi up once without this change, then apply the change " +
-      `(${manualPage("docs/guides/upgrading.md")})`
+      `(${manualPage("docs/guides/upgrading-old-releases.md")})`
     );
   });
 }

@@ -50,7 +50,7 @@ export function describeUpgrades(
     });
     after(() => rig.remove());
     const refused = (run: Promise<unknown>) =>
-      assert.rejects(run, naming(rig.name, "docs/guides/upgrading-from-0.1.md"));
+      assert.rejects(run, naming(rig.name, "docs/guides/upgrading-old-releases.md"));
 
     for (const commit of commits) {
       it(`from ${commit} keeps the container, and the next replacement keeps the data`, async () => {
@@ -139,7 +139,7 @@ export function describeUpgrades(
         await rig.untouched(() =>
           assert.rejects(
             rig.up(version(2, { beside })),
-            naming(containerName, "docs/guides/upgrading-from-0.1.md"),
+            naming(containerName, "docs/guides/upgrading-old-releases.md"),
           ),
         );
         for (const number of [1, 2]) await rig.up(version(number, { beside }));

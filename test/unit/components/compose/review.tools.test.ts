@@ -455,7 +455,10 @@ describe("the review of a Compose plan", function () {
       const state = releasedState("./x");
       const project = shop({ db: mounting("./x:/x") });
       const stopped = shop({ db: { scale: 0 } });
-      assert.throws(() => planOf(stopped, { state }), naming(`${MANAGED}/x`, "upgrading.md"));
+      assert.throws(
+        () => planOf(stopped, { state }),
+        naming(`${MANAGED}/x`, "upgrading-old-releases.md"),
+      );
       assert.throws(() => planOf(project, { state, hostFolder }), naming(`${MANAGED}/x`));
       assertAccepted(reviewOf(stopped, deployed(project, { state })));
     });
