@@ -31,12 +31,13 @@ An environment is a Pulumi stack with [settings](../guides/environments.md).
 
 ## Your own Pulumi CLI
 
-It creates, repairs and destroys the same things. A preview and a failed first \`up\` leave out the outputs \`checks\` and \`topology\`, which
-have over 1000 lines. Every other \`up\` prints them last, even below an error. To print only the URLs, as \`npx pulumi\` does, set
-\`PULUMI_OPTION_SUPPRESS_OUTPUTS=true\`; the flag \`--suppress-outputs\` hides the URLs too. \`pulumi stack output\` still prints all outputs.
+It creates, repairs and destroys the same things. When the labs' topology changes, a preview ends with each host's networks, containers and ports.
+
+An \`up\` prints the outputs \`checks\` and \`topology\`, which have hundreds of lines, even below an error. Set
+[\`dockernet:shortOutputs\`](settings.md) to leave them out; the \`up\` that removes them prints them one last time. \`npx pulumi\` prints only the URLs in any case.
 
 \`npx pulumi\` selects the [set-up](../guides/setup.md)'s CLI, and the environment's [backend and passphrase](../guides/environments.md#where-the-state-is).
-It also adds these guards. A Pulumi program cannot, because they run before it starts or on commands that never start it:
+It also adds these checks, which must run before Pulumi starts the program, or in commands that start no program:
 
 | before | \`npx pulumi\` | your own CLI |
 |---|---|---|
@@ -54,32 +55,30 @@ It also adds these guards. A Pulumi program cannot, because they run before it s
 
 ## npx lab
 
-Every verb has \`--help\`. Exit codes: 0 all is well, 1 something is wrong, 2 it could not be checked.
+\`npx lab VERB --help\` explains each option. Exit codes: 0 all is well, 1 something is wrong, 2 it could not be checked.
 
-| verb, options | what it does |
-|---|---|
-${COMMANDS.flatMap(rows).join("\n")}
+| verb | what it does | options |
+|---|---|---|
+${COMMANDS.map(rowOf).join("\n")}
 
 ## The package's npx dockernet
 
 In a project that has installed the package, \`explain\` and \`capture\` work as above, [without an environment](../guides/failing-connections.md).
 The package's \`recover\` [differs from a checkout's](../guides/when-something-is-lost.md):
 
-| verb, options | what it does |
-|---|---|
+| verb | what it does | options |
+|---|---|---|
 ${PACKAGE_COMMANDS.filter((command) => command.name() === "recover")
-  .flatMap(rows)
+  .map(rowOf)
   .join("\n")}
 `;
 
-function rows(command: Command): string[] {
+function rowOf(command: Command): string {
   const help = command.createHelp();
   const options = help.visibleOptions(command).filter(({ long }) => long !== "--help");
   const parameters = command.usage().replace(/\[options\] ?/, "");
   const name = `**${command.name()}**`;
   const heading = parameters === "" ? name : `${name} \`${parameters}\``;
-  return [
-    `| ${heading} | **${command.summary()}** |`,
-    ...options.map((option) => `| \`${option.flags}\` | ${help.optionDescription(option)} |`),
-  ];
+  const flags = options.map(({ flags }) => `\`${flags}\``).join(", ");
+  return `| ${heading} | ${command.summary()} | ${flags} |`;
 }
