@@ -14,6 +14,7 @@ import { dockerfilePathOf, stageContext } from "./stagedContext.ts";
 // The Docker provider discards a build's output, and Pulumi ends the program as soon as the build
 // fails. So a step first runs the build into the engine's build cache, and prints the output of the
 // instruction that fails. The provider then builds from that cache, and alone decides on success.
+// The price is that the context is sent twice, and that a failing instruction runs twice.
 //
 // The cache serves a `COPY .` only if both builds get the context in the same way. The provider
 // sends an archive to the API of a remote engine, and acts like `docker build` on the local engine.

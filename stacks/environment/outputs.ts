@@ -55,6 +55,8 @@ export async function publishOutputs(
   const shown = config.shortOutputs ? shortened(outputs) : outputs;
   const previous = stackOutputs(await recordedState());
   const isFirstUp = previous === undefined;
+  // A failed first update must print no URLs. A later update sets the outputs in any case, because
+  // after a failure Pulumi would otherwise show the old outputs as deleted.
   if (isFirstUp) await untilReady(resources);
   if (!pulumi.runtime.isDryRun()) return shown;
   // Hide long outputs from the preview by marking them unknown. Pulumi prints one line for an

@@ -17,7 +17,8 @@ const scriptAt = (path) =>
 /**
  * An esbuild plugin that embeds the shell scripts in the bundle. The plugin replaces the URL of
  * each .sh file with the script's text. In scriptText.ts, the only module that reads scripts, the
- * plugin also replaces `readFileSync` with a function that returns its argument.
+ * plugin also replaces `readFileSync` with a function that returns its argument. The plugin finds a
+ * script only if its path is a string literal.
  * @type {import("esbuild").Plugin}
  */
 const inlineScripts = {

@@ -10,7 +10,7 @@ import type { DeviceRequest, Service } from "../model/types.ts";
 import type { Fill } from "../read/variables/inputs.ts";
 
 // Converts the keys of a Compose service that no argument of `Container` expresses into inputs of
-// the Docker provider.
+// the Docker provider. These keys are rare, and so do not justify further arguments.
 
 type Inputs = Partial<docker.ContainerArgs>;
 
