@@ -49,8 +49,9 @@ describe("the manual", () => {
     assert.deepEqual(named.filter(isBroken), []);
   });
 
-  it("links to every page from docs/README.md", () => {
-    const listed = ["docs/README.md", ...linksOf("docs/README.md").map(({ file }) => file)];
+  it("links to every page from an index", () => {
+    const indexes = found("docs/**/README.md");
+    const listed = ["docs/README.md", ...indexes.flatMap(linksOf).map(({ file }) => file)];
     assert.deepEqual(
       found("docs/**/*.md").filter((page) => !listed.includes(page)),
       [],
