@@ -235,7 +235,7 @@ export class Engine extends EngineReader {
     const lastLine = stderr.trim().split("\n").at(-1) ?? "";
     if (!DOCKER_NOT_FOUND.test(lastLine)) return lastLine;
     // On a bare host, a `DockerEngine` of the same update may be about to install Docker.
-    return this.sshAddress === undefined
+    return this.shell.login === undefined
       ? "the docker command is not installed on this machine"
       : "Docker is not installed yet";
   }

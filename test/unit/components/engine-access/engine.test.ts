@@ -34,7 +34,7 @@ describe("Engine, which queries the engine of a Docker provider", () => {
   for (const said of ["main: line 69: docker: command not found", "sh: 69: docker: not found"]) {
     it(`says that a host has no Docker yet, instead of "${said}"`, async () => {
       const local = await engineWith(`echo '${said}' >&2; exit 127`);
-      const shell = { ...local.shell, sshHost: "10.0.8.11:22" };
+      const shell = { ...local.shell, login: "admin@10.0.8.11" };
       const message = await messageOf(new Engine(shell, process.env).inspect("it"));
       assert.match(message, /not installed yet/);
       assert.doesNotMatch(message, /69/);
