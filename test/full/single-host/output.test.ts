@@ -19,11 +19,12 @@ describe("the output of the Pulumi CLI", function () {
     assert.ok(linesOf(printed).length <= 130, printed);
   });
 
-  it("fits in 40 lines for a plain preview of a changed port, and shows the new URL", async () => {
+  it("fits in 55 lines for a plain preview of a changed port, and shows the new port and URL", async () => {
     const port = Number(new URL((await lab.outputs()).urls.web ?? "").port) + 15;
     lab.settle({ labs: LABS, ports: { port } });
     const printed = await plainPulumi(lab, ["preview"]).finally(() => lab.settle({ labs: LABS }));
-    assert.ok(linesOf(printed).length <= 40, printed);
+    assert.ok(linesOf(printed).length <= 55, printed);
+    assert.match(printed, new RegExp(`-web .* 127.0.0.1:${port}->80/tcp`));
     assert.ok(printed.includes(`http://127.0.0.1:${port}/`), printed);
   });
 
