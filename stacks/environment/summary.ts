@@ -3,7 +3,7 @@ import { logInfo } from "../../components/lib/pulumi/log.ts";
 import { recordedState } from "../../components/lib/pulumi/recorded.ts";
 import { connection, type StoredResource } from "../../components/lib/pulumi/sdk.ts";
 import { lastOutputs, stackOutputs } from "../settings/lastOutputs.ts";
-import { cliHidesOutputs } from "../settings/readConfig.ts";
+import { cliHidesOutputs, wantsSummary } from "../settings/readConfig.ts";
 import { differsFromRecorded, overviewOf } from "../topology/overview.ts";
 import type { Outputs } from "./buildLabs.ts";
 
@@ -22,6 +22,7 @@ const HINT = "To keep hundreds of lines out of the outputs, set dockernet:shortO
 
 /** Logs the run's summary when the preview or the update has succeeded. */
 export async function showSummary(outputs: Summarized, isShort: boolean): Promise<void> {
+  if (!wantsSummary()) return;
   const display = { isPreview: pulumi.runtime.isDryRun(), isHidden: cliHidesOutputs(), isShort };
   const lines = summaryOf(outputs, await recordedState(), display);
   if (lines.length === 0) return;

@@ -47,6 +47,9 @@ export function readConfig(): StackConfig {
 export const cliHidesOutputs = (): boolean =>
   /^(true|1)$/i.test(process.env.PULUMI_OPTION_SUPPRESS_OUTPUTS ?? "");
 
+/** False if the `lab` command has started the run, which prints a summary of its own. */
+export const wantsSummary = (): boolean => process.env.DOCKERNET_NO_SUMMARY !== "true";
+
 const NO_ORIGIN =
   "images come from Docker Hub, since DOCKERNET_IMAGES is not set; if no registry is reachable, " +
   "npm run setup builds them from Debian packages";

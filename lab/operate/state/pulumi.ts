@@ -101,7 +101,9 @@ export function pulumiOnAnyEngine(
   const { isTTY } = process.stdout;
   const display = ["--suppress-outputs", ...(isTTY ? [] : ["--suppress-progress"])];
   const all = [command, "--yes", "--skip-preview", "--stack", environment, ...display, ...args];
-  return stream("pulumi", all, env, isTTY ? undefined : (line) => !UNCHANGED.test(line));
+  // The lab command prints the URLs and notes itself, after its checks.
+  const variables = { ...env, DOCKERNET_NO_SUMMARY: "true" };
+  return stream("pulumi", all, variables, isTTY ? undefined : (line) => !UNCHANGED.test(line));
 }
 
 /**
