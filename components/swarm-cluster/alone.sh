@@ -108,8 +108,10 @@ restart_attached_containers() {
     # attach runs `docker restart`, and tries again if the container misses its network.
     attach restart "$container" || failed_containers="$failed_containers $container"
   done
+  # On a busy host, Docker may finish leaving the old swarm only after it has started the new swarm.
+  # The engine then attaches no container until it restarts.
   [ -z "$failed_containers" ] ||
-    refuse "$progress, but containers did not restart. On that host, run: docker restart$failed_containers"
+    refuse "$progress, but containers did not restart. On that host, run: docker restart$failed_containers${NEWLINE}If that fails too, run systemctl restart docker.service first, which restarts all containers there"
 }
 
 # Prints each name once, even if the container is on several networks.

@@ -121,7 +121,7 @@ type OnFailure = (name: string, reason: string) => void;
 const refuseUnasked: OnFailure = (name, reason) => {
   throw new LabError(
     `cannot tell whether ${name} has finished on its host: ${reason}\n` +
-      "Mend that, and run recover again. If the host is gone for good, give the creation up: " +
+      "Fix that, and run recover again. If the host is gone for good, give the creation up: " +
       "pulumi refresh --clear-pending-creates",
   );
 };

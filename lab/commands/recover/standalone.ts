@@ -86,7 +86,7 @@ async function run(options: Options): Promise<number> {
   await plan.refuseIfOutdated();
   await carryOut(steps).catch((error) => {
     if (isProgrammingError(error) || error instanceof LabError) throw error;
-    throw new LabError(`${errorTail(error, 3)}\nMend that, and run recover again`);
+    throw new LabError(`${errorTail(error, 3)}\nFix that, and run recover again`);
   });
   if (plan.cancelsRun) return run(options);
   const next = options.lost
