@@ -295,8 +295,9 @@ function lookUpNetwork({ name }: NetworkPlace): Network {
 const networkOnHost = ({ name }: Network, host = ""): string => `${host}/${name}`;
 
 /**
- * Gives a lab's children the aliases of the first release. The engine of a single-host lab's host
- * is declared outside all labs, so the same alias would let a lab's engine claim that resource.
+ * Gives a lab's children aliases for the first release, which declared them outside any lab. A
+ * single-host lab's `RemoteEngine` is still declared there, under its host's name. Another lab's
+ * `RemoteEngine` for that host therefore gets no alias, which would claim the same URN.
  */
 const aliasOutsideLab =
   ({ hostsOfSingleHostLabs }: LabDependencies): pulumi.ResourceTransformation =>

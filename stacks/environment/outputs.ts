@@ -7,8 +7,8 @@ import type { Config } from "../settings/resolved.ts";
 import type { Outputs } from "./buildLabs.ts";
 
 // Pulumi prints the stack's outputs after every preview and update, below any error message. The
-// outputs `checks` and `topology` have hundreds of lines and would push the error off the screen, so
-// this file limits what Pulumi prints.
+// outputs `checks` and `topology` have hundreds of lines and would push the error off the screen,
+// so this file limits what Pulumi prints.
 
 /**
  * The stack's outputs as returned to Pulumi. In a preview, some are replaced with unknown values.
@@ -21,7 +21,7 @@ const LONG_OUTPUTS = ["checks", "topology"];
 
 /**
  * Returns the outputs for the setting `shortOutputs`. The notes are logged instead (summary.ts),
- * because Pulumi cuts a long output off, and with it the command in a note.
+ * because Pulumi truncates a long output, which would cut off the command in a note.
  */
 const shortened = ({ urls, quorum }: Outputs): ShownOutputs => ({
   urls,

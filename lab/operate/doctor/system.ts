@@ -69,7 +69,7 @@ function withoutModule(name: string): Finding {
 
 /**
  * Warns if the kernel has br_netfilter, but has not loaded the module. A current Docker loads the
- * module only for a network that needs it, and the engine in a container cannot load any module.
+ * module only on demand, and the engine in a container cannot load any module.
  */
 export function judgeBridgeFilter(facts: Facts): Finding[] {
   const isLoadable = facts.get("module.br_netfilter") === "there";
