@@ -3,13 +3,15 @@
 # only if Pulumi is still there when the run ends, so after an interruption only the host knows.
 # verbs.sh includes this file, after lock.sh.
 #
-# A receipt is two files in memory, which down or a boot removes:
-#   NAME.begun   dockernet_run of the last run that may have changed the object
+# A receipt is two files in memory, which down, `lab sweep` or a boot removes:
+#   NAME.begun   dockernet_run of the last run that may have changed the object, a space, and
+#                dockernet_owner
 #   NAME.result  dockernet_run of the last up or update that has succeeded, and then its output
 #
-# Variables, both empty for a script that keeps no receipt:
+# Variables, all empty for a script that keeps no receipt:
 #   dockernet_object  a hash of the script's name and identity
 #   dockernet_run     a hash of the script's text and variables
+#   dockernet_owner   the owner mark (project/stack)
 
 # Sets dockernet_receipt to the receipt's path without the suffix, or to nothing.
 dockernet_locate_receipt() {
@@ -26,7 +28,7 @@ dockernet_locate_receipt() {
   done
 }
 
-# dockernet_write_receipt SUFFIX RUN [FILE]: replaces a file of the receipt with the line RUN and
+# dockernet_write_receipt SUFFIX LINE [FILE]: replaces a file of the receipt with LINE and
 # the contents of FILE. A full /run must not keep a step from running, so after a failure the file
 # is merely missing.
 dockernet_write_receipt() (
@@ -40,13 +42,13 @@ dockernet_write_receipt() (
 )
 
 # dockernet_note_begun RUN
-dockernet_note_begun() { dockernet_write_receipt begun "$1"; }
+dockernet_note_begun() { dockernet_write_receipt begun "$1 ${dockernet_owner-}"; }
 
 # dockernet_note_result FILE
 dockernet_note_result() { dockernet_write_receipt result "${dockernet_run-}" "$1"; }
 
 dockernet_remove_receipt() {
-  [ -z "$dockernet_receipt" ] || rm -f "$dockernet_receipt.begun" "$dockernet_receipt.result"
+  [ -z "$dockernet_receipt" ] || rm -f "$dockernet_receipt.result" "$dockernet_receipt.begun"
 }
 
 # Succeeds if this script, with these variables, has made the object that is on the host.
@@ -60,5 +62,5 @@ dockernet_has_finished() {
 dockernet_is_overtaken() {
   [ -n "$dockernet_receipt" ] && [ -e "$dockernet_receipt.begun" ] || return 1
   dockernet_begun_run=$(cat "$dockernet_receipt.begun") || exit 1
-  [ "$dockernet_begun_run" != "$dockernet_run" ]
+  [ "${dockernet_begun_run%% *}" != "$dockernet_run" ]
 }

@@ -12,9 +12,14 @@ type Values = Readonly<Record<string, string>>;
 export const shortHash = (...parts: readonly unknown[]): string =>
   createHash("sha256").update(JSON.stringify(parts)).digest("hex").slice(0, 16);
 
-export const receiptVariables = (object: readonly unknown[], run: readonly unknown[]): Values => ({
+export const receiptVariables = (
+  object: readonly unknown[],
+  run: readonly unknown[],
+  owner: string,
+): Values => ({
   dockernet_object: shortHash(...object),
   dockernet_run: shortHash(...run),
+  dockernet_owner: owner,
 });
 
 export const keepsReceipt = (script: Recorded): boolean =>

@@ -7,8 +7,10 @@ import {
   type Whereabouts,
   whereaboutsOf,
 } from "../host-access/vm.ts";
+import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
 import { noteChange } from "../lib/pulumi/probing.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { ownerOf } from "../lib/util/identity.ts";
 import { type Host, isGone, type SshHost } from "../machines/host.ts";
 import { assignments, LOCAL_PREAMBLE, readScript } from "../shell/scriptText.ts";
 import { forgetFailedLogins } from "../ssh-session/sessions.ts";
@@ -66,12 +68,14 @@ export function describeStep(
   const preamble = host.kind === "local" ? LOCAL_PREAMBLE : "";
   const code = `${preamble}${withVerbs(text)}`;
   const keepsReceipt = !retainOnDelete && hasObjectOnHost(args, text);
+  const owner = ownerOf(ownIdentity());
   // The variables go into the script text and not into the command line, because every error
   // message repeats the command line.
   const stdin = pulumi.all(variables).apply((values) => {
     const identity = (args.identity ?? []).map((each) => values[each]);
     const object = [values.STEP, resourceName, identity];
-    const receipt = keepsReceipt && receiptVariables(object, [assignments(values), code]);
+    const run = [assignments(values), code];
+    const receipt = keepsReceipt && receiptVariables(object, run, owner);
     return `${assignments({ ...values, ...receipt })}\n${code}`;
   });
   const isIdle = args.once === true || isGone(args.reaches ?? host);

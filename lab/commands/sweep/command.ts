@@ -18,7 +18,7 @@ export const sweepCommand = (): Command =>
       "Lists orphaned resources that carry an environment's labels or owner marks, " +
         "on this host and on the environment's hosts: containers, virtual machines, " +
         "networks, volumes, namespaces, veth pairs, etcd members, cluster stores, " +
-        "swarm nodes and key files. Images are kept as a cache. Changes nothing " +
+        "swarm nodes, receipts and key files. Images are kept as a cache. Changes nothing " +
         "without --yes. Exit codes: 0 no orphan is left, 1 orphans are left, 2 a " +
         "host could not be inspected.",
     )

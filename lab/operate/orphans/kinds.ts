@@ -24,9 +24,10 @@ interface MarkedKind {
   /**
    * Returns what to look for in the Pulumi state to find the named object: the type of the
    * component that creates the object, then the names that the `triggers` input of the component's
-   * command must contain. No names follow if a host has at most one object of this kind.
+   * command must contain. No names follow if a host has at most one object of this kind. Without
+   * a component, any resource of the state stands for the object.
    */
-  readonly madeBy: (name: string) => readonly [component: string, ...names: string[]];
+  readonly madeBy: (name: string) => readonly [component?: string, ...names: string[]];
   /**
    * A phrase for messages that says where the object stores its owner mark, which names the
    * environment that created the object.
@@ -105,6 +106,12 @@ export const ORPHAN_KINDS = kinds({
     isNamed: isEngine,
     madeBy: () => ["DockerEngine"],
     mark: "its owner's file",
+  },
+  receipts: {
+    script: new URL("receipts.sh", import.meta.url),
+    isNamed: (name) => /^\/run(\/user\/\d+)?$/.test(name),
+    madeBy: () => [],
+    mark: OWNERS_LINE,
   },
   "key file": {
     script: component("ssh-key/file.sh"),

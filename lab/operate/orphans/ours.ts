@@ -33,6 +33,7 @@ function isKnown({ kind, id, name, host }: SweptObject, { ids, made }: StateObje
   const marked = ORPHAN_KINDS[kind];
   if (!marked) return ids.has(id);
   const [component, ...names] = marked.madeBy(name);
+  if (component === undefined) return made.length > 0;
   return made.some(
     ({ within, host: on, triggers }) =>
       within.includes(component) &&

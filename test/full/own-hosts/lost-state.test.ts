@@ -68,6 +68,7 @@ describe("lab sweep on a user's host whose environment has lost its state", func
         `cluster store docker.service ${node}`,
         `port guard ${claim} ${node}`,
         `etcd member ${node} ${node}`,
+        `receipts /run ${node}`,
       ],
     );
     const removals = await removeLeftovers(leftovers);

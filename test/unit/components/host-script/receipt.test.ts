@@ -21,6 +21,8 @@ up() {
 holds() { [ -e "$AT/object" ] || drifted gone; }
 down() { [ ! -e "$AT/stuck" ]; rm -f "$AT/object"; }`;
 
+const SWEEP = new URL("../../../../lab/operate/orphans/receipts.sh", import.meta.url);
+
 describe("a script whose run Pulumi has not recorded", () => {
   const { XDG_RUNTIME_DIR } = process.env;
   let fakes: ReturnType<typeof fakePrograms>;
@@ -42,7 +44,11 @@ describe("a script whose run Pulumi has not recorded", () => {
   const put = (name: string) => writeFileSync(at(name), "");
   const textOf = (TEXT = "one", EXPECTED = "") => {
     const variables = { AT: fakes.folder, TEXT, EXPECTED, STEP: id };
-    const receipt = { dockernet_object: id, dockernet_run: `run-${TEXT}` };
+    const receipt = {
+      dockernet_object: id,
+      dockernet_run: `run-${TEXT}`,
+      dockernet_owner: `p/${id}`,
+    };
     const code = withVerbs(readScript(new URL(`file://${at("script.sh")}`)));
     return `${assignments({ ...variables, ...receipt })}\n${code}`;
   };
@@ -97,6 +103,29 @@ describe("a script whose run Pulumi has not recorded", () => {
     const env = { XDG_RUNTIME_DIR: fakes.folder };
     const elsewhere = fakes.sh(`cd ${fakes.folder}\n${textOf("two")}`, { verb: "holds", env });
     assert.deepEqual([hasDrifted("two"), elsewhere.stderr, elsewhere.status], [true, "", 0]);
+  });
+
+  it("has a receipt that a sweep lists under its owner, and removes only for that owner", async () => {
+    const env = { XDG_RUNTIME_DIR: fakes.folder };
+    const listed = () =>
+      fakes
+        .sh(`${readScript(SWEEP)}\nowned`, { env })
+        .stdout.split("\n")
+        .filter((line) => line.endsWith(`\tp/${id}`));
+    verb("up");
+    const [line = ""] = listed();
+    const [kind, NAME = ""] = line.split("\t");
+    assert.equal(kind, "receipts");
+    const sweep = (OWNER: string) =>
+      fakes.sh(`${assignments({ NAME, OWNER })}\n${withVerbs(readScript(SWEEP))}`, {
+        verb: "down",
+      });
+
+    assert.equal(sweep(`p/${id}x`).status, 0);
+    assert.deepEqual(listed(), [line]);
+    assert.equal(sweep(`p/${id}`).status, 0);
+    assert.deepEqual(listed(), []);
+    assert.equal(await unrecordedOutputOf(pending()), undefined);
   });
 
   it("is undone for an unexpected output, which the error does not repeat", () => {

@@ -73,6 +73,8 @@ const nameOf = (kind: SweptKind, environment: string): fc.Arbitrary<string> => {
         objectName(identity, "docker-node1"),
         objectName(identity, "docker-node7"),
       );
+    case "receipts":
+      return fc.constant("/run");
     case "port guard":
       return fc.constant("0123456789");
     case "etcd member":
@@ -293,6 +295,13 @@ describe("lab sweep's inventory of the Pulumi state", () => {
       script("NetworkNamespace", "local", "test1", { triggers: { ciphertext: "v1:x" } }),
     );
     assert.deepEqual(left(state, thing("namespace", namespace)), []);
+  });
+
+  it("protects the receipts on every host as long as the state has any object", () => {
+    const found = [thing("receipts", "/run"), thing("receipts", "/run/user/1000", "vm")];
+    const state = known(script("NetworkNamespace", "remote", "test1@other", { triggers: [] }));
+    assert.deepEqual(left(state, ...found), []);
+    assert.deepEqual(left(known(), ...found), ["/run@undefined", "/run/user/1000@vm"]);
   });
 
   it("matches etcd members, cluster stores and swarm nodes by host and name", () => {
