@@ -249,7 +249,8 @@ export function prepareSdk(): void {
 /**
  * Once Pulumi has ended an update, each further call to Pulumi fails, and the SDK would print 16
  * lines for each call below the update's real error. This listener sets the SDK's own mark for an
- * error that the CLI has reported. The program still fails.
+ * error that the CLI has reported. The program still fails. An old SDK such as 3.212 has no such
+ * mark, and prints the lines.
  */
 function skipTraceOfLateCall(error: unknown): void {
   if (!hasUpdateEnded() || !(error instanceof Error) || !pulumi.isGrpcError(error)) return;

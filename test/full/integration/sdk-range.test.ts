@@ -36,8 +36,24 @@ const TESTS = {
   "test/full/integration/container-providers.test.ts": ["registryAuth", "not known"],
 };
 
-/** Runs the tests whose titles have any of the phrases, and asserts that each phrase had a test. */
-async function assertPass(cwd: string, file: string, phrases: readonly string[]): Promise<void> {
+/** `lacks` has phrases from the titles of the tests that need a newer SDK. */
+const SDKS = [
+  // This SDK has no mark for a reported error, so it prints the trace of each late call.
+  { which: "oldest", version: range.replace("^", ""), lacks: ["skip the trace of a call"] },
+  { which: "newest", version: range, lacks: [] },
+];
+
+/**
+ * Runs the tests whose titles have any of the phrases and none of `excluded`, and asserts that each
+ * phrase had a test.
+ */
+async function assertPass(
+  cwd: string,
+  file: string,
+  phrases: readonly string[],
+  excluded: readonly string[],
+): Promise<void> {
+  const exclusions = excluded.map((phrase) => `(?!.*${phrase})`).join("");
   const report = join(scratchFolder(), "report.json");
   const mocha = [
     join(PROJECT, "node_modules/mocha/bin/mocha.js"),
@@ -47,7 +63,7 @@ async function assertPass(cwd: string, file: string, phrases: readonly string[])
     "--pass-on-failing-test-suite",
     "--reporter=json",
     `--reporter-option=output=${report}`,
-    `--grep=(${phrases.join("|")})`,
+    `--grep=^${exclusions}.*(${phrases.join("|")})`,
     file,
   ];
   await run(process.execPath, mocha, { cwd, env: { GIT_DIR: join(PROJECT, ".git") } });
@@ -62,10 +78,7 @@ async function assertPass(cwd: string, file: string, phrases: readonly string[])
 
 describe("the adapter for Pulumi's SDK", function () {
   this.timeout(900_000);
-  for (const [which, version] of Object.entries({
-    oldest: range.replace("^", ""),
-    newest: range,
-  })) {
+  for (const { which, version, lacks } of SDKS) {
     it(`works with the ${which} @pulumi/pulumi version in the peer dependency range`, async () => {
       // Packages that are not installed in the copy resolve to the project's node_modules, which is
       // symlinked one folder up.
@@ -81,7 +94,8 @@ describe("the adapter for Pulumi's SDK", function () {
       });
       symlinkSync(join(PROJECT, "node_modules"), join(above, "node_modules"));
       await copyCheckout(cwd);
-      for (const [file, phrases] of Object.entries(TESTS)) await assertPass(cwd, file, phrases);
+      for (const [file, phrases] of Object.entries(TESTS))
+        await assertPass(cwd, file, phrases, lacks);
     });
   }
 });
