@@ -16,6 +16,11 @@ const LIMIT_MS = 20 * 60_000;
  * iptables-legacy. The warning is removed from the lesson transcripts.
  */
 const IPTABLES_WARNING = "# Warning: iptables-legacy tables present";
+/**
+ * A learner's `npx` runs on the distribution's Node.js. In a lesson's shell, `npx` runs on the
+ * checkout's newer Node.js, which warns that Debian's npm 9 calls `url.parse`.
+ */
+const WITHOUT_NPM_WARNING = "--disable-warning=DEP0169";
 
 /**
  * Opens a single shell in the project's checkout and passes the shell to `use`. All of a lesson's
@@ -25,7 +30,13 @@ export async function withTerminal<T>(
   env: NodeJS.ProcessEnv,
   use: (terminal: Terminal) => Promise<T>,
 ): Promise<T> {
-  const shell = spawn("sh", { cwd: PROJECT, env: { ...process.env, ...env }, timeout: LIMIT_MS });
+  const inherited = { ...process.env, ...env };
+  const NODE_OPTIONS = `${inherited.NODE_OPTIONS ?? ""} ${WITHOUT_NPM_WARNING}`;
+  const shell = spawn("sh", {
+    cwd: PROJECT,
+    env: { ...inherited, NODE_OPTIONS },
+    timeout: LIMIT_MS,
+  });
   const lines = createInterface({ input: shell.stdout })[Symbol.asyncIterator]();
   const prompt = randomUUID();
   shell.stdin.write("exec 2>&1\n");
