@@ -20,6 +20,8 @@
 # shellcheck disable=SC2016 # templates of docker and programs of awk have variables of their own
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
+# shellcheck source=components/host-script/interfaces.sh
+. ../host-script/interfaces.sh
 
 SUBJECT="environment ${OWNER:?}"
 OWNED='{{.Label "dockernet.project"}}/{{.Label "dockernet.stack"}} {{.Names}}'
@@ -162,12 +164,21 @@ service_names() {
 # host. The owner mark is stored as an interface alias. Namespaces are skipped without root, because
 # only root can read an alias inside a namespace.
 host_names() {
+  local name path mark
   for name in $NAMES; do
     path=${name#*/}
     case $name in
-    interface/*) [ ! -e "/sys/class/net/$path" ] || ! local_engine || echo "$name $(alias_of link show dev "$path")" ;;
-    namespace/*) [ "$(id -u)" -ne 0 ] || [ ! -e "/var/run/netns/$path" ] || echo "$name $(alias_of -n "$path" link show dev lo)" ;;
+    interface/*)
+      if [ ! -e "/sys/class/net/$path" ] || ! local_engine; then continue; fi
+      mark=$(print_interface_owner link show dev "$path") || return
+      ;;
+    namespace/*)
+      if [ "$(id -u)" -ne 0 ] || [ ! -e "/var/run/netns/$path" ]; then continue; fi
+      mark=$(print_interface_owner -n "$path" link show dev lo) || return
+      ;;
+    *) continue ;;
     esac
+    echo "$name $mark"
   done
 }
 

@@ -11,18 +11,22 @@
 #   OWNER  the owner mark, as project/stack
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
+# shellcheck source=components/host-script/interfaces.sh
+. ../host-script/interfaces.sh
 # shellcheck source=components/host-script/owned.sh
 . ../host-script/owned.sh
 
 SUBJECT="network namespace ${NAME-}"
 
 exists() { [ -e "/var/run/netns/${NAME:?}" ]; }
-owner_mark() { alias_of -n "$NAME" link show dev lo; }
 
 check() {
+  local mark
   as_root
   require_program ip iproute2
-  if exists; then must_own "$(owner_mark)" "ip netns delete $NAME"; fi
+  exists || return 0
+  mark=$(print_interface_owner -n "$NAME" link show dev lo)
+  must_own "$mark" "ip netns delete $NAME"
 }
 
 up() {
@@ -42,15 +46,23 @@ holds() {
 }
 
 down() {
-  if exists; then
-    as_root
-    if [ "${made:-}" = yes ] || [ "$(owner_mark)" = "${OWNER:?}" ]; then ip netns delete "$NAME"; fi
+  exists || return 0
+  as_root
+  if [ "${made:-}" = yes ] || is_own_interface -n "$NAME" link show dev lo; then
+    ip netns delete "$NAME"
   fi
 }
 
 owned() {
+  local user_id path mark
+  user_id=$(id -u) || exit
   for path in /var/run/netns/*; do
-    print_owned_object namespace "${path##*/}" "$(alias_of -n "${path##*/}" link show dev lo)"
+    [ -e "$path" ] || continue
+    if [ "$user_id" -ne 0 ]; then
+      print_owned_object hidden "network namespaces" "$(id -un)"
+      return
+    fi
+    mark=$(print_interface_owner -n "${path##*/}" link show dev lo) || exit
+    print_owned_object namespace "${path##*/}" "$mark"
   done
-  if [ "$(id -u)" -ne 0 ] && [ -n "$(ls /var/run/netns 2>/dev/null)" ]; then print_owned_object hidden "network namespaces" "$(id -un)"; fi
 }

@@ -21,6 +21,8 @@
 #   ACCELERATION    `kvm`, or `tcg` for software emulation
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
+# shellcheck source=components/host-script/interfaces.sh
+. ../host-script/interfaces.sh
 # shellcheck source=components/host-script/owned.sh
 . ../host-script/owned.sh
 # shellcheck source=components/practice-vm/machines.sh
@@ -46,23 +48,35 @@ inspect() { docker network inspect --format "$1" "${NETWORK:?}"; }
 # owner_mark: prints the owner mark on the VM's folder, systemd unit and processes. If their marks
 # differ, all marks are printed, separated by commas.
 owner_mark() {
-  join_owner_marks "$(
-    if [ -e "$VMS/$NAME" ]; then print_folder_owner "$VMS/$NAME"; fi
-    if [ -e "$UNIT_FILE" ]; then print_file_owner "$UNIT_FILE"; fi
-    for process in $(processes); do
-      tr '\0' '\n' <"/proc/$process/environ" 2>/dev/null | sed -n 's/^DOCKERNET_OWNER=//p'
-    done
-  )"
+  local marks
+  marks=$(list_owner_marks) || return
+  join_owner_marks "$marks"
+}
+
+list_owner_marks() {
+  local process
+  if [ -e "$VMS/$NAME" ]; then print_folder_owner "$VMS/$NAME" || return; fi
+  if [ -e "$UNIT_FILE" ]; then print_file_owner "$UNIT_FILE" || return; fi
+  for process in $(processes); do
+    tr '\0' '\n' <"/proc/$process/environ" 2>/dev/null | sed -n 's/^DOCKERNET_OWNER=//p'
+  done
 }
 
 check() {
+  local mark
   has_qemu
   [ -c /dev/net/tun ] || refuse "/dev/net/tun is missing on this host (modprobe tun)"
   bridge=$(bridge_of "${NETWORK:?}") || refuse "the engine does not know the network $NETWORK"
   ip link show "$bridge" >/dev/null 2>&1 ||
     refuse "this host has no bridge $bridge: the engine of network $NETWORK is on another host"
-  if exists; then must_own "$(owner_mark)"; fi
-  [ ! -e "/sys/class/net/${TAP:?}" ] || must_own "$(alias_of link show dev "$TAP")" "ip link delete $TAP" "interface $TAP"
+  if exists; then
+    mark=$(owner_mark)
+    must_own "$mark"
+  fi
+  if [ -e "/sys/class/net/${TAP:?}" ]; then
+    mark=$(print_interface_owner link show dev "$TAP")
+    must_own "$mark" "ip link delete $TAP" "interface $TAP"
+  fi
   exists || [ -f "${DISK:?}/disk.raw" ] ||
     refuse "the disk in $DISK was removed from the cache; make it again: npx pulumi up --replace '**VmDisk**'"
 }
@@ -177,9 +191,11 @@ up() {
 }
 
 down() {
+  local mark
   if exists; then
     as_root
-    [ "$(owner_mark)" = "${OWNER:?}" ] || return 0
+    mark=$(owner_mark)
+    [ "$mark" = "${OWNER:?}" ] || return 0
     remove_unit
     stop
     rm_tap "$(cut -d ' ' -f 1 "$VMS/$NAME/lan" 2>/dev/null || :)"
@@ -193,22 +209,37 @@ down() {
 }
 
 rm_tap() {
-  if [ -n "$1" ] && [ "$(alias_of link show dev "$1")" = "$OWNER" ]; then ip link delete dev "$1"; fi
+  if [ -n "$1" ] && is_own_interface link show dev "$1"; then ip link delete dev "$1"; fi
 }
 
 # owned: lists the VMs on this host with their owner marks. A VM whose folder was removed is still
 # found, because its processes and its systemd unit also carry the mark.
 owned() {
-  {
-    for path in "$VMS"/*/; do if [ -d "$path" ]; then basename "$path"; fi; done
-    for path in /etc/systemd/system/dockernet-vm-*.service; do
-      if [ -e "$path" ]; then basename "$path" .service | sed 's/^dockernet-vm-//'; fi
-    done
-    pgrep -af "^[^ ]*sh $VMS/[^/]*/supervise[.]sh|^$QEMU -name .* file=$VMS/[^/]*/disk[.]qcow2" |
-      sed -n "s,.*$VMS/\\([^/]*\\)/.*,\\1,p"
-  } | sort -u | while read -r NAME; do
+  local names mark
+  names=$(list_machine_names) || exit
+  names=$(echo "$names" | sort -u) || exit
+  echo "$names" | while read -r NAME; do
+    [ -n "$NAME" ] || continue
     UNIT_FILE=/etc/systemd/system/dockernet-vm-$NAME.service
-    print_owned_object "virtual machine" "$NAME" "$(owner_mark)"
-  done
+    mark=$(owner_mark) || exit
+    print_owned_object "virtual machine" "$NAME" "$mark"
+  done || exit
   if [ "$(id -u)" -ne 0 ] && [ -d "$VMS" ]; then print_owned_object hidden "virtual machines" "$(id -un)"; fi
+}
+
+list_machine_names() {
+  local path name commands
+  for path in "$VMS"/*; do
+    if [ -d "$path" ]; then echo "${path##*/}"; fi
+  done
+  for path in /etc/systemd/system/dockernet-vm-*.service; do
+    [ -e "$path" ] || continue
+    name=${path##*/dockernet-vm-}
+    echo "${name%.service}"
+  done
+  # A host without pgrep has never run a VM. pgrep exits with 1 if no process matches.
+  has_program pgrep || return 0
+  commands=$(pgrep -af "^[^ ]*sh $VMS/[^/]*/supervise[.]sh|^$QEMU -name .* file=$VMS/[^/]*/disk[.]qcow2") ||
+    [ "$?" -eq 1 ] || return
+  echo "$commands" | sed -n "s,.*$VMS/\\([^/]*\\)/.*,\\1,p"
 }

@@ -10,27 +10,45 @@
 #   OWNER                     the owner mark (project/stack), stored as the alias of both ends
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
+# shellcheck source=components/host-script/interfaces.sh
+. ../host-script/interfaces.sh
 
 SUBJECT="veth pair ${A_NAME:?}, ${B_NAME:?}"
 
-exists() { ip -n "$1" link show dev "$2" >/dev/null 2>&1; }
-is_veth() { [ -n "$(ip -n "$1" -o link show dev "$2" type veth 2>/dev/null)" ]; }
-number() { ip netns exec "$1" cat "/sys/class/net/$2/$3"; }
+# exists NAMESPACE INTERFACE [FILTER...]: exits the script if the answer is unknown.
+exists() {
+  local namespace="$1" interface
+  shift
+  interface=$(print_interfaces -n "$namespace" link show dev "$@") || exit
+  [ -n "$interface" ]
+}
+
+is_veth() { exists "$1" "$2" type veth; }
+
+# has_peer NAMESPACE INTERFACE PEER_NAMESPACE PEER_INTERFACE
+has_peer() {
+  local linked_index peer_index
+  linked_index=$(ip netns exec "$1" cat "/sys/class/net/$2/iflink") || exit
+  peer_index=$(ip netns exec "$3" cat "/sys/class/net/$4/ifindex") || exit
+  [ "$linked_index" = "$peer_index" ]
+}
 
 # connected: succeeds if both ends of the veth pair exist and are each other's peers.
 connected() {
   is_veth "${A_NAMESPACE:?}" "$A_NAME" && is_veth "${B_NAMESPACE:?}" "$B_NAME" &&
-    [ "$(number "$A_NAMESPACE" "$A_NAME" iflink)" = "$(number "$B_NAMESPACE" "$B_NAME" ifindex)" ] &&
-    [ "$(number "$B_NAMESPACE" "$B_NAME" iflink)" = "$(number "$A_NAMESPACE" "$A_NAME" ifindex)" ]
+    has_peer "$A_NAMESPACE" "$A_NAME" "$B_NAMESPACE" "$B_NAME" &&
+    has_peer "$B_NAMESPACE" "$B_NAME" "$A_NAMESPACE" "$A_NAME"
 }
 
 # routes: prints the first host route, of any table and type, that overlaps the subnet NETWORK.
 # Ignores default routes, and the routes 0.0.0.0/1 and 128.0.0.0/1 that act as a default route.
 routes() {
-  {
-    ip -4 route show table all root "${NETWORK:?}"
-    ip -4 route show table all match "$NETWORK"
-  } | grep -Ev '^((local|unreachable|blackhole|prohibit) )?(default|0\.0\.0\.0/1|128\.0\.0\.0/1) |^(broadcast|throw) ' | sort | sed -n '1s/ *$//p'
+  local within around
+  within=$(ip -4 route show table all root "${NETWORK:?}") || return
+  around=$(ip -4 route show table all match "$NETWORK") || return
+  printf '%s\n' "$within" "$around" |
+    grep -Ev '^((local|unreachable|blackhole|prohibit) )?(default|0\.0\.0\.0/1|128\.0\.0\.0/1) |^(broadcast|throw) |^$' |
+    sort | sed -n '1s/ *$//p'
 }
 
 # address NAMESPACE INTERFACE ADDRESS: makes ADDRESS the interface's only IPv4 address, sets the MTU
@@ -61,8 +79,11 @@ check() {
 # end must have this environment's owner mark and be connected to the other end. During an update
 # only the mark is required, because the other end may have been moved or renamed.
 free() {
+  local mark=
   exists "$1" "$2" || return 0
-  mark=$(if [ "${VERB-}" = update ] || connected; then alias_of -n "$1" link show dev "$2"; fi)
+  if [ "${VERB-}" = update ] || connected; then
+    mark=$(print_interface_owner -n "$1" link show dev "$2")
+  fi
   must_own "$mark" "ip -n $1 link delete $2" "interface $2 in namespace $1"
 }
 
@@ -98,7 +119,9 @@ holds() {
 # remove NAMESPACE INTERFACE: deletes one end of the veth pair, which also deletes the other end.
 # Succeeds if the pair disappears meanwhile because its namespace is being deleted.
 remove() {
-  if is_veth "$1" "$2" && { [ "${made:-}" = yes ] || [ "$(alias_of -n "$1" link show dev "$2")" = "${OWNER:?}" ]; }; then ip -n "$1" link delete dev "$2" || ! is_veth "$1" "$2"; fi
+  is_veth "$1" "$2" || return 0
+  [ "${made:-}" = yes ] || is_own_interface -n "$1" link show dev "$2" || return 0
+  ip -n "$1" link delete dev "$2" || ! is_veth "$1" "$2"
 }
 
 down() {

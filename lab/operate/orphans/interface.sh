@@ -8,12 +8,12 @@
 #   OWNER  the owner mark (project/stack), which must match the interface's alias
 # shellcheck source=components/host-script/prelude.sh
 . ../../../components/host-script/prelude.sh
+# shellcheck source=components/host-script/interfaces.sh
+. ../../../components/host-script/interfaces.sh
 
 ours() {
-  for type in veth tun; do
-    if [ "$(alias_of link show dev "${NAME:?}" type $type)" = "${OWNER:?}" ]; then return; fi
-  done
-  return 1
+  is_own_interface link show dev "${NAME:?}" type veth ||
+    is_own_interface link show dev "$NAME" type tun
 }
 
 check() { :; }
@@ -21,8 +21,11 @@ up() { :; }
 down() { if ours; then ip link delete dev "$NAME"; fi; }
 
 owned() {
+  local type interfaces
+  # On a host without ip, no environment has created an interface.
+  has_program ip || return 0
   for type in veth tun; do
-    ip -o link show type $type 2>/dev/null |
-      sed -n 's/^[0-9]*: \([^@:]*\)[@:].*\\ *alias \(.*\)/interface\t\1\t\2/p'
+    interfaces=$(print_interfaces link show type $type) || exit
+    echo "$interfaces" | sed -n 's/^[0-9]*: \([^@:]*\)[@:].*\\ *alias \(.*\)/interface\t\1\t\2/p'
   done
 }
