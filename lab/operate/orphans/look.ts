@@ -1,8 +1,11 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import * as z from "zod";
+import { printable } from "../../../components/lib/util/printable.ts";
+import { quote } from "../../../components/lib/util/quote.ts";
 import { errorTail } from "../../../components/lib/util/run.ts";
-import { shellScript } from "../../../components/shell/facts.ts";
+import { type FactScript, shellScript } from "../../../components/shell/facts.ts";
+import { readScript } from "../../../components/shell/scriptText.ts";
 import { userKeyFile } from "../../../stacks/environment/unlabelled.ts";
 import { PROJECT, PROJECT_NAME } from "../../../toolchain/environment.ts";
 import { SERVICE_LABEL } from "../../hosts/containers.ts";
@@ -15,15 +18,18 @@ import { environmentOwnerMark, identityOf } from "../../verify/declared/ours.ts"
 import { ORPHAN_KINDS, SWEPT_KINDS } from "./kinds.ts";
 import type { SweptObject } from "./ours.ts";
 
-const SCRIPTS = SWEPT_KINDS.flatMap((kind) =>
-  kind === "key file" ? [] : (ORPHAN_KINDS[kind]?.script ?? []),
-);
+const REPORT = readScript(new URL("report.sh", import.meta.url));
+const SCRIPTS = SWEPT_KINDS.flatMap((kind): FactScript[] => {
+  const script = ORPHAN_KINDS[kind]?.script;
+  if (script === undefined || kind === "key file") return [];
+  return [{ script, call: `${REPORT}\nreport_owned ${quote(kind)}` }];
+});
 /**
  * The script that lists a host's objects that carry an owner mark (project/stack), in the format of
  * owned.sh. The final `echo end` keeps the last mark intact when the output is trimmed, because a
  * mark with trailing spaces names a different owner.
  */
-const FIND = `${shellScript(SCRIPTS.map((script) => ({ script, call: "owned" })))}echo end\n`;
+const FIND = `${shellScript(SCRIPTS)}echo end\n`;
 const KEYS = join(PROJECT, ".dockernet", "keys");
 /**
  * The time limit for listing a host's objects. The limit is longer than that of a probe, because a
@@ -108,17 +114,16 @@ async function markedObjects(session: HostSession, host: string | undefined): Pr
   const rows = lines(await session.run(["sh", "-s"], TIMEOUT_MS, FIND)).map((line) =>
     line.split("\t"),
   );
-  const hidden = rows.filter(([kind]) => kind === "hidden");
   const found = rows.flatMap(([text, name = "", mark]): SweptObject[] => {
     const kind = SWEPT_KINDS.find((each) => each === text);
     return kind && mark !== undefined ? [{ kind, name, id: name, mark, host }] : [];
   });
-  return {
-    found,
-    unseen: hidden.map(
-      ([, what, who]) => `${what}, which only root can inspect (running as ${who})`,
-    ),
-  };
+  const unseen = rows.flatMap(([word, what, detail]): string[] => {
+    if (word === "hidden") return [`${what}, which only root can inspect (running as ${detail})`];
+    if (word === "failed") return [`objects of the kind "${what}": ${detail}`];
+    return [];
+  });
+  return { found, unseen: unseen.map(printable) };
 }
 
 /** Returns the SSH key files that environments have created in this checkout. */
