@@ -23,7 +23,7 @@ const MISREAD: Partial<ContainerArgs> = {
  * The releases that record a container's anonymous volumes in the Pulumi state, which protects the
  * volumes when the container is replaced.
  */
-const RECORDS_VOLUMES = ["c1602aba", "dbe16987", "e43d33a3", "e13297f7", "460204e7"];
+const RECORDS_VOLUMES = ["c1602aba", "dbe16987", "e43d33a3", "e13297f7", "460204e7", "883979ca"];
 
 /**
  * Returns the arguments for a network on a new subnet. The gateway and the labels are explicit,

@@ -91,6 +91,14 @@ export const RELEASES: readonly Release[] = [
     hasEtcdOnVolume: true,
     builds: "npm run build",
   },
+  {
+    commit: "883979ca",
+    keeps: "web|flask|redis|docker-node",
+    backs: true,
+    swarms: true,
+    hasEtcdOnVolume: true,
+    builds: "npm run build",
+  },
 ];
 
 /** The labs that the upgrade tests deploy with each release. */
