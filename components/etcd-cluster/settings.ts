@@ -138,7 +138,7 @@ function versionProblem(version: string, enableV2: boolean): string | undefined 
   if (enableV2) {
     return /^3\.[345]\.\d+$/.test(version)
       ? undefined
-      : "expected an etcd version from 3.3 to 3.5, such as 3.5.21: " +
+      : `expected an etcd version from 3.3 to 3.5, such as ${DEFAULT_VERSION}: ` +
           "Docker's cluster store needs the v2 API, which 3.6 removed; " +
           `got ${JSON.stringify(version)}`;
   }
@@ -159,18 +159,22 @@ export const endpointProblem = (url: string): string | undefined =>
       `got ${JSON.stringify(url)}`;
 
 /**
- * SHA-256 checksums of etcd's release archives on GitHub. Several public projects pin these same
- * values.
+ * SHA-256 checksums of etcd's release archives on GitHub. Kubespray publishes these values, in
+ * roles/kubespray_defaults/vars/main/checksums.yml.
  */
 const RELEASES: Readonly<Record<string, Checksums>> = {
   "3.5.21": {
     amd64: "adddda4b06718e68671ffabff2f8cee48488ba61ad82900e639d108f2148501c",
     arm64: "95bf6918623a097c0385b96f139d90248614485e781ec9bee4768dbb6c79c53f",
   },
+  "3.5.33": {
+    amd64: "5025b5b24d81a9616b6e284ccd439b9a3df055ef8fdcdc142af3ec8f6a3b3c95",
+    arm64: "0764c5c0acef155f4bfa0487791cc5776adef66315bf16ec0653883bfd463a90",
+  },
 };
 
 /** The etcd version whose archive is installed by default on hosts without apt. */
-const DEFAULT_VERSION = "3.5.21";
+export const DEFAULT_VERSION = "3.5.33";
 
 /** The distribution's packages etcd-server and etcd-client, installed by apt if missing. */
 export interface EtcdPackage {
@@ -190,7 +194,7 @@ export interface EtcdArchive {
   /**
    * SHA-256 of the archive for each architecture. A host whose architecture has no checksum is
    * refused.
-   * @default - built-in checksums, available for 3.5.21
+   * @default - built-in checksums, available for 3.5.21 and 3.5.33
    */
   readonly sha256?: Checksums;
   /**

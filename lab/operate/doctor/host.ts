@@ -1,6 +1,6 @@
 import { peerVariables } from "../../../components/docker-engine/peers.ts";
 import { engineVariables } from "../../../components/docker-engine/source.ts";
-import { sourceVariables } from "../../../components/etcd-cluster/settings.ts";
+import { DEFAULT_VERSION, sourceVariables } from "../../../components/etcd-cluster/settings.ts";
 import { FIREWALL_FACTS } from "../../../components/firewall/read.ts";
 import { type ClusterLab, isClusterLab } from "../../../components/host-path/hostPorts.ts";
 import {
@@ -303,7 +303,7 @@ const fixesIn = (
     address: ADDRESS_FIX,
     owner: "set dockernet:hosts to other hosts, or work in the environment that owns the member",
     ports: "stop what listens on the port; for Debian's own etcd: systemctl disable --now etcd",
-    package: `set dockernet:${lab}.archive.version, for example to 3.5.21`,
+    package: `set dockernet:${lab}.archive.version, for example to ${DEFAULT_VERSION}`,
     archive:
       `install what is missing, ` +
       `or leave out dockernet:${lab}.archive for the distribution's package`,

@@ -10,6 +10,7 @@ import {
   type EtcdClusterArgs,
 } from "../../../../components/etcd-cluster/EtcdCluster.ts";
 import {
+  DEFAULT_VERSION,
   etcdArchive,
   evenSizeWarning,
   failureTolerance,
@@ -94,10 +95,13 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
   });
 
   it("an archive of a known release needs no checksum", () => {
-    const version = "3.5.21";
-    assert.match(etcdArchive({ version }).sha256.arm64 ?? "", /^[0-9a-f]{64}$/);
-    assert.equal(sourceProblem({ kind: "archive", version }), undefined);
-    assert.deepEqual(etcdArchive({ version, sha256: { amd64: SHA256 } }).sha256, { amd64: SHA256 });
+    for (const version of ["3.5.21", DEFAULT_VERSION]) {
+      const { amd64, arm64 } = etcdArchive({ version }).sha256;
+      assert.match(`${amd64} ${arm64}`, /^[0-9a-f]{64} [0-9a-f]{64}$/);
+      assert.equal(sourceProblem({ kind: "archive", version }), undefined);
+      const sha256 = { amd64: SHA256 };
+      assert.deepEqual(etcdArchive({ version, sha256 }).sha256, sha256);
+    }
   });
 
   it("EtcdCluster starts its members with one token, and checks the quorum on the first one", async () => {
