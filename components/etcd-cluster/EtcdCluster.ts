@@ -24,6 +24,9 @@ export type { EtcdClusterArgs, EtcdClusterMember };
  * Changing to an even number of members causes a warning, because such a cluster tolerates no more
  * failures than a cluster with one member fewer.
  *
+ * Every preview and update checks that the members form one cluster, hold the same data, and have
+ * no alarm. A fault shows as drift, and `up` fails with a fix (docs/guides/operating-etcd.md).
+ *
  * @example
  * ```ts
  * import { EtcdCluster } from "dockernet";

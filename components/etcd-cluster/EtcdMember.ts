@@ -1,9 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
+import { lastRunOf, resourceNameOf } from "../host-access/lastRun.ts";
 import { awaitAddresses } from "../host-access/lateAddresses.ts";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { labRecoverCommand } from "../lib/pulumi/commandLines.ts";
 import { gated } from "../lib/pulumi/gated.ts";
+import { logWarning } from "../lib/pulumi/log.ts";
+import { readFacts } from "../shell/facts.ts";
 import type { EtcdMemberPlace, EtcdSettings } from "./args.ts";
 import type { IssuedCertificate } from "./certificates.ts";
 import { formatEtcdFlags } from "./flags.ts";
@@ -50,6 +53,12 @@ export interface EtcdMemberArgs extends Omit<EtcdSettings, "source" | "enableV2"
    * cluster (etcd's `--force-new-cluster`). The other members then join that cluster.
    */
   readonly recovery: pulumi.Output<string>;
+  /** The member in `recovery` if the user has chosen that member, otherwise empty. */
+  readonly chosen: pulumi.Output<string>;
+  /** The members whose scripts must end before this member's script begins. */
+  readonly startsAfter: pulumi.Output<pulumi.Resource[]> | undefined;
+  /** etcd's election timeout in whole seconds, with which the script's time limits grow. */
+  readonly slowness: pulumi.Output<string>;
   /**
    * The certificate that the member uses as both server and client, with the CAs that the member
    * trusts for peers and clients. Undefined without TLS.
@@ -95,6 +104,8 @@ export class EtcdMember extends pulumi.ComponentResource {
             .apply(([own, peers]) => memberLines([own, ...peers])),
           EXISTS: args.exists,
           ALONE: args.recovery,
+          CHOSEN: args.chosen,
+          SLOWNESS: args.slowness,
           FLAGS: pulumi.output(args.flags ?? {}).apply(formatEtcdFlags),
           SUPERVISOR: args.supervisor ?? "systemd",
           OWNER: args.owner ?? "",
@@ -109,14 +120,20 @@ export class EtcdMember extends pulumi.ComponentResource {
         isOutsideEngine: true,
         hasExisted: args.hasExisted,
         timeoutSec: MEMBER_TIMEOUT_SEC,
-        expected: "[A-Za-z0-9-]+: etcd 3[.0-9]+, configuration [0-9a-f]{12}",
+        expected: "[A-Za-z0-9-]+: etcd 3[.0-9]+, configuration [0-9a-f]{12}|copy /.+",
       },
-      childOptions(opts, { parent: this }),
+      childOptions(opts, { parent: this, dependsOn: args.startsAfter }),
     );
 
     // Pulumi marks the output of member.sh as secret if an input is secret, such as the member's
     // TLS key or the archive's URL. The output itself contains no secret.
-    this.started = pulumi.unsecret(script.stdout);
+    const lastRun = lastRunOf(resourceNameOf(name, host), host, this);
+    this.started = pulumi.unsecret(script.stdout).apply(async (printed) => {
+      const known = copiesIn((await lastRun)?.stdout ?? "");
+      for (const folder of copiesIn(printed).filter((each) => !known.includes(each)))
+        await logWarning(copyNotice(args.memberName, folder), this);
+      return printed.replace(/\n.*/s, "");
+    });
     this.repairs = script.repairs;
     this.registerOutputs({ started: this.started });
   }
@@ -127,6 +144,12 @@ export class EtcdMember extends pulumi.ComponentResource {
  * while other members are changed.
  */
 const MEMBER_TIMEOUT_SEC = 1800;
+
+const copiesIn = (printed: string): readonly string[] => readFacts(printed).all("copy");
+
+const copyNotice = (memberName: string, folder: string): string =>
+  `etcd member ${memberName}: ${folder} on the member's host has a copy of its former data. ` +
+  "Delete the copy when you no longer need it; removing the member deletes the copy too";
 
 /** Returns the variable PEERS for cluster.sh: one line per member, without duplicates. */
 const memberLines = (members: readonly MemberIdentity[]): string =>

@@ -1,13 +1,16 @@
 # shellcheck shell=sh
-# Recovers an etcd cluster that has lost so many members that the quorum cannot return: one
-# surviving member restarts as a single-member cluster, and the other members join it. resume.sh
-# includes this file.
+# Lets an etcd cluster go on from one member's data: after so many members were lost that the quorum
+# cannot return, or because the user has chosen that member. resume.sh includes this file.
 #
-# Variable:
-#   ALONE  the surviving member's name and an id for the incident, which may have any characters;
-#          empty if no recovery was ever needed
+# Variables:
+#   ALONE   that member's name and an id for the incident, which may have any characters; empty if
+#           no recovery was ever needed
+#   CHOSEN  that member's name if the user has chosen the member, otherwise empty. The scripts of
+#           the other members then run after that member's script
 # shellcheck source=components/etcd-cluster/join.sh
 . ./join.sh
+# shellcheck source=components/etcd-cluster/force.sh
+. ./force.sh
 
 # Succeeds if the cluster is being recovered, and this member has not yet taken part.
 has_pending_recovery() {
@@ -17,22 +20,37 @@ has_pending_recovery() {
   [ "$last_recovery" != "$ALONE" ]
 }
 
-recover_from_lost_quorum() {
-  local survivor="${ALONE%% *}"
-  if [ "$survivor" = "$NAME" ]; then
-    restart_as_only_member
-    return
-  fi
-  await_cluster ||
-    refuse "the member $survivor, from which the cluster is being recovered, does not answer with a quorum"
-  stop_and_back_up # The survivor may lack writes that this member has.
-  discard_data_and_join
+# In a repair, the incident is over, and the other members may only be off.
+is_recovery_due() { has_pending_recovery && ! repairing; }
+
+# Sets chosen_url if the user's choice applies to this run. A member without data is no side.
+read_chosen_url() {
+  if [ -z "${CHOSEN-}" ] || ! is_recovery_due; then return 0; fi
+  if [ "$CHOSEN" = "$NAME" ] && ! has_data; then return 0; fi
+  chosen_url=$(echo "$PEERS" | awk -v name="$CHOSEN" '$1 == name { print $2; exit }')
 }
 
-# See https://etcd.io/docs/v3.4/op-guide/recovery/ and
-# https://etcd.io/docs/v2.3/admin_guide/#disaster-recovery.
+# Prints how long to wait for the cluster, in seconds. In a recovery, the surviving member first has
+# to stop, and to copy its data.
+print_answer_sec() {
+  if is_recovery_due; then
+    echo "$((ANSWER_SEC + 2 * STOP_SEC))"
+  else
+    echo "$ANSWER_SEC"
+  fi
+}
+
+# Sets cluster_urls.
+await_recovered_cluster() {
+  local limit_sec
+  limit_sec=$(print_answer_sec)
+  await_cluster "$limit_sec" ||
+    refuse "the member ${ALONE%% *}, from which the cluster is being recovered, does not answer with a quorum"
+}
+
 restart_as_only_member() {
-  stop_and_back_up
+  check_isolation
+  stop_and_back_up "$ALONE"
   copy_certificates_for_etcd
   force_new_cluster
   give_data_to_etcd # etcd just ran as root.
@@ -40,63 +58,21 @@ restart_as_only_member() {
   await_health
 }
 
-# Runs etcd with --force-new-cluster until etcd has removed all other members from its data.
-force_new_cluster() {
-  local log="$STATE/alone.log"
-  local architecture_variable folder arguments pid deadline
-  architecture_variable=$(print_architecture_variable)
-  folder=$(print_program_folder)
-  arguments=$(print_etcd_arguments)
-  deadline=$(print_deadline "$HEALTH_SEC")
-  # shellcheck disable=SC2086 # one word a flag
-  env $architecture_variable NO_PROXY='*' "$folder/etcd" $arguments --force-new-cluster \
-    </dev/null >"$log" 2>&1 &
-  pid=$!
-  until is_healthy "$own_client_url" 2; do
-    # The subshell keeps a failure of the clock from leaving this etcd running.
-    if ! kill -0 "$pid" 2>/dev/null || (is_past "$deadline"); then
-      kill "$pid" 2>/dev/null || :
-      refuse "it failed to start as a single-member cluster ($backup_folder has its data): $(tail -n 2 "$log")"
-    fi
-    sleep 0.3
-  done
-  kill "$pid"
-  { wait "$pid" || :; } 2>/dev/null
-  rm -f "$log"
-}
-
-# Stops the member, backs up its data, and sets backup_folder. A repeated recovery keeps its first
-# backup, because the earlier attempt may have changed the data.
-stop_and_back_up() {
-  backup_folder=$(print_backup_folder) || exit
-  stop_etcd
-  [ ! -e "$backup_folder" ] || return 0
-  if copy_data_to "$backup_folder" "$ALONE"; then return 0; fi
-  start_as_before || echo "etcd member $NAME: it could not be started again" >&2
-  refuse "its data could not be copied to $backup_folder, and was left unchanged. Make room on that disk, or fix the error above, and run up again"
-}
-
-# Prints the path of this incident's backup, or else an unused path. A name does not prove whose
-# backup a folder is, because different ids can give the same name.
-print_backup_folder() {
-  local safe_id first_choice folder incident number=1
-  safe_id=$(printf %s "${ALONE#* }" | LC_ALL=C tr -c 'A-Za-z0-9._-' _) || return
-  first_choice=$(printf '%s/data.before-%.200s' "$STATE" "$safe_id")
-  folder=$first_choice
-  while [ -e "$folder" ] || [ -L "$folder" ]; do
-    incident=$(print_file_if_present "$folder/incident") || return
-    [ "$incident" != "$ALONE" ] || break
-    number=$((number + 1))
-    folder=$first_choice.$number
-  done
-  echo "$folder"
-}
-
-# An existing unit is not rewritten, because the disk may be full.
-start_as_before() {
-  if [ -e "$UNIT_FILE" ]; then
-    systemctl start --no-block "$UNIT"
-  else
-    "start_$SUPERVISOR"
+# Succeeds if this member, which is chosen and has a quorum, must still start a cluster of its own.
+# Members that differ can only rejoin a cluster in which the others with this data are a quorum.
+must_continue_alone() {
+  local voter_count groups own_group own_count
+  await_cluster "$ANSWER_SEC" || refuse "its cluster has stopped answering"
+  retry_until_answer read_member_rows
+  voter_count=$(count_voters "$member_rows") || exit
+  if [ "$voter_count" -eq 1 ]; then
+    # This cluster may have been forced by hand, without a snapshot for the members that join.
+    contains "$MEMBERS" ,
+    return
   fi
+  groups=$(list_data_groups "$cluster_urls") || exit
+  has_several_lines "$groups" || return 1
+  own_group=$(select_lines "$groups" -Fw -e "$own_client_url") || exit
+  own_count=$(echo "$own_group" | awk -F , '{ print NF }') || exit
+  [ "$((2 * own_count))" -le "$voter_count" ]
 }

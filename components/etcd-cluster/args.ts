@@ -9,7 +9,7 @@ export interface EtcdSettings {
    * Where to install etcd from. Changing the version upgrades the members of a running cluster one
    * at a time. An upgrade cannot skip a minor version, and a downgrade to an older minor version is
    * refused.
-   * @default - the distribution's package; on a host without apt, the archive of 3.5.21
+   * @default - the distribution's package; on a host without apt, the archive of 3.5.33
    */
   readonly source?: EtcdPackage | EtcdArchive;
   /**
@@ -90,16 +90,17 @@ export interface EtcdClusterArgs extends EtcdSettings {
    */
   readonly tokenPrefix?: pulumi.Input<string>;
   /**
-   * Name of the member to recover the cluster from when so many hosts have lost their data that the
-   * quorum cannot return. If the update finds no quorum, the named member starts a single-member
-   * cluster from its data (etcd's `--force-new-cluster`), and the other members join it. Writes
-   * that only the other members had are lost; each member keeps a copy of its old data. The
-   * recovery runs once, so remove this argument afterwards.
-   * @default - none: an update without a quorum fails
+   * Name of the member whose data goes on, if the quorum cannot return, the cluster has split, or
+   * the members hold different data. Members with other data keep a copy of their data, and join
+   * anew; writes that only they had are lost. Unless a quorum shares its data, the named member
+   * first restarts as a single-member cluster (etcd's `--force-new-cluster`). The choice acts once,
+   * so remove this argument afterwards.
+   * @default - none: such an update fails, and changes no data
    */
   readonly continueFrom?: string;
   /**
-   * How long to wait for all members to connect to each other and elect a leader, in seconds.
+   * How long to wait for all members to connect to each other and elect a leader, in seconds. A
+   * longer `election-timeout` in `flags` adds four times the difference.
    * @default 60
    */
   readonly quorumTimeoutSec?: number;

@@ -1,15 +1,17 @@
 # shellcheck shell=sh
-# Reads the log of the etcd member NAME to explain why the member has no quorum.
+# Explains why the etcd member NAME has no quorum, from its log and from the members' metrics.
 #
-# Variables:
-#   PEERS        as in cluster.sh
-#   LAB_RECOVER  the command that repairs the lab; empty in other programs
-# shellcheck source=components/etcd-cluster/common.sh
-. ./common.sh
+# Variable:
+#   PEERS  as in cluster.sh
+# shellcheck source=components/etcd-cluster/advice.sh
+. ./advice.sh
+# shellcheck source=components/etcd-cluster/log.sh
+. ./log.sh
 
 # Pattern of log lines that explain a missing quorum. The texts come from Go's libraries, so they
 # are the same in all etcd versions.
-CAUSES='x509: |dial tcp |cluster ID mismatch'
+CAUSES='x509: |cluster ID mismatch'
+FAILED_DIALS='dial tcp '
 # Pattern of the log lines that etcd writes when a peer rejects its certificate. The peer does not
 # say why, so these lines are used only if no line matches the more specific pattern CAUSES.
 REJECTIONS='remote error: tls: '
@@ -20,24 +22,37 @@ WATCH_SEC=7
 # line explains it. Sets logged_cause to the explaining line (empty if there is none), or to
 # "unknown" if the log cannot be read.
 explain_no_quorum() {
+  local earlier_syncs slow_disks
+  earlier_syncs=$(list_sync_totals)
   if ! logged_cause=$(print_logged_cause); then
     logged_cause=unknown
     echo "The log of $NAME cannot be read, so the cause is unknown."
-  elif [ -z "$logged_cause" ]; then
-    echo "$NAME's last lines:"
-    print_last_log_lines
-  else
+    return
+  fi
+  if [ -n "$logged_cause" ]; then
     echo "Cause, from the log of $NAME: $logged_cause"
     echo "Fix: $(print_fix "$logged_cause")"
+    return
+  fi
+  slow_disks=$(list_slow_disks "$earlier_syncs") || slow_disks=
+  if [ -n "$slow_disks" ]; then
+    logged_cause="slow disks"
+    explain_slow_disks "$slow_disks"
+  else
+    echo "$NAME's last lines:"
+    print_last_log_lines
   fi
 }
 
 # Prints the newest log line that explains the missing quorum, or nothing if no line does. Fails if
-# the log cannot be read.
+# the log cannot be read. A member that waits for its disk also drops connections, so a failed dial
+# counts only if a peer port is closed.
 print_logged_cause() {
+  local causes="$CAUSES"
   local new_lines pattern matching_lines newest_line
   new_lines=$(watch_log) || return
-  for pattern in "$CAUSES" "$REJECTIONS"; do
+  are_peer_ports_open || causes="$causes|$FAILED_DIALS"
+  for pattern in "$causes" "$REJECTIONS"; do
     matching_lines=$(select_lines "$new_lines" -E -e "$pattern") || return
     [ -n "$matching_lines" ] || continue
     newest_line=$(echo "$matching_lines" | tail -n 1) || return
@@ -50,16 +65,62 @@ print_logged_cause() {
 # Prints what the member logs during the next WATCH_SEC seconds. Older lines are ignored, because
 # they may describe a problem that is over, such as a peer's restart.
 watch_log() {
-  local start_time old_bytes
-  if [ "${SUPERVISOR:?}" = systemd ]; then
-    start_time=$(date +%s) || return
-    sleep "$WATCH_SEC" || return
-    journalctl -u "$UNIT" --since "@$start_time" -o cat --no-pager 2>/dev/null
-  else
-    old_bytes=$(wc -c <"$LOG") || return
-    sleep "$WATCH_SEC" || return
-    tail -c "+$((old_bytes + 1))" "$LOG"
-  fi
+  local mark
+  mark=$(print_log_mark) || return
+  sleep "$WATCH_SEC" || return
+  print_log_since "$mark"
+}
+
+are_peer_ports_open() {
+  local peer_url
+  echo "${PEERS:?}" | while read -r _ _ peer_url; do
+    is_listening "$peer_url" || exit
+  done
+}
+
+# Succeeds if every member accepts connections on one of its ports. A member without data does not
+# start.
+are_all_members_running() {
+  local client_url peer_url
+  echo "${PEERS:?}" | while read -r _ client_url peer_url; do
+    is_listening "$client_url,$peer_url" || exit
+  done
+}
+
+# Prints "NAME SEC COUNT" with the total time and number of each member's syncs. A member serves its
+# metrics only once it has had a quorum.
+list_sync_totals() {
+  local name url
+  echo "${PEERS:?}" | while read -r name url _; do
+    run_curl 2 -f "$url/metrics" 2>/dev/null | awk -v name="$name" '
+      $1 == "etcd_disk_wal_fsync_duration_seconds_sum" { sec = $2 }
+      $1 == "etcd_disk_wal_fsync_duration_seconds_count" { print name, sec, $2 }'
+  done
+}
+
+# list_slow_disks EARLIER_TOTALS: prints "NAME SEC" for each member whose syncs now take more than a
+# second, which is also when etcd warns in its log.
+list_slow_disks() {
+  local totals recent_log
+  totals=$(list_sync_totals)
+  echo "$1$NEWLINE$totals" | awk '
+    ($1 in count) && $3 > count[$1] {
+      mean = ($2 - sec[$1]) / ($3 - count[$1])
+      if (mean > 1) printf "%s %.0f\n", $1, mean
+    }
+    { sec[$1] = $2; count[$1] = $3 }'
+  recent_log=$(print_recent_log) || return
+  echo "$recent_log" |
+    sed -En "s/.*(sync duration of |slow fdatasync\",\"took\":\")([0-9]+)[.0-9]*s.*/$NAME \\2/p"
+}
+
+# explain_slow_disks DISKS: DISKS is a result of list_slow_disks.
+explain_slow_disks() {
+  local names longest_sec
+  names=$(echo "$1" | awk '!seen[$1]++ { printf "%s%s", (count++ ? ", " : ""), $1 }') || return
+  longest_sec=$(echo "$1" | awk '$2 > longest { longest = $2 } END { print longest }') || return
+  echo "Cause: the disk of $names needs $longest_sec s for a sync, so the members keep electing a new leader."
+  echo "Fix: $(print_slow_disk_advice "$longest_sec")"
 }
 
 # print_fix LINE: prints the fix for the problem that an etcd log line reports.
@@ -130,12 +191,4 @@ list_peer_addresses() {
   local addresses
   addresses=$(echo "${PEERS:?}" | sed 's|.*//||; s|:.*||') || return
   echo "$addresses" | sort -u
-}
-
-# print_recovery_advice MEMBER: prints how to recover the cluster from MEMBER after the quorum is
-# permanently lost.
-print_recovery_advice() {
-  local action="give EtcdCluster continueFrom: \"$1\""
-  if [ -n "${LAB_RECOVER-}" ]; then action="$LAB_RECOVER --from $1"; fi
-  echo "if hosts have lost their data for good, continue from one that has it: $action"
 }

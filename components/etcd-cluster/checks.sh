@@ -1,17 +1,15 @@
 # shellcheck shell=sh
 # Read-only checks of the host and of the data of the etcd member NAME. member.sh includes this
 # file, and lists the variables.
-# shellcheck source=components/etcd-cluster/data.sh
-. ./data.sh
+# shellcheck source=components/etcd-cluster/storage.sh
+. ./storage.sh
 # shellcheck source=components/etcd-cluster/ownership.sh
 . ./ownership.sh
-# shellcheck source=components/etcd-cluster/systemctl.sh
-. ./systemctl.sh
 
 SCHEME_FIX="TLS cannot be turned on or off in a running cluster: set tls as it was, or replace the token, which makes an empty cluster (pulumi up --replace, with the resource that ends in -creation)"
 
 check_programs() {
-  check_installable ip:iproute2 ss:iproute2
+  check_installable ip:iproute2 ss:iproute2 curl:curl
   require_program flock util-linux
 }
 

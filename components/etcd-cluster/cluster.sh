@@ -14,26 +14,32 @@
 
 # The etcd key (v3 API) under which the cluster stores its own token, so that scripts can tell this
 # cluster from others.
+# shellcheck disable=SC2034 # used by the including scripts
 TOKEN_KEY=dockernet/token
 
 # The URLS at which this script reaches the cluster; empty until the cluster is found.
+# shellcheck disable=SC2034 # used by the including scripts
 cluster_urls=
 
 # run_etcdctl URLS SEC ARGUMENT...: runs etcdctl with the v3 API against URLS, with a timeout of SEC
 # seconds. Prints etcdctl's errors along with its output.
-run_etcdctl() {
-  local urls="$1" limit_sec="$2"
+run_etcdctl() { run_etcdctl_on_input "$@" </dev/null 2>&1; }
+
+# run_etcdctl_on_input URLS SEC ARGUMENT...
+run_etcdctl_on_input() {
+  local urls="$1" limit_sec="$(($2 + EXTRA_SEC))"
   local etcdctl
   shift 2
   etcdctl=$(print_etcdctl_path) || return
   call_etcdctl "$((limit_sec + 2))" "$etcdctl" 3 "$urls" \
-    --dial-timeout 1s --command-timeout "${limit_sec}s" "$@" </dev/null 2>&1
+    --dial-timeout "$((1 + EXTRA_SEC))s" --command-timeout "${limit_sec}s" "$@"
 }
 
+# Without a record of the member's etcd version, prints the name of the etcdctl on PATH.
 print_etcdctl_path() {
   local folder
   folder=$(print_last_program_folder) || return
-  echo "$folder/etcdctl"
+  echo "${folder:+$folder/}etcdctl"
 }
 
 read_etcdctl_api() {
@@ -48,6 +54,9 @@ print_etcdctl_reason() {
   reason=$(echo "$1" | sed -n 's/^Error: *//p' | tail -n 1) || reason=
   echo "${reason:-no answer}"
 }
+
+# print_field OUTPUT NAME: prints the values of a field in the OUTPUT of `etcdctl -w fields`.
+print_field() { echo "$1" | sed -n "s/^\"$2\" : //p"; }
 
 # print_key URLS KEY: prints the value of a v3 key, or nothing if the key is not set.
 print_key() { run_etcdctl "$1" 3 get --print-value-only "$2"; }
@@ -65,31 +74,43 @@ print_client_urls() {
   echo "${PEERS:?}" | awk '{ printf "%s%s", (NR > 1 ? "," : ""), $2 } END { print "" }'
 }
 
-# find_cluster SEC: sets cluster_urls to the URLS of this cluster's members that have a quorum, and
-# fails if there are none.
-find_cluster() {
-  local client_urls healthy_urls url
-  cluster_urls=
-  client_urls=$(print_client_urls) || exit
-  healthy_urls=$(list_healthy_urls "$client_urls" "$1")
-  for url in $healthy_urls; do
-    if is_own_cluster "$url"; then cluster_urls=${cluster_urls:+$cluster_urls,}$url; fi
-  done
-  [ -n "$cluster_urls" ]
+# print_member_names URLS: prints the names of these members, separated by commas and spaces.
+print_member_names() {
+  echo "${PEERS:?}" | awk -v urls=",$1," '
+    index(urls, "," $2 ",") && !seen[$2]++ { printf "%s%s", (count++ ? ", " : ""), $1 }
+    END { print "" }'
 }
 
-# is_own_cluster URL: recognizes the cluster by the token in its key TOKEN_KEY. quorum.sh writes
-# that key only once all members are up, so until then a matching name and peer URL are enough.
-is_own_cluster() {
-  local stored_token rows known_columns matching_rows
-  stored_token=$(print_key "$1" "$TOKEN_KEY") || return 1
-  if [ "$stored_token" = "${TOKEN:?}" ]; then return 0; fi
-  [ -z "$stored_token" ] || return 1
-  rows=$(list_member_rows "$1") || return 1
-  known_columns=$(echo "$PEERS" | awk '{ print ", " $1 ", " $3 ", " }') || exit
-  matching_rows=$(select_lines "$rows" -F -e "$known_columns") || exit
-  [ -n "$matching_rows" ]
+# print_healthy_urls URLS SEC: prints the result of list_healthy_urls as URLS, in a fixed order.
+print_healthy_urls() {
+  local healthy_urls
+  healthy_urls=$(list_healthy_urls "$1" "$2")
+  healthy_urls=$(echo "$healthy_urls" | sort -u) || return
+  echo "$healthy_urls" | paste -sd , -
 }
+
+# list_urls URLS: prints one URL per line.
+list_urls() { echo "$1" | tr , '\n'; }
+
+# list_url_groups LINES: each of the LINES is a URL followed by a text. Prints the URLS with the
+# same text on one line, and the largest group first.
+list_url_groups() {
+  echo "$1" | awk '
+    NF {
+      url = $1
+      $1 = ""
+      if (!($0 in number)) number[$0] = ++count
+      group = number[$0]
+      urls[group] = urls[group] (size[group]++ ? "," : "") url
+    }
+    END {
+      for (wanted = NR; wanted > 0; wanted--)
+        for (group = 1; group <= count; group++) if (size[group] == wanted) print urls[group]
+    }'
+}
+
+# has_several_lines TEXT
+has_several_lines() { contains "$1" "$NEWLINE"; }
 
 # is_healthy URL SEC: see list_healthy_urls.
 is_healthy() {
@@ -109,20 +130,22 @@ list_healthy_urls() {
   list_quorate_urls "$output" || :
 }
 
-# print_listening_urls URLS SEC: prints the URLS that accept TCP connections, or all URLS if curl is
-# missing. Filtering saves time: etcdctl waits for an unreachable URL until its timeout, and backs
-# off for a second after each refused connection
-# (https://github.com/grpc/grpc/blob/master/doc/connection-backoff.md).
+# print_listening_urls URLS SEC: prints the URLS that accept TCP connections. Filtering saves time:
+# etcdctl waits for an unreachable URL until its timeout, and backs off for a second after each
+# refused connection (https://github.com/grpc/grpc/blob/master/doc/connection-backoff.md).
 print_listening_urls() {
   local urls url
-  if ! command -v curl >/dev/null; then
-    echo "$1"
-    return
-  fi
-  urls=$(echo "$1" | tr , ' ') || return
+  urls=$(list_urls "$1") || return
   for url in $urls; do
     print_url_if_listening "$url" "$2" &
   done | paste -sd , -
+}
+
+# is_listening URLS: succeeds if one of the URLS accepts TCP connections.
+is_listening() {
+  local listening_urls
+  listening_urls=$(print_listening_urls "$1" 1) || exit
+  [ -n "$listening_urls" ]
 }
 
 # print_url_if_listening URL SEC: curl's time_connect is nonzero if the TCP connection succeeded,

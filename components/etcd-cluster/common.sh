@@ -4,6 +4,7 @@
 # Variables:
 #   SUPERVISOR  systemd or nohup
 #   V2          yes if the member serves the v2 API, otherwise no
+#   SLOWNESS    etcd's election timeout in seconds, rounded up; 1 by default
 # shellcheck source=components/etcd-cluster/etcdctl.sh
 . ./etcdctl.sh
 # shellcheck source=components/host-script/architecture.sh
@@ -18,6 +19,7 @@ STATE=/var/lib/$UNIT
 # folder in /var/lib ($STATE) is a symlink to that data.
 # shellcheck disable=SC2034 # used by the including scripts
 PRIVATE=/var/lib/private/$UNIT
+# shellcheck disable=SC2034 # used by the including scripts
 LOG=/var/log/$UNIT.log
 # While this file exists, the systemd unit allows the member to start without data.
 # shellcheck disable=SC2034 # used by the including scripts
@@ -26,6 +28,12 @@ MAY_BE_EMPTY=$STATE/may-be-empty
 # can still be restored.
 CERTIFICATES=/etc/$UNIT
 tls_folder=$(print_active_certificates "$CERTIFICATES")
+
+# A slow disk or network needs a long election timeout, so time limits grow with that timeout.
+EXTRA_SEC=$((${SLOWNESS:-1} - 1))
+# How long etcd may take to stop, in seconds. etcd waits for the open v2 watches on each of its two
+# client addresses, and for a new leader, each time for 5 s and two election timeouts.
+STOP_SEC=$((30 + 6 * EXTRA_SEC))
 
 # print_printable TEXT: prints TEXT on one line, without control characters.
 print_printable() {
@@ -61,14 +69,12 @@ try_step() {
   set -e
 }
 
-# Prints the last ten lines of the member's log. Skips etcd's usage text, which would push out the
-# line that names a wrong flag.
-print_last_log_lines() {
-  if [ "${SUPERVISOR:?}" = systemd ]; then
-    journalctl -u "$UNIT" -n 100 -o cat --no-pager 2>/dev/null
-  else
-    tail -n 100 "$LOG"
-  fi | grep -Ev '^( |Usage:|$)' | tail -n 10
+# end_process PID: gives etcd time to save its data, and then kills the process.
+end_process() {
+  kill "$1" 2>/dev/null || : # The process may have just ended.
+  if timeout "$STOP_SEC" tail --pid="$1" -s 0.05 -f /dev/null; then return 0; fi
+  kill -9 "$1" 2>/dev/null || return 0
+  timeout 10 tail --pid="$1" -s 0.05 -f /dev/null
 }
 
 # Prints the ETCD_UNSUPPORTED_ARCH assignment that etcd 3.4 needs to start on any architecture but

@@ -186,7 +186,9 @@ write_data_copy() {
   rm -rf "$1" || return
   mkdir -m 700 "$1" || return
   printf '%s\n' "$2" >"$1/incident" || return
-  cp -aL "$STATE/data/member" "$1/member"
+  cp -aL "$STATE/data/member" "$1/member" || return
+  # The original may be deleted next, and some file systems report a full disk only at a sync.
+  find "$1" -exec sync {} +
 }
 
 # The folder `data` stays, because it may be a symlink or a mount point that keeps the member on

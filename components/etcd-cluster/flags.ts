@@ -41,6 +41,15 @@ export const timingFlags = (slowness: number): Record<string, string> =>
         "election-timeout": String(Math.round(ELECTION_MS * slowness)),
       };
 
+/** etcd refuses a longer election timeout. */
+const MAX_SLOWNESS = 50;
+
+/** Returns how many times the default election timeout the flags allow, as a whole number. */
+export function slownessOf(flags: Readonly<Record<string, string>>): number {
+  const factor = Math.ceil(Number(flags["election-timeout"]) / ELECTION_MS);
+  return factor >= 1 ? Math.min(factor, MAX_SLOWNESS) : 1;
+}
+
 /** Formats additional flags for etcd's command line, sorted by name. */
 export const formatEtcdFlags = (flags: Readonly<Record<string, string>>): string =>
   Object.entries(flags)

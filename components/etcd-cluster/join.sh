@@ -6,33 +6,31 @@
 #   MEMBERS  all configured members, in the format of --initial-cluster
 #   EXISTS   whether the cluster may have been running when its members or hosts last changed: yes,
 #            no or lost (etcd-cluster/rosterRules.ts)
-# shellcheck source=components/etcd-cluster/membership.sh
-. ./membership.sh
+# shellcheck source=components/etcd-cluster/copies.sh
+. ./copies.sh
+# shellcheck source=components/etcd-cluster/leave.sh
+. ./leave.sh
 
 # Timeouts in seconds: for the running cluster to respond, and for a new member to catch up.
-ANSWER_SEC=30
-CATCH_UP_SEC=120
+ANSWER_SEC=$((30 + 4 * EXTRA_SEC))
+CATCH_UP_SEC=$((120 + 4 * EXTRA_SEC))
 
-# As a safeguard, etcd itself refuses to bootstrap again while members of the running cluster
-# respond.
+# bootstrap_or_join SEC: waits SEC seconds for the running cluster. As a safeguard, etcd itself
+# refuses to bootstrap again while members of the running cluster respond.
 bootstrap_or_join() {
   if is_bootstrap_allowed && ! find_cluster 1; then
     start_without_data "${MEMBERS:?}" new
     return
   fi
-  [ -n "$cluster_urls" ] || await_cluster || refuse_join_without_quorum
+  [ -n "$cluster_urls" ] || await_cluster "$1" || refuse_join_without_quorum
   join_cluster
 }
 
-# Deletes the member's data, and then starts the member like a new member.
-discard_data_and_join() {
-  discard_data
-  bootstrap_or_join
-}
-
-discard_data() {
-  stop_etcd
-  remove_data
+# Replaces the member's data with the data of the running cluster, and keeps a copy.
+join_anew() {
+  back_up_and_discard_data
+  await_cluster "$ANSWER_SEC" || refuse_join_without_quorum
+  join_cluster
 }
 
 # The variable EXISTS (whether the cluster may be running) cannot decide this alone, because it
@@ -54,10 +52,10 @@ start_without_data() {
   start_etcd
 }
 
-# Sets cluster_urls. Fails if no member answers with a quorum within ANSWER_SEC seconds.
+# await_cluster SEC: sets cluster_urls. Fails if no member answers with a quorum in that time.
 await_cluster() {
   local deadline
-  deadline=$(print_deadline "$ANSWER_SEC") || exit
+  deadline=$(print_deadline "$1") || exit
   until find_cluster 3; do
     if is_past "$deadline"; then return 1; fi
     sleep 1
@@ -194,6 +192,27 @@ promote_to_voter() {
     sleep 0.3
   done
   await_health
+  check_joined_data
+}
+
+# A member that has joined with other data than the cluster's must not serve that data.
+check_joined_data() {
+  local groups
+  retry_until_answer read_data_groups
+  has_line "$data_groups" "$own_client_url" || return 0
+  groups=$(select_lines "$data_groups" -Fvx -e "$own_client_url")
+  echo "$SUBJECT: after the join, $(print_difference "$groups$NEWLINE$own_client_url")" >&2
+  leave_cluster_or_refuse
+  stop_etcd
+  refuse "it has left the cluster again. Fix: $(print_choice_advice "$groups")"
+}
+
+# Sets data_groups to the result of list_data_groups. Fails unless this member and another answer.
+read_data_groups() {
+  find_cluster 2 || return
+  contains "$cluster_urls" , || return
+  contains ",$cluster_urls," ",$own_client_url," || return
+  data_groups=$(list_data_groups "$cluster_urls")
 }
 
 is_voter() {

@@ -36,7 +36,8 @@
 #   PEERS                   names and URLs of the current and former members (cluster.sh)
 #   EXISTS                  whether the cluster may already be running (join.sh)
 #   CA, CERTIFICATE, KEY    the member's TLS credentials in PEM; all empty without TLS
-#   ALONE                   the member to recover a lost quorum from (alone.sh); may be empty
+#   ALONE, CHOSEN           the member from whose data the cluster goes on (alone.sh); may be empty
+#   SLOWNESS                etcd's election timeout in seconds (common.sh)
 #   FLAGS                   additional etcd flags; may be empty
 #   OWNER                   project/stack; may be empty
 #   DISK                    the id of the host's disk. The script ignores DISK, and Pulumi's state
@@ -53,10 +54,6 @@
 . ./ports.sh
 # shellcheck source=components/etcd-cluster/resume.sh
 . ./resume.sh
-# shellcheck source=components/etcd-cluster/leave.sh
-. ./leave.sh
-# shellcheck source=components/etcd-cluster/names.sh
-. ./names.sh
 
 SUBJECT="etcd member ${NAME-}"
 
@@ -69,6 +66,7 @@ check() {
   check_owner   # No member of another environment has this member's name or ports.
   check_data    # Existing data is usable, and belongs to this cluster.
   check_tls     # TLS is not being turned on or off.
+  check_disk_space
   # up checks the ports again, after it has installed ss and stopped a stray etcd.service.
   if has_program ss && ! is_packaged_unit_stray; then check_ports; fi
   "check_${SOURCE:?}" # check_package or check_archive: the etcd version is supported.
@@ -80,7 +78,7 @@ up() {
   save_certificates
   read_own_urls # Sets own_client_url and own_peer_url.
   save_owner_marks
-  if has_data; then
+  if has_data || has_copies; then
     existed # Tells verbs.sh not to call down if this up fails, because down deletes the data.
   fi
   prepare_host
@@ -97,8 +95,10 @@ up() {
 
 holds() {
   as_root
-  holds_data         # The data is there, and etcd can use it.
+  holds_data         # The data is there, and etcd's user may use it.
   holds_certificates # The certificates are there. Sets tls_folder.
+  holds_disk_space
+  holds_usable_data # etcd has not exited with an error about the data.
   read_own_urls
   holds_ports         # No other process has taken the member's ports.
   "holds_$SUPERVISOR" # holds_systemd or holds_nohup: etcd runs, and its unit is unchanged.
@@ -189,11 +189,14 @@ install_etcd() {
 # The members of a new cluster start at the same time, and quorum.sh waits for their quorum. The
 # members of a running cluster join or restart one at a time.
 start_member() {
+  local limit_sec
+  read_chosen_url # Sets chosen_url if the user has chosen the member whose data goes on.
   if has_data; then
     resume_member # Restarts etcd only if it is stopped or its configuration has changed.
-  else
-    bootstrap_or_join # Writes $STATE/bootstrap for a new or the running cluster, and starts etcd.
+    return
   fi
+  limit_sec=$(print_answer_sec)
+  bootstrap_or_join "$limit_sec" # Writes $STATE/bootstrap, and starts etcd.
 }
 
 # Prints etcd's arguments: first the flags of the tutorial, in the tutorial's order, then the rest.
@@ -241,14 +244,16 @@ finish_change() {
 }
 
 # A changed summary makes Pulumi run quorum.sh again. The name of the folder $tls_folder is a hash
-# of the certificates.
+# of the certificates. EtcdMember.ts tells the user of each new copy of the data.
 print_summary() {
-  local folder version arguments hash
+  local folder version arguments hash copies
   folder=$(print_program_folder)
   version=$(print_etcd_version "$folder/etcd")
   arguments=$(print_etcd_arguments)
   hash=$(print_hash_of_lines "$arguments" ${tls_folder:+"${tls_folder##*/}"})
   echo "$NAME: etcd $version, configuration $hash"
+  copies=$(list_copies)
+  [ -z "$copies" ] || echo "$copies" | sed 's/^/copy /'
 }
 
 # Sets tls_folder to the folder with the certificates in use, or to nothing.

@@ -1,7 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { EtcdClusterMember } from "./args.ts";
 import type { Certificates } from "./certificates.ts";
 import { EtcdMember } from "./EtcdMember.ts";
-import { timingFlags } from "./flags.ts";
+import { slownessOf, timingFlags } from "./flags.ts";
 import { hasHadQuorum } from "./recordedRoster.ts";
 import type { Membership } from "./roster.ts";
 import { initialCluster, type MemberIdentity } from "./settings.ts";
@@ -12,7 +13,7 @@ export function startMembers(
   cluster: Cluster,
   token: pulumi.Output<string>,
   certificates: Certificates | undefined,
-  { roster, rosterDigest }: Membership,
+  { roster, rosterDigest, chosen }: Membership,
 ): EtcdMember[] {
   const { name, identities, installation, supervisor, owner, options } = cluster;
   const sharedArgs = {
@@ -28,17 +29,31 @@ export function startMembers(
     exists: roster.exists,
     hasExisted: rosterDigest.apply(hasHadQuorum),
     recovery: roster.recovery,
+    chosen,
+    slowness: slownessVariable(cluster),
   };
-  return cluster.members.map(({ memberName, host }, index) => {
+  const declare = (declared: EtcdClusterMember, chosenFirst?: EtcdMember): EtcdMember => {
+    const { memberName, host } = declared;
+    const index = cluster.members.indexOf(declared);
     const member = identities.apply((all) => all[index] as Required<MemberIdentity>);
     const issued = certificates?.memberOf(memberName);
+    const startsAfter = chosenFirst && chosen.apply((each) => (each ? [chosenFirst] : []));
     return new EtcdMember(
       `${name}-${memberName}`,
-      { ...sharedArgs, host, memberName, member, issued },
+      { ...sharedArgs, host, memberName, member, issued, startsAfter },
       options,
     );
-  });
+  };
+  // The other members can follow the member in `continueFrom` only once that member has settled
+  // which cluster goes on.
+  const named = cluster.members.find(({ memberName }) => memberName === cluster.continueFrom);
+  const first = named && declare(named);
+  return cluster.members.map((each) => (first && each === named ? first : declare(each, first)));
 }
+
+/** Returns the scripts' variable SLOWNESS. A secret variable would be masked in drift messages. */
+export const slownessVariable = (cluster: Cluster): pulumi.Output<string> =>
+  pulumi.unsecret(flagsOf(cluster).apply((flags) => String(slownessOf(flags))));
 
 /** etcd's tuning guide requires the same timeouts on all members, so the slowest host decides. */
 function flagsOf({ members, flags }: Cluster): pulumi.Output<Record<string, string>> {

@@ -11,9 +11,13 @@
 . ./turn.sh
 # shellcheck source=components/etcd-cluster/cause.sh
 . ./cause.sh
+# shellcheck source=components/etcd-cluster/sides.sh
+. ./sides.sh
+# shellcheck source=components/etcd-cluster/wal.sh
+. ./wal.sh
 
 # How long to wait for a member to become healthy, in seconds.
-HEALTH_SEC=60
+HEALTH_SEC=$((60 + 4 * EXTRA_SEC))
 # How long the drift probe waits for the member to have a leader, in seconds. An election takes up
 # to 2 s.
 ELECTION_SEC=3
@@ -23,37 +27,6 @@ read_own_urls() {
   # shellcheck disable=SC2034 # used by the including scripts
   own_peer_url=$(print_scheme)://${ADDRESS-}:${PEER_PORT-}
   own_client_url=$(print_scheme)://${ADDRESS-}:${CLIENT_PORT-}
-}
-
-# Prints the id of the member that this host's data belongs to, or nothing if there is no data. The
-# id does not depend on the member's address: it is read from the start of the second record in the
-# write-ahead log (walpb.Record and etcdserverpb.Metadata in etcd's sources).
-print_member_id() {
-  local bytes
-  set -- "$STATE"/data/member/wal/*.wal
-  [ -e "$1" ] || return 0
-  bytes=$(od -An -v -tu1 -N 64 "$1") || return
-  # `at` skips the first record, and the type and the checksum of the second record. The id is a
-  # varint of 64 bits, which no number of awk can hold, so it is converted as a string of bits.
-  echo "$bytes" | awk '
-    { for (i = 1; i <= NF; i++) byte[count++] = $i }
-    END {
-      if (count < 64) exit
-      at = 8 + byte[0] + byte[7] % 128 + 11
-      while (byte[at] >= 128) at++
-      at += 4
-      do {
-        for (bit = 1; bit < 128; bit *= 2) bits = (int(byte[at] / bit) % 2) bits
-      } while (byte[at++] >= 128)
-      while (length(bits) % 4) bits = 0 bits
-      for (i = 1; i <= length(bits); i += 4) {
-        digit = 0
-        for (j = 0; j < 4; j++) digit = 2 * digit + substr(bits, i + j, 1)
-        id = id sprintf("%x", digit)
-      }
-      sub(/^0+/, "", id)
-      print id
-    }'
 }
 
 # print_own_row ROWS: prints the row of the member list that describes this host's member, if any.
@@ -105,7 +78,7 @@ holds_quorum() {
   deadline=$(print_deadline "$ELECTION_SEC")
   until has_leader; do
     if is_past "$deadline"; then
-      drifted "it has no quorum with its peers on TCP port $PEER_PORT; up waits for the quorum, or shows the cause"
+      drifted "it has no quorum with its peers; up waits for the quorum, or shows the cause"
     fi
     sleep 0.5
   done

@@ -31,14 +31,6 @@ stop_nohup() {
   rm -f "$PID_FILE"
 }
 
-# end_process PID
-end_process() {
-  kill "$1"
-  if timeout 3 tail --pid="$1" -f /dev/null; then return 0; fi
-  kill -9 "$1" || return 0 # The process has just ended.
-  timeout 10 tail --pid="$1" -f /dev/null
-}
-
 holds_nohup() { has_nohup_process || drifted "it does not run"; }
 
 has_nohup_process() {

@@ -8,6 +8,8 @@
 #   SUPERVISOR  systemd or nohup
 # shellcheck source=components/etcd-cluster/data.sh
 . ./data.sh
+# shellcheck source=components/etcd-cluster/log.sh
+. ./log.sh
 # shellcheck source=components/etcd-cluster/unit.sh
 . ./unit.sh
 # shellcheck source=components/etcd-cluster/nohup.sh

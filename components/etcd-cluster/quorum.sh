@@ -1,7 +1,11 @@
 # shellcheck shell=sh
-# Waits until every member of an etcd cluster is healthy, which requires a quorum. After an upgrade,
-# also waits until the cluster has switched to the new version. Then removes the members that are no
-# longer configured, one at a time, while the remaining members stay healthy.
+# Waits until every member of an etcd cluster is healthy, which requires a quorum, and fails unless
+# the verdict of health.sh is clean. After an upgrade, also waits until the cluster has switched to
+# the new version. Then removes the members that are no longer configured, one at a time, while the
+# remaining members stay healthy.
+#
+# This script runs after the members' scripts, so that its verdict cannot block the change of a
+# member that mends the cluster.
 #
 # Variables:
 #   NAME                        name of this host's member
@@ -14,11 +18,16 @@
 #   ROSTER                      not read; the roster's digest, which the Pulumi state keeps as proof
 #                               that the cluster had a quorum
 #   OWNER                       project/stack; may be empty
-#   LAB_RECOVER                 the command that repairs the lab; empty in other programs
-# shellcheck source=components/etcd-cluster/cluster.sh
-. ./cluster.sh
+#   CHOSEN, LAB_RECOVER         as in advice.sh
+#   SLOWNESS                    as in common.sh
+# shellcheck source=components/host-script/prelude.sh
+. ../host-script/prelude.sh
+# shellcheck source=components/etcd-cluster/health.sh
+. ./health.sh
 # shellcheck source=components/etcd-cluster/cause.sh
 . ./cause.sh
+
+SUBJECT=etcd
 
 check() { :; }
 
@@ -26,17 +35,59 @@ up() {
   cluster_urls=$(print_client_urls) # The client URLs in PEERS, separated by commas.
   read_etcdctl_api                  # Finds out once how this etcdctl selects the v3 API.
   await_all_healthy
+  check_access "${cluster_urls%%,*}"
   clear_space_alarm
+  check_verdict # One cluster, the same data on every member, and no alarm.
   store_token_or_await_version
   remove_unconfigured_members
   echo "$PEERS"
 }
 
+holds() {
+  local verdict
+  as_root
+  read_etcdctl_api
+  verdict=$(print_verdict) || exit
+  read_first_line "$verdict" 'problem [^ ]*'
+  [ -z "$first_line" ] || drifted "$first_line"
+  read_first_line "$verdict" unknown
+  [ -n "$first_line" ] || return 0
+  cluster_urls=$(print_client_urls)
+  check_access "${cluster_urls%%,*}"
+  refuse "cannot tell whether the cluster is healthy: $first_line"
+}
+
 down() { :; }
+
+# read_first_line VERDICT START: sets first_line to the text of the first line with this START.
+read_first_line() {
+  first_line=$(echo "$1" | sed -n "s/^$2 //p") || exit
+  first_line=${first_line%%"$NEWLINE"*}
+}
+
+# An election can interrupt the verdict, so an incomplete verdict is repeated.
+check_verdict() {
+  local deadline verdict
+  deadline=$(print_wait_deadline)
+  while :; do
+    verdict=$(print_verdict)
+    if matches "$verdict" '^problem '; then
+      echo "$verdict" | sed -n 's/^problem [^ ]* /etcd: /p; s/^fix /Fix: /p' >&2
+      exit 1
+    fi
+    read_first_line "$verdict" unknown
+    [ -n "$first_line" ] || return 0
+    if is_past "$deadline"; then refuse "cannot tell whether the cluster is healthy: $first_line"; fi
+    sleep 1
+  done
+}
+
+# An election may take two election timeouts, and may need a second attempt.
+print_wait_deadline() { print_deadline "$((${TIMEOUT:?} + 4 * EXTRA_SEC))"; }
 
 await_all_healthy() {
   local deadline
-  deadline=$(print_deadline "${TIMEOUT:?}")
+  deadline=$(print_wait_deadline)
   until is_every_member_healthy; do
     if is_past "$deadline"; then
       check_health_with_reasons
@@ -49,7 +100,7 @@ await_all_healthy() {
 # etcd's health check commits a proposal, so a member that passes the check has a quorum.
 is_every_member_healthy() {
   local urls healthy_urls url
-  urls=$(echo "$cluster_urls" | tr , ' ') || return 1
+  urls=$(list_urls "$cluster_urls") || return 1
   healthy_urls=$(list_healthy_urls "$cluster_urls" 3)
   for url in $urls; do
     has_line "$healthy_urls" "$url" || return 1
@@ -61,6 +112,7 @@ check_health_with_reasons() {
   local unhealthy_members
   unhealthy_members=$(list_unhealthy_members) || exit
   [ -n "$unhealthy_members" ] || return 0
+  check_access "${cluster_urls%%,*}" # Without TLS, authentication fails the health check too.
   unhealthy_members=$(echo "$unhealthy_members" | paste -sd , - | sed 's/,/, /g')
   echo "etcd: no quorum after $TIMEOUT s from $unhealthy_members" >&2
   explain_no_quorum >&2 # Sets logged_cause to the line of etcd's log that explains the failure.
@@ -88,37 +140,24 @@ print_health_problem() {
 }
 
 # Succeeds if the missing quorum might be due to hosts that lost their data. Recovering from one
-# member can lose writes, so that advice is withheld if the log shows that the peers are running, or
-# if any member has a quorum.
+# member can lose writes, so that advice is withheld if the log or the ports show that the peers are
+# running, or if any member has a quorum.
 is_data_loss_possible() {
   local healthy_urls
-  [ -z "$logged_cause" ] || contains "$logged_cause" "dial tcp " || return 1
+  [ -z "$logged_cause" ] || contains "$logged_cause" "$FAILED_DIALS" || return 1
+  if are_all_members_running; then return 1; fi
   healthy_urls=$(list_healthy_urls "$cluster_urls" 3)
   [ -z "$healthy_urls" ]
 }
 
-# Clears a NOSPACE alarm, which stays active even after the members restart with a larger quota. If
-# the database is still full, the next write raises the alarm again.
+# Clears a NOSPACE alarm, which stays active even after a compaction or with a larger quota. If a
+# step fails here, the verdict reports the alarm.
 clear_space_alarm() {
-  local alarms
-  if ! alarms=$(list_alarms "$cluster_urls"); then
-    echo "etcd: the cluster did not list its alarms, so none was ended; check with etcdctl alarm list" >&2
-  elif contains "$alarms" CORRUPT; then
-    echo "etcd: alarm CORRUPT: a member's data differs from the others', and the v3 API refuses writes: restore a backup" >&2
-  elif [ -n "$alarms" ]; then
-    run_etcdctl "$cluster_urls" 5 alarm disarm >/dev/null || :
-    store_token ||
-      echo "etcd: alarm NOSPACE: the database is at its quota, and the v3 API refuses writes: $(print_quota_fix)" >&2
-  fi
-}
-
-# A lab has no setting for etcd's flags.
-print_quota_fix() {
-  if [ -n "${LAB_RECOVER-}" ]; then
-    echo "delete v3 keys with etcdctl del, then run $LAB_RECOVER"
-  else
-    echo "raise quota-backend-bytes in the flags of EtcdCluster, or delete v3 keys, then compact, defragment and disarm"
-  fi
+  local alarms use
+  alarms=$(list_alarms "$cluster_urls") || return 0
+  [ "$alarms" = NOSPACE ] || return 0 # etcdctl would end the alarm CORRUPT too.
+  use=$(print_fullest_database "$cluster_urls") || return 0
+  is_database_full "$use" || run_etcdctl "$cluster_urls" 5 alarm disarm >/dev/null || :
 }
 
 # A cluster without its token is new, and so has not been upgraded.
@@ -136,14 +175,16 @@ store_token_or_await_version() {
 }
 
 # The members' scripts recognize their cluster by this key.
-store_token() { run_etcdctl "$cluster_urls" 5 put "$TOKEN_KEY" "${TOKEN:?}" >/dev/null; }
+store_token() {
+  local output
+  output=$(run_etcdctl "$cluster_urls" 5 put "$TOKEN_KEY" "${TOKEN:?}") ||
+    refuse "the cluster does not store the key $TOKEN_KEY: $(print_etcdctl_reason "$output")"
+}
 
 # Waits until the cluster version matches the members' version. The leader raises the cluster
-# version a few seconds after the last member is upgraded. Skipped without curl, because upgrade.sh
-# allows no upgrade without curl.
+# version a few seconds after the last member is upgraded.
 await_cluster_version() {
   local deadline versions lagging_version member_versions
-  command -v curl >/dev/null || return 0
   deadline=$(print_deadline "$TIMEOUT")
   while :; do
     versions=$(list_versions)

@@ -5,18 +5,19 @@ import { labRecoverCommand } from "../lib/pulumi/commandLines.ts";
 import { logInfo, logWarning } from "../lib/pulumi/log.ts";
 import { recordedAs } from "../lib/pulumi/recorded.ts";
 import type { EtcdMember } from "./EtcdMember.ts";
+import { slownessVariable } from "./members.ts";
 import type { Membership } from "./roster.ts";
 import { evenSizeWarning, memberLine, quorumText } from "./settings.ts";
 import type { Cluster } from "./validate.ts";
 
-/** Extra time that quorum.sh gets for removing members one at a time, in seconds. */
-const REMOVALS_SEC = 240;
+/** Extra time for slow elections, the verdict and the removal of members, in seconds. */
+const MARGIN_SEC = 900;
 
-/** Returns an output that resolves once every member is healthy. */
+/** Returns an output that resolves once every member is healthy, and all have the same data. */
 export function waitForQuorum(
   cluster: Cluster,
   token: pulumi.Output<string>,
-  { rosterDigest }: Membership,
+  { rosterDigest, chosen }: Membership,
   members: readonly EtcdMember[],
 ): pulumi.Output<string> {
   const { name, firstLivingMember, livingIdentities, quorumTimeoutSec, options } = cluster;
@@ -41,10 +42,12 @@ export function waitForQuorum(
         SUPERVISOR: cluster.supervisor,
         OWNER: cluster.owner,
         LAB_RECOVER: labRecoverCommand(),
+        CHOSEN: chosen,
+        SLOWNESS: slownessVariable(cluster),
         TIMEOUT: String(quorumTimeoutSec),
         ...rerunTriggers,
       },
-      timeoutSec: quorumTimeoutSec + REMOVALS_SEC,
+      timeoutSec: quorumTimeoutSec + MARGIN_SEC,
       spansHosts: true,
     },
     // Run nothing when this resource is deleted: quorum.sh has nothing to undo, and when

@@ -1,159 +1,214 @@
 # shellcheck shell=sh
-# Starts or reconfigures the etcd member NAME if the member already has data. The member keeps its
-# data even if the configured list of members has changed, unless the cluster has removed the member
-# or is being recovered from another member.
+# Decides what becomes of the etcd member NAME if the member already has data. The member keeps its
+# data even if the configured list of members has changed. It keeps a copy and joins anew only if:
+#   - the cluster goes on from another member's data (alone.sh),
+#   - its own cluster has removed the member, or
+#   - etcd cannot use the data.
+# The last two cases need a running cluster that has most of the configured members. Any other
+# cluster that lacks this member is one side of a split, and the user chooses between the sides.
 #
 # Variables:
 #   MEMBERS  all configured members, in the format of --initial-cluster
 #   PEERS    as in cluster.sh
 # shellcheck source=components/etcd-cluster/alone.sh
 . ./alone.sh
-# shellcheck source=components/etcd-cluster/upgrade.sh
-. ./upgrade.sh
+# shellcheck source=components/etcd-cluster/reconfigure.sh
+. ./reconfigure.sh
+# shellcheck source=components/etcd-cluster/storage.sh
+. ./storage.sh
+
+# How long a member that has just started is watched for a quorum or an error, in seconds.
+SETTLE_SEC=$((15 + EXTRA_SEC))
 
 resume_member() {
   cluster_urls=
-  if is_healthy "$own_client_url" 1; then
+  check_access "$own_client_url"
+  if [ "$chosen_url" = "$own_client_url" ]; then
+    resume_as_chosen_member
+  elif [ -n "$chosen_url" ]; then
+    follow_chosen_member
+  elif is_healthy "$own_client_url" 1; then
     apply_configuration voter
   elif find_cluster 2; then
     return_to_cluster
-  elif has_pending_recovery && ! repairing; then
-    # In a repair, that loss of the quorum is over, and the other members may only be off.
-    recover_from_lost_quorum
+  elif ! is_recovery_due; then
+    start_or_replace_data apply_configuration voter
+  elif [ "${ALONE%% *}" = "$NAME" ]; then
+    restart_as_only_member
   else
-    apply_configuration voter
+    await_recovered_cluster
+    return_to_cluster
   fi
 }
 
-# Resumes a member that is not healthy, while its cluster has a quorum.
-return_to_cluster() {
-  local role
-  if is_removed_from_cluster; then
-    # The member that a recovery has continued from may lack writes that this member has.
-    if has_pending_recovery; then stop_and_back_up; fi
-    discard_data_and_join
+resume_as_chosen_member() {
+  local has_quorum=no
+  if is_healthy "$own_client_url" 1; then
+    has_quorum=yes
+  elif find_cluster_that_lists_member; then
+    start_as_listed_member
+    await_health
+    has_quorum=yes
+  fi
+  if [ "$has_quorum" = no ] || must_continue_alone; then
+    restart_as_only_member
+  else
+    apply_configuration voter
+  fi
+  update_peer_url "$own_client_url" "$own_peer_url" # A restored snapshot may name another URL.
+}
+
+# Sets cluster_urls to a member with a quorum whose cluster has this member, or fails.
+find_cluster_that_lists_member() {
+  local client_urls healthy_urls standing
+  client_urls=$(print_client_urls) || exit
+  healthy_urls=$(list_healthy_urls "$client_urls" 2)
+  for cluster_urls in $healthy_urls; do
+    standing=$(print_standing) || exit
+    if [ "$standing" = listed ]; then return 0; fi
+  done
+  return 1
+}
+
+follow_chosen_member() {
+  local standing own_group
+  await_recovered_cluster
+  standing=$(print_standing)
+  if [ "$standing" != listed ]; then
+    join_anew
     return
   fi
+  start_or_replace_data start_as_listed_member
+  retry_until_answer read_data_groups
+  own_group=$(select_lines "$data_groups" -Fw -e "$own_client_url")
+  contains ",$own_group," ",$chosen_url," || join_anew
+}
+
+# Resumes a member that is not healthy, while a cluster with its token has a quorum.
+return_to_cluster() {
+  local standing
+  standing=$(print_standing)
+  if [ "$standing" = listed ]; then
+    start_or_replace_data start_as_listed_member
+  elif [ "$standing" = removed ] && may_replace_data; then
+    join_anew
+  else
+    # The member's own side may regain its quorum, and can then say what it has.
+    start_or_replace_data start_unless_running
+    check_one_cluster
+    start_as_listed_member
+  fi
+}
+
+# Prints how the cluster at cluster_urls stands to the data on this host: listed, removed, or
+# foreign if the data has another cluster id. Fails unless every read succeeds.
+print_standing() {
+  local id own_cluster_id cluster_id rows
+  id=$(print_member_id) || return
+  if [ -z "$id" ]; then
+    echo listed # The first start has not written the id yet.
+    return
+  fi
+  own_cluster_id=$(print_cluster_id_of_data) || return
+  rows=$(list_member_rows_with_retries "$cluster_urls") || return
+  cluster_id=$(print_cluster_id "$cluster_urls") || refuse "its cluster has stopped answering"
+  if [ "$cluster_id" != "$own_cluster_id" ]; then
+    echo foreign
+  elif has_member_id "$rows" "$id"; then
+    echo listed
+  else
+    echo removed
+  fi
+}
+
+# Succeeds if the data of the cluster at cluster_urls may take the place of this member's data. A
+# forced new cluster keeps its id and removes the other members, so a removal alone proves nothing.
+may_replace_data() {
+  local rows entries entry configured_count=0 listed_count=0
+  rows=$(list_member_rows_with_retries "$cluster_urls") || exit
+  if has_pending_recovery && contains "$rows" ", started, ${ALONE%% *}, "; then
+    [ "${ALONE%% *}" = "$NAME" ] || return 0
+  fi
+  entries=$(list_urls "$MEMBERS") || exit
+  for entry in $entries; do
+    configured_count=$((configured_count + 1))
+    if contains "$rows" ", started, ${entry%%=*}, "; then listed_count=$((listed_count + 1)); fi
+  done
+  [ "$((2 * listed_count))" -gt "$configured_count" ]
+}
+
+start_as_listed_member() {
+  local role
   role=$(print_member_role)
   apply_configuration "$role"
   if [ "$role" != voter ]; then with_cluster_lock promote_to_voter; fi
 }
 
-# Succeeds if the member id in this host's data is no longer in the running cluster, because the
-# member was removed, or was added again under a new id. The data is deleted then, so this needs
-# proof: every read must succeed, and the cluster must hold this environment's token.
-is_removed_from_cluster() {
-  local id rows stored_token
-  id=$(print_member_id) || exit
-  [ -n "$id" ] || return 1
-  rows=$(list_member_rows "$cluster_urls") || return 1
-  if has_member_id "$rows" "$id"; then return 1; fi
-  stored_token=$(print_key "$cluster_urls" "$TOKEN_KEY") || return 1
-  [ "$stored_token" = "$TOKEN" ]
+start_unless_running() { is_etcd_running || start_as_before; }
+
+# start_or_replace_data COMMAND...: runs a COMMAND that starts etcd, and joins anew if etcd then
+# exits with an error about the data.
+start_or_replace_data() {
+  local log_mark start_exit_code
+  log_mark=$(print_log_mark)
+  try_step "$@"
+  start_exit_code=$step_exit_code
+  if [ "$start_exit_code" -eq 0 ]; then await_quorum_or_complaint "$log_mark"; fi
+  read_fatal_complaint "$log_mark"
+  [ -n "$fatal_complaint" ] || return "$start_exit_code"
+  if ! await_cluster "$SETTLE_SEC" || ! may_replace_data; then
+    refuse "$(print_unusable_data "$fatal_complaint"), and the other members have no quorum. Start them; $(print_recovery_advice "$(print_other_member)")"
+  fi
+  echo "$SUBJECT: $(print_unusable_data "$fatal_complaint")" >&2
+  join_anew
 }
 
-# apply_configuration ROLE: ROLE is voter, learner or empty, as print_member_role prints it.
-apply_configuration() {
-  if is_running_as_configured; then
-    if [ "$SUPERVISOR" = systemd ]; then update_unit_without_restart; fi
-    return
-  fi
-  check_address_change
-  if [ "$1" = voter ] && is_etcd_running && has_other_voters; then
-    with_cluster_lock restart_in_running_cluster
-  else
-    start_etcd
-  fi
-}
-
-# Refuses if the member's address has changed and starting at the new address would not work.
-# Members keep dialling each other at the addresses stored in their data until quorum.sh updates
-# them, so at least one other member must still respond at its old address. The new address also
-# must not be registered to another member: etcd verifies a message's recipient only on streams, so
-# messages meant for the other member would corrupt this member's data.
-check_address_change() {
-  local last_peer_url entries other_entries
-  last_peer_url=$(print_last_peer_url) || exit
-  if [ -z "$last_peer_url" ] || [ "$last_peer_url" = "$own_peer_url" ]; then return 0; fi
-  entries=$(list_entries_known_to_peers) || exit
-  if [ -z "$entries" ] && [ "$MEMBERS" != "$NAME=$own_peer_url" ]; then
-    refuse "this host's address has changed, and no other member answers at its last known address; start them, or change the address of one host at a time"
-  fi
-  other_entries=$(select_lines "$entries" -Fv -e "\"name\":\"$NAME\"") || exit
-  if contains "$other_entries" "\"$own_peer_url\""; then
-    refuse "this host's address is still registered to another member; give the host an address that no member has had"
-  fi
-}
-
-# Prints the peer URL that the member was last started with.
-print_last_peer_url() {
-  local last_command
-  last_command=$(print_last_command) || return
-  echo "$last_command" | sed -n 's/.* --listen-peer-urls \([^ ]*\) .*/\1/p'
-}
-
-# Prints the member lists of the other members that respond, with one line of JSON per entry.
-list_entries_known_to_peers() {
-  local peer_urls url response
-  peer_urls=$(echo "${PEERS:?}" | awk -v name="$NAME" '$1 != name { print $3 }') || return
-  for url in $peer_urls; do
-    # Force HTTP/1.1, because with TLS etcd treats an HTTP/2 request on the peer port as gRPC.
-    response=$(run_curl 3 --http1.1 "$url/members" 2>/dev/null) || continue
-    response=$(echo "$response" | tr '{' '\n') || return
-    select_lines "$response" -e '"id"' || return
+# await_quorum_or_complaint LOG_MARK: also ends without either, which quorum.sh then explains.
+await_quorum_or_complaint() {
+  local deadline
+  deadline=$(print_deadline "$SETTLE_SEC")
+  until is_healthy "$own_client_url" 1 || is_past "$deadline"; do
+    read_fatal_complaint "$1"
+    [ -z "$fatal_complaint" ] || return 0
+    sleep 0.3
   done
 }
 
-# Succeeds if the cluster has a quorum that a restart of this member could break, and sets
-# cluster_urls. A "no" skips the cluster lock, so one failed request is not enough for a "no".
-has_other_voters() {
-  local rows voter_count
-  find_cluster 2 || find_cluster 2 || return 1
-  rows=$(list_member_rows "$cluster_urls") || return 0
-  voter_count=$(count_voters "$rows") || exit
-  [ "$voter_count" -gt 1 ]
+# read_fatal_complaint LOG_MARK: sets fatal_complaint to the error about the data with which etcd
+# has exited, or to nothing.
+read_fatal_complaint() {
+  local lines
+  lines=$(print_log_since "$1") || lines= # Without a log, the data stays.
+  fatal_complaint=$(print_complaint "$lines")
+  if [ -n "$fatal_complaint" ] && is_etcd_running; then fatal_complaint=; fi
 }
 
-restart_in_running_cluster() {
-  await_safe_restart
-  start_etcd
-  await_health
-  update_peer_url "$own_client_url" "$own_peer_url"
+# Refuses unless this member is in the running cluster by now.
+check_one_cluster() {
+  local standing sides
+  await_cluster "$ANSWER_SEC" || refuse "its cluster has stopped answering" # Refuses two quorums.
+  standing=$(print_standing)
+  [ "$standing" != listed ] || return 0
+  sides="$(print_split "$cluster_urls"); $NAME ($(print_contents_without_quorum))"
+  refuse "$sides. Fix: $(print_choice_advice "$cluster_urls$NEWLINE$own_client_url")"
 }
 
-# Waits until enough other members are healthy to keep the quorum without this member. A two-member
-# cluster always loses its quorum during a restart, so there the other member only has to be
-# healthy. Before an upgrade, all other members must be healthy.
-await_safe_restart() {
-  local voter_count other_count needed_count reason deadline healthy_count
-  retry_until_answer read_member_rows
-  voter_count=$(count_voters "$member_rows")
-  other_count=$((voter_count - 1))
-  needed_count=$((voter_count / 2 + 1))
-  reason="a restart would lose the quorum"
-  if [ "$is_upgrade" = yes ]; then
-    needed_count=$other_count
-    reason="an upgrade needs all members"
-  fi
-  if [ "$needed_count" -gt "$other_count" ]; then needed_count=$other_count; fi
-  deadline=$(print_deadline "$HEALTH_SEC")
-  while :; do
-    healthy_count=$(count_healthy_others) || healthy_count=0
-    [ "$healthy_count" -lt "$needed_count" ] || return 0
-    if is_past "$deadline"; then
-      refuse "this member was not restarted: only $healthy_count of the other $other_count members are healthy, and $reason"
-    fi
-    renew_cluster_lock
-    sleep 1
-  done
+# A running etcd locks its database, and answers for it. From etcd 3.5 on, etcdutl reads the file.
+print_contents_without_quorum() {
+  local database="$STATE/data/member/snap/db"
+  local program status revision
+  program=$(print_program_folder)/etcdutl
+  [ -x "$program" ] || program=${program%/*}/etcdctl
+  status=$(run_etcdctl "$own_client_url" 1 endpoint status -w json) ||
+    status=$(ETCDCTL_API=3 timeout 20 "$program" snapshot status "$database" -w json 2>&1) ||
+    status=
+  revision=${status:+$(print_json_number "$status" revision)}
+  echo "cluster $(print_cluster_id_of_data), no quorum, revision ${revision:-unknown}"
 }
 
-count_healthy_others() {
-  local id rows other_rows other_urls healthy_urls
-  id=$(print_member_id) || return
-  rows=$(list_member_rows "$cluster_urls") || return
-  other_rows=$(select_lines "$rows" -v -e "^$id, ") || return
-  other_urls=$(print_urls_in_rows "$other_rows") || return
-  healthy_urls=$(list_healthy_urls "$other_urls" 2)
-  select_lines "$healthy_urls" -c .
+holds_usable_data() {
+  local complaint
+  if is_etcd_running; then return 0; fi
+  complaint=$(print_recent_complaint) || return 0 # The probe goes on to report the stopped member.
+  [ -z "$complaint" ] || drifted "$(print_unusable_data "$complaint")"
 }

@@ -10,6 +10,7 @@ import { guardLastCopy } from "./lastCopy.ts";
 import { digestOfRoster, type RecordedRoster, recordedRoster } from "./recordedRoster.ts";
 import {
   asHostId,
+  chosenMember,
   nextRoster,
   type Roster,
   type RosterMember,
@@ -25,6 +26,8 @@ export const RECORD = new URL("record.sh", import.meta.url);
 export interface Membership {
   readonly roster: pulumi.Output<Roster>;
   readonly rosterDigest: pulumi.Output<string>;
+  /** The name of the member whose data goes on by the user's choice, or empty. */
+  readonly chosen: pulumi.Output<string>;
 }
 
 /**
@@ -52,7 +55,12 @@ export function recordMembers(cluster: Cluster, token: pulumi.Output<string>): M
     options,
   );
   const recorded = gated(stdout, announceRecovery(cluster, decision, stdout));
-  return { roster: recorded.apply(readRoster), rosterDigest: recorded.apply(digestOfRoster) };
+  const roster = recorded.apply(readRoster);
+  return {
+    roster,
+    rosterDigest: recorded.apply(digestOfRoster),
+    chosen: roster.apply(chosenMember),
+  };
 }
 
 interface Decision {

@@ -51,6 +51,8 @@ export interface LastRoster extends Roster {
 }
 
 const MAX_FORMER_MEMBERS = 20;
+/** The id of a recovery begins with this prefix if a replaced host has caused the recovery. */
+const LOSS_PREFIX = "lost-";
 
 /**
  * Returns the etcd cluster's new roster (its members, and whether to bootstrap, join or recover),
@@ -126,13 +128,19 @@ function survivor(last: LastRoster, members: readonly RosterMember[]): string | 
   if (!first || lost.length === 0 || 2 * emptyCount < before.length) return undefined;
   // The incident's id becomes part of a folder's name, and must differ from the last incident's id.
   const incident = digest([last.recovery, ...lost.map(({ hostId }) => hostId)]);
-  return `${first.memberName} lost-${incident}`;
+  return `${first.memberName} ${LOSS_PREFIX}${incident}`;
 }
 
 const formerMembers = (last: Roster, members: readonly RosterMember[]): RosterMember[] =>
   [...last.members, ...last.former]
     .filter((old) => !inPlaceOf(old, members))
     .slice(0, MAX_FORMER_MEMBERS);
+
+/** Returns the member that the user has chosen with `continueFrom`, unless a loss has followed. */
+export function chosenMember({ continueFrom, recovery }: Roster): string {
+  const [name, incident] = recovery.split(" ");
+  return name === continueFrom && !incident?.startsWith(LOSS_PREFIX) ? continueFrom : "";
+}
 
 /** Returns a warning if this update replaces so many hosts that the cluster loses its quorum. */
 export function recoveryWarning(last: LastRoster | undefined, next: Roster): string | undefined {

@@ -10,8 +10,8 @@ LOCK_KEY=dockernet/turn
 FAILURE_KEY=dockernet/failed
 # The lock expires after TURN_SEC seconds unless it is renewed. A member waits at most WAIT_SEC
 # seconds for the lock.
-TURN_SEC=60
-WAIT_SEC=240
+TURN_SEC=$((60 + 6 * EXTRA_SEC))
+WAIT_SEC=$((4 * TURN_SEC))
 # The exit code of a change that should be tried again (EX_TEMPFAIL in sysexits.h).
 TRY_AGAIN=75
 
@@ -68,7 +68,7 @@ read_cluster_baseline() {
 print_revision() {
   local fields
   fields=$(run_etcdctl "$cluster_urls" 3 get -w fields "$FAILURE_KEY") || return
-  echo "$fields" | sed -n "s/^\"$1\" : //p"
+  print_field "$fields" "$1"
 }
 
 # Prints the client URL and process start time of each member that precedes this member in the
@@ -135,10 +135,8 @@ grant_lease() {
 
 # Fails if the lock is taken, and then sets lock_holder to the name of the member that holds it.
 try_to_claim_lock() {
-  local etcdctl result
-  etcdctl=$(print_etcdctl_path) || return
-  result=$(print_lock_transaction |
-    call_etcdctl 5 "$etcdctl" 3 "$cluster_urls" --command-timeout 3s txn 2>/dev/null) || :
+  local result
+  result=$(print_lock_transaction | run_etcdctl_on_input "$cluster_urls" 3 txn 2>/dev/null) || :
   case $result in SUCCESS*) return 0 ;; esac
   lock_holder=$(print_key "$cluster_urls" "$LOCK_KEY") || lock_holder=
   [ "$lock_holder" = "$NAME" ] || return 1

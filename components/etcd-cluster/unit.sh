@@ -30,9 +30,7 @@ start_systemd() {
 }
 
 # The unit becomes ready only when the cluster has a quorum, which can take long in a new cluster,
-# so there is no start timeout and no restart limit. The stop timeout is short because a stopping
-# leader tries to transfer its leadership, and would wait for 7 seconds when all members stop
-# together.
+# so there is no start timeout and no restart limit.
 print_unit() {
   local architecture_variable preparations folder arguments
   architecture_variable=$(print_architecture_variable) || return
@@ -60,7 +58,7 @@ ExecStart=$folder/etcd $arguments
 Restart=always
 RestartSec=1
 TimeoutStartSec=infinity
-TimeoutStopSec=3
+TimeoutStopSec=$STOP_SEC
 LimitNOFILE=65536
 
 [Install]
@@ -95,8 +93,11 @@ has_wanted_unit() {
 }
 
 # print_unit_settings TEXT: leaves out the parts of a unit that are no reason for a restart. These
-# are comments, such as the owner mark, and the advice, which differs in earlier releases.
-print_unit_settings() { echo "$1" | sed '/^#/d; s/echo The etcd data is gone[^;]*;//'; }
+# are comments, such as the owner mark, the advice, which differs in earlier releases, and the stop
+# timeout, which systemd applies to a running process too.
+print_unit_settings() {
+  echo "$1" | sed '/^#/d; /^TimeoutStopSec=/d; s/echo The etcd data is gone[^;]*;//'
+}
 
 update_unit_without_restart() {
   print_unit >"$UNIT_FILE.new"

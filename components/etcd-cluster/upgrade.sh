@@ -27,7 +27,6 @@ check_upgrade() {
   last_minor=$(print_minor_version "$last_version")
   wanted_minor=$(print_minor_version "${wanted_version:?}")
   if [ -z "$last_version" ] || [ "$last_minor" = "$wanted_minor" ]; then return 0; fi
-  require_program curl curl
   if is_healthy "$own_client_url" 2; then
     cluster_urls=$own_client_url
   else

@@ -37,7 +37,7 @@ export const recoverCommand = (): Command =>
     )
     .option(
       "--from <member>",
-      "after etcd has lost its quorum for good, back up this member and continue from its data",
+      "after etcd has lost its quorum for good or has split, back up this member and continue from its data",
     )
     .addOption(new Option("--dry-run", "show the plan only").conflicts("yes"))
     .addOption(new Option("--json", "show the plan only, as JSON").conflicts("yes"))

@@ -1,6 +1,7 @@
 import { setTimeout } from "node:timers/promises";
 import type { Finding } from "../../../components/lib/util/finding.ts";
 import { LabError } from "../../hosts/errors.ts";
+import { needsChoice } from "../../hosts/etcd/room.ts";
 import { forbidsSwarmRecreation, swarmLossSteps } from "../../operate/repair/managers.ts";
 import { lostQuorum } from "../../operate/repair/members.ts";
 import { damageSteps, isAcrossHosts, labsOf, update } from "../../operate/repair/plan.ts";
@@ -92,7 +93,7 @@ export async function recover(
     swarm: swarmLossSteps(environment, await findSwarm(environment, last.outputs)).find(
       forbidsSwarmRecreation,
     ),
-    overlay: await lostQuorum(environment, last.outputs),
+    overlay: later.find(needsChoice) ?? (await lostQuorum(environment, last.outputs)),
   };
   for (const held of Object.values(holds)) if (held) console.log(`\n${held.what}: ${held.fix}`);
   const labs = labsOf(failedIn(last)).filter(

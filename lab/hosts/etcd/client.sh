@@ -3,8 +3,8 @@
 # The functions call etcdctl and etcd's HTTP API, with the member's TLS certificates if the member
 # has any. Variables:
 #   NAME  the name of the etcd member on this host
-# shellcheck source=components/etcd-cluster/data.sh
-. ../../../components/etcd-cluster/data.sh
+# shellcheck source=components/etcd-cluster/storage.sh
+. ../../../components/etcd-cluster/storage.sh
 # shellcheck source=components/etcd-cluster/http.sh
 . ../../../components/etcd-cluster/http.sh
 
@@ -113,35 +113,4 @@ await_healthy() {
     if [ "$(date +%s)" -ge "$end" ] || { [ -n "${2-}" ] && ! kill -0 "$2" 2>/dev/null; }; then return 1; fi
     sleep 0.2
   done
-}
-
-end_etcd() {
-  [ -n "${SCRATCH_PID-}" ] || return 0
-  kill "$SCRATCH_PID" 2>/dev/null || true
-  timeout 5 tail --pid="$SCRATCH_PID" -s 0.05 -f /dev/null || kill -9 "$SCRATCH_PID" 2>/dev/null || true
-  SCRATCH_PID=
-}
-
-# complaint: prints etcd's latest log message about data that is lost, corrupt or from another
-# cluster. An affected member restarts or repeats the message every second, so recent log lines are
-# enough. Prints nothing if the member's systemd unit was stopped, because old messages do not
-# describe the current data, or if etcd cannot get at the data, because etcd then says nothing about
-# the data's content. From 3.5 on, every start logs the settings of etcd's check for corruption.
-complaint() {
-  [ "$(print_data_condition)" = whole ] || return 0
-  if [ "$SUPERVISOR" = systemd ] && [ "$(systemctl is-active "$UNIT")" = inactive ]; then return; fi
-  if [ "$SUPERVISOR" = systemd ]; then
-    journalctl -u "$UNIT" --since -20s -o cat --no-pager 2>/dev/null
-  else
-    tail -n 50 "$LOG" 2>/dev/null
-  fi | grep -Ev 'corrupt-check|corruption check' |
-    grep -Eo 'cluster ID mismatch|tocommit\([0-9]+\) is out of range|has already been bootstrapped|crc mismatch|illegal tag|corrupt|invalid database' | tail -n 1
-}
-
-# free_bytes: prints the free bytes on the file system that holds etcd's data directory, or that
-# holds the nearest existing parent if the directory is missing.
-free_bytes() {
-  place=$(readlink -m "$STATE/data")
-  while [ ! -d "$place" ]; do place=$(dirname "$place"); done
-  df --output=avail -B1 "$place" | tail -n 1 | tr -d ' '
 }

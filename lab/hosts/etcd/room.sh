@@ -6,42 +6,39 @@
 #             does not respond during defragmentation.
 #   disarm    Clears the cluster's NOSPACE alarm.
 # Facts that `room` prints:
-#   folder      the member's state directory
-#   free        the free bytes on the file system that holds the member's data
-#   data        the condition of the member's data (etcd-cluster/data.sh)
-#   complaint   etcd's log message about its data, only if the member does not respond
-#   database    the size of the member's database, in bytes
-#   quota       the size limit of the database, in bytes
-#   alarms      the active alarms, if any; the whole line is omitted if alarms cannot be read
-#   hash        one line per member with the hash of the v3 keys, all at the same revision
+#   folder  the member's state directory
+#   data    the condition of the member's data (etcd-cluster/data.sh)
+#   and the lines of a verdict (etcd-cluster/health.sh), on this member's storage and on its cluster
 # Variables:
-#   NAME  the name of the etcd member on this host
-#   URLS  the client URLs of the cluster's members, separated by commas (only for `room`)
+#   NAME   the name of the etcd member on this host
+#   PEERS  one "NAME CLIENT_URL" line for each member of the cluster (only for `room`)
 # shellcheck source=lab/hosts/etcd/client.sh
 . ./client.sh
+# shellcheck source=components/etcd-cluster/health.sh
+. ../../../components/etcd-cluster/health.sh
 
-# status FIELD: prints the field Revision or DBSize of the member's status. Uses etcdctl instead of
-# HTTP, because the URL paths of the v3 API changed in etcd 3.3 and again in 3.4.
-status() { PATIENCE=3 ctl "$OWN_MEMBER" endpoint status -w fields 2>/dev/null | sed -n "s/^\"$1\" : //p"; }
+# Prints nothing if the member does not respond.
+revision() { print_field "$(PATIENCE=3 ctl "$OWN_MEMBER" endpoint status -w fields 2>/dev/null)" Revision; }
 
 room() {
   echo "folder $STATE"
-  echo "free $(free_bytes)"
   echo "data $(print_data_condition)"
-  read_api_variable "$(program_folder)/etcdctl"
-  size=$(status DBSize)
-  if [ -z "$size" ]; then
-    echo "complaint $(complaint)"
-    return
-  fi
-  echo "database $size"
-  if alarm_list=$(PATIENCE=3 ctl "$OWN_MEMBER" alarm list 2>/dev/null); then
-    echo "alarms $(list_alarm_names "$alarm_list" | paste -sd ' ' -)"
-  fi
-  echo "quota $(api "$OWN_MEMBER/metrics" | sed -n 's/^etcd_server_quota_backend_bytes //p')"
-  PATIENCE=2 ctl "${URLS:?}" endpoint hashkv --rev "$(status Revision)" 2>/dev/null | sed 's/^/hash /' || true
+  read_etcdctl_api
+  shortage=$(print_disk_shortage) || echo "unknown the free disk space cannot be read"
+  [ -z "$shortage" ] || echo "problem etcd-free $shortage"
+  [ -n "$(revision)" ] || judge_silent_member
+  print_verdict || echo "unknown a command has failed"
 }
 
-compact() { ctl "$OWN_MEMBER" compact --physical "$(status Revision)" >/dev/null 2>&1 || true; }
+judge_silent_member() {
+  complaint=$(print_recent_complaint) || return 0
+  if [ -n "$complaint" ]; then
+    echo "problem etcd-replace $(print_unusable_data "$complaint")"
+  elif contains "$(print_recent_log)" "cluster ID mismatch"; then
+    echo "problem etcd-split this member and a peer have the data of separate clusters"
+  fi
+}
+
+compact() { ctl "$OWN_MEMBER" compact --physical "$(revision)" >/dev/null 2>&1 || true; }
 defrag() { PATIENCE=60 ctl "$OWN_MEMBER" defrag >/dev/null; }
 disarm() { ctl "$OWN_MEMBER" alarm disarm >/dev/null; }

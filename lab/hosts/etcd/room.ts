@@ -7,76 +7,42 @@ import { etcdScriptText } from "./script.ts";
 
 export const ETCD_STORAGE_SCRIPT = new URL("room.sh", import.meta.url);
 
-/**
- * Disk space, alarms and data health of an etcd member, which show whether the member can write.
- */
+/** The facts that room.sh prints about an etcd member and its cluster. */
 export interface EtcdStorage {
   readonly folder: string;
-  /** Free bytes on the file system that holds the member's data, or undefined if unknown. */
-  readonly free: number | undefined;
   /** The condition of the member's data, as components/etcd-cluster/data.sh prints it. */
   readonly data: string;
-  /**
-   * etcd's log message about lost or corrupt data, if the member does not respond. Otherwise empty.
-   */
-  readonly complaint: string;
-  /**
-   * The alarms raised by any member of the cluster, such as NOSPACE, or undefined if the alarms
-   * cannot be read.
-   */
-  readonly alarms: readonly string[] | undefined;
-  /**
-   * The size of the member's v3 database and the database's quota, in bytes. Both are 0 if the
-   * member does not respond.
-   */
-  readonly database: number;
-  readonly quota: number;
-  /**
-   * The number of distinct hashes that the members report for their v3 keys at the same revision.
-   * More than 1 means that the members' data has diverged.
-   */
-  readonly hashes: number;
+  /** The problems and warnings in the verdict of components/etcd-cluster/health.sh. */
+  readonly verdict: readonly Finding[];
+  /** Why the verdict is incomplete; empty if the verdict is complete. */
+  readonly unknown: readonly string[];
 }
 
-/**
- * The minimum free disk space for etcd, in bytes. Each write-ahead log file takes 64 MB, and etcd
- * preallocates the next file.
- */
-const LEAST_FREE = 128e6;
-/**
- * The fraction of etcd's database quota above which a problem is reported. At the full quota, etcd
- * refuses writes and raises an alarm that stays on until it is cleared.
- */
-const MOST_USED = 0.9;
+/** Every member hashes its database in turn. */
+const VERDICT_MS = 60_000;
 
-/**
- * Reads the disk space, alarms and data health of an etcd member. Returns undefined if the member's
- * host does not respond.
- */
+/** Returns undefined if the host of the member `name` does not respond. */
 export async function readEtcdStorage(
   session: HostSession,
   name: string,
-  clientUrls: readonly string[],
+  members: readonly { readonly name: string; readonly client: string }[],
 ): Promise<EtcdStorage | undefined> {
-  const text = await session.runOrUndefined([
-    "sh",
-    "-c",
-    etcdScriptText(ETCD_STORAGE_SCRIPT, "room", { NAME: name, URLS: clientUrls.join(",") }),
-  ]);
+  const PEERS = members.map((member) => `${member.name} ${member.client}`).join("\n");
+  const script = etcdScriptText(ETCD_STORAGE_SCRIPT, "room", { NAME: name, PEERS });
+  const text = await session.run(["sh", "-c", script], VERDICT_MS).catch(() => undefined);
   return text === undefined ? undefined : parseEtcdStorage(readFacts(text));
 }
 
 export function parseEtcdStorage({ get, all }: Facts): EtcdStorage {
-  const free = get("free");
+  const verdict = [...all("problem"), ...all("warning")].map((line) => {
+    const [id = "", ...words] = line.split(" ");
+    return problem(id, words.join(" "));
+  });
   return {
     folder: get("folder") ?? "",
-    free: free ? Number(free) : undefined,
     data: get("data") ?? "unknown",
-    complaint: get("complaint") ?? "",
-    alarms: get("alarms")?.split(" ").filter(Boolean),
-    database: Number(get("database") ?? 0),
-    quota: Number(get("quota") ?? 0),
-    hashes: new Set(all("hash").map((line) => line.split(", ")[1])).size,
+    verdict,
+    unknown: all("unknown"),
   };
 }
 
@@ -123,51 +89,14 @@ function unusableDataFinding(folder: string, condition: string): Finding | undef
  * Returns the problems that stop an etcd member from writing. Each finding's id names the repair,
  * such as `etcd-compact`.
  */
-export function etcdStorageProblems({
-  folder,
-  free,
-  data,
-  complaint,
-  alarms = [],
-  database,
-  quota,
-  hashes,
-}: EtcdStorage): Finding[] {
-  const problems: Finding[] = [];
-  if (free !== undefined && free < LEAST_FREE) {
-    problems.push(
-      problem(
-        "etcd-free",
-        `${megabytes(free)} free in ${folder}, and etcd needs ${megabytes(LEAST_FREE)}`,
-      ),
-    );
-  }
+export function etcdStorageProblems({ folder, data, verdict }: EtcdStorage): Finding[] {
   const unusable = unusableDataFinding(folder, data);
-  if (unusable) {
-    problems.push(unusable);
-  } else if (data === "gone") {
-    problems.push(
-      problem(
-        "etcd-replace",
-        `there is no data in ${folder}: its disk is not mounted, or it was deleted`,
-      ),
-    );
-  } else if (complaint !== "") {
-    const what = `etcd does not work with the data in ${folder}, which is lost, corrupt or from another cluster (${complaint})`;
-    problems.push(problem("etcd-replace", what));
-  }
-  if (alarms.includes("CORRUPT") || hashes > 1) {
-    const why =
-      hashes > 1 ? "its members hold different v3 keys" : "a member found its data corrupt";
-    problems.push(
-      problem("etcd-restore", alarms.includes("CORRUPT") ? `alarm CORRUPT: ${why}` : why),
-    );
-  }
-  const used = `the database has ${megabytes(database)} of its quota of ${megabytes(quota)}`;
-  if (alarms.includes("NOSPACE")) {
-    problems.push(problem("etcd-compact", `alarm NOSPACE: ${used}, and the v3 API refuses writes`));
-  } else if (quota > 0 && database > MOST_USED * quota) {
-    problems.push(problem("etcd-compact", used));
-  }
-  return problems;
+  if (unusable) return [unusable, ...verdict];
+  if (data !== "gone") return [...verdict];
+  const what = `there is no data in ${folder}: its disk is not mounted, or it was deleted`;
+  return [problem("etcd-replace", what), ...verdict];
 }
+
+/** True if a finding needs a person to choose the member whose data goes on. */
+export const needsChoice = ({ id }: Finding): boolean =>
+  id === "etcd-split" || id === "etcd-restore";

@@ -22,7 +22,7 @@
 . ./scratch.sh
 
 end() {
-  end_etcd
+  stop_isolated_etcd || :
   rm -rf "${WORK-}"
 }
 
@@ -104,8 +104,8 @@ take_alone() {
   cp --sparse=always "$STATE/data/member/snap/db" "$WORK/raw/member/snap/"
   cmp -s "$STATE/data/member/snap/db" "$WORK/raw/member/snap/db" || refuse "its data changed during the copy; try again"
   replay
-  beside keys before "$SCRATCH_URL" >"$WORK/before"
-  beside save "$SCRATCH_URL"
+  in_isolation keys before "$SCRATCH_URL" >"$WORK/before"
+  in_isolation save "$SCRATCH_URL"
   compress <"$WORK/snapshot" >"$WORK/snapshot.gz"
   pack
   cat "$WORK/before"
@@ -114,11 +114,11 @@ take_alone() {
 
 replay() {
   scratch "$WORK/raw" --snapshot-count 1
-  for _ in 1 2 3 4 5; do beside settle "$SCRATCH_URL"; done
+  for _ in 1 2 3 4 5; do in_isolation settle "$SCRATCH_URL"; done
 }
 
 pack() {
-  end_etcd
+  stop_isolated_etcd
   # `etcdctl backup` only copies files, so no etcd member needs to be running.
   ETCDCTL_API=2 "$(program_folder)/etcdctl" backup --with-v3 --data-dir "$WORK/raw" --backup-dir "$WORK/data" \
     >"$WORK/log" 2>&1 || refuse "etcdctl backup failed: $(tail -n 2 "$WORK/log")"
@@ -133,8 +133,8 @@ try() {
   mkdir "$WORK/scratch"
   tar -C "$WORK/scratch" -xzf "$WORK/data.tgz"
   scratch "$WORK/scratch/data"
-  beside keys scratch "$SCRATCH_URL"
-  end_etcd
+  in_isolation keys scratch "$SCRATCH_URL"
+  stop_isolated_etcd
 }
 
 backup() {

@@ -54,8 +54,8 @@ look() {
   refuse_if_data unmounted unreadable read-only
   echo "version $(version)"
   echo "token $(flag initial-cluster-token)"
-  echo "free $(free_bytes)"
-  echo "complaint $(complaint)"
+  echo "free $(print_free_bytes)"
+  echo "complaint $(print_recent_complaint)"
   written=$(find "$DATA/member/wal" -name '*.wal' -printf '%T@\n' 2>/dev/null | sort -n | tail -n 1)
   [ -z "$written" ] || echo "written ${written%.*}"
   runs || return 0
@@ -107,8 +107,7 @@ stop_member() {
   if systemd; then
     systemctl stop "$UNIT"
   elif runs; then
-    SCRATCH_PID=$pid
-    end_etcd
+    end_process "$pid"
   fi
 }
 
@@ -148,8 +147,13 @@ temporary() {
   restore_certificates
   # shellcheck disable=SC2046,SC2086 # one word a flag
   env NO_PROXY='*' $(print_architecture_variable) $words ${FORCE-} </dev/null >"$WORK_LOG" 2>&1 &
-  SCRATCH_PID=$!
-  await_healthy "$OWN_MEMBER" "$SCRATCH_PID" || refuse "it does not start from the backup: $(tail -n 3 "$WORK_LOG")"
+  temporary_pid=$!
+  await_healthy "$OWN_MEMBER" "$temporary_pid" || refuse "it does not start from the backup: $(tail -n 3 "$WORK_LOG")"
+}
+
+end_etcd() {
+  [ -z "${temporary_pid-}" ] || end_process "$temporary_pid" || :
+  temporary_pid=
 }
 
 begin() {

@@ -14,7 +14,7 @@ import {
   type EnvironmentContext,
   environmentHost,
 } from "../../verify/findings/context.ts";
-import { memberSessions } from "./members.ts";
+import { damagedMembers, memberSessions } from "./members.ts";
 
 /**
  * Returns plan steps that describe the drift that `pulumi up` will repair. The steps are only
@@ -28,14 +28,20 @@ export async function driftSteps(
   const context = contextOf(environment, outputs);
   const resultsOfKinds = (...kinds: string[]) =>
     failed.filter(({ check }) => kinds.includes(check.kind)).map(({ actual }) => actual);
-  const [stopped, detached, left, imageless] = await Promise.all([
+  const [stopped, damaged, detached, left, imageless] = await Promise.all([
     stoppedMembers(context),
+    damagedMembers(memberSessions(environment, outputs)),
     detachedContainers(context),
     nodesThatLeft(context),
     servicesWithoutImage(context, failed),
   ]);
   return [
     ...stepRepairedByUpdate("member-stopped", "members of etcd that do not run", stopped),
+    ...stepRepairedByUpdate(
+      "member-lost",
+      "etcd members that cannot use their data, and will keep a copy and join anew",
+      damaged,
+    ),
     ...stepRepairedByUpdate(
       "container-detached",
       "containers that are no longer on their networks",
@@ -57,8 +63,9 @@ export async function driftSteps(
 }
 
 async function stoppedMembers({ environment, outputs }: EnvironmentContext): Promise<string[]> {
-  const perMember = memberSessions(environment, outputs).map(async ({ name, client, session }) => {
-    const room = (await etcdStopped(session)) && (await readEtcdStorage(session, name, [client]));
+  const perMember = memberSessions(environment, outputs).map(async (member) => {
+    const { name, session } = member;
+    const room = (await etcdStopped(session)) && (await readEtcdStorage(session, name, [member]));
     return room && etcdStorageProblems(room).length === 0 ? name : [];
   });
   return (await Promise.all(perMember)).flat();

@@ -15,10 +15,9 @@ import { memberSessions } from "./members.ts";
  */
 export async function etcdQuotaSteps(environment: string, outputs: Outputs): Promise<Finding[]> {
   const members = memberSessions(environment, outputs);
-  const clients = members.map(({ client }) => client);
   const findQuotaProblem = async () => {
     const rooms = await Promise.all(
-      members.map(({ name, session }) => readEtcdStorage(session, name, clients)),
+      members.map(({ name, session }) => readEtcdStorage(session, name, members)),
     );
     return rooms
       .flatMap((room) => (room ? etcdStorageProblems(room) : []))

@@ -1,12 +1,9 @@
 import { type Finding, problem } from "../../../components/lib/util/finding.ts";
-import { etcdStorageProblems, readEtcdStorage } from "../../hosts/etcd/room.ts";
+import { etcdStorageProblems, needsChoice, readEtcdStorage } from "../../hosts/etcd/room.ts";
 import { etcdHealthy } from "../../hosts/etcd.ts";
-import { stepOn } from "../../recovery/step.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { contextOf, environmentHost } from "../../verify/findings/context.ts";
 import { membersOf } from "../../verify/findings/host.ts";
-import { replace } from "../state/pulumi.ts";
-import { type Resource, readExport, scriptNameOf } from "../state/stackExport.ts";
 
 /** Returns the members of an environment's etcd cluster, each with a new session on its host. */
 export function memberSessions(environment: string, outputs: Outputs) {
@@ -17,33 +14,39 @@ export function memberSessions(environment: string, outputs: Outputs) {
   }));
 }
 
+type MemberSessions = ReturnType<typeof memberSessions>;
+
 /**
- * Returns a step that replaces etcd members whose data is damaged, provided that the other members
- * have a quorum. A replaced member loses its data and rejoins the cluster empty. A member therefore
- * counts as damaged only if etcd itself reports bad data, not if the member just fails to respond.
+ * Returns the etcd members that `pulumi up` will let join anew, because etcd cannot use their data
+ * while the other members have a quorum.
  */
-export async function damagedMemberSteps(
-  environment: string,
-  members: ReturnType<typeof memberSessions>,
-): Promise<Finding[]> {
-  const perMember = members.map(async ({ name, client, session }) => {
+export async function damagedMembers(members: MemberSessions): Promise<string[]> {
+  const perMember = members.map(async (member) => {
+    const { name, session } = member;
     if (await etcdHealthy(session)) return "healthy";
-    const room = await readEtcdStorage(session, name, [client]);
-    // A full disk also makes etcd report errors, so replace an etcd member only if damaged data is
-    // its sole storage problem.
+    const room = await readEtcdStorage(session, name, [member]);
+    // A full disk also makes etcd report errors, so damaged data must be the only storage problem.
     const ids = room?.data === "whole" ? etcdStorageProblems(room).map(({ id }) => id) : [];
     return ids.join() === "etcd-replace" ? "damaged" : "other";
   });
   const states = await Promise.all(perMember);
-  const damaged = members.filter((_, index) => states[index] === "damaged").map(({ name }) => name);
-  return stepOn(states.includes("healthy") ? damaged : [], {
-    id: "member-lost",
-    what:
-      `etcd does not start with its data on ${damaged.join(", ")}, and the ` +
-      "cluster has a quorum without that data",
-    fix: "deletes the damaged data; the other members then send a fresh copy",
-    repair: async () => replace(environment, await scriptsOf(environment, damaged)),
-  });
+  if (!states.includes("healthy")) return [];
+  return members.filter((_, index) => states[index] === "damaged").map(({ name }) => name);
+}
+
+/** Returns a finding, without a repair, if etcd's members have split or hold different data. */
+export async function divergence(
+  environment: string,
+  members: MemberSessions,
+): Promise<Finding | undefined> {
+  for (const { name, session } of members) {
+    const room = await readEtcdStorage(session, name, members);
+    const found = room?.verdict.find(needsChoice);
+    if (!found) continue;
+    const fix = `choose the member whose data goes on: npx lab recover ${environment} --from MEMBER`;
+    return problem(found.id, `etcd on ${name}: ${found.what}`, fix);
+  }
+  return undefined;
 }
 
 /**
@@ -64,14 +67,3 @@ export async function lostQuorum(
     `npx lab recover ${environment} --from MEMBER, or npx lab restore ${environment}`;
   return problem("etcd-quorum", "etcd has no quorum, so nothing that uses it is recreated", fix);
 }
-
-async function scriptsOf(environment: string, names: readonly string[]): Promise<string[]> {
-  const { resources } = await readExport(environment);
-  return names.flatMap((name) => memberScript(name, resources) ?? []);
-}
-
-/** Returns the URN of the script resource that installs the named etcd member. */
-export const memberScript = (name: string, resources: readonly Resource[]): string | undefined =>
-  resources.find(
-    (each) => each.urn.includes("EtcdMember$command:") && scriptNameOf(each) === `etcd-${name}`,
-  )?.urn;

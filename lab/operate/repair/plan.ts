@@ -42,7 +42,7 @@ import { hasUnfinishedContainer, moveStep, refreshStep, restoreStateStep } from 
 import { unrecordedSteps } from "./leftovers.ts";
 import { machineSteps } from "./machines.ts";
 import { isSwarmHeld, swarmLossSteps } from "./managers.ts";
-import { damagedMemberSteps, memberSessions } from "./members.ts";
+import { divergence, memberSessions } from "./members.ts";
 import { restartSteps } from "./restarts.ts";
 import { quorumLossNeedingUser, survivorSteps } from "./survivor.ts";
 import { findSwarm } from "./swarmNodes.ts";
@@ -64,7 +64,7 @@ export interface RepairPlan {
 export interface PlanOptions {
   /** True if the environment may be recreated on the current Docker engine (`--move`). */
   readonly moves?: boolean | undefined;
-  /** The etcd member from whose data the cluster restarts after losing its quorum (`--from`). */
+  /** The etcd member from whose data the cluster goes on after a lost quorum or a split (`--from`). */
   readonly from?: string | undefined;
   readonly afterDrill?: boolean;
 }
@@ -283,14 +283,18 @@ async function noState(environment: string): Promise<LabError> {
 /**
  * Returns the repairs that `pulumi up` cannot make, or must not make without the user's consent.
  */
-export const damageSteps = async (environment: string, outputs: Outputs): Promise<Finding[]> => [
-  ...(await damagedMemberSteps(environment, memberSessions(environment, outputs))),
-  ...(await forwardingSteps(outputs)),
-  ...(await restartSteps(environment, outputs)),
-  ...(await etcdQuotaSteps(environment, outputs)),
-  ...(await endpointSteps(outputs)),
-  ...swarmLossSteps(environment, await findSwarm(environment, outputs)),
-];
+export async function damageSteps(environment: string, outputs: Outputs): Promise<Finding[]> {
+  // Every other repair would work with the data of whichever member it happens to ask.
+  const diverged = await divergence(environment, memberSessions(environment, outputs));
+  if (diverged) return [diverged];
+  return [
+    ...(await forwardingSteps(outputs)),
+    ...(await restartSteps(environment, outputs)),
+    ...(await etcdQuotaSteps(environment, outputs)),
+    ...(await endpointSteps(outputs)),
+    ...swarmLossSteps(environment, await findSwarm(environment, outputs)),
+  ];
+}
 
 async function faultyMachines(environment: string, { topology }: Outputs): Promise<HostMachine[]> {
   const names = machineNames(topology);

@@ -10,6 +10,7 @@ import { saveBackup } from "../backup/backup.ts";
 import { judgeQuorum, memberStatesOf, membersInState } from "../doctor/quorum.ts";
 import { goneHosts, hostsOfSettings } from "../state/logins.ts";
 import { pulumi } from "../state/pulumi.ts";
+import { divergence, memberSessions } from "./members.ts";
 
 const askMembers = (environment: string, outputs: Outputs) =>
   memberStatesOf(
@@ -38,7 +39,7 @@ export async function quorumLossNeedingUser(
 
 /**
  * Returns steps that back up the etcd member `survivor` and restart the cluster from that member's
- * data. Throws a LabError if the cluster still has a quorum, or if the member has no data.
+ * data. Throws a LabError if the members are one healthy cluster, or if the member has no data.
  */
 export async function survivorSteps(
   environment: string,
@@ -47,11 +48,18 @@ export async function survivorSteps(
 ): Promise<Finding[]> {
   const memberStates = await askMembers(environment, outputs);
   if (memberStates.size === 0) throw new LabError(`environment ${environment} has no etcd cluster`);
-  if (membersInState(memberStates, "quorum").length > 0)
+  const withQuorum = membersInState(memberStates, "quorum");
+  const withoutQuorum = membersInState(memberStates, "data");
+  // A member that has data and no quorum may be on the other side of a split.
+  const isOneCluster =
+    withQuorum.length > 0 &&
+    withoutQuorum.length === 0 &&
+    !(await divergence(environment, memberSessions(environment, outputs)));
+  if (isOneCluster)
     throw new LabError(
       `etcd has a quorum, so its other members can join it: npm start -- ${environment}`,
     );
-  const kept = membersInState(memberStates, "data");
+  const kept = [...withQuorum, ...withoutQuorum];
   if (!kept.includes(survivor)) {
     const choice = kept.length > 0 ? `one of ${kept.join(", ")}` : "but no such member responds";
     throw new LabError(
@@ -62,14 +70,14 @@ export async function survivorSteps(
   return [
     step({
       id: "etcd-backup",
-      what: "etcd has no quorum",
+      what: withQuorum.length > 0 ? "etcd's members do not agree" : "etcd has no quorum",
       fix: `takes a backup from ${survivor}`,
       repair: () => saveBackup(environment, outputs, report, { from: survivor }),
     }),
     step({
       id: "etcd-survivor",
       what: `writes that never reached ${survivor} will be lost`,
-      fix: `${survivor} starts a cluster of its own with its data, and the other hosts join it`,
+      fix: `the cluster goes on with the data of ${survivor}; members with other data keep a copy, and join anew`,
       repair: async () => {
         if ((await pulumi(environment, ["up"], { DOCKERNET_CONTINUE_FROM: survivor })) === 0)
           return;

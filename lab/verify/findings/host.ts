@@ -100,11 +100,7 @@ export async function memberFaults(
   if (!member) return [];
   const unreached = await reachFaults(host);
   if (unreached.length > 0) return unreached;
-  const room = await readEtcdStorage(
-    session,
-    member.name,
-    members.map(({ client }) => client),
-  );
+  const room = await readEtcdStorage(session, member.name, members);
   const answers = await Promise.all(members.map((each) => etcdVersion(session, each.client)));
   const silent = members.filter((_, index) => answers[index] === undefined);
   const fixes = storageFixes(
@@ -135,10 +131,12 @@ export async function memberFaults(
   }
   if (!(await etcdHealthy(session))) {
     const counts = describeQuorumCounts(members.length, members.length - silent.length);
-    const what =
-      `the member ${member.name} has no quorum: ${counts}. ` +
+    const fact = `the member ${member.name} has no quorum: ${counts}`;
+    const advice =
       "If the other members have lost their data for good, " +
       `run npx lab recover ${context.environment} --from ${member.name}`;
+    // A forced recovery can lose writes, and members that answer have their data.
+    const what = silent.length > 0 ? `${fact}. ${advice}` : fact;
     faults.push(problem("etcd-quorum", what));
   }
   for (const peer of silent) {
@@ -206,7 +204,12 @@ const storageFixes = (
   ),
   "etcd-compact": markAsPlaced(sh`npx lab recover ${environment}`),
   "etcd-replace": withoutData,
-  "etcd-restore": markAsPlaced(sh`npx lab restore ${environment}`),
+  "etcd-split": markAsPlaced(
+    sh`npx lab recover ${environment} --from MEMBER, with the member whose data goes on`,
+  ),
+  "etcd-restore": markAsPlaced(
+    sh`npx lab recover ${environment} --from MEMBER, or from a backup: npx lab restore ${environment}`,
+  ),
 });
 
 /**

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import type { Environment } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
-import { runOn } from "../../support/environment/onNode.ts";
+import { assertSameEtcdData, runOn } from "../../support/environment/onNode.ts";
 import { sharedEnvironment } from "../../support/environment/overlay.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import { scratchFolder } from "../../support/workshop.ts";
@@ -47,6 +47,7 @@ describe("the overlay lab's etcd", function () {
       new RegExp(` restored: ${(await lab.outputs()).checks.length} passed, 0 failed`),
     );
     assert.equal(await networkId(), before);
+    await assertSameEtcdData(lab);
     await unchanged(lab, { refresh: true });
   });
 });

@@ -6,16 +6,18 @@ import { checkKind } from "../kind.ts";
 export default checkKind("quorum", {
   how:
     "a v2 quorum read is made, which needs a majority; each member is asked " +
-    "for its version, and the local one for alarms, database size and disk space",
+    "for its version, data, alarms and database size, and the local one for disk space",
   mayBe:
-    "members that are stopped or cannot reach each other, a full disk, or a database at its quota",
+    "members that are stopped, cannot reach each other or hold different data, " +
+    "a full disk, or a database at its quota",
   async probe({ on, members }, sessions) {
     const session = sessions(on);
     const names = Object.keys(members).sort();
+    const clients = Object.entries(members).map(([name, client]) => ({ name, client }));
     const [healthy, known = [], room, ...answers] = await Promise.all([
       etcdHealthy(session),
       etcdMembers(session),
-      readEtcdStorage(session, on, Object.values(members)),
+      readEtcdStorage(session, on, clients),
       ...Object.values(members).map((url) => etcdVersion(session, url)),
     ]);
     const answering = answers.filter((answer) => answer !== undefined).length;
@@ -26,9 +28,10 @@ export default checkKind("quorum", {
     const failed = (actual: string) => ({ passed: false, actual: `${actual}${problems}` });
     const quorum = names.length - failureTolerance(names.length);
     if (!healthy) return failed(`no quorum: ${alive}, and a quorum needs ${quorum}`);
-    if (room?.alarms === undefined) return failed(`quorum, ${alive}; etcd's alarms cannot be read`);
-    const hasAllMembers =
-      known.map(({ name }) => name).join() === names.join() && answering === names.length;
+    const [unknown] = room?.unknown ?? ["etcd's health cannot be read"];
+    const haveAllAnswered = answering === names.length;
+    if (haveAllAnswered && unknown) return failed(`quorum, ${alive}; ${unknown}`);
+    const hasAllMembers = known.map(({ name }) => name).join() === names.join() && haveAllAnswered;
     return problems === ""
       ? { passed: hasAllMembers, actual: `healthy, ${alive}` }
       : failed(`quorum, ${alive}`);

@@ -25,12 +25,14 @@ const WRONG_SOURCE = "x509: certificate is valid for 10.0.0.2, 127.0.0.1, not 10
 
 /**
  * Returns the error that quorum.sh prints for a cluster without a quorum. The log of member node1
- * already contains `earlier`, and gains `lines` while the script watches the log.
+ * already contains `earlier`, and gains `lines` while the script watches the log. `curl` is the
+ * shell code that stands in for curl; by default no member listens.
  */
 function failure(
   lines: readonly string[],
   earlier: readonly string[] = [],
   supervisor = "nohup",
+  curl = "exit 7",
 ): string {
   const { folder, program, sh } = fakePrograms();
   const log = join(folder, "log");
@@ -38,6 +40,8 @@ function failure(
   writeFileSync(join(folder, "lines"), lines.map((line) => `${line}\n`).join(""));
   program("sleep", `cat ${folder}/lines >>${log}`);
   program("journalctl", "exit 1");
+  program("curl", `cd ${folder}; ${curl}`);
+  program("etcdctl", "exit 1");
   const noQuorum = `LOG=${log}; is_every_member_healthy() { false; }; list_healthy_urls() { :; }
     list_unhealthy_members() { echo node1; }; await_all_healthy`;
   const variables = {
@@ -104,6 +108,36 @@ describe("the error of an etcd cluster without a quorum", () => {
     const message = failure([ELECTION], [REFUSED]);
     naming(ELECTION)({ message });
     assert.doesNotMatch(message, /Fix:/);
+  });
+
+  const LISTENS = 'case "$*" in *time_connect*) echo 0.001 ;; esac';
+  const SLOW_METRICS = `${LISTENS}; case "$*" in *10.0.0.2:2379/metrics) echo x >>asked; syncs=$(wc -l <asked)
+    echo etcd_disk_wal_fsync_duration_seconds_sum $((4 * syncs))
+    echo etcd_disk_wal_fsync_duration_seconds_count $((1000 + syncs)) ;; esac`;
+  const SLOW_3_5 =
+    '{"level":"warn","msg":"slow fdatasync","took":"4.0013s","expected-duration":"1s"}';
+  const SLOW_3_4 = "W | wal: sync duration of 4.0013s, expected less than 1s";
+  for (const [what, line, curl, member] of [
+    ["the log of etcd 3.5", SLOW_3_5, LISTENS, "node1"],
+    ["the log of etcd 3.4", SLOW_3_4, LISTENS, "node1"],
+    ["a peer's metrics", ELECTION, SLOW_METRICS, "node2"],
+  ] as const) {
+    it(`names a slow disk from ${what}, and neither the peer port nor a recovery`, () => {
+      const message = failure([line, REFUSED], [], "nohup", curl);
+      naming(`disk of ${member} `, "4 s", "election-timeout", "20")({ message });
+      assert.doesNotMatch(message, /2380|lab recover/);
+    });
+  }
+
+  it("names a blocked peer port, but no recovery, if all members listen for clients", () => {
+    const message = failure(
+      [REFUSED],
+      [],
+      "nohup",
+      `case "$*" in *:2380*) exit 7 ;; esac; ${LISTENS}`,
+    );
+    naming("node3", "2380")({ message });
+    assert.doesNotMatch(message, /lab recover/);
   });
 
   it("does not suggest `lab recover` if the member's log cannot be read", () => {

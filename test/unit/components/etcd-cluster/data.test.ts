@@ -143,10 +143,14 @@ describe("the condition of an etcd member's data", () => {
 
   it("is not called corrupt because etcd 3.5 logs the settings of its check", () => {
     const complaintAfter = (line: string) =>
-      memberAfter(`echo '${line}' >log`).run("complaint", script("lab/hosts/etcd/client.sh"))
-        .stdout;
+      memberAfter(`echo '${line}' >log`)
+        .run("SUPERVISOR=nohup; print_recent_complaint")
+        .stdout.trim();
     assert.equal(complaintAfter('{"msg":"starting","initial-corrupt-check":false}'), "");
-    assert.equal(complaintAfter("walpb: crc mismatch"), "crc mismatch\n");
+    assert.equal(complaintAfter('{"caller":"etcdserver/corrupt.go:257"}'), "");
+    const outdated = "tocommit(14) is out of range";
+    assert.equal(complaintAfter(`${outdated}. Was the raft log corrupted?`), outdated);
+    assert.equal(complaintAfter("walpb: crc mismatch"), "crc mismatch");
   });
 });
 
@@ -183,16 +187,16 @@ describe("the condition of etcd's data on a host where the member has never run"
   });
 });
 
-describe("the advice for an etcd database at its quota", () => {
-  it("names a flag only in a program that has the argument flags", () => {
-    const adviceWith = (LAB_RECOVER: string) =>
-      memberAfter(":").run("print_quota_fix", script("components/etcd-cluster/quorum.sh"), {
-        LAB_RECOVER,
-      }).stdout;
-    assert.match(adviceWith(""), /quota-backend-bytes/);
-    assert.match(
-      adviceWith("npx lab recover mine"),
-      /^(?!.*quota-backend).*npx lab recover mine$/m,
-    );
-  });
+describe("the disk of an etcd member", () => {
+  for (const [what, df, check, probe] of [
+    ["has 5 GB free", "echo Avail; echo 5000000000", 0, 0],
+    ["has 1 MB free", "echo Avail; echo ' 1000000'", 1, 7],
+    ["cannot be measured", "exit 3", 3, 3],
+  ] as const) {
+    it(`gives the exit code ${check} in the check and ${probe} in the probe if the disk ${what}`, () => {
+      const { run } = memberAfter(":", { df });
+      assert.equal(run("check_disk_space").status, check);
+      assert.equal(run("drifted() { exit 7; }; holds_disk_space").status, probe);
+    });
+  }
 });

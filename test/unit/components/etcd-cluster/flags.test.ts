@@ -1,5 +1,9 @@
 import assert from "node:assert/strict";
-import { formatEtcdFlags, parseEtcdFlags } from "../../../../components/etcd-cluster/flags.ts";
+import {
+  formatEtcdFlags,
+  parseEtcdFlags,
+  slownessOf,
+} from "../../../../components/etcd-cluster/flags.ts";
 import { deployedMembers, judgeFlags } from "../../../../components/etcd-cluster/harmfulFlags.ts";
 
 function judged(flags: string, ...deployed: string[]) {
@@ -114,5 +118,13 @@ describe("additional flags of etcd", () => {
   it("are read back as they were written", () => {
     const flags = { "feature-gates": "A=true,B=false", cors: "a--b=c" };
     assert.deepEqual(parseEtcdFlags(formatEtcdFlags(flags)), flags);
+  });
+});
+
+describe("the factor for the time limits of etcd's scripts", () => {
+  it("is the election timeout in whole seconds, from 1 to 50", () => {
+    const timeouts = ["500", "1000", "1001", "20000", "999999", "soon"];
+    const factors = timeouts.map((timeout) => slownessOf({ "election-timeout": timeout }));
+    assert.deepEqual([slownessOf({}), ...factors], [1, 1, 1, 2, 20, 50, 1]);
   });
 });

@@ -55,7 +55,7 @@ describe("an etcd member", () => {
     });
   }
 
-  it("passes the quorum check only if its alarm list can be read and is empty", async () => {
+  it("passes the quorum check only if the verdict is complete and clean", async () => {
     const members = { a: URL_1 };
     const check = {
       kind: "quorum",
@@ -79,8 +79,8 @@ describe("an etcd member", () => {
       });
       return (await quorum.probe(check, () => session)).passed;
     };
-    assert.equal(await passed("database 24576\nalarms"), true);
-    assert.equal(await passed("database 24576"), false);
-    assert.equal(await passed("database 24576\nalarms NOSPACE"), false);
+    assert.equal(await passed("data whole"), true);
+    assert.equal(await passed("unknown the cluster does not list its alarms"), false);
+    assert.equal(await passed("problem etcd-compact alarm NOSPACE"), false);
   });
 });

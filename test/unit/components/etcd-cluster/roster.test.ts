@@ -4,6 +4,7 @@ import fc from "fast-check";
 import { unjoinedMembers } from "../../../../components/etcd-cluster/recordedRoster.ts";
 import {
   asHostId,
+  chosenMember,
   nextRoster,
   type RosterMember,
   type RosterSettings,
@@ -86,6 +87,13 @@ describe("the roster of an etcd cluster", () => {
     for (const from of ["node2", ""])
       assert.equal(readRoster(next(asked, from)).recovery, "node2 earlier");
     assert.match(readRoster(next(next(asked), "node2")).recovery, /^node2 \d{4}-/);
+  });
+
+  it("takes the continueFrom member for the user's choice, until a replaced VM causes a recovery", () => {
+    const asked = roster(both, roster(both), "t", "node1");
+    const afterLoss = roster([member(1, "a"), member(2, "c")], asked, "t", "node1");
+    const texts = [roster(both), asked, roster(both, asked), afterLoss];
+    assert.deepEqual(texts.map(readRoster).map(chosenMember), ["", "node1", "", ""]);
   });
 
   it("names no survivor if a quorum remains, members are removed, or Pulumi did not create the host", () => {

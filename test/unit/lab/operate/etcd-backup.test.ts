@@ -399,25 +399,18 @@ describe("the overlay network in an etcd backup", () => {
 describe("the disk space, quota and integrity checks of an etcd member", () => {
   const room = (...lines: string[]) =>
     etcdStorageProblems(parseEtcdStorage(readFacts(["folder /data", ...lines].join("\n"))));
-  const WELL = ["free 5000000000", "database 24576", "alarms ", "quota 2.147483648e+09"];
-  const QUOTA = ["database 16000000", "quota 1.6777216e+07"];
 
   for (const [facts, id, value = ""] of [
-    [[...WELL, "hash http://10.0.0.1:2379, 17", "hash http://10.0.0.2:2379, 17"]],
-    [[]],
-    [["free ", "complaint "]],
-    [["free 1000000"], "etcd-free", "128 MB"],
-    [[...QUOTA, "alarms"], "etcd-compact", "16 MB"],
-    [[...QUOTA, "alarms NOSPACE"], "etcd-compact", "NOSPACE"],
-    [["alarms CORRUPT", ...WELL], "etcd-restore", "CORRUPT"],
-    [[...WELL, "hash a, 1", "hash b, 2"], "etcd-restore", "v3"],
-    [["free 5000000000", "complaint crc mismatch"], "etcd-replace", "crc mismatch"],
-    [["free 5000000000", "data gone", "complaint cluster ID mismatch"], "etcd-replace", "mounted"],
-    [["data foreign 0 /data/data/member/wal", "complaint corrupt"], "etcd-data", "root"],
+    [["data whole"]],
+    [["unknown node2 does not answer"]],
+    [["problem etcd-free 1 MB free", "fix free disk space"], "etcd-free", "1 MB"],
+    [["warning etcd-compact 16 MB"], "etcd-compact", "16 MB"],
+    [["data gone"], "etcd-replace", "mounted"],
+    [["data foreign 0 /data/data/member/wal"], "etcd-data", "root"],
     [["data unmounted /var/lib"], "etcd-data", "/var/lib"],
     [["data unreadable"], "etcd-data"],
     [["data read-only"], "etcd-data"],
-    [["data incomplete", "complaint has already been bootstrapped"], "etcd-data"],
+    [["data incomplete"], "etcd-data"],
   ] as const) {
     it(`report ${id ?? "no problem"} for the facts [${facts.join(", ")}]`, () =>
       assert.deepEqual(

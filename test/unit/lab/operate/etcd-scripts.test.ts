@@ -20,7 +20,9 @@ const BACKUP = new URL("../../../../lab/operate/backup/backup.sh", import.meta.u
 const RESTORE = new URL("../../../../lab/operate/backup/restore.sh", import.meta.url);
 
 const PARTIAL_COPY = '/bin/cp "$@"; find "$3" -name 0.wal -delete; exit 1';
-const JOIN_SURVIVOR = "find_cluster() { :; }; bootstrap_or_join() { :; }; recover_from_lost_quorum";
+const JOIN_SURVIVOR =
+  "find_cluster() { :; }; join_cluster() { echo joined >$STATE/joined; }; join_anew";
+const BACK_UP = 'stop_and_back_up "$ALONE"';
 const LOG = "member/wal/0.wal";
 
 /**
@@ -32,6 +34,8 @@ function member(script: URL, programs: Readonly<Record<string, string>>) {
   const state = scratchFolder();
   for (const [name, text] of Object.entries({
     systemctl: '[ "$1" = show ] && echo inactive',
+    // Passes the check for a network namespace, and starts no etcd.
+    unshare: '[ "$2" = nsenter ]',
     ...programs,
   }))
     program(name, text);
@@ -78,7 +82,7 @@ describe("the data of an etcd member", () => {
   }
 
   it("is fully copied before a forced new cluster, even after an interrupted copy", () => {
-    const { program, run, logIn } = member(MEMBER, { env: "exit 1", cp: PARTIAL_COPY });
+    const { program, run, logIn } = member(MEMBER, { cp: PARTIAL_COPY });
     assert.notEqual(run("rm() { :; }; restart_as_only_member"), 0);
     program("cp", 'exec /bin/cp "$@"');
     run("restart_as_only_member");
@@ -105,18 +109,34 @@ describe("the data of an etcd member", () => {
     assert.ok(existsSync(join(state, "started")));
   });
 
-  it("is copied and then wiped before the member joins a recovered cluster", () => {
-    const { state, run, logIn } = member(MEMBER, {});
+  it("is copied and then wiped before the member joins anew", () => {
+    const { state, run, logIn, copies } = member(MEMBER, {});
     assert.equal(run(JOIN_SURVIVOR), 0);
     assert.equal(existsSync(join(state, "data/member")), false);
-    assert.equal(logIn("data.before-lost"), "all writes");
+    assert.deepEqual(copies().map(logIn), ["all writes"]);
+  });
+
+  for (const [program, text] of Object.entries({ cp: PARTIAL_COPY, sync: "exit 1" })) {
+    it(`stays, and the member does not join anew, if ${program} finds the disk full`, () => {
+      const { state, run, logIn } = member(MEMBER, { [program]: text });
+      assert.equal(run(`start_as_before() { :; }; ${JOIN_SURVIVOR}`), 1);
+      assert.deepEqual([readdirSync(state), logIn("data")], [["data"], "all writes"]);
+    });
+  }
+
+  it("keeps its copy from being undone by a first up that fails", () => {
+    const { state, run } = member(MEMBER, {});
+    const failingUp = `save_certificates() { tls_folder=; }; existed() { : >$STATE/existed; }
+      prepare_host() { exit 9; }; up`;
+    assert.equal(run(`${JOIN_SURVIVOR}; ${failingUp}`, { TOKEN: "t" }), 9);
+    assert.ok(existsSync(join(state, "existed")));
   });
 
   for (const folder of ["data", "data/member", "data/member/wal"]) {
     it(`gets a real copy if ${folder} is a link`, () => {
       const { run, link, write, logIn } = member(MEMBER, {});
       link(folder);
-      assert.equal(run("stop_and_back_up"), 0);
+      assert.equal(run(BACK_UP), 0);
       write("forced");
       assert.equal(logIn("data.before-lost"), "all writes");
     });
@@ -126,14 +146,14 @@ describe("the data of an etcd member", () => {
     const { state, run, link } = member(MEMBER, {});
     const disk = link("data");
     writeFileSync(join(disk, "other"), "");
-    assert.equal(run("discard_data"), 0);
+    assert.equal(run("back_up_and_discard_data"), 0);
     assert.deepEqual([readlinkSync(join(state, "data")), readdirSync(disk)], [disk, ["other"]]);
   });
 
   for (const id of ["lost-projects/acm", "../..", "lost-$(a) *'\"\\", `lost-${"a".repeat(300)}`]) {
     it(`is copied into the member's folder for the incident ${id.slice(0, 20)}`, () => {
       const { run, logIn, copies } = member(MEMBER, {});
-      assert.equal(run("stop_and_back_up; stop_and_back_up", { ALONE: `a ${id}` }), 0);
+      assert.equal(run(`${BACK_UP}; ${BACK_UP}`, { ALONE: `a ${id}` }), 0);
       assert.deepEqual(copies().map(logIn), ["all writes"]);
       assert.match(copies().join(), /^data\.before-[\w.-]+$/);
     });
@@ -142,9 +162,9 @@ describe("the data of an etcd member", () => {
   it("keeps its first copy, named after the incident, when the recovery is tried again", () => {
     const { run, write, logIn, copies } = member(MEMBER, {});
     const incident = { ALONE: "a 2026-01-02T03-04-05Z" };
-    assert.equal(run("stop_and_back_up", incident), 0);
+    assert.equal(run(BACK_UP, incident), 0);
     write("forced");
-    assert.equal(run("stop_and_back_up", incident), 0);
+    assert.equal(run(BACK_UP, incident), 0);
     assert.deepEqual(copies(), ["data.before-2026-01-02T03-04-05Z"]);
     assert.deepEqual(copies().map(logIn), ["all writes"]);
   });
@@ -155,25 +175,14 @@ describe("the data of an etcd member", () => {
     const incidents = ["a lost-a_b", "a lost-a/b", "a lost-a:b", "b lost-a_b"];
     for (const ALONE of incidents) {
       write(ALONE);
-      assert.equal(run("stop_and_back_up", { ALONE }), 0);
+      assert.equal(run(BACK_UP, { ALONE }), 0);
     }
     assert.deepEqual(copies().map(logIn), ["all writes", ...incidents]);
   });
 
-  it("is not put through an earlier quorum-loss recovery again during a repair", () => {
-    const silent =
-      "read_own_urls; is_healthy() { false; }; find_cluster() { false; }; SUPERVISOR=nohup; is_running_as_configured() { :; }";
-    const exitCodes = [true, false].map((isRepair) =>
-      member(MEMBER, {}).run(
-        `${silent}; recover_from_lost_quorum() { exit 7; }; repairing() { ${isRepair}; }; resume_member`,
-      ),
-    );
-    assert.deepEqual(exitCodes, [0, 7]);
-  });
-
   it("is neither copied nor deleted if the member cannot be stopped", () => {
     const { state, run } = member(MEMBER, { systemctl: '[ "$1" != stop ] && echo activating' });
-    for (const verb of ["discard_data", "stop_and_back_up"]) assert.notEqual(run(verb), 0);
+    for (const verb of ["back_up_and_discard_data", BACK_UP]) assert.notEqual(run(verb), 0);
     assert.deepEqual(readdirSync(state), ["data"]);
   });
 });

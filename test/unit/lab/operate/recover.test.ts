@@ -11,7 +11,6 @@ import {
 import { join } from "node:path";
 import { parseInterfaces } from "../../../../lab/hosts/interfaces.ts";
 import { orphans, type Process } from "../../../../lab/hosts/processes.ts";
-import { memberScript } from "../../../../lab/operate/repair/members.ts";
 import { ownedBy } from "../../../../lab/operate/repair/owned.ts";
 import { isRecreatedWithLab } from "../../../../lab/operate/repair/rebuild.ts";
 import { chooseCopy } from "../../../../lab/operate/state/chooseCopy.ts";
@@ -272,21 +271,6 @@ describe("foreign objects that use a name which the environment needs", () => {
       parseInterfaces(JSON.stringify(interfaces)),
     ).map(({ fix }) => fix);
     assert.deepEqual(fixes, ["ip link delete veth-test1", "ip link delete veth-test3"]);
-  });
-});
-
-describe("the Pulumi resource that runs an etcd member's script", () => {
-  const types =
-    "dockernet:index:Lab$dockernet:index:EtcdCluster$dockernet:index:EtcdMember$command:remote:Command";
-  const named = (name: string): Resource => ({
-    urn: `urn:pulumi:s::dockernet::${types}::${name}`,
-    type: "",
-  });
-  it("is found by the exact member name, for a local or a remote member", () => {
-    const state = ["etcd-a-node1@a-node1", "etcd-node1@node1", "etcd-node2"].map(named);
-    assert.equal(memberScript("node1", state), state[1]?.urn);
-    assert.equal(memberScript("node2", state), state[2]?.urn);
-    assert.equal(memberScript("node3", state), undefined);
   });
 });
 

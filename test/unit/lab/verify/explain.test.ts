@@ -14,7 +14,7 @@ import { ProbeError } from "../../../../lab/hosts/probeError.ts";
 import { routesOf, routeTo } from "../../../../lab/hosts/routes.ts";
 import { openSession, type Runner } from "../../../../lab/hosts/sessions.ts";
 import { pingProbe } from "../../../../lab/network/diagnosis/probes.ts";
-import { damagedMemberSteps } from "../../../../lab/operate/repair/members.ts";
+import { damagedMembers } from "../../../../lab/operate/repair/members.ts";
 import { containerFaults } from "../../../../lab/verify/findings/container.ts";
 import { expectedContainerOf, expectedVethEnds } from "../../../../lab/verify/findings/expected.ts";
 import { memberFaults } from "../../../../lab/verify/findings/host.ts";
@@ -272,7 +272,7 @@ describe("an etcd member that is not running", () => {
     return (await memberFaults(context, host)).map((fault) => fault.fix);
   };
 
-  it("is wiped by lab recover only if its data is corrupt and a quorum remains", async () => {
+  it("is announced to join anew only if its data is corrupt and a quorum remains", async () => {
     const healthy = '{"action":"get"}';
     const planned = async (...answers: (string | undefined)[]) => {
       const members = answers.map((said, index) => {
@@ -284,14 +284,14 @@ describe("an etcd member that is not running", () => {
         });
         return { name: names[index] ?? "", on: undefined, client: "", peer: "", session };
       });
-      return (await damagedMemberSteps("mine", members)).map(({ on }) => on);
+      return damagedMembers(members);
     };
-    const corrupt = "data whole\ncomplaint crc mismatch";
+    const corrupt = "data whole\nproblem etcd-replace crc mismatch";
     assert.deepEqual(await planned(healthy, healthy, corrupt), ["c"]);
     const unproven = ["foreign 0 /wal", "read-only", "incomplete", "unreadable", "unknown"].map(
-      (condition) => `data ${condition}\ncomplaint corrupt`,
+      (condition) => `data ${condition}\nproblem etcd-replace corrupt`,
     );
-    for (const said of [undefined, "complaint ", "database 1", `free 0\n${corrupt}`, ...unproven]) {
+    for (const said of [undefined, "data whole", `problem etcd-free\n${corrupt}`, ...unproven]) {
       assert.deepEqual(await planned(healthy, healthy, said), []);
     }
     assert.deepEqual(await planned(undefined, undefined, corrupt), []);
