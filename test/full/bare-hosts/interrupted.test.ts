@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { eventually, naming } from "../../support/assertions.ts";
+import { assertSameData } from "../../support/etcd/sameData.ts";
 import { etcdctl } from "../../support/hosts/freshPair.ts";
 import { QUICK_UP } from "../../support/hosts/runningShop.ts";
 import { interruptAt, scriptsEnded } from "../../support/interruptions/interrupt.ts";
@@ -30,6 +31,7 @@ describe("an etcd pair whose update does not run to its end", function () {
     assert.deepEqual(await valuesOf("meanwhile"), ["yes", "yes"]);
     await project().runs(QUICK_UP);
     assert.deepEqual(await valuesOf("kept"), ["yes", "yes"]);
+    await assertSameData(ETCD_VMS, project().on);
     await project().isUnchanged();
   });
 
@@ -41,6 +43,7 @@ describe("an etcd pair whose update does not run to its end", function () {
       const [advice] = /pulumi up --stack \S+$/m.exec(printed) ?? assert.fail(printed);
       await project().runs(`${advice} --yes`);
       assert.deepEqual(await valuesOf("kept"), ["yes", "yes"]);
+      await assertSameData(ETCD_VMS, project().on);
     });
   }
 
@@ -53,6 +56,7 @@ describe("an etcd pair whose update does not run to its end", function () {
     await project().runs(`${RECOVER}; pulumi up --yes`);
     assert.equal(await membersOn("e3"), "");
     assert.equal((await ask("e1", "member list")).split("\n").length, 2);
+    await assertSameData(ETCD_VMS, project().on);
   });
 
   const DESTROY =

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { writeFiles } from "../../support/compose/projects.ts";
+import { assertSameData } from "../../support/etcd/sameData.ts";
 import { bareHostsOfSuite } from "../../support/hosts/bareHosts.ts";
 import { authorizeKeysScript, makeTeam } from "../../support/hosts/colleague.ts";
 import { etcdctl } from "../../support/hosts/freshPair.ts";
@@ -43,6 +44,7 @@ describe("an own program with two etcd members that loses a host", function () {
     await owner.runs(QUICK_UP);
     for (const name of ["h1", "h2"])
       assert.equal(await hosts().on(name, etcdctl(name, "get --print-value-only kept")), "yes");
+    await assertSameData(["h1", "h2"], hosts().on);
     writeProgram();
     await owner.runs(`${QUICK_UP}; pulumi preview --expect-no-changes`);
   }

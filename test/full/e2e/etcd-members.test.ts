@@ -17,6 +17,7 @@ import {
   tlsClient,
   type Writer,
 } from "../../support/etcd/client.ts";
+import { assertSameData } from "../../support/etcd/sameData.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
@@ -87,6 +88,9 @@ describe("changing the members of a running etcd cluster", function () {
       known,
       options.members.map(() => names),
     );
+    const compare = () =>
+      assertSameData(options.members, (node, script) => on(node, "sh", "-ec", script));
+    await (writer?.whilePaused(compare) ?? compare());
     assert.equal(now?.value, token ?? now?.value);
     return stdout;
   };

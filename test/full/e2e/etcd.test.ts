@@ -20,6 +20,7 @@ import { ServiceImage } from "../../../components/ServiceImage.ts";
 import { SshKey } from "../../../components/ssh-key/SshKey.ts";
 import { imageSource } from "../../../stacks/environment/images.ts";
 import { messageOf } from "../../support/assertions.ts";
+import { assertSameData } from "../../support/etcd/sameData.ts";
 import { withShiftedDate } from "../../support/hosts/wrongClock.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
@@ -552,6 +553,7 @@ describe("an overlay network on Docker engines that use an etcd cluster as their
       const after = await up({ ...settings, rotation: "2" });
       assert.equal(after.values.token, before.values.token);
       assert.equal(after.values.networkId, before.values.networkId);
+      await assertSameData([1, 2], (node, script) => on(node, "sh", "-ec", script));
       assert.match(
         await on(1, "ls", "/var/lib/dockernet-etcd-docker-node1"),
         /^data\.before-lost-[0-9a-f]{10}$/m,

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { naming } from "../../support/assertions.ts";
+import { assertSameData } from "../../support/etcd/sameData.ts";
 import { etcdctl } from "../../support/hosts/freshPair.ts";
 import { QUICK_UP } from "../../support/hosts/runningShop.ts";
 import { ETCD_VMS, vmProjectOfSuite } from "../../support/vms/project.ts";
@@ -22,6 +23,7 @@ describe("an etcd pair of 1.4.0, on VMs whose ids are paths that come back", fun
   async function recoversWithOneUp(): Promise<void> {
     await project().runs("pulumi up --yes");
     assert.deepEqual(await values(), ["yes", "yes"]);
+    await assertSameData(ETCD_VMS, project().on);
     await project().isUnchanged();
   }
 

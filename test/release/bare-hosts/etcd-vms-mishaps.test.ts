@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { naming } from "../../support/assertions.ts";
+import { assertSameData } from "../../support/etcd/sameData.ts";
 import { etcdctl } from "../../support/hosts/freshPair.ts";
 import { QUICK_UP } from "../../support/hosts/runningShop.ts";
 import { ETCD_VMS, vmProjectOfSuite } from "../../support/vms/project.ts";
@@ -32,6 +33,7 @@ describe("an etcd pair whose hosts lack `resource`", function () {
     project().edit({ continueFrom: undefined });
     await project().runs(QUICK_UP);
     assert.deepEqual(await Promise.all(ETCD_VMS.map(valueOn)), ["yes", "yes"]);
+    await assertSameData(ETCD_VMS, project().on);
     await project().isUnchanged();
   });
 

@@ -11,7 +11,7 @@ import {
   failures,
   makeEnvironment,
 } from "../../support/environment/environment.ts";
-import { firewall, on } from "../../support/environment/onNode.ts";
+import { assertSameEtcdData, firewall, on } from "../../support/environment/onNode.ts";
 import {
   type Operation,
   readLocally,
@@ -132,6 +132,7 @@ describe("an etcd cluster that serves clients while its members are killed, part
       await clients.stop();
     }
     assert.deepEqual(failures(await lab.verify()), []);
+    await assertSameEtcdData(lab, [...MEMBERS]);
   });
 
   it("gives its clients a linearizable history", async () =>

@@ -14,7 +14,7 @@ import {
   recovers,
 } from "../../support/environment/environment.ts";
 import { plannedRecoverySteps, runRecoverAndAssert } from "../../support/environment/labCommand.ts";
-import { containerOf, NODES, runOn } from "../../support/environment/onNode.ts";
+import { assertSameEtcdData, containerOf, NODES, runOn } from "../../support/environment/onNode.ts";
 import { PUT_ENDPOINT_BACK, TAKE_ENDPOINT } from "../../support/environment/storedEndpoint.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 
@@ -64,6 +64,7 @@ describe("faults in an environment with the overlay lab", function () {
   it("completes a second update after SIGINT stopped the first one during the etcd step", async () => {
     await interrupt(lab);
     await lab.stack.up();
+    await assertSameEtcdData(lab);
   });
 
   it("recovers automatically with the same network after one node crashes and restarts", async () => {
@@ -300,6 +301,7 @@ describe("faults in an environment with the overlay lab", function () {
     // A killed update leaves behind Pulumi's lock, pending operations and, rarely, an empty state
     // file.
     await runRecoverAndAssert(lab);
+    await assertSameEtcdData(lab);
     await unchanged(lab);
   });
 });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import type { Environment } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
-import { on } from "../../support/environment/onNode.ts";
+import { assertSameEtcdData, on } from "../../support/environment/onNode.ts";
 import { PUT_ENDPOINT_BACK, TAKE_ENDPOINT } from "../../support/environment/storedEndpoint.ts";
 import { survives } from "../../support/environment/survives.ts";
 
@@ -35,8 +35,10 @@ survives(
   {
     settings: SETTINGS,
     fill: (lab) => on(lab, 1, "ETCDCTL_API=3 etcdctl put kept yes"),
-    kept: (lab) =>
-      on(lab, 1, "docker network inspect --format '{{.Id}}' demo; ETCDCTL_API=3 etcdctl get kept"),
+    async kept(lab) {
+      await assertSameEtcdData(lab, [1, 2, 3]);
+      return on(lab, 1, "docker network inspect --format '{{.Id}}' demo; etcdctl get kept");
+    },
   },
   [
     {
@@ -74,6 +76,28 @@ survives(
         return () => moved("away", "member");
       },
       repair: "lab recover",
+    },
+    {
+      title:
+        "lab recover changes nothing after a snapshot was restored on one member, until --from chooses a side",
+      cause: async (lab) => {
+        await on(lab, 3, "etcdctl snapshot save /root/snapshot.db 2>&1");
+        const restore = `etcdctl snapshot restore /root/snapshot.db --data-dir ${data(3)} 2>&1`;
+        await changed(
+          lab,
+          3,
+          `rm -r ${data(3)}; ${restore}; chown -R --reference=${data(3)}/.. ${data(3)}`,
+        );
+        return async () => {
+          const refused = await labCommand(lab, "recover", "--yes");
+          assert.equal(refused.code, 1);
+          assert.match(refused.stdout + refused.stderr, /--from/);
+          const chosen = await labCommand(lab, "recover", "--yes", "--from", "docker-node1");
+          assert.equal(chosen.code, 0, chosen.stdout + chosen.stderr);
+        };
+      },
+      finds: [health(1), "etcd-split"],
+      repair: "pulumi up",
     },
     {
       title: "reports an etcd member's full disk, and recovers once space is free",

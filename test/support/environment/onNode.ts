@@ -1,4 +1,5 @@
 import { run } from "../../../components/lib/util/run.ts";
+import { assertSameData } from "../etcd/sameData.ts";
 import type { Environment } from "./environment.ts";
 
 // The parameter `node` in this file counts from 1, so node 1 is docker-node1.
@@ -17,6 +18,10 @@ export const runOn = (lab: Environment, node: number, ...command: string[]): Pro
 /** Runs a shell script on a practice node, as root. The script stops at the first error. */
 export const on = (lab: Environment, node: number, script: string): Promise<string> =>
   runOn(lab, node, "sh", "-euc", script);
+
+/** Asserts that the etcd members on these practice nodes have the same data. */
+export const assertSameEtcdData = (lab: Environment, nodes = [1, 2]): Promise<void> =>
+  assertSameData(nodes, (node, script) => on(lab, node, script));
 
 /**
  * Inserts iptables rules on a practice node, and returns a function that deletes the rules. Each

@@ -126,6 +126,8 @@ export interface Writer {
     readonly acknowledged: readonly number[];
     readonly longestMs: number;
   }>;
+  /** Begins no write until `action` has ended. */
+  readonly whilePaused: (action: () => Promise<void>) => Promise<void>;
 }
 
 /**
@@ -135,6 +137,7 @@ export interface Writer {
 export function startWriter(client: EtcdClient, urls: readonly string[]): Writer {
   const acknowledged: number[] = [];
   let writing = true;
+  let pause: Promise<unknown> | undefined;
   let longestMs = 0;
   let last = performance.now();
   const done = (async () => {
@@ -148,9 +151,15 @@ export function startWriter(client: EtcdClient, urls: readonly string[]): Writer
         last = performance.now();
       } else at += 1;
       await setTimeout(20);
+      await pause;
     }
   })();
   return {
+    whilePaused: (action) => {
+      const acting = action();
+      pause = Promise.allSettled([acting]);
+      return acting;
+    },
     stop: async () => {
       writing = false;
       await done;

@@ -40,15 +40,18 @@ export async function bareImage(release: Release): Promise<string> {
 }
 
 const PACKAGES = {
-  bookworm: "etcd-client etcd-server",
-  trixie: "docker-cli docker.io iptables nftables",
+  etcd: "etcd-client etcd-server",
+  docker: "docker-cli docker.io iptables nftables",
 };
 
-/** Returns a bare image that already has etcd, or on Debian 13 Docker. */
-export async function preparedImage(release: keyof typeof PACKAGES): Promise<string> {
-  const args = { BASE: await bareImage(release), PACKAGES: PACKAGES[release] };
+/** Returns a bare image that already has etcd or Docker. */
+export async function preparedImage(
+  release: Release,
+  software: keyof typeof PACKAGES,
+): Promise<string> {
+  const args = { BASE: await bareImage(release), PACKAGES: PACKAGES[software] };
   const context = join(PROJECT, "test/support/images/prepared");
-  return build(`dockernet-test/prepared:${release}`, context, args);
+  return build(`dockernet-test/prepared:${release}-${software}`, context, args);
 }
 
 async function build(tag: string, context: string, args: Record<string, string>): Promise<string> {

@@ -4,6 +4,7 @@ import { request } from "node:https";
 import { connect } from "node:net";
 import { setTimeout } from "node:timers/promises";
 import { eventually } from "../assertions.ts";
+import { assertSameData } from "../etcd/sameData.ts";
 import { etcdctl } from "../hosts/freshPair.ts";
 import type { VmProject } from "../vms/project.ts";
 
@@ -51,7 +52,7 @@ export function keepWriting(store: Store) {
   };
 }
 
-/** Writes through e1, which every story keeps. */
+/** Writes through e1, which every story keeps. A read also compares all data of the members. */
 export function etcdStore(project: VmProject): Store {
   const FILES =
     "cd /etc/dockernet-etcd-e1/now; cat ca.pem; echo =; cat cert.pem; echo =; cat key.pem";
@@ -73,13 +74,13 @@ export function etcdStore(project: VmProject): Store {
         credentials = undefined;
         throw error;
       }),
-    read: (prefix) =>
-      Promise.all(
-        project.plan().members.map(async (vm) => {
-          const keys = await project.on(vm, etcdctl(vm, `get --keys-only --prefix ${prefix}`));
-          return keys.split("\n");
-        }),
-      ),
+    async read(prefix) {
+      const { members } = project.plan();
+      await assertSameData(members, project.on);
+      const keysOn = (vm: string) =>
+        project.on(vm, etcdctl(vm, `get --keys-only --prefix ${prefix}`));
+      return Promise.all(members.map(async (vm) => (await keysOn(vm)).split("\n")));
+    },
   };
 }
 

@@ -22,6 +22,7 @@ export interface Plan {
   /** The VMs that form an etcd cluster. */
   readonly members: readonly string[];
   readonly rotation?: string;
+  readonly flags?: Record<string, string>;
   /** The VMs that form a swarm. The first is the manager. */
   readonly nodes: readonly string[];
   /** Replaces arguments of the Compose project on the swarm. */
@@ -155,6 +156,7 @@ function declareEtcd(vms: Vm[]) {
     tokenPrefix: fed("etcd-cluster"),
     continueFrom: plan.continueFrom,
     rotation: plan.rotation,
+    flags: plan.flags,
   });
   if (plan.parts?.includes("overlay")) declareOverlay(vms, etcd);
   if (plan.parts?.includes("floating address")) declareAtFloatingAddress(vms[0] as Vm, etcd);

@@ -8,7 +8,7 @@ import { run } from "../../../components/lib/util/run.ts";
 import { CAPABILITIES } from "../../../components/practice-node/PracticeNode.ts";
 import type { StateResource } from "../../../lab/recovery/state.ts";
 import { composeProgram, writeFiles } from "../compose/projects.ts";
-import { bareImage, preparedImage } from "../hosts/bareHosts.ts";
+import { bareImage, preparedImage, type Release } from "../hosts/bareHosts.ts";
 import { PUBLIC_SUBNET } from "../hosts/publicSide.ts";
 import { bringImages } from "../images/bring.ts";
 import { serveImages } from "../online/hostRegistry.ts";
@@ -69,6 +69,8 @@ type Options = Pick<Plan, "parts" | "lacksResource" | "hasIdentity" | "bootSec">
   readonly hasPublicAddresses?: boolean;
   /** True for VMs that boot at once, and already have their packages. */
   readonly isPrepared?: boolean;
+  /** The system of etcd's VMs. The default is Debian 12, whose engine has a cluster store. */
+  readonly etcdOn?: Release;
   /** The VM whose interface has {@link SMALL_MTU}. */
   readonly smallMtuOn?: string;
   /** A released commit, whose package is installed instead of this checkout's. */
@@ -87,7 +89,8 @@ export function vmProjectOfSuite(names: readonly string[], options?: Options): (
 
 /** Creates a project in which the packed package runs program.ts, with the named VMs. */
 export async function makeVmProject(names: readonly string[], options: Options = {}) {
-  const { release, smallMtuOn, hasCloudIds, hasPublicAddresses, isPrepared, ...settings } = options;
+  const { release, smallMtuOn, hasCloudIds, hasPublicAddresses, isPrepared, ...rest } = options;
+  const { etcdOn = "bookworm", ...settings } = rest;
   const { name: lan, subnet: privateSubnet, work } = workshop("dockernet-vms");
   const subnet = hasPublicAddresses ? PUBLIC_SUBNET : privateSubnet;
   const folder = join(work, "shop");
@@ -96,10 +99,11 @@ export async function makeVmProject(names: readonly string[], options: Options =
   const vms: Plan["vms"] = {};
   let lastNumber = 10;
   for (const name of names) {
-    // Only Debian 12 has an engine with a cluster store.
-    const tag = await (isPrepared ? preparedImage : bareImage)(
-      name.startsWith("e") ? "bookworm" : "trixie",
-    );
+    const hasEtcd = name.startsWith("e");
+    const system = hasEtcd ? etcdOn : "trixie";
+    const tag = await (isPrepared
+      ? preparedImage(system, hasEtcd ? "etcd" : "docker")
+      : bareImage(system));
     const image = await run("docker", ["image", "inspect", "--format", "{{.Id}}", tag]);
     lastNumber += 1;
     const cloudId = hasCloudIds ? pathOf(name) : undefined;

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { eventually, naming } from "../assertions.ts";
+import { assertSameData } from "../etcd/sameData.ts";
 import { etcdctl } from "../hosts/freshPair.ts";
 import { ETCD_VMS, type IdKind, SWARM_VMS, type VmProject } from "./project.ts";
 
@@ -66,6 +67,7 @@ export async function replaceEtcdVm(project: VmProject, replacement: Replacement
   assert.doesNotMatch(printed, new RegExp(`(@|on-)${survivor} +(replac|delet)`));
 
   for (const vm of ETCD_VMS) assert.equal(await ask(vm, "get --prefix kept/"), keys);
+  await assertSameData(ETCD_VMS, project.on);
   assert.equal((await ask(survivor, "member list")).split("\n").length, 2);
   assert.equal(await containers(), before);
   await project.isUnchanged();

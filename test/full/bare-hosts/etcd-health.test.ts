@@ -1,0 +1,92 @@
+import assert from "node:assert/strict";
+import { eventually, naming } from "../../support/assertions.ts";
+import { curl, etcdOnVms, PREVIEW, UP } from "../../support/etcd/onVms.ts";
+import { etcdctl } from "../../support/hosts/freshPair.ts";
+import { ETCD_VMS } from "../../support/vms/project.ts";
+
+describe("the verdict on an etcd pair in a user's program", function () {
+  this.timeout(900_000);
+  this.bail(true);
+  const etcd = etcdOnVms(ETCD_VMS, "trixie");
+  const { project, on, ask } = etcd;
+  const LARGE_WRITE = `head -c 1000000 /dev/zero | tr '\\0' x | (${etcdctl("e1", "put large")})`;
+  const fill = async () => {
+    await on("e1", `while ${LARGE_WRITE} 2>/dev/null; do :; done`);
+    await eventually(async () => assert.match(await ask("e1", "alarm list"), /NOSPACE/), 5000);
+  };
+
+  it("is drift and fails up at the quota, until the user follows the advice to compact", async () => {
+    project().edit({ flags: { "quota-backend-bytes": "8388608" } });
+    await project().runs(UP);
+    await fill();
+    assert.match(await project().refusal(PREVIEW), /drift: .*NOSPACE/);
+    await etcd.follow(await project().refusal(UP));
+    await project().runs(UP);
+    await on("e1", LARGE_WRITE);
+    await etcd.assertHealthy();
+  });
+
+  it("lets the update to the suggested quota pass, which ends the alarm", async () => {
+    await fill();
+    etcd.followFlag(await project().refusal(UP), "quota-backend-bytes");
+    await project().runs(UP);
+    await on("e1", LARGE_WRITE);
+    await etcd.assertHealthy();
+  });
+
+  it("names both members if one has another value, and goes on with the chosen member", async () => {
+    await etcd.write("e1", "value", "genuine-value");
+    await etcd.whileStopped("e1", "sed -i s/genuine-value/damaged-value/g data/member/snap/db");
+    await etcd.awaitQuorum("e1");
+    const refusal = await project().refusal(UP);
+    assert.match(refusal, /data of e2 .* data of e1 .*continueFrom: "e1"/s);
+    await etcd.choose(refusal, "e2");
+    await etcd.assertEverywhere("value", "genuine-value");
+  });
+
+  it("ends the alarm CORRUPT once the user has followed both fixes", async () => {
+    await etcd.whileStopped("e2", "sed -i s/genuine-value/damaged-value/g data/member/snap/db");
+    await etcd.awaitQuorum("e2");
+    const alarm = JSON.stringify({ action: "ACTIVATE", alarm: "CORRUPT", memberID: "1" });
+    await on("e1", curl("e1", "/v3/maintenance/alarm", `--data '${alarm}'`));
+    naming('continueFrom: "e1"', "CORRUPT")({ message: await project().refusal(UP) });
+    project().edit({ continueFrom: "e1" });
+    await etcd.follow(await project().refusal(UP));
+    project().edit({ continueFrom: undefined });
+    await project().runs(UP);
+    await etcd.assertEverywhere("value", "genuine-value");
+    await etcd.assertHealthy();
+  });
+
+  it("says that etcd cannot use a member's data, and names the other member to continue from", async () => {
+    await etcd.whileStopped(
+      "e1",
+      "dd if=/dev/zero of=data/member/snap/db bs=4k count=2 conv=notrunc",
+    );
+    const refusal = await project().refusal(UP);
+    assert.match(refusal, /member e1: .*\(invalid database\)/);
+    assert.doesNotMatch(refusal, /continueFrom: "e1"/);
+    await etcd.choose(refusal, "e2");
+    await etcd.assertEverywhere("value", "genuine-value");
+  });
+
+  it("restarts no member for a rotation under authentication, until the user grants the role", async () => {
+    await ask("e1", "user add root:secret");
+    await ask("e1", "auth enable 2>&1");
+    const before = await etcd.starts();
+    project().edit({ rotation: "2" });
+    const refusal = await project().refusal(UP);
+    assert.deepEqual(await etcd.starts(), before);
+    await etcd.follow(refusal, "export ETCDCTL_PASSWORD=secret");
+    await project().runs(UP);
+    for (const start of await etcd.starts()) assert.ok(!before.includes(start));
+    await etcd.assertHealthy();
+  });
+
+  it("removes the members although the database is full", async () => {
+    await fill();
+    project().edit({ members: [] });
+    await project().runs(UP);
+    await project().leavesNothing();
+  });
+});
