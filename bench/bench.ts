@@ -9,7 +9,7 @@ import { SetupError } from "../toolchain/step.ts";
 import { type BenchmarkRun, report } from "./compare.ts";
 import { containers } from "./containers.ts";
 import { deploy } from "./deploy/deploy.ts";
-import { benchmarkBackup, benchmarkMemberAdd } from "./etcd.ts";
+import { benchmarkBackup, benchmarkMemberAdd, benchmarkVerdict } from "./etcd.ts";
 import { explain, explainAmongMany } from "./explain.ts";
 import { outages } from "./outages.ts";
 import { overlay } from "./overlay.ts";
@@ -38,6 +38,7 @@ const BENCHMARKS: Readonly<Record<string, (run: BenchmarkRun) => Promise<string>
   crowd: async (run) => report("One answer among many containers", await explainAmongMany(run)),
   swarm,
   outages,
+  verdict: benchmarkVerdict,
   etcd: async (run) =>
     `${report("N members", await benchmarkMemberAdd(run))}\n\n${report("N megabytes of keys", await benchmarkBackup(run))}`,
 };

@@ -7,10 +7,18 @@ import pMap from "p-map";
 import { run } from "../components/lib/util/run.ts";
 import { stdinShellCommand } from "../components/shell/hostShell.ts";
 import { shellOn } from "../lab/hosts/overSsh.ts";
-import { type Environment, makeEnvironment } from "../test/support/environment/environment.ts";
+import { makeEnvironment } from "../test/support/environment/environment.ts";
 import { labCommand } from "../test/support/environment/labCommand.ts";
+import { plainClient, startWriter } from "../test/support/etcd/client.ts";
 import { SetupError } from "../toolchain/step.ts";
-import { type BenchmarkRun, type ComparedTool, compare, type Timing } from "./compare.ts";
+import {
+  type BenchmarkRun,
+  type ComparedTool,
+  compare,
+  markdownTable,
+  report,
+  type Timing,
+} from "./compare.ts";
 import { type EtcdHost, shellMemberCommands } from "./etcd/byHand.ts";
 import { makeNodes } from "./nodes.ts";
 import { benchmarkProject } from "./project.ts";
@@ -21,8 +29,8 @@ import { benchmarkProject } from "./project.ts";
  */
 const CONNECTED_MS = 6_000;
 
-export async function benchmarkMemberAdd(benchmark: BenchmarkRun): Promise<Timing[]> {
-  const { work, signal } = benchmark;
+/** Creates three practice nodes, and the project of a cluster with `members` members on them. */
+async function makeCluster({ work, signal }: BenchmarkRun, folder: string, members: number) {
   const nodes = await makeNodes(3, "node");
   const hosts = nodes.addresses.map(
     (address, index): EtcdHost => ({
@@ -31,18 +39,30 @@ export async function benchmarkMemberAdd(benchmark: BenchmarkRun): Promise<Timin
       hostKey: nodes.hostKeys[index] ?? "",
     }),
   );
-  const [first, , third] = hosts as [EtcdHost, EtcdHost, EtcdHost];
-  const member = shellMemberCommands(first, third, nodes.keyFile, signal);
   const { begin, call, end } = benchmarkProject(
     new URL("etcd/cluster", import.meta.url),
-    join(work, "growth"),
+    join(work, folder),
     signal,
   );
+  const settings = { hosts: JSON.stringify(hosts), keyFile: nodes.keyFile, members: `${members}` };
+  return {
+    hosts: hosts as [EtcdHost, EtcdHost, EtcdHost],
+    keyFile: nodes.keyFile,
+    call,
+    deploy: () => begin(settings).then(() => call("up")),
+    remove: () => end().finally(nodes.remove),
+  };
+}
+
+export async function benchmarkMemberAdd(benchmark: BenchmarkRun): Promise<Timing[]> {
+  const { signal } = benchmark;
+  const { hosts, keyFile, call, deploy, remove } = await makeCluster(benchmark, "growth", 2);
+  const [first, , third] = hosts;
+  const member = shellMemberCommands(first, third, keyFile, signal);
   const resize = (count: number) => call("up", "--config", `members=${count}`);
   const before = () => setTimeout(CONNECTED_MS, undefined, { signal });
   try {
-    await begin({ hosts: JSON.stringify(hosts), keyFile: nodes.keyFile, members: "2" });
-    await call("up");
+    await deploy();
     return await compare(
       benchmark,
       [3],
@@ -60,12 +80,41 @@ export async function benchmarkMemberAdd(benchmark: BenchmarkRun): Promise<Timin
       }),
     );
   } finally {
-    await end().finally(nodes.remove);
+    await remove();
+  }
+}
+
+/** Times an unchanged `up` of three members with and without the probes, while a client writes. */
+export async function benchmarkVerdict(benchmark: BenchmarkRun): Promise<string> {
+  const { hosts, call, deploy, remove } = await makeCluster(benchmark, "verdict", 3);
+  const urls = hosts.map(({ address }) => `http://${address}:2379`);
+  const pauses: string[][] = [];
+  const upWith = (name: string, probes: boolean) => (megabytes: number) => {
+    const up = async () => {
+      const writer = startWriter(plainClient("v3"), urls);
+      await call("up", "--config", `dockernet:probes=${probes}`).finally(writer.stop);
+      const { longestMs } = await writer.stop();
+      pauses.push([`${megabytes}`, name, (longestMs / 1000).toFixed(2)]);
+    };
+    return { name, tasks: { "an unchanged up": up } };
+  };
+  try {
+    await deploy();
+    const timings: Timing[] = [];
+    for (const megabytes of [0, 500]) {
+      await fill(hosts[0].address, megabytes, benchmark.signal);
+      const tools = [upWith("with the verdict", true), upWith("without probes", false)];
+      timings.push(...(await compare(benchmark, [megabytes], ...tools)));
+    }
+    const head = ["N", "up", "longest pause of a writer"];
+    return `${report("N megabytes of keys", timings)}\n\n${markdownTable(head, pauses)}`;
+  } finally {
+    await remove();
   }
 }
 
 const MEGABYTES = 100;
-/** The size of each value that the backup benchmark writes to etcd. */
+/** The size of each value that the benchmarks write to etcd. */
 const VALUE_BYTES = 10_000;
 const NODE = "docker-node1";
 
@@ -73,7 +122,8 @@ export async function benchmarkBackup(benchmark: BenchmarkRun): Promise<Timing[]
   const environment = await makeEnvironment({ labs: ["overlay"] }, "bench");
   try {
     await environment.stack.up();
-    await fill(environment, benchmark.signal);
+    const access = (await environment.outputs()).hosts[NODE] ?? assert.fail(NODE);
+    await fill(access.address, MEGABYTES, benchmark.signal);
     const file = join(benchmark.work, "etcd.tar");
     const labBackup: ComparedTool = {
       name: "lab backup",
@@ -89,7 +139,6 @@ export async function benchmarkBackup(benchmark: BenchmarkRun): Promise<Timing[]
       run("docker", ["exec", `dockernet-${environment.name}-${NODE}`, "sh", "-euc", script]);
     const plain = "/var/tmp/bench-plain";
     const save = `etcdctl snapshot save ${plain}.db; etcdctl snapshot restore ${plain}.db --data-dir ${plain}`;
-    const access = (await environment.outputs()).hosts[NODE] ?? assert.fail(NODE);
     // For a fair comparison, do the same work as `lab backup` with etcd's own tools, except for the
     // v2 keys: start an etcd member from the snapshot, list the member's keys, copy both snapshot
     // files to the workstation's disk and compute their checksum.
@@ -129,11 +178,9 @@ export async function benchmarkBackup(benchmark: BenchmarkRun): Promise<Timing[]
 /**
  * Fills etcd with test keys. The values are random, so that compression cannot shrink the backup.
  */
-async function fill(environment: Environment, signal: AbortSignal): Promise<void> {
-  const { hosts } = await environment.outputs();
-  const address = hosts?.[NODE]?.address ?? "";
+async function fill(address: string, megabytes: number, signal: AbortSignal): Promise<void> {
   const encoded = (content: Buffer | string) => Buffer.from(content).toString("base64");
-  const numbers = Array.from({ length: (MEGABYTES * 1_000_000) / VALUE_BYTES }, (_, i) => i);
+  const numbers = Array.from({ length: (megabytes * 1_000_000) / VALUE_BYTES }, (_, i) => i);
   await pMap(
     numbers,
     async (number) => {
