@@ -97,6 +97,7 @@ holds() {
   as_root
   holds_data         # The data is there, and etcd's user may use it.
   holds_certificates # The certificates are there. Sets tls_folder.
+  cache_database_in_background
   holds_disk_space
   holds_usable_data # etcd has not exited with an error about the data.
   read_own_urls

@@ -52,6 +52,12 @@ holds_disk_space() {
   [ -z "$shortage" ] || drifted "$shortage"
 }
 
+# The verdict lets etcd hash its database. etcd fetches the uncached pages one by one, and applies
+# no write meanwhile. Reading the file in order fills the kernel's cache ten times as fast.
+cache_database_in_background() {
+  timeout 30 cat "$STATE/data/member/snap/db" </dev/null >/dev/null 2>&1 &
+}
+
 # print_complaint LINES: prints the first error about the data in these LINES of etcd's log, if any.
 print_complaint() {
   local complaints
