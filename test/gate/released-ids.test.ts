@@ -9,6 +9,8 @@ import { RELEASES } from "../support/released/releases.ts";
  */
 const CREATION =
   /\b(?:(problem|warning|skipped|ok)\(|(?:level|wrong|fault|stepRepairedByUpdate)\(|id:|const id =)\s*["`]([a-z$][\w${}-]*)["`]/g;
+/** Matches a problem that a script prints (etcd-cluster/health.sh), with the same captures. */
+const SCRIPT_CREATION = /\becho "(problem) ([a-z-]+) /g;
 /**
  * Ids that earlier releases only passed from checks to `lab recover`. No command printed these ids,
  * so they may be removed.
@@ -24,6 +26,8 @@ const COMPOSED: Record<string, string> = {
 /** The sources that create findings. */
 const SOURCES = [
   "lab/*.ts",
+  "lab/hosts/etcd/*.sh",
+  "components/etcd-cluster/*.sh",
   "components/firewall/*.ts",
   "components/host-path/*.ts",
   "components/reachability/*.ts",
@@ -34,7 +38,7 @@ const sourceAt = (...commit: string[]) =>
   run("git", ["grep", "-h", "", ...commit, "--", ...SOURCES], { cwd: PROJECT });
 
 const creationsIn = (source: string) =>
-  [...source.matchAll(CREATION)].map(([, level, id = ""]) => ({
+  [...source.matchAll(CREATION), ...source.matchAll(SCRIPT_CREATION)].map(([, level, id = ""]) => ({
     level,
     id: id.replaceAll(/\$\{\w+\}/g, "*"),
   }));
