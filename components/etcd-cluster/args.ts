@@ -9,7 +9,7 @@ export interface EtcdSettings {
    * Where to install etcd from. Changing the version upgrades the members of a running cluster one
    * at a time. An upgrade cannot skip a minor version, and a downgrade to an older minor version is
    * refused.
-   * @default - the distribution's package; on a host without apt, the archive of 3.5.33
+   * @default - the distribution's package; on a host without apt, the archive of 3.5.37
    */
   readonly source?: EtcdPackage | EtcdArchive;
   /**

@@ -167,14 +167,14 @@ const RELEASES: Readonly<Record<string, Checksums>> = {
     amd64: "adddda4b06718e68671ffabff2f8cee48488ba61ad82900e639d108f2148501c",
     arm64: "95bf6918623a097c0385b96f139d90248614485e781ec9bee4768dbb6c79c53f",
   },
-  "3.5.33": {
-    amd64: "5025b5b24d81a9616b6e284ccd439b9a3df055ef8fdcdc142af3ec8f6a3b3c95",
-    arm64: "0764c5c0acef155f4bfa0487791cc5776adef66315bf16ec0653883bfd463a90",
+  "3.5.37": {
+    amd64: "0efac60d0d5546b1745a52856fd7d3317b1485a2b5f4abbed0f45a2d39cd8974",
+    arm64: "36cb9db788a32623dcdd2695d2f69eed46ea308907e00d37fe057710bf841aa0",
   },
 };
 
 /** The etcd version whose archive is installed by default on hosts without apt. */
-export const DEFAULT_VERSION = "3.5.33";
+export const DEFAULT_VERSION = "3.5.37";
 
 /** The distribution's packages etcd-server and etcd-client, installed by apt if missing. */
 export interface EtcdPackage {
@@ -194,7 +194,7 @@ export interface EtcdArchive {
   /**
    * SHA-256 of the archive for each architecture. A host whose architecture has no checksum is
    * refused.
-   * @default - built-in checksums, available for 3.5.21 and 3.5.33
+   * @default - built-in checksums, available for 3.5.21 and 3.5.37
    */
   readonly sha256?: Checksums;
   /**

@@ -13,7 +13,7 @@ const archive = z.strictObject({
     .describe("URL of the archive, which may be a secret; by default etcd's releases on GitHub"),
   sha256: checksums
     .optional()
-    .describe("Checksums of the archive for `amd64` and `arm64`; built in for 3.5.21 and 3.5.33"),
+    .describe("Checksums of the archive for `amd64` and `arm64`; built in for 3.5.21 and 3.5.37"),
 });
 
 /** Settings for the etcd cluster's certificates. They apply only if TLS is enabled. */

@@ -228,6 +228,6 @@ describe("the default installation source of etcd", () => {
         `${assignments(sourceVariables(undefined))}\n${text}\necho "$SOURCE $VERSION"`,
       ).stdout;
     };
-    assert.deepEqual([source(true), source(false)], ["package 3.5.33\n", "archive 3.5.33\n"]);
+    assert.deepEqual([source(true), source(false)], ["package 3.5.37\n", "archive 3.5.37\n"]);
   });
 });
