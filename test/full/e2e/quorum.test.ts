@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { type Environment, makeEnvironment } from "../../support/environment/environment.ts";
+import { assertSameEtcdData } from "../../support/environment/onNode.ts";
 import { assertLessonOutput } from "../../support/lessons/shown.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 
@@ -24,6 +25,9 @@ describe("the etcd quorum lesson, with all of its commands run in order", functi
 
   it("prints the output that docs/course/quorum.md shows for each command", () =>
     assertLessonOutput("quorum", lab, ["docker-node3"]));
+
+  it("has the same data on all three members after the lesson", () =>
+    assertSameEtcdData(lab, [1, 2, 3]));
 
   it("previews no changes after the lesson", () => unchanged(lab));
 });

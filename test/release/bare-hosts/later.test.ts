@@ -8,6 +8,7 @@ import { PROJECT } from "../../../toolchain/environment.ts";
 import { messageOf } from "../../support/assertions.ts";
 import { failures, recovers } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
+import { assertSameData } from "../../support/etcd/sameData.ts";
 import { etcdctl, freshPair } from "../../support/hosts/freshPair.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import { scratchFolder } from "../../support/workshop.ts";
@@ -119,6 +120,7 @@ describe("the life cycle of the overlay lab on two Debian 13 hosts with an MTU o
     );
     assert.ok(existsSync(backupsFolder(lab().name)));
     assert.equal(await hosts().on("h2", etcdctl("h2", "get --print-value-only kept")), "yes");
+    await assertSameData(["h1", "h2"], hosts().on);
     await unchanged(lab());
     assert.equal((await labCommand(lab(), "recover", "--from", "h1", "--yes")).code, 2);
   });

@@ -9,7 +9,7 @@ import {
   makeEnvironment,
   recovers,
 } from "../../support/environment/environment.ts";
-import { containerOf, on } from "../../support/environment/onNode.ts";
+import { assertSameEtcdData, containerOf, on } from "../../support/environment/onNode.ts";
 import { packEtcd } from "../../support/etcd/archive.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
@@ -47,7 +47,10 @@ for (const labName of ["etcd", "overlay"]) {
       await lab.stack.up();
       await etcdctl("put /mine/key kept");
     });
-    afterEach(() => recovers(lab, 60_000));
+    afterEach(async () => {
+      await recovers(lab, 60_000);
+      await assertSameEtcdData(lab);
+    });
     after(async () => {
       await shell("rm -rf .dockernet/backups/ENV");
       await lab.remove();

@@ -8,6 +8,7 @@ import {
   recovers,
 } from "../environment/environment.ts";
 import { labCommand } from "../environment/labCommand.ts";
+import { assertSameData } from "../etcd/sameData.ts";
 import { unchanged } from "../stacks/previews.ts";
 import { scratchFolder } from "../workshop.ts";
 import { serveDebianArchives } from "./archives.ts";
@@ -86,6 +87,7 @@ export function freshPair(release: Release, surroundings?: Surroundings) {
       await lose();
       await succeeds("restore", file, "--yes");
       assert.equal(await hosts.on("h2", etcdctl("h2", "get --print-value-only kept")), "yes");
+      await assertSameData(["h1", "h2"], hosts.on);
     },
     isBare: (name: string) => isAsItWas(hosts, name, bare),
   };

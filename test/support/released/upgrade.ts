@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { defaultPort, defaultSubnet } from "../../../components/lib/util/identity.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { nameIn } from "../../../components/lib/util/urn.ts";
+import { assertSameData } from "../etcd/sameData.ts";
 import { PROCESS_IDS } from "../hosts/processes.ts";
 import { conclusivePreview } from "../stacks/previews.ts";
 import { type Checkout, checkOut } from "./checkout.ts";
@@ -257,6 +259,9 @@ export function describeUpgrade({
         clone.settle(name, { ...SETTINGS, overlay: { nodes: 3 } });
         await clone.shell(`npm start -- ${name}; npx lab restore ${name} old.tar --yes`);
         assert.equal(await clone.shell(`${etcdctl} get /kept`), "1");
+        await assertSameData([1, 2, 3], (number, script) =>
+          run("docker", ["exec", node(number), "sh", "-euc", script]),
+        );
       });
     }
 
