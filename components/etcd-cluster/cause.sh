@@ -37,7 +37,8 @@ explain_no_quorum() {
   slow_disks=$(list_slow_disks "$earlier_syncs") || slow_disks=
   if [ -n "$slow_disks" ]; then
     logged_cause="slow disks"
-    explain_slow_disks "$slow_disks"
+    echo "Cause: $(print_slow_disks "$slow_disks")."
+    echo "Fix: $(print_slow_disk_advice "$(print_longest_sync "$slow_disks")")"
   else
     echo "$NAME's last lines:"
     print_last_log_lines
@@ -114,14 +115,16 @@ list_slow_disks() {
     sed -En "s/.*(sync duration of |slow fdatasync\",\"took\":\")([0-9]+)[.0-9]*s.*/$NAME \\2/p"
 }
 
-# explain_slow_disks DISKS: DISKS is a result of list_slow_disks.
-explain_slow_disks() {
+# print_slow_disks DISKS: DISKS is a result of list_slow_disks.
+print_slow_disks() {
   local names longest_sec
   names=$(echo "$1" | awk '!seen[$1]++ { printf "%s%s", (count++ ? ", " : ""), $1 }') || return
-  longest_sec=$(echo "$1" | awk '$2 > longest { longest = $2 } END { print longest }') || return
-  echo "Cause: the disk of $names needs $longest_sec s for a sync, so the members keep electing a new leader."
-  echo "Fix: $(print_slow_disk_advice "$longest_sec")"
+  longest_sec=$(print_longest_sync "$1") || return
+  echo "the disk of $names needs $longest_sec s for a sync, so writes and elections time out"
 }
+
+# print_longest_sync DISKS: prints seconds.
+print_longest_sync() { echo "$1" | awk '$2 > longest { longest = $2 } END { print longest }'; }
 
 # print_fix LINE: prints the fix for the problem that an etcd log line reports.
 print_fix() {

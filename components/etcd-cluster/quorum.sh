@@ -52,12 +52,22 @@ holds() {
   [ -z "$first_line" ] || drifted "$first_line"
   read_first_line "$verdict" unknown
   [ -n "$first_line" ] || return 0
-  cluster_urls=$(print_client_urls)
-  check_access "${cluster_urls%%,*}"
+  if are_all_members_running; then holds_access_and_disks; fi
   refuse "cannot tell whether the cluster is healthy: $first_line"
 }
 
 down() { :; }
+
+# Looks for the reason why running members give no verdict. Members whose disks stall together can
+# keep their leader, and then no member's own probe reports drift.
+holds_access_and_disks() {
+  local earlier_syncs slow_disks
+  cluster_urls=$(print_client_urls)
+  earlier_syncs=$(list_sync_totals)
+  check_access "${cluster_urls%%,*}" # This request also makes every member sync its log.
+  slow_disks=$(list_slow_disks "$earlier_syncs")
+  [ -z "$slow_disks" ] || drifted "$(print_slow_disks "$slow_disks")"
+}
 
 # read_first_line VERDICT START: sets first_line to the text of the first line with this START.
 read_first_line() {

@@ -16,7 +16,7 @@ describe("an etcd pair whose disks need 4 s for each sync", function () {
 
   it("names the slow disks and no forced recovery, and passes with the suggested election-timeout", async () => {
     await Promise.all(ETCD_VMS.map((vm) => on(vm, SLOW_DISK)));
-    // The write keeps the leader from sending heartbeats, and from then on every vote is too late.
+    // After this write the members either keep electing, or stall together and keep their leader.
     await eventually(() => assert.rejects(ask("e1", "put slow yes")), 60_000);
     await eventually(() => project().refusal(PREVIEW), 60_000);
     const refusal = await project().refusal(UP);

@@ -73,10 +73,13 @@ run_curl() {
   read_fake_member "$url" || return
   case $url in
   */version) echo 0.001 ;;
-  */metrics) cat "$at/metrics" ;;
-  */v2/keys/*)
-    cat "$at/v2"
-    if [ -e "$at/laterV2" ]; then mv "$at/laterV2" "$at/v2"; fi
-    ;;
+  */metrics) print_fake_answer metrics ;;
+  */v2/keys/*) print_fake_answer v2 ;;
   esac
+}
+
+# print_fake_answer PROPERTY: the property PROPERTYLater, if any, answers from the second request on.
+print_fake_answer() {
+  cat "$at/$1"
+  if [ -e "$at/$1Later" ]; then mv "$at/$1Later" "$at/$1"; fi
 }

@@ -27,7 +27,7 @@ describe("the verdict on an etcd cluster", () => {
     ["a compaction at the newest revision", trio({ compacted: "7" }, { compacted: "7" }), []],
     [
       "a v2 key that changes during the comparison",
-      { a: { laterV2: withValue("2").v2 }, b: withValue("2") },
+      { a: { v2Later: withValue("2").v2 }, b: withValue("2") },
       [],
     ],
     ["another hash on one member", trio({ hash: "5" }), ["problem etcd-restore"], "c (", "a, b ("],
@@ -152,6 +152,27 @@ describe("the step that waits for etcd's quorum", () => {
         [up, !up, !up],
         stderr,
       );
+    });
+  }
+
+  /** A member that commits nothing in time, and whose next sync takes `sec` seconds. */
+  const stalled = (sec: number) => {
+    const syncs = (sum: number, count: number) =>
+      `etcd_disk_wal_fsync_duration_seconds_sum ${sum}\netcd_disk_wal_fsync_duration_seconds_count ${count}`;
+    return { noQuorum: "", metrics: syncs(1, 100), metricsLater: syncs(1 + sec, 101) };
+  };
+  const STALLS: [what: string, members: Members, drift: RegExp | undefined][] = [
+    ["both disks are slow", { a: stalled(4), b: stalled(4) }, / a, b .*\b4 s/],
+    ["the peer's disk is slow", { a: stalled(0.01), b: stalled(4) }, /of b .*\b4 s/],
+    ["both disks are fast", { a: stalled(0.01), b: stalled(0.01) }, undefined],
+    ["the peer is off", { a: stalled(4), b: "off" }, undefined],
+  ];
+  for (const [what, members, drift] of STALLS) {
+    it(`${drift ? "reports drift" : "cannot tell"} if writes time out and ${what}`, () => {
+      const probe = 'drifted() { echo "$1"; exit 7; }; holds';
+      const { status, stdout } = inFakeCluster("quorum.sh", members, probe);
+      assert.equal(status, drift ? 7 : 1);
+      assert.match(stdout, drift ?? /^$/);
     });
   }
 
