@@ -41,7 +41,7 @@ function failure(
   program("sleep", `cat ${folder}/lines >>${log}`);
   program("journalctl", "exit 1");
   program("curl", `cd ${folder}; ${curl}`);
-  program("etcdctl", "exit 1");
+  program("etcdctl", `echo "$*" >>${folder}/requests; exit 1`);
   const noQuorum = `LOG=${log}; is_every_member_healthy() { false; }; list_healthy_urls() { :; }
     list_unhealthy_members() { echo node1; }; await_all_healthy`;
   const variables = {
@@ -114,6 +114,10 @@ describe("the error of an etcd cluster without a quorum", () => {
   const SLOW_METRICS = `${LISTENS}; case "$*" in *10.0.0.2:2379/metrics) echo x >>asked; syncs=$(wc -l <asked)
     echo etcd_disk_wal_fsync_duration_seconds_sum $((4 * syncs))
     echo etcd_disk_wal_fsync_duration_seconds_count $((1000 + syncs)) ;; esac`;
+  /** An idle member syncs only for a request that goes through its log. */
+  const IDLE_METRICS = `${LISTENS}; case "$*" in *10.0.0.2:2379/metrics) syncs=$(cat requests | grep -c 'alarm list')
+    echo etcd_disk_wal_fsync_duration_seconds_sum $((4 * syncs))
+    echo etcd_disk_wal_fsync_duration_seconds_count $((1000 + syncs)) ;; esac`;
   const SLOW_3_5 =
     '{"level":"warn","msg":"slow fdatasync","took":"4.0013s","expected-duration":"1s"}';
   const SLOW_3_4 = "W | wal: sync duration of 4.0013s, expected less than 1s";
@@ -121,6 +125,7 @@ describe("the error of an etcd cluster without a quorum", () => {
     ["the log of etcd 3.5", SLOW_3_5, LISTENS, "node1"],
     ["the log of etcd 3.4", SLOW_3_4, LISTENS, "node1"],
     ["a peer's metrics", ELECTION, SLOW_METRICS, "node2"],
+    ["an idle peer's metrics", ELECTION, IDLE_METRICS, "node2"],
   ] as const) {
     it(`names a slow disk from ${what}, and neither the peer port nor a recovery`, () => {
       const message = failure([line, REFUSED], [], "nohup", curl);
