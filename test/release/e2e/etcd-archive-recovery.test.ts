@@ -41,7 +41,7 @@ for (const { minor, ...settings } of CLUSTERS) {
       const privateKey = readFileSync(keyFile, "utf8");
       const members = NODES.map((memberName, index) => {
         const address = nodes.addresses[index] ?? "";
-        const hostKey = nodes.hostKeys[index];
+        const hostKey = nodes.hostKeys[index] ?? "";
         const connection = { host: address, user: "lab", privateKey, hostKey };
         return { memberName, address, host: { kind: "ssh", connection, sudo: true } as const };
       });
