@@ -24,7 +24,8 @@ WATCH_SEC=7
 explain_no_quorum() {
   local earlier_syncs slow_disks
   earlier_syncs=$(list_sync_totals)
-  # An idle member syncs nothing, and etcd writes a request for the alarms to every member's log.
+  # An idle member syncs nothing, so its metrics would hide a slow disk. Listing the alarms goes
+  # through the Raft log, which makes every member sync, even if the request times out.
   list_alarms "$(print_client_urls)" >/dev/null || :
   if ! logged_cause=$(print_logged_cause); then
     logged_cause=unknown

@@ -114,7 +114,7 @@ describe("the error of an etcd cluster without a quorum", () => {
   const SLOW_METRICS = `${LISTENS}; case "$*" in *10.0.0.2:2379/metrics) echo x >>asked; syncs=$(wc -l <asked)
     echo etcd_disk_wal_fsync_duration_seconds_sum $((4 * syncs))
     echo etcd_disk_wal_fsync_duration_seconds_count $((1000 + syncs)) ;; esac`;
-  /** An idle member syncs only for a request that goes through its log. */
+  /** An idle member syncs only for a request that goes through the Raft log. */
   const IDLE_METRICS = `${LISTENS}; case "$*" in *10.0.0.2:2379/metrics) syncs=$(cat requests | grep -c 'alarm list')
     echo etcd_disk_wal_fsync_duration_seconds_sum $((4 * syncs))
     echo etcd_disk_wal_fsync_duration_seconds_count $((1000 + syncs)) ;; esac`;
